@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -117,11 +116,6 @@ final class AgentApi {
         request, 200, members().stream().map(MemberStatus::httpAddress).toList());
   }
 
-  /** Answers with {@code value}, with {@code ?index=} once the members have changed. */
-  private CompletionStage<Response> indexed(Request request, Supplier<Object> value) {
-    return queries.whenMembersChange(request, () -> ConsulJson.response(request, 200, value.get()));
-  }
-
   private static Map<String, @Nullable Object> node(MemberStatus member) {
     Map<String, @Nullable Object> json = new LinkedHashMap<>();
     json.put("ID", id(member));
@@ -136,7 +130,8 @@ final class AgentApi {
   }
 
   CompletionStage<Response> nodes(Request request) {
-    return indexed(request, () -> members().stream().map(AgentApi::node).toList());
+    return queries.whenMembersChange(
+        request, () -> members().stream().map(AgentApi::node).toList());
   }
 
   Response datacenters(Request request) {
@@ -144,12 +139,12 @@ final class AgentApi {
   }
 
   CompletionStage<Response> services(Request request) {
-    return indexed(request, () -> Map.of(SERVICE, List.of()));
+    return queries.whenMembersChange(request, () -> Map.of(SERVICE, List.of()));
   }
 
   CompletionStage<Response> nodeHealth(Request request) {
     String name = request.pathParam("node");
-    return indexed(
+    return queries.whenMembersChange(
         request,
         () ->
             members().stream()
@@ -158,8 +153,24 @@ final class AgentApi {
                 .toList());
   }
 
+  CompletionStage<Response> checksInState(Request request) {
+    String wanted = request.pathParam("state");
+    return queries.whenMembersChange(
+        request,
+        () ->
+            members().stream()
+                .map(member -> ConsulJson.healthCheck(member.name(), passes(member)))
+                .filter(check -> wanted.equals("any") || wanted.equals(check.get("Status")))
+                .toList());
+  }
+
+  /** Services have no checks here, and events can't be fired. */
+  CompletionStage<Response> emptyList(Request request) {
+    return queries.whenMembersChange(request, List::of);
+  }
+
   CompletionStage<Response> serviceNodes(Request request) {
-    return indexed(
+    return queries.whenMembersChange(
         request,
         () ->
             offering(request).stream()
@@ -182,7 +193,7 @@ final class AgentApi {
 
   CompletionStage<Response> serviceHealth(Request request) {
     boolean passing = request.query().has("passing");
-    return indexed(
+    return queries.whenMembersChange(
         request,
         () ->
             offering(request).stream()

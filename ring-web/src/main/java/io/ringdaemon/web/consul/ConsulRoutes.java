@@ -39,6 +39,9 @@ public final class ConsulRoutes {
         .get("/v1/catalog/nodes", agent::nodes)
         .get("/v1/catalog/services", agent::services)
         .get("/v1/catalog/service/{service}", agent::serviceNodes)
+        .get("/v1/event/list", agent::emptyList)
+        .get("/v1/health/checks/{service}", agent::emptyList)
+        .get("/v1/health/state/{state}", agent::checksInState)
         .get("/v1/health/node/{node}", agent::nodeHealth)
         .get("/v1/health/service/{service}", agent::serviceHealth);
   }

@@ -16,6 +16,7 @@ import io.ringdaemon.web.http.Params;
 import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Response;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +25,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What all requests about locks have in common: Consul's parameters for blocking queries and
@@ -93,21 +95,47 @@ final class LockQueries {
   }
 
   /**
-   * Answers a question about the members of the cluster, with {@code ?index=} once the ring has
-   * changed, which it does whenever a member comes, goes or fails.
+   * Answers a question about the members of the cluster, with {@code ?index=} once the answer has
+   * changed. The index is the ring's, which changes whenever a member comes, goes or fails.
    */
-  CompletionStage<Response> whenMembersChange(Request request, Supplier<Response> answer) {
+  CompletionStage<Response> whenMembersChange(Request request, Supplier<Object> value) {
     Params query = request.query();
     checkDatacenter(query);
-    CompletableFuture<RingStatus> ring = // its index is never 0
-        service.changed(locks.ring(), index(query), wait(query)).toCompletableFuture();
-    CompletableFuture<Response> response =
-        ring.thenApply(
-            now -> answer.get().with(headers()).with("X-Consul-Index", Long.toString(now.index())));
-    var unused =
-        response.whenComplete( // also when the client has gone
-            (done, failure) -> ring.cancel(false));
+    long index = index(query);
+    Duration wait = wait(query);
+    Object known = value.get(); // before the index, so that no change is missed
+    RingStatus ring = service.ring(locks.ring()).orElseThrow();
+    CancellableStage<Response> response = new CancellableStage<>();
+    Instant deadline = ring.index() == index ? ring.now().plus(wait) : ring.now();
+    new MemberQuery(request, value, known, deadline, response).check(this, ring);
     return response;
+  }
+
+  private record MemberQuery(
+      Request request,
+      Supplier<Object> value,
+      Object known,
+      Instant deadline,
+      CancellableStage<Response> response) {
+    void check(LockQueries queries, RingStatus ring) {
+      Object now = value.get();
+      Duration left = Duration.between(ring.now(), deadline);
+      if (now.equals(known) && left.toMillis() > 0) {
+        response
+            .dependingOn(queries.service.changed(ring.name(), ring.index(), left))
+            .thenAccept(next -> check(queries, next))
+            .exceptionally(
+                failure -> {
+                  response.completeExceptionally(failure);
+                  return null;
+                });
+      } else {
+        response.complete(
+            ConsulJson.response(request, 200, now)
+                .with(queries.headers())
+                .with("X-Consul-Index", Long.toString(ring.index())));
+      }
+    }
   }
 
   private CompletionStage<?> loaded() {
@@ -132,15 +160,21 @@ final class LockQueries {
 
   /** Passes on that a client has gone. */
   private static final class CancellableStage<T> extends CompletableFuture<T> {
+    private volatile @Nullable CompletableFuture<?> awaited;
+
     <S> CompletionStage<S> dependingOn(CompletionStage<S> work) {
-      var unused =
-          whenComplete(
-              (done, failure) -> {
-                if (isCancelled()) {
-                  work.toCompletableFuture().cancel(false);
-                }
-              });
+      awaited = work.toCompletableFuture();
+      if (isCancelled()) {
+        cancel(false);
+      }
       return work;
+    }
+
+    @Override
+    public boolean cancel(boolean interrupt) {
+      boolean cancelled = super.cancel(interrupt);
+      Optional.ofNullable(awaited).ifPresent(work -> work.cancel(false));
+      return cancelled;
     }
   }
 

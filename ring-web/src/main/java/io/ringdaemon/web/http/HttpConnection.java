@@ -204,9 +204,18 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   }
 
   /** Clients of Consul's API try again only after status 500. */
+  private static int busyStatus(String uri) {
+    return uri.startsWith("/v1/") ? 500 : 503;
+  }
+
+  private static Response tooManySlowClients(@Nullable IncomingRequest request) {
+    return Response.busy(
+        busyStatus(request == null ? "" : request.uri),
+        "Too many slow clients. Try again in a moment.");
+  }
+
   private static HttpProblem overloaded(String uri) {
-    int status = uri.startsWith("/v1/") ? 500 : 503;
-    return new HttpProblem(status, "Too many requests at once. Try again in a moment.")
+    return new HttpProblem(busyStatus(uri), "Too many requests at once. Try again in a moment.")
         .withHeader("Retry-After", "5");
   }
 
@@ -359,7 +368,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     } else if (!(body instanceof EventStream stream)) {
       ChunkedResponse.Chunks chunks = shared.chunks(body);
       if (chunks == null) {
-        write(ctx, request, Response.busy(503, "Too many slow clients. Try again in a moment."));
+        write(ctx, request, tooManySlowClients(request));
       } else {
         writeInChunks(ctx, request, response, chunks);
       }
@@ -396,7 +405,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
       shared.unsent.addAndGet(size); // short responses may exceed the limit
     } else if (!shared.reserve(size)) {
       message.release();
-      write(ctx, request, Response.busy(503, "Too many slow clients. Try again in a moment."));
+      write(ctx, request, tooManySlowClients(request));
       return;
     }
     ctx.writeAndFlush(message)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.web.FakeLocks;
 import io.ringdaemon.web.FakeService;
+import io.ringdaemon.web.MemberStatus;
 import io.ringdaemon.web.Site;
 import io.ringdaemon.web.TextResponse;
 import io.ringdaemon.web.Views;
@@ -77,6 +78,11 @@ final class BlockingQueriesTest {
     assertThat(answer).isNotDone();
     unwanted.cancel(false);
     assertThat(service.waiting()).isEqualTo(1);
+    service.with(Views.ring("default", 3, "a:ACTIVE:1 b:ACTIVE:2"), "a");
+    assertThat(answer).as("the members are the same").isNotDone();
+    service.members.add(
+        new MemberStatus(
+            "b", Views.NOW, "b:1", "alive", "", Views.NOW, Views.NOW, "b:2", "", false));
     service.with(Views.ring("default", 3, "a:ACTIVE:1 b:ACTIVE:2"), "a");
     assertThat(answer).isCompleted();
     assertThat(answer.join().headers().get("X-Consul-Index")).isNotEqualTo(index);
