@@ -74,6 +74,12 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
   /** A node may be down or missing for this long, for example to restart. */
   private static final long RESTART = Duration.ofSeconds(10).toNanos();
 
+  /**
+   * A node that starts with saved sessions and meets no peer ends none of them for this long. Its
+   * network may be late, and the sessions in use elsewhere.
+   */
+  private static final long LATE_NETWORK = Duration.ofMinutes(1).toNanos();
+
   private static final Duration CONFIRMED_DEAD_AFTER = Duration.ofSeconds(10);
 
   private static final Optional<Health.Reason> SUSPECTED = Optional.of(Health.Reason.SUSPECTED);
@@ -82,7 +88,7 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
   private static final int MAX_PARTS = 1_000;
 
   /** The same limit as in a replica. Tombstones use memory that keys and sessions need. */
-  private static final int MAX_TOMBSTONES = 10_000;
+  static final int MAX_TOMBSTONES = 10_000;
 
   /** After the store was unavailable, other nodes look dead until their heartbeats arrive. */
   private static final long STORE_SETTLES = Duration.ofSeconds(10).toNanos();
@@ -120,6 +126,9 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
   private final Map<String, Long> missing = new HashMap<>();
 
   private final CompletableFuture<Void> loaded = new CompletableFuture<>();
+
+  private @Nullable SavedLocks saved; // null once merged, or if there were none
+  private long endsSessionsFrom;
 
   /** Changes made in one iteration of the event loop. They are stored together. */
   private static final class Batch {
@@ -177,6 +186,7 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
    * Starts to manage the locks at {@code key}.
    *
    * @param courier null if the store itself orders changes, as etcd and Consul do
+   * @param saved merged as soon as it is known what the peers have
    */
   public LockKeeper(
       World world,
@@ -186,7 +196,8 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
       Supplier<Ring> ring,
       Supplier<Optional<Leadership>> leadership,
       @Nullable Courier courier,
-      long maxMemory) {
+      long maxMemory,
+      SavedLocks saved) {
     this.world = world;
     this.store = store;
     this.key = key;
@@ -198,12 +209,33 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
     this.topic = "locks/" + UUID.nameUUIDFromBytes(key.name().getBytes(StandardCharsets.UTF_8));
     this.sweptAt = world.nanoTime();
     this.troubledAt = sweptAt;
+    this.saved = saved.table().entries().isEmpty() ? null : saved;
+    boolean anySession = !saved.table().sessions().stream().allMatch(LockEntry::isTombstone);
+    this.endsSessionsFrom = sweptAt + (anySession ? LATE_NETWORK : 0);
     if (courier != null) {
       courier.receive(topic, this::received);
     }
     this.watch = store.watch(key, this::onValue);
     this.ticks = PeriodicTask.start(world, TICK, 0, this::tick);
-    var unused = store.firstContact().thenRun(() -> loaded.complete(null));
+    var unused = store.firstContact().thenRun(this::onFirstContact);
+  }
+
+  /** If the peer has just started, too, a third node may know more: wait for a leader then. */
+  private void onFirstContact() {
+    boolean complete = saved == null || !store.get(key).entries().isEmpty();
+    endsSessionsFrom = world.nanoTime();
+    restore();
+    if (complete) {
+      loaded.complete(null);
+    }
+  }
+
+  private void restore() {
+    SavedLocks pending = saved;
+    saved = null;
+    if (pending != null) {
+      var unused = merge(pending.toRestore(store.get(key), self.name(), world.now(), rules));
+    }
   }
 
   /**
@@ -471,6 +503,7 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
   private void settle(Term current) {
     if (!current.ready
         && (current.awaited.isEmpty() || world.nanoTime() - current.since >= CLAIM_TIMEOUT)) {
+      restore();
       current.table = store.get(key);
       current.lastIndex = current.table.index();
       current.ready = true;
@@ -483,8 +516,9 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
   private void received(NodeLife from, byte[] bytes) {
     LockMessage message = LockMessageCodec.decode(bytes);
     if (message.body() instanceof LockMessage.Claim claim) {
-      if (promise(from, message)) {
+      if (saved == null && promise(from, message)) { // otherwise the leader asks again
         answerClaim(from, message, claim.digest());
+        var unused = store.firstContact().thenRun(() -> loaded.complete(null));
       }
     } else if (message.body() instanceof LockMessage.Copy copy) {
       if (promise(from, message)) {
@@ -647,7 +681,7 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
         current.table = current.table.withoutTombstones(Instant.EPOCH, MAX_TOMBSTONES).value();
       }
       List<String> ended = ended(current.table);
-      if (!ended.isEmpty()) {
+      if (!ended.isEmpty() && world.nanoTime() - endsSessionsFrom >= 0) {
         commit(
             current,
             rules.invalidate(current.table, ended, nextIndex(current), world.now().toEpochMilli()),

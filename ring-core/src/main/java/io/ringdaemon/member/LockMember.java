@@ -10,6 +10,7 @@ import io.ringdaemon.lock.LockResult;
 import io.ringdaemon.lock.LockTable;
 import io.ringdaemon.lock.LockTableCodec;
 import io.ringdaemon.lock.LockView;
+import io.ringdaemon.lock.SavedLocks;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.NodeLife;
@@ -59,6 +60,7 @@ public final class LockMember {
       RingMember instances,
       @Nullable Courier courier,
       long maxMemory,
+      SavedLocks saved,
       Metrics metrics,
       Consumer<LockView.Step> listener) {
     this.world = world;
@@ -67,7 +69,15 @@ public final class LockMember {
     Key<LockTable> at = new Key<>(key, LockTableCodec.INSTANCE);
     this.keeper =
         new LockKeeper(
-            world, store, at, self, instances::ring, instances::leadership, courier, maxMemory);
+            world,
+            store,
+            at,
+            self,
+            instances::ring,
+            instances::leadership,
+            courier,
+            maxMemory,
+            saved);
     this.commands =
         instances.commands(
             key, courier, keeper, LockCommandCodec.INSTANCE, LockResult::memory, metrics);

@@ -64,7 +64,8 @@ class LockKeeperInStoreTest {
                       () -> LockNodes.ring(health, time.now()),
                       Optional::empty,
                       null,
-                      1 << 20)));
+                      1 << 20,
+                      SavedLocks.NONE)));
       keeper = started.join();
     }
 

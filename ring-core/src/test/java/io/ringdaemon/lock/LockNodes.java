@@ -6,6 +6,8 @@ import io.ringdaemon.command.Result;
 import io.ringdaemon.election.Leadership;
 import io.ringdaemon.kv.InMemoryKvStore;
 import io.ringdaemon.kv.Key;
+import io.ringdaemon.kv.KvStore;
+import io.ringdaemon.kv.Mergeable;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.InstanceDesc.Origin;
 import io.ringdaemon.model.InstanceState;
@@ -26,7 +28,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * Nodes that keep the locks of a ring in virtual time. A test decides who leads, how healthy the
@@ -58,7 +63,8 @@ final class LockNodes {
     }
     lead(names[0]);
     for (String name : names) {
-      nodes.put(name, new Node(name));
+      nodes.put(name, new Node(name, SavedLocks.NONE));
+      node(name).meetPeer();
     }
   }
 
@@ -77,6 +83,30 @@ final class LockNodes {
   /** The node's instance is removed from the ring. */
   void forget(String name) {
     health.remove(name);
+  }
+
+  /** Replaces a node by one that has only what is on its disk, and has met no peer yet. */
+  Node restart(String name, SavedLocks saved) {
+    node(name).stop();
+    nodes.put(name, new Node(name, saved));
+    return node(name);
+  }
+
+  private record Uncontacted(KvStore store, CompletionStage<Void> firstContact) implements KvStore {
+    @Override
+    public <V extends Mergeable<V>> V get(Key<V> key) {
+      return store.get(key);
+    }
+
+    @Override
+    public <V extends Mergeable<V>> CompletionStage<V> cas(Key<V> key, UnaryOperator<V> update) {
+      return store.cas(key, update);
+    }
+
+    @Override
+    public <V extends Mergeable<V>> Watch watch(Key<V> key, Consumer<V> watcher) {
+      return store.watch(key, watcher);
+    }
   }
 
   Node node(String name) {
@@ -117,23 +147,25 @@ final class LockNodes {
     final Map<String, Receiver> receivers = new HashMap<>();
     private final String name;
     private final InMemoryKvStore store = new InMemoryKvStore(loop.world());
+    private final CompletableFuture<Void> contact = new CompletableFuture<>();
     private LockKeeper keeper;
     private int requests;
 
-    private Node(String name) {
+    private Node(String name, SavedLocks saved) {
       this.name = name;
       loop.enter(
           () ->
               keeper =
                   new LockKeeper(
                       loop.world(),
-                      store,
+                      new Uncontacted(store, contact),
                       KEY,
                       new NodeLife(name, 1),
                       LockNodes.this::ring,
                       this::leadership,
                       this,
-                      1 << 20));
+                      1 << 20,
+                      saved));
     }
 
     private Optional<Leadership> leadership() {
@@ -147,6 +179,14 @@ final class LockNodes {
               name,
               nanos -> true,
               Optional.empty()));
+    }
+
+    void meetPeer() {
+      loop.enter(() -> contact.complete(null));
+    }
+
+    boolean loaded() {
+      return keeper.loaded().toCompletableFuture().isDone();
     }
 
     LockTable table() {

@@ -10,6 +10,7 @@ import io.ringdaemon.lifecycle.LifecyclerConfig;
 import io.ringdaemon.lifecycle.TokenStore;
 import io.ringdaemon.lock.LockTableCodec;
 import io.ringdaemon.lock.LockView;
+import io.ringdaemon.lock.SavedLocks;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.model.RingCodec;
 import io.ringdaemon.node.Courier;
@@ -123,7 +124,16 @@ final class TestMembers {
                   event -> {}));
       locks =
           new LockMember(
-              loop.world(), store, "locks", self, member, this, 1 << 20, Metrics.noop(), seen::add);
+              loop.world(),
+              store,
+              "locks",
+              self,
+              member,
+              this,
+              1 << 20,
+              SavedLocks.NONE,
+              Metrics.noop(),
+              seen::add);
       partitions =
           new PartitionMember(
               loop.world(),

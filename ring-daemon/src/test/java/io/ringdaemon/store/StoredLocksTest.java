@@ -8,6 +8,7 @@ import io.ringdaemon.lock.LockClients;
 import io.ringdaemon.lock.LockKeeper;
 import io.ringdaemon.lock.LockTable;
 import io.ringdaemon.lock.LockTableCodec;
+import io.ringdaemon.lock.SavedLocks;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.ring.Ring;
@@ -104,7 +105,8 @@ class StoredLocksTest {
                       () -> nobody,
                       Optional::empty,
                       null,
-                      1 << 20));
+                      1 << 20,
+                      SavedLocks.NONE));
     }
   }
 

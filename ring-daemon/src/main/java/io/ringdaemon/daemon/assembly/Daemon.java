@@ -227,6 +227,7 @@ public final class Daemon implements Service {
               + refusedReload
               + ". Correct it and reload again.");
     }
+    locks.flatMap(LockRuntime::alert).ifPresent(alerts::add);
     if (!hiddenRings.isEmpty()) {
       alerts.add(hiddenRings);
     }

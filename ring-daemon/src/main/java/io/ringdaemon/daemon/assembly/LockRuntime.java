@@ -5,13 +5,16 @@ import io.ringdaemon.daemon.config.KvStoreConfig.Store;
 import io.ringdaemon.lock.LockCommand;
 import io.ringdaemon.lock.LockResult;
 import io.ringdaemon.lock.LockView;
+import io.ringdaemon.lock.SavedLocks;
 import io.ringdaemon.member.LockMember;
 import io.ringdaemon.member.RingMember;
 import io.ringdaemon.node.Courier;
 import io.ringdaemon.web.LockService;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LockRuntime implements LockService {
   private static final String KEY = "/locks";
-  private static final long MAX_MEMORY = 32 << 20;
+  private static final long MAX_MEMORY = Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 16);
 
   private final NodeContext node;
   private final RingStore store;
@@ -29,7 +32,22 @@ final class LockRuntime implements LockService {
   private final LockPolls polls;
   private final CompletionStage<Void> loaded;
 
-  LockRuntime(NodeContext node, RingStore store, RingMember instances) {
+  private final LockFile file;
+  private boolean saves; // not before the saved locks are restored
+
+  /** Reads the saved locks, so not on the loop. The result creates the runtime on the loop. */
+  static Function<RingMember, LockRuntime> prepare(NodeContext node, RingStore store) {
+    LockFile file = new LockFile(node.world(), node.dataDir(), store.ring());
+    SavedLocks saved =
+        gossips(store)
+            ? file.load(node.config().memberlist().tombstoneRetention(), 2 * MAX_MEMORY)
+            : SavedLocks.NONE;
+    return instances -> new LockRuntime(node, store, instances, file, saved);
+  }
+
+  private LockRuntime(
+      NodeContext node, RingStore store, RingMember instances, LockFile file, SavedLocks saved) {
+    this.file = file;
     this.node = node;
     this.store = store;
     // Elsewhere the store itself puts changes in a row.
@@ -44,9 +62,20 @@ final class LockRuntime implements LockService {
             node.self(),
             instances,
             courier,
-            Math.min(MAX_MEMORY, Runtime.getRuntime().maxMemory() / 16),
+            MAX_MEMORY,
+            saved,
             node.metrics(),
-            polls::changed);
+            step -> {
+              polls.changed(step);
+              save();
+            });
+    member
+        .loaded()
+        .thenRun(
+            () -> {
+              saves = gossips(store);
+              save();
+            });
     this.loaded = node.offLoop(member.loaded());
     node.metrics()
         .gauge(
@@ -67,6 +96,22 @@ final class LockRuntime implements LockService {
   /** On the loop. */
   void stop() {
     member.stop();
+    file.stop();
+  }
+
+  private void save() {
+    if (saves) {
+      file.save(view().table());
+    }
+  }
+
+  Optional<String> alert() {
+    return file.failure()
+        .map(
+            why ->
+                "Locks can't be saved: "
+                    + why
+                    + ". They are lost if all daemons stop. Fix data_dir.");
   }
 
   @Override

@@ -165,6 +165,8 @@ public final class Startup {
           parts.add(it, running -> awaitBriefly(running.stop()));
           join(it.listen());
         });
+    Optional<String> lockRing = first.lockRing().filter(any -> first.locks().enabled());
+    var locks = lockRing.map(places::get).map(place -> LockRuntime.prepare(node, place));
     Daemon daemon =
         onLoop(
             loop,
@@ -179,11 +181,13 @@ public final class Startup {
                       rings,
                       partitionRings,
                       ha,
-                      locks(node, places, rings),
+                      lockRing
+                          .map(rings::get)
+                          .flatMap(ring -> locks.map(it -> it.apply(ring.member()))),
                       credentials,
                       loop,
                       parts);
-              parts.add(made, it -> loop.execute(it::stopRings));
+              parts.add(made, it -> awaitBriefly(CompletableFuture.runAsync(it::stopRings, loop)));
               if (first.discoverRings()) {
                 gossip.ifPresent(
                     it ->
@@ -279,20 +283,6 @@ public final class Startup {
     return rings;
   }
 
-  /** On the loop. */
-  private static Optional<LockRuntime> locks(
-      NodeContext node, Map<String, RingStore> places, Map<String, RingRuntime> rings) {
-    return node.config()
-        .lockRing()
-        .filter(any -> node.config().locks().enabled())
-        .map(
-            name ->
-                new LockRuntime(
-                    node,
-                    Objects.requireNonNull(places.get(name)),
-                    Objects.requireNonNull(rings.get(name)).member()));
-  }
-
   /** Each client that waits for a lock has a connection. */
   private static HttpLimits limits(DaemonConfig config) {
     return config.locks().enabled()
@@ -332,14 +322,22 @@ public final class Startup {
 
   /** Browsers load the page again by themselves. */
   private static Response starting(Request early) {
-    if (early.path().startsWith("/v1/")) { // Consul's clients try again only after this status
-      return Response.text(500, LockKeeper.NO_LEADER);
-    }
+
     String detail = "this daemon is starting";
     return (early.accepts("text/html")
             ? Response.html(503, BarePage.render("Starting", detail)).with("Refresh", "1")
             : Response.problem(503, detail))
         .with("Retry-After", "1");
+  }
+
+  /** Consul's clients expect to wait, and try again only after status 500, some without a pause. */
+  private static CompletionStage<Response> onceStarted(
+      CompletableFuture<HttpHandler> routes, Request early) {
+    return routes
+        .copy()
+        .completeOnTimeout(
+            late -> Response.text(500, LockKeeper.NO_LEADER).now(), 7, TimeUnit.SECONDS)
+        .thenCompose(handler -> handler.handle(early));
   }
 
   /** The routes, once they are there; until then only {@code /live} is answered. */
@@ -350,7 +348,9 @@ public final class Startup {
     return new HttpHandler() {
       @Override
       public CompletionStage<Response> handle(Request request) {
-        return routes.getNow(starting).handle(request);
+        return !routes.isDone() && request.path().startsWith("/v1/")
+            ? onceStarted(routes, request)
+            : routes.getNow(starting).handle(request);
       }
 
       @Override

@@ -15,7 +15,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -65,7 +67,7 @@ public final class DataDir implements AutoCloseable {
   private final Map<Path, Write> waiting = new HashMap<>();
 
   private static final class Write {
-    private Supplier<String> text = () -> "";
+    private Supplier<byte[]> content = () -> new byte[0];
     private CompletionStage<Void> done = CompletableFuture.completedFuture(null);
   }
 
@@ -135,6 +137,11 @@ public final class DataDir implements AutoCloseable {
    * of an earlier write that has not begun; both then complete together.
    */
   public CompletionStage<Void> write(Path file, Supplier<String> text) {
+    return writeBytes(file, () -> text.get().getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** The same as {@link #write}, for a file that isn't text. */
+  public CompletionStage<Void> writeBytes(Path file, Supplier<byte[]> content) {
     synchronized (waiting) {
       Write write = waiting.get(file);
       if (write == null) {
@@ -142,9 +149,14 @@ public final class DataDir implements AutoCloseable {
         waiting.put(file, write);
         write.done = onDisk(() -> writeLatest(file)).thenAccept(done -> {});
       }
-      write.text = text;
+      write.content = content;
       return write.done;
     }
+  }
+
+  /** Sets the modification time of a file, after the writes that are waiting. */
+  public CompletionStage<?> touch(Path file, Instant time) {
+    return onDisk(() -> Optional.of(Files.setLastModifiedTime(file, FileTime.from(time))));
   }
 
   private Optional<String> writeLatest(Path file) throws IOException {
@@ -153,7 +165,7 @@ public final class DataDir implements AutoCloseable {
       write = waiting.remove(file);
     }
     if (write != null) {
-      writeNow(file, write.text.get());
+      writeNow(file, write.content.get());
     }
     return Optional.empty();
   }
@@ -174,11 +186,15 @@ public final class DataDir implements AutoCloseable {
   }
 
   void writeNow(Path file, String text) throws IOException {
+    writeNow(file, text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  private void writeNow(Path file, byte[] content) throws IOException {
     Path beside = file.resolveSibling(file.getFileName() + ".tmp");
     Files.deleteIfExists(
         beside); // of a write that a crash cut off, or a link that somebody put there
     try (FileChannel out = FileChannel.open(beside, CREATE_NEW, FILE_MODE)) {
-      ByteBuffer bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
+      ByteBuffer bytes = ByteBuffer.wrap(content);
       while (bytes.hasRemaining()) {
         out.write(bytes);
       }
@@ -209,7 +225,7 @@ public final class DataDir implements AutoCloseable {
   }
 
   /** What went wrong with a file, in words: Java's own messages are often only the file's name. */
-  static String text(Exception failure) {
+  public static String text(Exception failure) {
     String kind =
         failure
             .getClass()

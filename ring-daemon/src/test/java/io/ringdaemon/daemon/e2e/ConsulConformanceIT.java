@@ -161,6 +161,9 @@ class ConsulConformanceIT {
       GET /v1/catalog/datacenters
       GET /v1/health/service/none
       GET /v1/catalog/service/none
+      GET /v1/health/checks/consul
+      GET /v1/health/state/critical
+      GET /v1/event/list
       """;
 
   private static final Pattern REQUEST =
@@ -191,7 +194,33 @@ class ConsulConformanceIT {
           .contains("\"Key\":\"service/worker/leader\"")
           .endsWith("truetrue");
       checkWatches(cluster, daemon);
+      checkRestart(cluster, daemon);
     }
+  }
+
+  /** The first answer after a restart of all daemons has every key, as it was. */
+  private void checkRestart(Cluster cluster, DaemonProcess daemon) throws Exception {
+    String all = "/v1/kv/?recurse";
+    run(
+        """
+        session=$(curl -sf -X PUT 127.0.0.1:7980/v1/session/create | cut -d '"' -f 4)
+        curl -sf -X PUT 127.0.0.1:7980/v1/kv/held?acquire=$session
+        """,
+        daemon);
+    String before = daemon.page(all);
+    assertThat(before).contains("\"Session\"");
+    daemon.terminate();
+    daemon.end();
+    daemon.start();
+    cluster.until(
+        Duration.ofMinutes(2),
+        "it answers",
+        () -> {
+          int status = daemon.status(all);
+          assertThat(status).isIn(0, 200, 500);
+          return status == 200;
+        });
+    assertThat(daemon.page(all)).isEqualTo(before);
   }
 
   /** {@code consul watch} asks again at once if an answer doesn't wait for a change. */
@@ -205,6 +234,9 @@ class ConsulConformanceIT {
               "nodes",
               "services",
               "service -service=consul",
+              "checks",
+              "checks -service=consul",
+              "event",
               "key -key=a",
               "keyprefix -prefix=a")) {
         List<String> command = new ArrayList<>(List.of(ConsulServer.program(), "watch"));
@@ -224,6 +256,9 @@ class ConsulConformanceIT {
           Duration.ofSeconds(2),
           "they wait",
           () -> daemon.metric(requests) < earlier + 5 * watches.size());
+      for (int i = 0; i < watches.size(); i++) {
+        assertThat(folder.resolve("watch-" + i)).as("errors").isEmptyFile();
+      }
     } finally {
       watches.forEach(Process::destroyForcibly);
     }

@@ -12,6 +12,7 @@ import io.ringdaemon.lifecycle.Lifecycler;
 import io.ringdaemon.lifecycle.LifecyclerConfig;
 import io.ringdaemon.lifecycle.Phase;
 import io.ringdaemon.lock.LockTableCodec;
+import io.ringdaemon.lock.SavedLocks;
 import io.ringdaemon.member.LockMember;
 import io.ringdaemon.member.PartitionMember;
 import io.ringdaemon.member.RingMember;
@@ -179,6 +180,7 @@ public final class SimNode {
         member,
         store.courier(),
         16 << 20,
+        SavedLocks.NONE,
         gauges,
         changed -> {});
   }
