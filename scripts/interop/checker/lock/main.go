@@ -1,6 +1,6 @@
 // Competes for a lock or a semaphore of Consul's API library, and prints a line for each change: "held" and "lost".
 //
-//	lock lock|semaphore HOST:PORT KEY
+//	lock lock|semaphore HOST:PORT KEY [TTL]
 package main
 
 import (
@@ -11,7 +11,7 @@ import (
 	"github.com/hashicorp/consul/api"
 )
 
-const ttl = "10s" // the shortest
+var ttl = "10s" // the shortest
 
 type locker interface {
 	Lock(stop <-chan struct{}) (<-chan struct{}, error)
@@ -26,14 +26,17 @@ func (s semaphore) Unlock() error                                      { return 
 func contender(client *api.Client, kind, key string) (locker, error) {
 	if kind == "semaphore" {
 		s, err := client.SemaphoreOpts(&api.SemaphoreOptions{
-			Prefix: key, Limit: 2, SessionTTL: ttl, MonitorRetries: 5, MonitorRetryTime: time.Second})
+			Prefix: key, Limit: 2, SessionTTL: ttl, MonitorRetries: 30, MonitorRetryTime: time.Second})
 		return semaphore{s}, err
 	}
 	return client.LockOpts(&api.LockOptions{
-		Key: key, SessionTTL: ttl, LockDelay: time.Second, MonitorRetries: 5, MonitorRetryTime: time.Second})
+		Key: key, SessionTTL: ttl, LockDelay: time.Second, MonitorRetries: 30, MonitorRetryTime: time.Second})
 }
 
 func main() {
+	if len(os.Args) > 4 {
+		ttl = os.Args[4]
+	}
 	client, err := api.NewClient(&api.Config{Address: os.Args[2]})
 	for err == nil {
 		var own locker
