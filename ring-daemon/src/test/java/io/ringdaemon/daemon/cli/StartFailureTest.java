@@ -4,8 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 class StartFailureTest {
   @Test
@@ -22,5 +26,16 @@ class StartFailureTest {
             StartFailure.line(
                 new CompletionException(new UncheckedIOException(new IOException("disk full")))))
         .isEqualTo("Can't start: disk full");
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void aTakenPortIsNamedWithItsProgram() throws IOException {
+    try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      String message =
+          "cannot listen on [::1]:%d (Address already in use)".formatted(taken.getLocalPort());
+      assertThat(StartFailure.line(new IllegalStateException(message)))
+          .endsWith("is used by java (process " + ProcessHandle.current().pid() + ")");
+    }
   }
 }

@@ -688,7 +688,8 @@ public abstract class AbstractMesh implements Mesh {
         + config.bindPort()
         + " ("
         + cause.getMessage()
-        + "): choose a free port and an address of this host with --bind";
+        + "): choose a free port and an address of this host with --bind, or with"
+        + " memberlist.bind_addr and bind_port";
   }
 
   /** Closes the network. The message is for {@link #start}, unless that has completed. */
