@@ -1,7 +1,6 @@
 package io.ringdaemon.daemon.cli;
 
 import io.ringdaemon.daemon.config.ConfigSources;
-import io.ringdaemon.daemon.config.DaemonConfig;
 import io.ringdaemon.daemon.config.ShorthandFlags;
 import io.ringdaemon.daemon.local.LogFormat;
 import io.ringdaemon.gossip.mesh.peers.Seed;
@@ -105,7 +104,7 @@ final class AttachCommand extends CliCommand {
     if (dataDir.isEmpty()) {
       dataDir = temporary();
     }
-    return RunCommand.run(this::resolve, false, LogFormat.TEXT);
+    return RunCommand.run(sources(), false, LogFormat.TEXT);
   }
 
   /**
@@ -143,7 +142,7 @@ final class AttachCommand extends CliCommand {
     return "0.0.0.0";
   }
 
-  private DaemonConfig resolve() {
+  private ConfigSources sources() {
     List<String> all = new ArrayList<>(OBSERVER);
     if (bind.isEmpty()) {
       all.add("memberlist.bind_addr='" + addressTowards(seeds, HostNetwork.SYSTEM) + "'");
@@ -157,6 +156,6 @@ final class AttachCommand extends CliCommand {
     all.addAll(sets);
     ShorthandFlags flags =
         new ShorthandFlags(Optional.empty(), bind, Optional.empty(), seeds, http, dataDir);
-    return new ConfigSources(Optional.empty(), false, all, flags).resolve(System.getenv());
+    return new ConfigSources(Optional.empty(), false, all, flags);
   }
 }

@@ -61,14 +61,14 @@ final class ConfigOptions {
   private Optional<String> dataDir = Optional.empty();
 
   DaemonConfig resolve() {
-    return resolve(List.of());
+    return sources(List.of()).resolve(System.getenv());
   }
 
   /** {@code more} as further {@code --set}. */
-  DaemonConfig resolve(List<String> more) {
+  ConfigSources sources(List<String> more) {
     var all = new ArrayList<>(sets);
     all.addAll(more);
     var flags = new ShorthandFlags(nodeName, bind, advertise, join, http, dataDir);
-    return new ConfigSources(file, expandEnv, all, flags).resolve(System.getenv());
+    return new ConfigSources(file, expandEnv, all, flags);
   }
 }

@@ -59,7 +59,7 @@ final class MigrateCommand extends CliCommand {
     LogSetup.start(LogLevel.ERROR, LogFormat.TEXT, System.err);
     StoreSpec left = StoreSpec.parse(from, "--from");
     StoreSpec right = StoreSpec.parse(to, "--to");
-    DaemonConfig resolved = config.resolve(List.of());
+    DaemonConfig resolved = config.resolve();
     Collection<String> names = rings.isEmpty() ? resolved.rings().keySet() : rings;
     DaemonConfig source = moved(resolved, left, names, "source");
     DaemonConfig target = moved(resolved, right, names, "target");
@@ -76,7 +76,8 @@ final class MigrateCommand extends CliCommand {
   private DaemonConfig moved(
       DaemonConfig resolved, StoreSpec spec, Collection<String> names, String end) {
     String nodeName = "migrate-" + end + "-" + ProcessHandle.current().pid();
-    DaemonConfig moved = config.resolve(spec.sets(resolved, names, nodeName));
+    DaemonConfig moved =
+        config.sources(spec.sets(resolved, names, nodeName)).resolve(System.getenv());
     ConfigCheck.refuseUnstartable(moved);
     return moved;
   }

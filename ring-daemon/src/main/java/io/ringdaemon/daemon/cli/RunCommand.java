@@ -4,7 +4,9 @@ import io.ringdaemon.daemon.assembly.Daemon;
 import io.ringdaemon.daemon.assembly.Startup;
 import io.ringdaemon.daemon.config.ConfigCheck;
 import io.ringdaemon.daemon.config.ConfigException;
+import io.ringdaemon.daemon.config.ConfigSources;
 import io.ringdaemon.daemon.config.DaemonConfig;
+import io.ringdaemon.daemon.config.NewAddress;
 import io.ringdaemon.daemon.local.LogFormat;
 import io.ringdaemon.daemon.local.LogLevel;
 import io.ringdaemon.daemon.local.LogSetup;
@@ -69,14 +71,25 @@ final class RunCommand extends CliCommand {
 
   @Override
   public Integer call() {
-    return run(this::resolve, bootstrap, logFormat);
+    return run(sources(), bootstrap, logFormat);
   }
 
-  /** Runs a daemon until it is told to stop; {@code configuration} is read again for a reload. */
-  static int run(Supplier<DaemonConfig> configuration, boolean bootstrap, LogFormat logFormat) {
-    DaemonConfig resolved = configuration.get();
+  /** Runs a daemon until it is told to stop; {@code sources} are read again for a reload. */
+  static int run(ConfigSources sources, boolean bootstrap, LogFormat logFormat) {
+    DaemonConfig written = sources.resolve(System.getenv());
+    Optional<NewAddress> moved = NewAddress.find(written);
+    Supplier<DaemonConfig> configuration = () -> sources.resolve(System.getenv(), moved);
+    DaemonConfig resolved = moved.isEmpty() ? written : configuration.get();
     ConfigCheck.refuseUnstartable(resolved);
     LogSetup.start(resolved.server().logLevel(), logFormat, System.err);
+    moved.ifPresent(
+        address ->
+            System.getLogger("io.ringdaemon")
+                .log(
+                    System.Logger.Level.WARNING,
+                    "This host no longer has the address {0}; using {1}. Update the configuration.",
+                    address.configured(),
+                    address.actual()));
     var stop = new StopOnSignal();
     stop.watch();
     var reload = new ReloadOnSignal(configuration);
@@ -88,13 +101,13 @@ final class RunCommand extends CliCommand {
     return ExitCode.OK;
   }
 
-  private DaemonConfig resolve() {
+  private ConfigSources sources() {
     List<String> more = new ArrayList<>();
     logLevel.ifPresent(level -> more.add("server.log_level=" + level));
     if (highAvailability) {
       more.add("ha.enabled=true");
     }
-    return config.resolve(more);
+    return config.sources(more);
   }
 
   private static Daemon start(DaemonConfig config, boolean bootstrap) {

@@ -25,10 +25,16 @@ public record ConfigSources(
 
   /** The configuration, or a {@link ConfigException} that says what is wrong with which option. */
   public DaemonConfig resolve(Map<String, String> environment) {
+    return resolve(environment, Optional.empty());
+  }
+
+  /** The same, on a host that may have another address than the configured one. */
+  public DaemonConfig resolve(Map<String, String> environment, Optional<NewAddress> moved) {
     var layers = new ArrayList<Layer>();
     file.ifPresent(path -> layers.add(ConfigFile.read(path, expandEnv, environment)));
     sets.forEach(set -> layers.add(SetOption.parse(set)));
     layers.addAll(flags.layers());
+    moved.ifPresent(address -> layers.addAll(address.layers(ConfigTree.bind(layers))));
     DaemonConfig config = ConfigTree.bind(layers);
     return config.nodeName().isEmpty() ? config.withNodeName(HostName.read()) : config;
   }
