@@ -6,7 +6,7 @@
     ring.wait(10)
     print(ring.owner("user-17").address)
 
-One file, standard library only, Python 3.8 or newer. Copy it into your project.
+One file, standard library only, Python 3.8 or newer. Install it with pip, or copy it into your project.
 docs/clients.md describes the protocol and the rules.
 """
 
