@@ -28,9 +28,12 @@ spec:
           args: [attach, --auto-forget=distributor, "dns+mimir-gossip-ring:7946"]
           ports:
             - {name: gossip, containerPort: 7945}
+          startupProbe:
+            tcpSocket: {port: gossip}
+            periodSeconds: 5
+            failureThreshold: 60
           livenessProbe:
             tcpSocket: {port: gossip}
-            initialDelaySeconds: 30
           resources:
             requests: {cpu: 50m, memory: 160Mi}
             limits: {memory: 320Mi}

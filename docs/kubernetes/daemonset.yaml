@@ -2,63 +2,76 @@
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: ring-daemon
-  labels: {app.kubernetes.io/name: ring-daemon}
+  name: ring-daemon-node
+  labels: {app.kubernetes.io/name: ring-daemon-node}
 data:
   ring-daemon.yaml: |
     server:
       http_listen_address: 0.0.0.0
       auth_file: /etc/ring-daemon/secret/http.auth
     memberlist:
+      cluster_label: ring-daemon-node
       bind_addr: 0.0.0.0
-      join_members: ["ring-daemon-peers:7946"]
+      join_members: ["ring-daemon-node-peers:7946"]
       encryption_keys_file: /etc/ring-daemon/secret/gossip.keys
     rings:
       default:
         unregister_on_shutdown: false
-        leader_election: {min_visible: 2}
+        auto_forget: {after: 90s} # nodes that an autoscaler removes, before RingMembersUnhealthy fires
+        # For one leader during a partition, set this to more than half of your nodes, here for 4 or 5:
+        # leader_election: {min_visible: 3}
 ---
 # The name of this service has the addresses of all pods. Pods must find each other before they are ready.
 apiVersion: v1
 kind: Service
 metadata:
-  name: ring-daemon-peers
-  labels: {app.kubernetes.io/name: ring-daemon}
+  name: ring-daemon-node-peers
+  labels: {app.kubernetes.io/name: ring-daemon-node}
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
-  selector: {app.kubernetes.io/name: ring-daemon}
+  selector: {app.kubernetes.io/name: ring-daemon-node}
   ports:
     - {name: gossip, port: 7946}
 ---
-# Applications reach the daemon of their own node at http://ring-daemon:7980.
+# Applications reach the daemon of their own node at http://ring-daemon-node:7980.
 apiVersion: v1
 kind: Service
 metadata:
-  name: ring-daemon
-  labels: {app.kubernetes.io/name: ring-daemon}
+  name: ring-daemon-node
+  labels: {app.kubernetes.io/name: ring-daemon-node}
 spec:
   internalTrafficPolicy: Local
-  selector: {app.kubernetes.io/name: ring-daemon}
+  selector: {app.kubernetes.io/name: ring-daemon-node}
   ports:
     - {name: http, port: 7980}
+---
+apiVersion: scheduling.k8s.io/v1
+kind: PriorityClass
+metadata:
+  name: ring-daemon-node
+value: 1000000
+description: Above the applications that ask the daemon on their node.
 ---
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:
-  name: ring-daemon
-  labels: {app.kubernetes.io/name: ring-daemon}
+  name: ring-daemon-node
+  labels: {app.kubernetes.io/name: ring-daemon-node}
 spec:
   selector:
-    matchLabels: {app.kubernetes.io/name: ring-daemon}
+    matchLabels: {app.kubernetes.io/name: ring-daemon-node}
   updateStrategy:
     rollingUpdate: {maxUnavailable: 1}
   template:
     metadata:
-      labels: {app.kubernetes.io/name: ring-daemon}
+      labels: {app.kubernetes.io/name: ring-daemon-node}
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
+      priorityClassName: ring-daemon-node
+      tolerations:
+        - operator: Exists
       terminationGracePeriodSeconds: 30
       securityContext:
         runAsNonRoot: true
@@ -81,15 +94,22 @@ spec:
           ports:
             - {name: http, containerPort: 7980}
             - {name: gossip, containerPort: 7946}
+          startupProbe:
+            httpGet: {path: /live, port: http}
+            periodSeconds: 5
+            timeoutSeconds: 5
+            failureThreshold: 60
           livenessProbe:
             httpGet: {path: /live, port: http}
-            initialDelaySeconds: 10
-            periodSeconds: 5
-            timeoutSeconds: 2
+            periodSeconds: 10
+            timeoutSeconds: 5
           readinessProbe:
             httpGet: {path: /ready, port: http}
             periodSeconds: 2
             timeoutSeconds: 2
+          lifecycle:
+            preStop:
+              exec: {command: [sleep, "5"]}
           resources:
             requests: {cpu: 50m, memory: 160Mi}
             limits: {memory: 320Mi}
@@ -104,7 +124,7 @@ spec:
             - {name: tmp, mountPath: /tmp}
       volumes:
         - name: config
-          configMap: {name: ring-daemon}
+          configMap: {name: ring-daemon-node}
         - name: secret
           secret: {secretName: ring-daemon, defaultMode: 0440}
         - name: data

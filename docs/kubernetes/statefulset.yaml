@@ -16,7 +16,7 @@ data:
     rings:
       default:
         unregister_on_shutdown: false
-        leader_election: {min_visible: 2}
+        leader_election: {min_visible: 2} # more than half of the replicas
 ---
 # The name of this service has the addresses of all pods. Pods must find each other before they are ready.
 apiVersion: v1
@@ -88,15 +88,22 @@ spec:
           ports:
             - {name: http, containerPort: 7980}
             - {name: gossip, containerPort: 7946}
+          startupProbe:
+            httpGet: {path: /live, port: http}
+            periodSeconds: 5
+            timeoutSeconds: 5
+            failureThreshold: 60
           livenessProbe:
             httpGet: {path: /live, port: http}
-            initialDelaySeconds: 10
-            periodSeconds: 5
-            timeoutSeconds: 2
+            periodSeconds: 10
+            timeoutSeconds: 5
           readinessProbe:
             httpGet: {path: /ready, port: http}
             periodSeconds: 2
             timeoutSeconds: 2
+          lifecycle:
+            preStop:
+              exec: {command: [sleep, "5"]}
           resources:
             requests: {cpu: 50m, memory: 160Mi}
             limits: {memory: 320Mi}
