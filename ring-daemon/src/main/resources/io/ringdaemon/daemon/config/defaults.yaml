@@ -335,7 +335,7 @@ rings:
 
       # Hooks to run in order when this node's instance becomes the leader, at most 16. Each is a command or a webhook.
       #   name: ""         # Shown in logs and events, at most 64 characters. Empty: the program, or the host of the webhook.
-      #   command: []      # Program and arguments, for example [/usr/local/sbin/take-address, 10.0.0.9/24].
+      #   command: []      # Program and arguments, for example [touch, /var/lib/ring-daemon/leader].
       #   webhook: ""      # URL that is sent a JSON object by POST.
       #   timeout: 10s     # How long one attempt may take, 100ms to 10m.
       #   retries: 3       # How often a failed webhook is tried again, 0 to 10.
