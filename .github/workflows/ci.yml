@@ -1,0 +1,70 @@
+name: CI
+
+on:
+  pull_request:
+  push:
+    branches: [main]
+    tags: ["v*"]
+
+permissions:
+  contents: read
+
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    container:
+      image: debian:12
+      options: --privileged --init # tests make network namespaces and mounts
+    steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git maven openjdk-17-jdk-headless
+      - uses: actions/checkout@v4
+        with: {fetch-depth: 0} # version 1 is built from the history
+      - uses: actions/setup-java@v4
+        with: {distribution: temurin, java-version: 25}
+      - uses: actions/setup-go@v5
+        with: {go-version: "1.26", check-latest: true, cache: false}
+      - run: |
+          ln -s "$JAVA_HOME" /usr/lib/jvm/temurin-25
+          git config --global --add safe.directory '*'
+          .ci/run
+
+  build:
+    if: github.ref_type == 'tag'
+    needs: test
+    strategy:
+      matrix:
+        runner: [ubuntu-24.04, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.runner }}
+    container:
+      image: debian:12
+      options: --privileged # the image's archive of classes is made in a mount namespace
+    steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends binutils ca-certificates git maven openjdk-17-jdk-headless python3-venv
+      - uses: actions/checkout@v4
+        with: {fetch-depth: 0}
+      - run: |
+          git config --global --add safe.directory '*'
+          scripts/release "$GITHUB_REF_NAME"
+          mv target/release/* files
+      - uses: actions/upload-artifact@v4
+        with:
+          name: ${{ matrix.runner }}
+          path: files
+
+  publish:
+    needs: build
+    runs-on: ubuntu-24.04
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/download-artifact@v4
+      - working-directory: ubuntu-24.04
+        env:
+          GH_TOKEN: ${{ github.token }}
+          GH_REPO: ${{ github.repository }}
+        run: |
+          cp ../ubuntu-24.04-arm/*-linux-* .
+          grep -e -linux- ../ubuntu-24.04-arm/SHA256SUMS >>SHA256SUMS
+          sha256sum -c SHA256SUMS
+          gh release create "$GITHUB_REF_NAME" --verify-tag --notes-file RELEASE-NOTES.txt ./*
