@@ -121,7 +121,7 @@
 
   <subpackage name="lock">
     <allow pkg="io.ringdaemon.lock"/>
-    <allow pkg="io.ringdaemon.(time|node|kv|ring|election|command)" regex="true"/>
+    <allow pkg="io.ringdaemon.(metrics|time|node|kv|ring|election|command|member)" regex="true"/>
     <allow class="com.google.protobuf.ByteString"/>
     <file name=".*Codec" regex="true">
       <allow pkg="com.google.protobuf"/>
@@ -130,7 +130,7 @@
   </subpackage>
 
   <subpackage name="member">
-    <allow pkg="io.ringdaemon.(metrics|time|node|kv|token|model|ring|partition|lifecycle|election|command|change|lock)" regex="true"/>
+    <allow pkg="io.ringdaemon.(metrics|time|node|kv|token|model|ring|partition|lifecycle|election|command|change)" regex="true"/>
   </subpackage>
 
   <!-- ring-gossip: Replica is pure; the meshes and the wire see Netty; only .mesh.scalecube sees scalecube. -->
@@ -231,9 +231,13 @@
 
   <!-- ring-web: Netty ends at .http. -->
   <subpackage name="web">
-    <allow pkg="io.ringdaemon.(text|metrics|time|node|kv|token|model|ring|shard|partition|lifecycle|election|command|change|lock|hatracker)" regex="true"/>
+    <allow pkg="io.ringdaemon.(text|metrics|time|node|kv|token|model|ring|shard|partition|lifecycle|election|command|change)" regex="true"/>
     <allow pkg="java.io"/>
     <allow class="java.net.URI"/>
+    <file name="Feature">
+      <allow class="io.ringdaemon.web.http.Router"/>
+      <allow pkg="io.prometheus"/>
+    </file>
     <subpackage name="http">
       <allow pkg="io.netty"/>
       <allow pkg="java.net"/>
@@ -245,11 +249,6 @@
       <allow pkg="io.ringdaemon.web"/>
       <allow pkg="gg.jte"/>
       <allow pkg="org.commonmark"/>
-    </subpackage>
-    <subpackage name="consul">
-      <allow pkg="io.ringdaemon.web"/>
-      <allow pkg="tools.jackson"/>
-      <allow class="com.google.protobuf.ByteString"/>
     </subpackage>
     <subpackage name="api">
       <allow pkg="io.ringdaemon.web"/>
@@ -285,18 +284,39 @@
     </subpackage>
   </subpackage>
 
+  <!-- A feature may use the daemon and its own rules, but no other feature. Only Startup, DaemonConfig and Main name features. -->
+  <subpackage name="feature">
+    <disallow pkg="io.ringdaemon.(feature|lock|hatracker|proto)" regex="true"/>
+    <allow pkg="(java|io.ringdaemon|io.prometheus|tools.jackson|picocli)" regex="true"/>
+    <subpackage name="locks">
+      <allow pkg="io.ringdaemon.lock"/>
+      <allow class="com.google.protobuf.ByteString"/>
+    </subpackage>
+    <subpackage name="pairs">
+      <allow pkg="io.ringdaemon.(feature.pairs|hatracker)" regex="true"/>
+      <allow pkg="io.netty"/>
+      <allow pkg="javax.net.ssl"/>
+    </subpackage>
+  </subpackage>
+
   <subpackage name="daemon">
+    <disallow pkg="io.ringdaemon.(feature|lock|hatracker|proto)" regex="true"/>
     <allow pkg="io.ringdaemon"/>
-    <disallow pkg="io.ringdaemon.proto"/>
     <allow pkg="java"/>
     <subpackage name="config">
       <allow pkg="tools.jackson"/>
       <allow pkg="com.fasterxml.jackson.annotation"/>
+      <file name="DaemonConfig">
+        <allow pkg="io.ringdaemon.feature"/>
+      </file>
     </subpackage>
     <subpackage name="cli">
       <allow pkg="picocli"/>
       <allow pkg="tools.jackson"/>
       <allow pkg="javax.net.ssl"/>
+      <file name="Main">
+        <allow pkg="io.ringdaemon.feature"/>
+      </file>
     </subpackage>
     <subpackage name="hooks">
       <allow pkg="tools.jackson"/>
@@ -306,13 +326,12 @@
       <allow pkg="tools.jackson"/>
       <allow pkg="com.fasterxml.jackson.annotation"/>
     </subpackage>
-    <subpackage name="ha">
-      <allow pkg="io.netty"/>
-      <allow pkg="javax.net.ssl"/>
-    </subpackage>
     <subpackage name="assembly">
       <allow pkg="io.netty.channel"/>
       <allow class="io.netty.handler.ssl.SslContext"/>
+      <file name="Startup">
+        <allow pkg="io.ringdaemon.(feature|lock|hatracker)" regex="true"/>
+      </file>
     </subpackage>
   </subpackage>
 </import-control>

@@ -1,12 +1,13 @@
-@import io.ringdaemon.web.page.Finding
+@import io.ringdaemon.web.Finding
 @import io.ringdaemon.web.page.RingPage
+@import io.ringdaemon.web.page.Wording
 @param RingPage page
 @param Finding finding
 @if(page.mayChange() && finding.forget().size() == 1)
 <form method="post" action="${page.action()}" class="act">
 <input type="hidden" name="expect" value="down">
 <input type="hidden" name="from" value="page">
-<button class="danger" name="forget" value="${finding.forget().get(0)}">Forget <bdi>${finding.names()}</bdi></button>
+<button class="danger" name="forget" value="${finding.forget().get(0)}">Forget <bdi>${Wording.names(finding.forget())}</bdi></button>
 <span>${finding.todo()}</span>
 </form>
 @elseif(page.mayChange() && finding.forget().size() > 1)

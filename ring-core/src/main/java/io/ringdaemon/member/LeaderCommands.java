@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Passes commands to a ring's leader. Where nodes can't send messages to each other, this node
  * executes them, and the store keeps concurrent changes apart. Confined to the loop.
  */
-final class LeaderCommands<C extends Command, T> {
+public final class LeaderCommands<C extends Command, T> {
   private static final int MOST_RESULTS = 1_000;
 
   private final World world;
@@ -54,7 +54,8 @@ final class LeaderCommands<C extends Command, T> {
    * @param baseVersions versions of the value that the command may be applied to; empty for any
    * @param actor user or client that requested it, for the journal
    */
-  CompletionStage<Result<T>> submit(C command, String id, List<String> baseVersions, String actor) {
+  public CompletionStage<Result<T>> submit(
+      C command, String id, List<String> baseVersions, String actor) {
     assert world.loop().inside() : "outside the loop";
     long epoch = leadership.get().map(Leadership::epoch).orElse(0L);
     Request<C> request =
@@ -91,12 +92,12 @@ final class LeaderCommands<C extends Command, T> {
   }
 
   /** An id for a command that is sent again if nobody answers. */
-  String newId() {
+  public String newId() {
     HexFormat hex = HexFormat.of();
     return hex.toHexDigits(world.chance().nextLong()) + hex.toHexDigits(world.chance().nextLong());
   }
 
-  void stop() {
+  public void stop() {
     if (forwarder != null) {
       forwarder.stop();
     }

@@ -248,7 +248,7 @@ public final class RingMember {
    * @param courier null if nodes can't send messages to each other
    * @param memory returns the approximate memory that an effect takes
    */
-  <C extends Command, T> LeaderCommands<C, T> commands(
+  public <C extends Command, T> LeaderCommands<C, T> commands(
       String key,
       @Nullable Courier courier,
       CommandForwarder.Executor<C, T> executor,

@@ -8,6 +8,7 @@ import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.Mergeable;
 import io.ringdaemon.lifecycle.LifecyclerConfig;
 import io.ringdaemon.lifecycle.TokenStore;
+import io.ringdaemon.lock.LockMember;
 import io.ringdaemon.lock.LockTableCodec;
 import io.ringdaemon.lock.LockView;
 import io.ringdaemon.lock.SavedLocks;

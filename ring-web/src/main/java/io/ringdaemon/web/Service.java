@@ -1,6 +1,6 @@
 package io.ringdaemon.web;
 
-import java.util.Optional;
+import java.util.List;
 
 /**
  * The functions of a daemon that HTTP handlers use. A handler that needs only one part depends only
@@ -9,9 +9,7 @@ import java.util.Optional;
  * <p><b>Threading:</b> any thread; nothing blocks. Stages never complete on the daemon's loop, so
  * callbacks may build responses.
  */
-public interface Service extends DaemonState, Changes, Leases, MeshService, HaPairs {
-  /** Sessions and locks; empty if they aren't enabled. Always the same object. */
-  default Optional<LockService> locks() {
-    return Optional.empty();
-  }
+public interface Service extends DaemonState, Changes, Leases, MeshService {
+  /** The features that run. */
+  List<Feature> features();
 }

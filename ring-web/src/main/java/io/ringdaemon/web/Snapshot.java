@@ -11,16 +11,19 @@ import java.util.Optional;
  * @param partitionRings in the order of the configuration
  * @param members this node first, then its peers by name, including those that are dead or have
  *     left
- * @param ha whether this node elects Prometheus replicas
- * @param locks whether this node serves locks
+ * @param features those that have something to show
  */
 public record Snapshot(
     NodeStatus node,
     List<RingStatus> rings,
     List<PartitionRingStatus> partitionRings,
     List<MemberStatus> members,
-    boolean ha,
-    boolean locks) {
+    List<Feature.Summary> features) {
+
+  public List<Finding> featureProblems() {
+    return features.stream().flatMap(feature -> feature.problems().stream()).toList();
+  }
+
   public Optional<RingStatus> ring(String name) {
     return rings.stream().filter(ring -> ring.name().equals(name)).findFirst();
   }

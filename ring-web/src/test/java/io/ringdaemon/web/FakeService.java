@@ -7,7 +7,6 @@ import io.ringdaemon.command.Result;
 import io.ringdaemon.election.LeaderRecord;
 import io.ringdaemon.election.Leadership;
 import io.ringdaemon.election.WorkLease;
-import io.ringdaemon.hatracker.ClusterId;
 import io.ringdaemon.model.RingDesc;
 import io.ringdaemon.partition.PartitionRing;
 import io.ringdaemon.partition.PartitionRingDesc;
@@ -66,7 +65,7 @@ public final class FakeService implements Service {
   public Optional<String> silentNode = Optional.empty();
 
   public boolean left;
-  public Optional<LockService> locks = Optional.empty();
+  private final List<Feature> features = new ArrayList<>();
   public String configuration = "node_name: ring-1\n";
 
   /** Puts {@code view} in, without an election. */
@@ -100,8 +99,13 @@ public final class FakeService implements Service {
   }
 
   @Override
-  public Optional<LockService> locks() {
-    return locks;
+  public List<Feature> features() {
+    return features;
+  }
+
+  public FakeService with(Feature feature) {
+    features.add(feature);
+    return this;
   }
 
   /** Changes of that ring are refused. */
@@ -178,8 +182,7 @@ public final class FakeService implements Service {
         rings(),
         List.copyOf(partitionRings.values()),
         members,
-        ha.isPresent(),
-        locks.isPresent());
+        features.stream().flatMap(feature -> feature.summary().stream()).toList());
   }
 
   /** Puts a partition ring in, whose owners are instances of {@code instances}. */
@@ -235,32 +238,6 @@ public final class FakeService implements Service {
   public CompletionStage<Boolean> deleteKey(String key, String actor) {
     actors.add(actor);
     return CompletableFuture.completedStage(keys.removeIf(known -> known.key().equals(key)));
-  }
-
-  /** Prometheus pairs, and what was done to them. */
-  public Optional<HaStatus> ha = Optional.empty();
-
-  public final List<String> pairChanges = new ArrayList<>();
-
-  @Override
-  public Optional<HaStatus> ha() {
-    return ha;
-  }
-
-  @Override
-  public CompletionStage<Boolean> electReplica(ClusterId cluster, String replica, String actor) {
-    return change(cluster, "elect " + replica);
-  }
-
-  @Override
-  public CompletionStage<Boolean> forgetCluster(ClusterId cluster, String actor) {
-    return change(cluster, "forget");
-  }
-
-  private CompletionStage<Boolean> change(ClusterId cluster, String what) {
-    pairChanges.add(what + " " + cluster.key());
-    return CompletableFuture.completedStage(
-        ha.orElseThrow().clusters().stream().anyMatch(one -> one.id().equals(cluster)));
   }
 
   @Override

@@ -1,7 +1,5 @@
 package io.ringdaemon.web;
 
-import io.ringdaemon.hatracker.ClusterId;
-import io.ringdaemon.hatracker.HaTracker.ClusterStatus;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.model.RingDesc;
@@ -162,28 +160,6 @@ public final class Views {
       }
     }
     return PartitionRing.of(name, PartitionRingDesc.of(entries), NOW);
-  }
-
-  /** A pair whose replica a is elected, and one that is silent. */
-  public static HaStatus pairs() {
-    return new HaStatus(
-        List.of(pair("prod", "b", Duration.ofSeconds(3)), pair("test", "", Duration.ofHours(1))),
-        Duration.ofSeconds(30),
-        Optional.empty(),
-        false,
-        NOW);
-  }
-
-  private static ClusterStatus pair(String cluster, String standby, Duration lastSeen) {
-    return new ClusterStatus(
-        new ClusterId("t", cluster),
-        "a",
-        NOW.minus(Duration.ofDays(1)),
-        2,
-        lastSeen,
-        standby,
-        Duration.ofSeconds(4),
-        7_000);
   }
 
   public static KeyStatus key(String name) {

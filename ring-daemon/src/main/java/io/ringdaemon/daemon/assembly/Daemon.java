@@ -11,20 +11,16 @@ import io.ringdaemon.daemon.config.Defaults;
 import io.ringdaemon.daemon.config.HostPort;
 import io.ringdaemon.daemon.config.HttpFiles;
 import io.ringdaemon.daemon.config.Version;
-import io.ringdaemon.daemon.ha.HaRuntime;
 import io.ringdaemon.daemon.local.LogSetup;
 import io.ringdaemon.daemon.local.NettyLoop;
 import io.ringdaemon.election.WorkLease;
 import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.gossip.mesh.security.WatchedFiles;
-import io.ringdaemon.hatracker.ClusterId;
 import io.ringdaemon.partition.PartitionRingDesc;
 import io.ringdaemon.ring.Ring;
-import io.ringdaemon.text.Failures;
+import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.GossipStatus;
-import io.ringdaemon.web.HaStatus;
 import io.ringdaemon.web.KeyStatus;
-import io.ringdaemon.web.LockService;
 import io.ringdaemon.web.MemberStatus;
 import io.ringdaemon.web.NodeStatus;
 import io.ringdaemon.web.PartitionRingStatus;
@@ -32,7 +28,6 @@ import io.ringdaemon.web.RingStatus;
 import io.ringdaemon.web.Service;
 import io.ringdaemon.web.Sighting;
 import io.ringdaemon.web.Snapshot;
-import io.ringdaemon.web.http.HttpProblem;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
@@ -68,8 +63,7 @@ public final class Daemon implements Service {
   private final NodeContext node;
   private volatile Map<String, RingRuntime> rings; // replaced by the loop
   private volatile Map<String, PartitionRuntime> partitionRings;
-  private final Optional<HaRuntime> ha;
-  private final Optional<LockRuntime> locks;
+  private final List<Feature> features;
   private final HttpCredentials credentials;
   private final NettyLoop loop;
   private final Parts parts;
@@ -86,8 +80,7 @@ public final class Daemon implements Service {
       NodeContext node,
       Map<String, RingRuntime> rings,
       Map<String, PartitionRuntime> partitionRings,
-      Optional<HaRuntime> ha,
-      Optional<LockRuntime> locks,
+      List<Feature> features,
       HttpCredentials credentials,
       NettyLoop loop,
       Parts parts) {
@@ -95,8 +88,7 @@ public final class Daemon implements Service {
     this.node = node;
     this.rings = rings;
     this.partitionRings = partitionRings;
-    this.ha = ha;
-    this.locks = locks;
+    this.features = features;
     this.credentials = credentials;
     this.loop = loop;
     this.parts = parts;
@@ -207,8 +199,7 @@ public final class Daemon implements Service {
         rings.values().stream().map(RingRuntime::status).toList(),
         partitionRings.values().stream().map(PartitionRuntime::status).toList(),
         members(),
-        ha.isPresent() || mimirPairs().isPresent(),
-        locks.isPresent());
+        features.stream().flatMap(feature -> feature.summary().stream()).toList());
   }
 
   private NodeStatus status() {
@@ -227,7 +218,7 @@ public final class Daemon implements Service {
               + refusedReload
               + ". Correct it and reload again.");
     }
-    locks.flatMap(LockRuntime::alert).ifPresent(alerts::add);
+
     if (!hiddenRings.isEmpty()) {
       alerts.add(hiddenRings);
     }
@@ -321,41 +312,8 @@ public final class Daemon implements Service {
   }
 
   @Override
-  public Optional<LockService> locks() {
-    return locks.map(it -> it);
-  }
-
-  @Override
-  public Optional<HaStatus> ha() {
-    return ha.map(HaRuntime::status).or(this::mimirPairs);
-  }
-
-  /** What the HA tracker of Mimir elects, if this node observes all that it finds in gossip. */
-  private Optional<HaStatus> mimirPairs() {
-    return node.gossip()
-        .filter(any -> config().discoverRings())
-        .flatMap(it -> MimirPairs.status(it.store().keyValues(), node.world().now()));
-  }
-
-  @Override
-  public CompletionStage<Boolean> electReplica(ClusterId cluster, String replica, String actor) {
-    LOG.log(Level.INFO, "elect replica={0} cluster={1} by={2}", replica, cluster.key(), actor);
-    return changed(ha.orElseThrow().elect(cluster, replica));
-  }
-
-  @Override
-  public CompletionStage<Boolean> forgetCluster(ClusterId cluster, String actor) {
-    LOG.log(Level.INFO, "forget cluster={0} by={1}", cluster.key(), actor);
-    return changed(ha.orElseThrow().forget(cluster));
-  }
-
-  /** A store that refuses the change says why. */
-  private CompletionStage<Boolean> changed(CompletionStage<Boolean> change) {
-    return node.offLoop(change)
-        .exceptionally(
-            failure -> {
-              throw new HttpProblem(503, "Not done: " + Failures.message(failure));
-            });
+  public List<Feature> features() {
+    return features;
   }
 
   @Override
@@ -501,7 +459,6 @@ public final class Daemon implements Service {
 
   /** On the loop. */
   void stopRings() {
-    locks.ifPresent(LockRuntime::stop);
     partitionRings.values().forEach(ring -> ring.member().stop());
     rings.values().forEach(ring -> ring.member().stop());
   }

@@ -6,7 +6,6 @@ import io.ringdaemon.daemon.config.MemberlistConfig.ZoneAwareRouting;
 import io.ringdaemon.daemon.config.MemberlistConfig.ZoneAwareRouting.Role;
 import io.ringdaemon.daemon.local.DataDir;
 import io.ringdaemon.daemon.local.PeersFile;
-import io.ringdaemon.election.LeaderRecordCodec;
 import io.ringdaemon.gossip.mesh.memberlist.MemberlistMesh;
 import io.ringdaemon.gossip.mesh.memberlist.MemberlistMesh.Packets;
 import io.ringdaemon.gossip.mesh.peers.AbstractMesh;
@@ -14,11 +13,7 @@ import io.ringdaemon.gossip.mesh.peers.MeshConfig;
 import io.ringdaemon.gossip.mesh.scalecube.ScalecubeMesh;
 import io.ringdaemon.gossip.store.GossipConfig;
 import io.ringdaemon.gossip.store.GossipKvStore;
-import io.ringdaemon.hatracker.ElectedReplicasCodec;
-import io.ringdaemon.lock.LockTableCodec;
 import io.ringdaemon.metrics.Metrics;
-import io.ringdaemon.model.RingCodec;
-import io.ringdaemon.partition.PartitionRingCodec;
 import io.ringdaemon.time.World;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
@@ -26,7 +21,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** The gossip of a daemon: mesh and store, made from its configuration. */
-record Gossip(AbstractMesh mesh, GossipKvStore store) {
+public record Gossip(AbstractMesh mesh, GossipKvStore store) {
   private static final System.Logger LOG = System.getLogger("io.ringdaemon");
 
   static Gossip of(
@@ -49,19 +44,7 @@ record Gossip(AbstractMesh mesh, GossipKvStore store) {
             options.leftIngestersTimeout(),
             new GossipConfig.ZoneRouting(
                 routing.enabled(), meshConfig.zone(), routing.role() == Role.BRIDGE));
-    return new Gossip(
-        mesh,
-        new GossipKvStore(
-            world,
-            mesh,
-            gossip,
-            List.of(
-                RingCodec.INSTANCE,
-                LeaderRecordCodec.INSTANCE,
-                PartitionRingCodec.INSTANCE,
-                ElectedReplicasCodec.INSTANCE,
-                LockTableCodec.INSTANCE),
-            metrics));
+    return new Gossip(mesh, new GossipKvStore(world, mesh, gossip, Startup.GOSSIPED, metrics));
   }
 
   private static AbstractMesh mesh(

@@ -6,18 +6,20 @@ import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.time.World;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Supplier;
 
 /**
- * What the rings of a daemon share.
+ * What the rings and features of a daemon share.
  *
  * @param config as of the start
  * @param httpAddress as bound
  * @param gossip empty if no ring is kept by gossip
  * @param answers where answers to clients are made, so that they don't keep the loop busy
  */
-record NodeContext(
+public record NodeContext(
     DaemonConfig config,
     NodeLife self,
     String httpAddress,
@@ -28,7 +30,12 @@ record NodeContext(
     ScheduledExecutorService answers) {
 
   /** The same result; whatever is done with it isn't done on the loop. */
-  <T> CompletionStage<T> offLoop(CompletionStage<T> result) {
+  public <T> CompletionStage<T> offLoop(CompletionStage<T> result) {
     return result.whenCompleteAsync((done, failure) -> {}, answers);
+  }
+
+  /** Creates something on the loop, and waits for it. */
+  public <T> T create(Supplier<T> creation) {
+    return Startup.join(CompletableFuture.supplyAsync(creation, world.loop()));
   }
 }

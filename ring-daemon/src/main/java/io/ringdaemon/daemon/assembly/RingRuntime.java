@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threading:</b> confined to the loop, unless a method says otherwise.
  */
-final class RingRuntime {
+public final class RingRuntime {
   private static final System.Logger LOG = System.getLogger("io.ringdaemon");
   private static final Duration ALONE_AFTER = Duration.ofSeconds(2);
   private static final Duration LONGEST_HOOKS = Duration.ofSeconds(3);
@@ -204,8 +204,13 @@ final class RingRuntime {
   }
 
   /** This node's part in the ring. Any thread. */
-  RingMember member() {
+  public RingMember member() {
     return member;
+  }
+
+  /** Where the ring is kept. Any thread. */
+  public RingStore store() {
+    return store;
   }
 
   /** See {@link RingStore#reload}. */

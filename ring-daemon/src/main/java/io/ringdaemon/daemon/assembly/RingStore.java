@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param gossip there if gossip keeps the ring, alone or beside another store
  * @param locking the store whose lock its leader must hold, if there is one
  */
-record RingStore(
+public record RingStore(
     String ring,
     String key,
     KvStoreConfig kvstore,
@@ -53,7 +53,7 @@ record RingStore(
   }
 
   /** The world for who writes the ring: where it is gossiped, the peers' clocks count too. */
-  World world() {
+  public World world() {
     return gossip.map(GossipKvStore::world).orElse(local);
   }
 

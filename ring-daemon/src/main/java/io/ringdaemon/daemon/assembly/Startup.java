@@ -1,28 +1,30 @@
 package io.ringdaemon.daemon.assembly;
 
 import io.ringdaemon.daemon.config.DaemonConfig;
-import io.ringdaemon.daemon.config.HaConfig;
 import io.ringdaemon.daemon.config.HostName;
 import io.ringdaemon.daemon.config.HostPort;
-import io.ringdaemon.daemon.config.KvStoreConfig;
 import io.ringdaemon.daemon.config.PartitionRingConfig;
 import io.ringdaemon.daemon.config.ServerConfig;
-import io.ringdaemon.daemon.ha.HaRuntime;
 import io.ringdaemon.daemon.local.DataDir;
 import io.ringdaemon.daemon.local.NettyLoop;
 import io.ringdaemon.daemon.local.Watchdog;
-import io.ringdaemon.gossip.mesh.Mesh;
+import io.ringdaemon.election.LeaderRecordCodec;
+import io.ringdaemon.feature.locks.Locks;
+import io.ringdaemon.feature.pairs.Pairs;
 import io.ringdaemon.gossip.mesh.Peer;
-import io.ringdaemon.hatracker.Elections;
-import io.ringdaemon.hatracker.HaTracker;
-import io.ringdaemon.hatracker.ReplicaElections;
-import io.ringdaemon.hatracker.StoredElections;
+import io.ringdaemon.hatracker.ElectedReplicasCodec;
+import io.ringdaemon.kv.Codec;
 import io.ringdaemon.lock.LockKeeper;
+import io.ringdaemon.lock.LockTableCodec;
 import io.ringdaemon.member.RingMember;
+import io.ringdaemon.model.RingCodec;
 import io.ringdaemon.node.NodeLife;
+import io.ringdaemon.partition.PartitionRingCodec;
 import io.ringdaemon.time.World;
+import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.api.PrometheusMetrics;
 import io.ringdaemon.web.api.WebRoutes;
+import io.ringdaemon.web.http.ConsulDialect;
 import io.ringdaemon.web.http.CsrfGuard;
 import io.ringdaemon.web.http.Gate;
 import io.ringdaemon.web.http.HttpHandler;
@@ -36,7 +38,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -53,20 +55,27 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
 
 /**
  * Puts a daemon together. It is a list of parts, started in this order: data directory,
- * credentials, loop, HTTP, gossip, stores, rings. They stop in reverse order, also when the start
- * fails halfway.
+ * credentials, loop, HTTP, gossip, stores, rings and features. They stop in reverse order, also
+ * when the start fails halfway.
  */
 public final class Startup {
-  /** How long a daemon without seeds waits for others before it elects replicas. */
-  private static final Duration ALONE_AFTER = Duration.ofSeconds(2);
 
   private static final System.Logger LOG = System.getLogger("io.ringdaemon");
 
   private static final int MAX_LOCK_CLIENTS = 16_384;
+
+  /** Every kind of value in gossip. A node also passes on those of features that it doesn't run. */
+  static final List<Codec<?>> GOSSIPED =
+      List.of(
+          RingCodec.INSTANCE,
+          LeaderRecordCodec.INSTANCE,
+          PartitionRingCodec.INSTANCE,
+          ElectedReplicasCodec.INSTANCE,
+          LockTableCodec.INSTANCE);
 
   private Startup() {}
 
@@ -157,102 +166,33 @@ public final class Startup {
 
     NodeContext node =
         new NodeContext(first, self, httpAddress, world, dataDir, gossip, metrics, answers());
-    gossip.ifPresent(it -> onLoop(loop, it.store()::start));
-    Optional<HaRuntime> ha =
-        first.ha().enabled() ? Optional.of(ha(node, stores)) : Optional.empty();
-    ha.ifPresent(
-        it -> {
-          parts.add(it, running -> awaitBriefly(running.stop()));
-          join(it.listen());
-        });
-    Optional<String> lockRing = first.lockRing().filter(any -> first.locks().enabled());
-    var locks = lockRing.map(places::get).map(place -> LockRuntime.prepare(node, place));
+    gossip.ifPresent(it -> join(node.create(it.store()::start)));
+    List<Feature> features = new ArrayList<>();
+    Consumer<Feature> run =
+        feature -> features.add(parts.add(feature, it -> awaitBriefly(it.stop())));
+    // Features that need no ring come first: if one can't start, no instance has registered yet.
+    run.accept(Pairs.start(node, stores));
+
+    Map<String, RingRuntime> rings = node.create(() -> rings(node, places));
+    Map<String, PartitionRuntime> partitionRings =
+        node.create(() -> partitionRings(node, partitionPlaces, rings));
+    Locks.start(node, rings).ifPresent(run);
+
     Daemon daemon =
-        onLoop(
-            loop,
-            () -> {
-              Map<String, RingRuntime> rings = rings(node, places);
-              Map<String, PartitionRuntime> partitionRings =
-                  partitionRings(node, partitionPlaces, rings);
-              Daemon made =
-                  new Daemon(
-                      config,
-                      node,
-                      rings,
-                      partitionRings,
-                      ha,
-                      lockRing
-                          .map(rings::get)
-                          .flatMap(ring -> locks.map(it -> it.apply(ring.member()))),
-                      credentials,
-                      loop,
-                      parts);
-              parts.add(made, it -> awaitBriefly(CompletableFuture.runAsync(it::stopRings, loop)));
-              if (first.discoverRings()) {
-                gossip.ifPresent(
-                    it ->
-                        parts.add(
-                            new Discovery(node, stores, it.store(), made),
-                            found -> loop.execute(found::stop)));
-              }
-              return CompletableFuture.completedFuture(made);
-            });
+        node.create(
+            () ->
+                new Daemon(
+                    config, node, rings, partitionRings, features, credentials, loop, parts));
+    parts.add(daemon, it -> loop.execute(it::stopRings));
+    if (first.discoverRings()) {
+      Discovery discovery =
+          node.create(() -> new Discovery(node, stores, gossip.orElseThrow().store(), daemon));
+      parts.add(discovery, it -> loop.execute(it::stop));
+    }
     routes.complete(
         WebRoutes.of(daemon, metrics, guard(first), new Gate(credentials::accounts, metrics)));
     watchdog.ready();
     return daemon;
-  }
-
-  private static HaRuntime ha(NodeContext node, Stores stores) {
-    HaConfig config = node.config().ha();
-    World world = node.gossip().map(it -> it.store().world()).orElse(node.world());
-    HaRuntime.ElectionsStart elections =
-        (tracker, listener, memory) ->
-            config.kvstore().store() == KvStoreConfig.Store.MEMBERLIST
-                ? gossiped(node, config, tracker, listener)
-                : new StoredElections(
-                    world,
-                    stores.elections(config.kvstore(), memory),
-                    tracker,
-                    listener,
-                    node.metrics());
-    return join(
-        CompletableFuture.supplyAsync(
-            () -> new HaRuntime(config, world, elections, node.answers(), node.metrics()),
-            node.world().loop()));
-  }
-
-  private static Elections gossiped(
-      NodeContext node, HaConfig config, HaTracker tracker, Elections.Listener listener) {
-    Gossip gossip = node.gossip().orElseThrow();
-    boolean hasSeeds = !node.config().memberlist().joinMembers().isEmpty();
-    ReplicaElections.Peers peers =
-        new ReplicaElections.Peers(
-            gossip.store().courier(),
-            () ->
-                gossip.mesh().peers().stream()
-                    .filter(peer -> peer.state().reachable())
-                    .map(Peer::id)
-                    .toList(),
-            hasSeeds ? config.failoverTimeout() : ALONE_AFTER);
-    ReplicaElections elections =
-        new ReplicaElections(
-            gossip.store().world(),
-            gossip.store(),
-            config.kvstore().prefix(),
-            tracker,
-            peers,
-            listener,
-            node.metrics());
-    gossip
-        .store()
-        .listenToPeers(
-            peer -> {
-              if (!peer.state().reachable() && !Mesh.isOtherProgram(peer.id())) {
-                elections.lost(peer.id());
-              }
-            });
-    return elections;
   }
 
   /** On the loop. */
@@ -348,7 +288,7 @@ public final class Startup {
     return new HttpHandler() {
       @Override
       public CompletionStage<Response> handle(Request request) {
-        return !routes.isDone() && request.path().startsWith("/v1/")
+        return !routes.isDone() && ConsulDialect.appliesTo(request.path())
             ? onceStarted(routes, request)
             : routes.getNow(starting).handle(request);
       }
@@ -396,10 +336,6 @@ public final class Startup {
         peer.id().name(),
         peer.address(),
         peer.state().name().toLowerCase(Locale.ROOT));
-  }
-
-  private static <T> T onLoop(NettyLoop loop, Supplier<CompletionStage<T>> work) {
-    return join(CompletableFuture.supplyAsync(work, loop).thenCompose(stage -> stage));
   }
 
   private static void awaitBriefly(CompletionStage<Void> stop) {

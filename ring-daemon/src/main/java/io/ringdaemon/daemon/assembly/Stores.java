@@ -4,8 +4,6 @@ import io.ringdaemon.daemon.config.DaemonConfig;
 import io.ringdaemon.daemon.config.KvStoreConfig;
 import io.ringdaemon.daemon.config.KvStoreConfig.Store;
 import io.ringdaemon.gossip.store.GossipKvStore;
-import io.ringdaemon.hatracker.ReplicaDesc;
-import io.ringdaemon.hatracker.ReplicaDescCodec;
 import io.ringdaemon.kv.InMemoryKvStore;
 import io.ringdaemon.kv.KvStore;
 import io.ringdaemon.kv.StoredMap;
@@ -27,7 +25,7 @@ import java.util.Optional;
  *
  * <p><b>Threading:</b> one thread, not the loop; what it opens is used on the loop.
  */
-final class Stores {
+public final class Stores {
   private final World world;
   private final Optional<GossipKvStore> gossip;
   private final Metrics metrics;
@@ -63,13 +61,13 @@ final class Stores {
   }
 
   /**
-   * The elected replicas of Prometheus pairs in etcd or Consul. On the loop.
+   * A map with a key for each entry, in etcd or Consul. On the loop.
    *
-   * @param memory that they may take, in bytes
+   * @param memory that it may take, in bytes
    */
-  StoredMap<ReplicaDesc> elections(KvStoreConfig kvstore, long memory) {
+  public <T> StoredMap<T> map(KvStoreConfig kvstore, StoredMap.Form<T> codec, long memory) {
     Remote remote = kvstore.store() == Store.ETCD ? etcd(kvstore.etcd()) : consul(kvstore.consul());
-    return remote.store().map(kvstore.prefix(), ReplicaDescCodec.INSTANCE, memory);
+    return remote.store().map(kvstore.prefix(), codec, memory);
   }
 
   private KvStore one(Store store, KvStoreConfig kvstore) {

@@ -7,7 +7,6 @@ import io.ringdaemon.text.Printable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -31,8 +30,7 @@ public final class ConfigCheck {
     var problems = new ArrayList<String>();
     addStores(config, problems);
     addExposed(config, problems);
-    addHa(config.ha(), problems);
-    addLocks(config, problems);
+    config.features().forEach(feature -> feature.check(config, problems));
     addIsland(config.memberlist(), problems);
     addMesh(config, problems);
     addUnprotected(config.memberlist(), problems);
@@ -117,7 +115,8 @@ public final class ConfigCheck {
     }
   }
 
-  private static void addStore(
+  /** Adds what is missing in the options of a store, which are at {@code path}. */
+  public static void addStore(
       String path, KvStoreConfig kvstore, String key, List<String> problems) {
     List<Store> used = kvstore.used();
     if (kvstore.store() == Store.MULTI && used.size() < 2) {
@@ -166,46 +165,6 @@ public final class ConfigCheck {
               + " is beyond loopback, and gossip has neither TLS nor keys: set"
               + " memberlist.tls_enabled or memberlist.encryption_keys_file, bind to 127.0.0.1, or"
               + " accept that with memberlist.allow_insecure: true");
-    }
-  }
-
-  private static void addHa(HaConfig ha, List<String> problems) {
-    String host = HostPort.parse(ha.listenAddress()).orElseThrow().host();
-    if (ha.enabled() && ha.forwardTo().isEmpty()) {
-      problems.add("ha.forward_to: name the remote write URL of the receiver");
-    }
-    if (ha.enabled()) {
-      KvStoreConfig kvstore = ha.kvstore();
-      addStore("ha.kvstore.", kvstore, kvstore.prefix(), problems);
-      if (!List.of(Store.MEMBERLIST, Store.ETCD, Store.CONSUL).contains(kvstore.store())) {
-        problems.add("ha.kvstore.store: choose memberlist, etcd or consul");
-      }
-      if (!kvstore.prefix().endsWith("/")) {
-        problems.add("ha.kvstore.prefix: end it with a slash, such as ha-tracker/");
-      }
-    }
-    if (ha.enabled() && !HostPort.isLoopback(host) && !ha.allowInsecure()) {
-      problems.add(
-          "ha.listen_address: "
-              + host
-              + " is beyond loopback, and the proxy has no credentials of its own: bind to"
-              + " 127.0.0.1, or accept that with ha.allow_insecure: true");
-    }
-  }
-
-  private static void addLocks(DaemonConfig config, List<String> problems) {
-    if (!config.locks().enabled()) {
-      return;
-    }
-    Optional<RingConfig> ring = config.lockRing().map(config.rings()::get);
-    if (ring.isEmpty()) {
-      problems.add("locks.ring: expected the name of a configured ring");
-    } else if (!ring.get().leaderElection().enabled() || !ring.get().register()) {
-      problems.add(
-          "locks.ring: the ring's leader grants locks: choose a ring with register and"
-              + " leader_election.enabled");
-    } else if (ring.get().kvstore().store() == Store.MULTI) {
-      problems.add("locks.ring: locks can't be moved between stores: choose another ring");
     }
   }
 

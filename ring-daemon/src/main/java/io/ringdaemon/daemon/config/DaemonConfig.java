@@ -1,6 +1,8 @@
 package io.ringdaemon.daemon.config;
 
 import io.ringdaemon.daemon.config.KvStoreConfig.Store;
+import io.ringdaemon.feature.locks.LocksConfig;
+import io.ringdaemon.feature.pairs.HaConfig;
 import io.ringdaemon.gossip.mesh.peers.MeshConfig;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -9,7 +11,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -119,12 +120,12 @@ public record DaemonConfig(
     return names.stream().map(Path::of).collect(Collectors.toCollection(LinkedHashSet::new));
   }
 
-  /** Where rings, partition rings and elected Prometheus replicas are stored. */
+  /** The stores of rings, partition rings and features. */
   public List<KvStoreConfig> stores() {
     return Stream.of(
             rings.values().stream().map(RingConfig::kvstore),
             partitionRings.values().stream().map(PartitionRingConfig::kvstore),
-            Stream.of(ha).filter(HaConfig::enabled).map(HaConfig::kvstore))
+            features().flatMap(feature -> feature.store().stream()))
         .flatMap(Function.identity())
         .toList();
   }
@@ -170,11 +171,9 @@ public record DaemonConfig(
         .anyMatch(name -> ring.matches(name.replace(".", "\\.").replace("*", ".*")));
   }
 
-  /** The name of the ring whose leader grants locks; empty if there is none. */
-  public Optional<String> lockRing() {
-    return locks.ring().isEmpty()
-        ? rings.keySet().stream().findFirst()
-        : Optional.of(locks.ring()).filter(rings::containsKey);
+  /** The sections of the features that are enabled. */
+  Stream<FeatureConfig> features() {
+    return Stream.<FeatureConfig>of(ha, locks).filter(FeatureConfig::enabled);
   }
 
   DaemonConfig withNodeName(String name) {

@@ -39,7 +39,7 @@ public record HookConfig(
   }
 
   /** Whether {@code text} is a URL to ask; one with a password would show it in logs and pages. */
-  static boolean isHttp(String text) {
+  public static boolean isHttp(String text) {
     try {
       URI uri = URI.create(text);
       boolean http =

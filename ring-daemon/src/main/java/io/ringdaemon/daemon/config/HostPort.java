@@ -23,7 +23,7 @@ public record HostPort(String host, int port) {
   }
 
   /** {@code HOST:PORT} without spaces, {@code http://} and a slash at the end. */
-  static String address(String text) {
+  public static String address(String text) {
     return parse(bare(text)).map(HostPort::toString).orElse(text);
   }
 

@@ -23,14 +23,15 @@ public final class InvalidSetting extends IllegalArgumentException {
     this.expectation = expectation;
   }
 
-  static void unless(boolean good, String field, Object value, String expectation) {
+  public static void unless(boolean good, String field, Object value, String expectation) {
     if (!good) {
       throw new InvalidSetting(value, expectation, field);
     }
   }
 
   /** Refuses a duration outside {@code least} … {@code most}, both in Go's syntax. */
-  static void unlessWithin(String field, java.time.Duration value, String least, String most) {
+  public static void unlessWithin(
+      String field, java.time.Duration value, String least, String most) {
     boolean good =
         value.compareTo(GoDuration.parse(least).orElseThrow()) >= 0
             && value.compareTo(GoDuration.parse(most).orElseThrow()) <= 0;
@@ -41,7 +42,7 @@ public final class InvalidSetting extends IllegalArgumentException {
         String.format(Locale.ROOT, "a duration from %s to %s", least, most));
   }
 
-  static void unlessWithin(String field, int value, int least, int most) {
+  public static void unlessWithin(String field, int value, int least, int most) {
     boolean good = value >= least && value <= most;
     unless(
         good,

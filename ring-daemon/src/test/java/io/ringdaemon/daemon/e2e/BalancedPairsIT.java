@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.HttpServer;
-import io.ringdaemon.daemon.ha.WriteRequests;
-import io.ringdaemon.daemon.ha.WriteRequests.Series;
 import io.ringdaemon.daemon.process.ProcessGroup;
+import io.ringdaemon.feature.pairs.WriteRequests;
+import io.ringdaemon.feature.pairs.WriteRequests.Series;
 import io.ringdaemon.store.TcpProxy;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,7 +1,7 @@
 package io.ringdaemon.daemon.e2e;
 
-import io.ringdaemon.daemon.ha.WriteRequests;
-import io.ringdaemon.daemon.ha.WriteRequests.Series;
+import io.ringdaemon.feature.pairs.WriteRequests;
+import io.ringdaemon.feature.pairs.WriteRequests.Series;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Path;
 import java.time.Duration;

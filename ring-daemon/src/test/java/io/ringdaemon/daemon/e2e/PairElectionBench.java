@@ -1,8 +1,8 @@
 package io.ringdaemon.daemon.e2e;
 
 import com.sun.net.httpserver.HttpServer;
-import io.ringdaemon.daemon.ha.WriteRequests;
-import io.ringdaemon.daemon.ha.WriteRequests.Series;
+import io.ringdaemon.feature.pairs.WriteRequests;
+import io.ringdaemon.feature.pairs.WriteRequests.Series;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;

@@ -3,8 +3,8 @@ package io.ringdaemon.daemon.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import io.ringdaemon.daemon.ha.WriteRequests;
-import io.ringdaemon.daemon.ha.WriteRequests.Series;
+import io.ringdaemon.feature.pairs.WriteRequests;
+import io.ringdaemon.feature.pairs.WriteRequests.Series;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.InetAddress;

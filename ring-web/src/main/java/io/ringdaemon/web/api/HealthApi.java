@@ -1,14 +1,14 @@
 package io.ringdaemon.web.api;
 
 import io.ringdaemon.web.DaemonState;
+import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.Finding.Level;
 import io.ringdaemon.web.NodeStatus;
 import io.ringdaemon.web.PartitionRingStatus;
 import io.ringdaemon.web.RingStatus;
 import io.ringdaemon.web.Snapshot;
 import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Response;
-import io.ringdaemon.web.page.Finding;
-import io.ringdaemon.web.page.Finding.Level;
 import io.ringdaemon.web.page.PartitionFindings;
 import io.ringdaemon.web.page.Verdict;
 import java.util.ArrayList;
@@ -36,6 +36,7 @@ final class HealthApi {
   Response health(Request request) {
     Snapshot now = state.snapshot();
     List<Problem> all = new ArrayList<>(problems(now.node()));
+    all.addAll(problems(now.featureProblems()));
     Node node = new Node(now.node().name(), status(all), List.copyOf(all));
     List<RingHealth> rings = new ArrayList<>();
     for (RingStatus ring : now.rings()) {

@@ -10,7 +10,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Records to JSON and back. */
-final class Json {
+public final class Json {
   private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
   private Json() {}
@@ -23,7 +23,7 @@ final class Json {
     return MAPPER.readTree(text);
   }
 
-  static Response response(int status, Object value) {
+  public static Response response(int status, Object value) {
     return Response.json(status, write(value) + "\n");
   }
 
@@ -46,12 +46,12 @@ final class Json {
   }
 
   /** Null for an empty text: the API's way to say that there is none. */
-  static @Nullable String orNull(String text) {
+  public static @Nullable String orNull(String text) {
     return text.isEmpty() ? null : text;
   }
 
   /** RFC 3339 in UTC, to the millisecond. */
-  static String time(Instant moment) {
+  public static String time(Instant moment) {
     return moment.truncatedTo(ChronoUnit.MILLIS).toString();
   }
 }

@@ -100,7 +100,7 @@ public final class PrometheusMetrics implements Metrics {
   void watch(Service service) {
     registry.register(new RingMetrics(service));
     registry.register(new DskitMetrics(this, service));
-    registry.register(new HaMetrics(service));
+    service.features().forEach(feature -> feature.metrics().ifPresent(registry::register));
   }
 
   /** All durations called {@code name}, by the values of their labels; empty: nobody times it. */

@@ -73,7 +73,7 @@ final class RingMetrics implements MultiCollector {
     gauges.add(
         "ring_daemon_node_alerts",
         "What the health page says is wrong with this node.",
-        node.alerts().size());
+        node.alerts().size() + snapshot.featureProblems().size());
     for (RingStatus status : snapshot.rings()) {
       members(gauges, status);
       leader(gauges, status);

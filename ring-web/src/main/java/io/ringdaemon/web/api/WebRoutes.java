@@ -1,10 +1,11 @@
 package io.ringdaemon.web.api;
 
+import static io.ringdaemon.web.http.HttpHandler.now;
+
 import io.ringdaemon.web.RingStatus;
 import io.ringdaemon.web.Service;
-import io.ringdaemon.web.consul.ConsulErrors;
-import io.ringdaemon.web.consul.ConsulRoutes;
 import io.ringdaemon.web.http.Access;
+import io.ringdaemon.web.http.ConsulDialect;
 import io.ringdaemon.web.http.CsrfGuard;
 import io.ringdaemon.web.http.ErrorPage;
 import io.ringdaemon.web.http.Gate;
@@ -12,7 +13,6 @@ import io.ringdaemon.web.http.HttpHandler;
 import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Response;
 import io.ringdaemon.web.http.Router;
-import io.ringdaemon.web.page.LockPages;
 import io.ringdaemon.web.page.PageRoutes;
 import io.ringdaemon.web.page.PartitionRoutes;
 import java.util.function.Function;
@@ -33,21 +33,14 @@ public final class WebRoutes {
   /** All routes; also registers the gauges of the rings, so only once per {@code metrics}. */
   public static Router of(Service service, PrometheusMetrics metrics, CsrfGuard guard, Gate gate) {
     metrics.watch(service);
-    ErrorPage errors = new ConsulErrors(new Problems(service));
+    ErrorPage errors = new ConsulDialect(new Problems(service));
     Router router = new Router(guard, gate, errors, metrics, System::nanoTime);
     PageRoutes pages = new PageRoutes(service);
     pages(router, pages);
     rings(router, service);
     partitionRings(router, service);
     node(router, service, metrics, pages);
-    service
-        .locks()
-        .ifPresent(
-            locks -> {
-              LockPages lockPages = new LockPages(service, locks);
-              router.get("/locks", page(lockPages::page)).post("/locks", lockPages::destroy);
-              ConsulRoutes.add(router, service, locks);
-            });
+    service.features().forEach(feature -> feature.routes(router, service));
     return router;
   }
 
@@ -66,14 +59,6 @@ public final class WebRoutes {
         .post("/{name}/ring", pages::change)
         .get("/memberlist", page(pages::members))
         .post("/memberlist", pages::deleteKey)
-        .get(
-            "/ha",
-            request ->
-                (request.accepts("application/json")
-                        ? HaApi.clusters(pages.pairs())
-                        : pages.ha(request))
-                    .now())
-        .post("/ha", pages::changePair)
         .get("/health", page(pages::health))
         .get("/README.md", page(pages::docs))
         .get("/LICENSE", page(pages::docs))
@@ -177,10 +162,5 @@ public final class WebRoutes {
 
   private static HttpHandler page(Function<Request, Response> answer) {
     return now(request -> PageRoutes.renewed(request, answer.apply(request)));
-  }
-
-  /** A handler that need not wait. */
-  private static HttpHandler now(Function<Request, Response> answer) {
-    return request -> answer.apply(request).now();
   }
 }

@@ -85,7 +85,7 @@ public final class Gate {
         return byToken(current, token, "token", request.caller().address());
       }
     }
-    if (request.path().startsWith("/v1/") && !request.query().text("token").isEmpty()) {
+    if (ConsulDialect.appliesTo(request.path()) && !request.query().text("token").isEmpty()) {
       String token = request.query().text("token").strip();
       return byToken(current, token, "token", request.caller().address());
     }

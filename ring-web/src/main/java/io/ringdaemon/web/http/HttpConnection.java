@@ -203,19 +203,15 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** Clients of Consul's API try again only after status 500. */
-  private static int busyStatus(String uri) {
-    return uri.startsWith("/v1/") ? 500 : 503;
-  }
-
   private static Response tooManySlowClients(@Nullable IncomingRequest request) {
     return Response.busy(
-        busyStatus(request == null ? "" : request.uri),
+        ConsulDialect.busyStatus(request == null ? "" : request.uri),
         "Too many slow clients. Try again in a moment.");
   }
 
   private static HttpProblem overloaded(String uri) {
-    return new HttpProblem(busyStatus(uri), "Too many requests at once. Try again in a moment.")
+    return new HttpProblem(
+            ConsulDialect.busyStatus(uri), "Too many requests at once. Try again in a moment.")
         .withHeader("Retry-After", "5");
   }
 

@@ -1,6 +1,7 @@
 package io.ringdaemon.web.http;
 
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
  * Answers requests. Called on the server's threads, for several requests at a time. Must not block:
@@ -14,5 +15,10 @@ public interface HttpHandler {
   /** Whether {@code request} is handled before earlier requests that only read. */
   default boolean isUrgent(Request request) {
     return false;
+  }
+
+  /** A handler that need not wait. */
+  static HttpHandler now(Function<Request, Response> answer) {
+    return request -> answer.apply(request).now();
   }
 }

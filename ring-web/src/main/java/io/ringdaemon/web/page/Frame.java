@@ -1,10 +1,13 @@
 package io.ringdaemon.web.page;
 
+import io.ringdaemon.web.Feature;
+import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.NodeStatus;
 import io.ringdaemon.web.PartitionRingStatus;
 import io.ringdaemon.web.RingStatus;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What surrounds every page.
@@ -68,11 +71,15 @@ public record Frame(
               worst.tag(),
               here.equals(path)));
     }
-    if (data.snapshot().ha()) {
-      links.add(new Link("Prometheus pairs", "/ha", "", "", here.equals("/ha")));
-    }
-    if (data.snapshot().locks()) {
-      links.add(new Link("Locks", "/locks", "", "", here.equals("/locks")));
+    for (Feature.Summary feature : data.snapshot().features()) {
+      Optional<Finding> worst = feature.problems().stream().findFirst();
+      links.add(
+          new Link(
+              feature.title(),
+              feature.path(),
+              worst.map(it -> it.level().style()).orElse(""),
+              worst.map(Finding::tag).orElse(""),
+              here.equals(feature.path())));
     }
     for (String[] page : PAGES) {
       links.add(new Link(page[0], page[1], "", "", here.equals(page[1])));

@@ -1,10 +1,11 @@
 package io.ringdaemon.web.page;
 
+import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.Finding.Level;
 import io.ringdaemon.web.GossipStatus;
 import io.ringdaemon.web.NodeStatus;
 import io.ringdaemon.web.PartitionRingStatus;
 import io.ringdaemon.web.RingStatus;
-import io.ringdaemon.web.page.Finding.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -39,6 +40,10 @@ public record HealthPage(Frame frame, Finding worst, int wrong, List<Part> parts
               Paths.partitionRing(status.name()),
               PartitionFindings.of(status)));
     }
+    data.snapshot().features().stream()
+        .filter(feature -> !feature.problems().isEmpty())
+        .forEach(
+            feature -> parts.add(new Part(feature.title(), feature.path(), feature.problems())));
     parts.add(new Part("Members", "/memberlist", members(data)));
     gossip.ifPresent(status -> parts.add(new Part("Gossip", "/memberlist", gossip(status))));
     List<Finding> all = parts.stream().flatMap(part -> part.findings().stream()).toList();

@@ -4,6 +4,7 @@ import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.token.Tokens;
+import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.RingStatus;
 import io.ringdaemon.web.page.RingPage.Fact;
 import java.time.Instant;

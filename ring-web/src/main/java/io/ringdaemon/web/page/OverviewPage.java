@@ -1,5 +1,6 @@
 package io.ringdaemon.web.page;
 
+import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.NodeStatus;
 import io.ringdaemon.web.PartitionRingStatus;
 import io.ringdaemon.web.RingStatus;

@@ -2,10 +2,8 @@ package io.ringdaemon.web.page;
 
 import io.ringdaemon.change.Change;
 import io.ringdaemon.command.Result;
-import io.ringdaemon.hatracker.ClusterId;
 import io.ringdaemon.text.PercentEncoding;
 import io.ringdaemon.web.Changes;
-import io.ringdaemon.web.HaStatus;
 import io.ringdaemon.web.KeyStatus;
 import io.ringdaemon.web.RingStatus;
 import io.ringdaemon.web.Service;
@@ -219,59 +217,6 @@ public final class PageRoutes {
       case REFUSED -> throw new HttpProblem(409, result.why()).ofType("refused");
       case UNANSWERED -> throw new HttpProblem(504, result.why()).ofType("unanswered");
     };
-  }
-
-  /** The Prometheus pairs; 404 if this node has no proxy for them. */
-  public HaStatus pairs() {
-    return service
-        .ha()
-        .orElseThrow(
-            () -> HttpProblem.notFound("ha isn't enabled on this node; see docs/prometheus-ha.md"));
-  }
-
-  /** The page of Prometheus pairs; with {@code ?q=} those whose name contains a text. */
-  public Response ha(Request request) {
-    return Response.html(200, HaPage.render(data(request), pairs(), request.query().text("q")));
-  }
-
-  /**
-   * Changes a Prometheus pair by form: {@code cluster=TENANT/CLUSTER} with {@code elect=REPLICA} or
-   * {@code forget=true}.
-   */
-  public CompletionStage<Response> changePair(Request request) {
-    if (pairs().elsewhere()) {
-      throw new HttpProblem(409, "Mimir elects these replicas; nothing was changed");
-    }
-    Params form = request.form();
-    String key = form.text("cluster");
-    String replica = form.text("elect");
-    if (!replica.isEmpty() == form.text("forget").equals("true") || !isReplica(replica)) {
-      throw HttpProblem.badRequest("choose either a replica to elect, or forget=true");
-    }
-    ClusterId cluster = cluster(key);
-    String actor = request.actor() + " on the page of Prometheus pairs";
-    return (replica.isEmpty()
-            ? service.forgetCluster(cluster, actor)
-            : service.electReplica(cluster, replica, actor))
-        .thenApply(
-            known -> {
-              if (!known) {
-                throw HttpProblem.notFound("there is no cluster " + key);
-              }
-              return Response.empty(302).with("Location", "#");
-            });
-  }
-
-  private static boolean isReplica(String name) {
-    return name.isEmpty() || ClusterId.isName(name);
-  }
-
-  private static ClusterId cluster(String key) {
-    try {
-      return ClusterId.parse(key);
-    } catch (IllegalArgumentException none) {
-      throw HttpProblem.notFound("there is no cluster " + key);
-    }
   }
 
   public Response health(Request request) {

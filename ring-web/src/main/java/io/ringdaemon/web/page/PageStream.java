@@ -60,6 +60,7 @@ final class PageStream implements EventStream {
       all.append(member.name()).append(member.life()).append(member.state()).append(' ');
     }
     all.append(snapshot.node().notReady()).append(snapshot.node().alerts());
+    snapshot.featureProblems().forEach(problem -> all.append(problem.tag()));
     return Integer.toHexString(all.toString().hashCode());
   }
 

@@ -6,6 +6,7 @@ import io.ringdaemon.partition.PartitionRing;
 import io.ringdaemon.partition.PartitionRingDesc;
 import io.ringdaemon.partition.PartitionState;
 import io.ringdaemon.ring.Instance;
+import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.PartitionRingStatus;
 import io.ringdaemon.web.page.RingPage.EventRow;
 import java.time.Instant;

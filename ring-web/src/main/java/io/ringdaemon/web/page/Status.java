@@ -3,7 +3,7 @@ package io.ringdaemon.web.page;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.ring.Health;
 import io.ringdaemon.ring.Instance;
-import io.ringdaemon.web.page.Finding.Level;
+import io.ringdaemon.web.Finding.Level;
 import java.util.Locale;
 
 /** How an instance is doing, from its state and health. The worst comes first. */

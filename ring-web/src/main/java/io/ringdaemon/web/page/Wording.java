@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 
 /** How figures and names are worded on pages. */
-final class Wording {
+public final class Wording {
   /** How many names a sentence lists before it only counts the others. */
   static final int MOST_NAMES = 4;
 
@@ -17,7 +17,7 @@ final class Wording {
   private Wording() {}
 
   /** An age in its largest unit: 19 s, 3 min, 2 h, 5 d. */
-  static String age(Duration age) {
+  public static String age(Duration age) {
     long seconds = Math.max(0, age.toSeconds());
     if (seconds < 120) {
       return seconds + " s";
@@ -49,12 +49,12 @@ final class Wording {
     return String.format(Locale.ROOT, "%,d", number);
   }
 
-  static String count(long count, String one, String many) {
+  public static String count(long count, String one, String many) {
     return count == 1 ? "1 " + one : String.format(Locale.ROOT, "%,d %s", count, many);
   }
 
   /** The first few names; then how many more. */
-  static String names(List<String> names) {
+  public static String names(List<String> names) {
     List<String> shown = names.stream().limit(MOST_NAMES).map(Wording::shown).toList();
     if (names.size() > MOST_NAMES) {
       return String.join(", ", shown) + " and " + (names.size() - MOST_NAMES) + " more";
@@ -70,7 +70,7 @@ final class Wording {
    * A name somebody else chose, fit to be looked at: control characters and those that turn the
    * direction of writing are made visible, what is too long is cut.
    */
-  static String shown(String name) {
+  public static String shown(String name) {
     return shown(name, LONGEST_NAME);
   }
 
@@ -99,7 +99,7 @@ final class Wording {
   }
 
   /** A sentence, treated likewise. */
-  static String sentence(String text) {
+  public static String sentence(String text) {
     return shown(text, LONGEST_SENTENCE);
   }
 

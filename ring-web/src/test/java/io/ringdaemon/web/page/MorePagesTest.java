@@ -2,12 +2,10 @@ package io.ringdaemon.web.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringdaemon.kv.StoreTrouble;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.web.FakeService;
 import io.ringdaemon.web.GossipStatus;
-import io.ringdaemon.web.HaStatus;
 import io.ringdaemon.web.MemberStatus;
 import io.ringdaemon.web.Site;
 import io.ringdaemon.web.Views;
@@ -53,47 +51,6 @@ final class MorePagesTest {
         new MemberStatus("m", Views.NOW, "", "dead", "", Views.NOW, Views.NOW, "", "", false));
 
     assertThat(site.page("/health").body()).contains("more than 7.5 s", "m is down.");
-  }
-
-  @Test
-  void pairsShowWhoIsElectedAndCanBeChanged() {
-    assertThat(site.page("/").body()).doesNotContain("Prometheus pairs");
-    assertThat(site.page("/ha").status()).isEqualTo(404);
-    service.ha = Optional.of(Views.pairs());
-
-    assertThat(site.page("/").body()).contains("Prometheus pairs");
-    assertThat(site.page("/ha").body())
-        .contains("(1 silent) Prometheus pairs", "No samples arrive from test.")
-        .contains("<bdi>prod</bdi>", "Elect <bdi>b</bdi>", "7,000");
-    assertThat(site.page("/ha?q=PROD").body()).contains("t/prod").doesNotContain("t/test");
-    assertThat(site.form("/ha", "cluster", "t/prod", "elect", "b").status()).isEqualTo(302);
-    assertThat(site.form("/ha", "cluster", "t/test", "forget", "true").status()).isEqualTo(302);
-    assertThat(site.form("/ha", "cluster", "prod", "forget", "true").status()).isEqualTo(404);
-    assertThat(service.pairChanges).containsExactly("elect b t/prod", "forget t/test");
-    StoreTrouble down = new StoreTrouble("etcd is down", Views.NOW, Optional.of(Views.NOW));
-    HaStatus pairs = Views.pairs();
-    service.ha =
-        Optional.of(
-            new HaStatus(
-                pairs.clusters(), pairs.failoverTimeout(), Optional.of(down), false, pairs.now()));
-    assertThat(site.page("/ha").body()).contains("etcd is down", "The last known elections");
-    assertThat(site.get("/metrics").body())
-        .contains("ha_tracker_elected_replica_changes_total{cluster=\"prod\",user=\"t\"} 2.0")
-        .contains("distributor_deduped_samples_total{cluster=\"prod\",user=\"t\"} 7000.0");
-  }
-
-  @Test
-  void pairsOfMimirCanOnlyBeRead() {
-    HaStatus pairs = Views.pairs();
-    service.ha =
-        Optional.of(
-            new HaStatus(
-                pairs.clusters(), pairs.failoverTimeout(), Optional.empty(), true, pairs.now()));
-    assertThat(site.page("/ha").body())
-        .contains("Mimir stores the samples", "<bdi>prod</bdi>")
-        .doesNotContain("Forget", "Elect <bdi>");
-    assertThat(site.form("/ha", "cluster", "t/prod", "elect", "b").status()).isEqualTo(409);
-    assertThat(service.pairChanges).isEmpty();
   }
 
   @Test

@@ -4,10 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.web.FakeService;
+import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.Finding.Level;
 import io.ringdaemon.web.Predecessor;
 import io.ringdaemon.web.RingStatus;
 import io.ringdaemon.web.Views;
-import io.ringdaemon.web.page.Finding.Level;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,0 +1,155 @@
+package io.ringdaemon.lock;
+
+import io.ringdaemon.command.Result;
+import io.ringdaemon.kv.Key;
+import io.ringdaemon.kv.KvStore;
+import io.ringdaemon.member.LeaderCommands;
+import io.ringdaemon.member.RingMember;
+import io.ringdaemon.metrics.Metrics;
+import io.ringdaemon.node.Courier;
+import io.ringdaemon.node.NodeLife;
+import io.ringdaemon.text.Failures;
+import io.ringdaemon.time.World;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One node's part in the locks of a ring: sends commands to the ring's leader, keeps the locks if
+ * it leads, and tells what has changed.
+ *
+ * <p><b>Threading:</b> confined to the loop, except for methods that say otherwise.
+ */
+public final class LockMember {
+  /** How long commands wait for a leader; as in Consul. */
+  private static final Duration HOLD = Duration.ofSeconds(7);
+
+  private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
+
+  private final World world;
+  private final LockKeeper keeper;
+  private final LeaderCommands<LockCommand, LockResult> commands;
+  private final KvStore.Watch watch;
+  private final Consumer<LockView.Step> listener;
+  private final boolean forwards;
+  private LockView view = LockView.EMPTY;
+
+  /**
+   * Starts to take part.
+   *
+   * @param instances this node's part in the ring
+   * @param courier null if the store orders changes itself
+   * @param maxMemory limit for all sessions and keys, in bytes
+   * @param listener receives each new view
+   */
+  public LockMember(
+      World world,
+      KvStore store,
+      String key,
+      NodeLife self,
+      RingMember instances,
+      @Nullable Courier courier,
+      long maxMemory,
+      SavedLocks saved,
+      Metrics metrics,
+      Consumer<LockView.Step> listener) {
+    this.world = world;
+    this.listener = listener;
+    this.forwards = courier != null;
+    Key<LockTable> at = new Key<>(key, LockTableCodec.INSTANCE);
+    this.keeper =
+        new LockKeeper(
+            world,
+            store,
+            at,
+            self,
+            instances::ring,
+            instances::leadership,
+            courier,
+            maxMemory,
+            saved);
+    this.commands =
+        instances.commands(
+            key, courier, keeper, LockCommandCodec.INSTANCE, LockResult::memory, metrics);
+    this.watch = store.watch(at, this::onValue);
+  }
+
+  private void onValue(LockTable table) {
+    LockView.Step step = view.next(table);
+    view = step.view();
+    if (!step.changed().isEmpty()) {
+      listener.accept(step);
+    }
+  }
+
+  /** Stops all timers and watches. The last view remains. */
+  public void stop() {
+    watch.cancel();
+    commands.stop();
+    keeper.stop();
+  }
+
+  /** See {@link LockKeeper#loaded}. */
+  public CompletionStage<Void> loaded() {
+    return keeper.loaded();
+  }
+
+  /** See {@link LockKeeper#millisLeft}. */
+  public long millisLeft(String session) {
+    return keeper.millisLeft(session);
+  }
+
+  /**
+   * Has the leader execute a command; waits a few seconds for a leader if there is none. Completes
+   * when this node has the changes. Fails with {@code TimeoutException} if it is unknown whether
+   * the command was executed.
+   */
+  public CompletionStage<Result<LockResult>> submit(LockCommand command, String actor) {
+    CompletableFuture<Result<LockResult>> answer = new CompletableFuture<>();
+    LockCommand once =
+        command instanceof LockCommand.Transaction transaction
+            ? transaction.identified(world.chance().nextLong())
+            : command;
+    submit(once, newId(), actor, world.nanoTime() + HOLD.toNanos(), answer);
+    return answer;
+  }
+
+  /** A store executes a command at once, so its result needn't be remembered. */
+  private String newId() {
+    return forwards ? commands.newId() : "";
+  }
+
+  private void submit(
+      LockCommand command,
+      String id,
+      String actor,
+      long deadline,
+      CompletableFuture<Result<LockResult>> answer) {
+    commands
+        .submit(command, id, List.of(), actor)
+        .whenComplete(
+            (result, failure) -> {
+              boolean again =
+                  failure == null ? result.outcome() == Result.Outcome.REFUSED : isTimeout(failure);
+              if (again && world.nanoTime() - deadline < 0) {
+                // A leader that has executed it answers the same id with the same result.
+                String next = failure == null ? newId() : id;
+                world
+                    .loop()
+                    .after(RETRY_INTERVAL, () -> submit(command, next, actor, deadline, answer));
+              } else if (failure == null) {
+                answer.complete(result);
+              } else {
+                answer.completeExceptionally(failure);
+              }
+            });
+  }
+
+  private static boolean isTimeout(Throwable failure) {
+    return Failures.unwrapped(failure) instanceof TimeoutException;
+  }
+}

@@ -1,0 +1,272 @@
+package io.ringdaemon.feature.locks;
+
+import io.ringdaemon.command.CommandProtocol;
+import io.ringdaemon.command.Result;
+import io.ringdaemon.lock.LockCommand;
+import io.ringdaemon.lock.LockKeeper;
+import io.ringdaemon.lock.LockResult;
+import io.ringdaemon.lock.LockView;
+import io.ringdaemon.lock.Operation;
+import io.ringdaemon.time.GoDuration;
+import io.ringdaemon.web.DaemonState;
+import io.ringdaemon.web.RingStatus;
+import io.ringdaemon.web.http.HttpProblem;
+import io.ringdaemon.web.http.Params;
+import io.ringdaemon.web.http.Request;
+import io.ringdaemon.web.http.Response;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What all requests about locks have in common: Consul's parameters for blocking queries and
+ * consistency, its headers, and errors of the leader.
+ */
+final class LockQueries {
+  static final String DATACENTER = "dc1";
+  private static final Duration DEFAULT_WAIT = Duration.ofMinutes(5);
+  private static final Duration MAX_WAIT = Duration.ofMinutes(10);
+  private static final int MAX_BODY = 512 << 10;
+
+  /** How long reads wait for a daemon that has just started, and in Consul for a leader. */
+  private static final long HOLD_MILLIS = 7_000;
+
+  private final DaemonState service;
+  private final LockService locks;
+
+  LockQueries(DaemonState service, LockService locks) {
+    this.service = service;
+    this.locks = locks;
+  }
+
+  /**
+   * Answers a read, with {@code ?index=} once there is something new.
+   *
+   * @param read what {@code ?consistent} asks the leader first
+   */
+  CompletionStage<Response> read(
+      Request request,
+      LockView.Scope scope,
+      Optional<Operation> read,
+      Function<LockView, Response> answer) {
+    Params query = request.query();
+    checkDatacenter(query);
+    long index = index(query);
+    Duration wait = wait(query);
+    if (query.has("stale") && query.has("consistent")) {
+      throw HttpProblem.badRequest(
+          "Cannot specify ?stale with ?consistent, conflicting semantics.");
+    }
+    CompletionStage<?> current =
+        query.has("consistent") && read.isPresent()
+            ? submit(request, new LockCommand.Transaction(List.of(read.get())))
+                .thenAccept(LockQueries::checkRead)
+            : loaded();
+    if (index == 0 && current.toCompletableFuture().isDone()) {
+      return current.thenApply(done -> answer(locks.view(), scope, answer));
+    }
+    CancellableStage<Response> response = new CancellableStage<>();
+    current
+        .thenCompose(
+            done ->
+                response.dependingOn(
+                    index == 0
+                        ? CompletableFuture.completedFuture(locks.view())
+                        : locks.changed(scope, index, wait)))
+        .thenApply(view -> answer(view, scope, answer))
+        .whenComplete(
+            (done, failure) -> {
+              if (failure == null) {
+                response.complete(done);
+              } else {
+                response.completeExceptionally(failure);
+              }
+            });
+    return response;
+  }
+
+  /**
+   * Answers a question about the members of the cluster, with {@code ?index=} once the answer has
+   * changed. The index is the ring's, which changes whenever a member comes, goes or fails.
+   */
+  CompletionStage<Response> whenMembersChange(Request request, Supplier<Object> value) {
+    Params query = request.query();
+    checkDatacenter(query);
+    long index = index(query);
+    Duration wait = wait(query);
+    Object known = value.get(); // before the index, so that no change is missed
+    RingStatus ring = service.ring(locks.ring()).orElseThrow();
+    CancellableStage<Response> response = new CancellableStage<>();
+    Instant deadline = ring.index() == index ? ring.now().plus(wait) : ring.now();
+    new MemberQuery(request, value, known, deadline, response).check(this, ring);
+    return response;
+  }
+
+  private record MemberQuery(
+      Request request,
+      Supplier<Object> value,
+      Object known,
+      Instant deadline,
+      CancellableStage<Response> response) {
+    void check(LockQueries queries, RingStatus ring) {
+      Object now = value.get();
+      Duration left = Duration.between(ring.now(), deadline);
+      if (now.equals(known) && left.toMillis() > 0) {
+        response
+            .dependingOn(queries.service.changed(ring.name(), ring.index(), left))
+            .thenAccept(next -> check(queries, next))
+            .exceptionally(
+                failure -> {
+                  response.completeExceptionally(failure);
+                  return null;
+                });
+      } else {
+        response.complete(
+            ConsulJson.response(request, 200, now)
+                .with(queries.headers())
+                .with("X-Consul-Index", Long.toString(ring.index())));
+      }
+    }
+  }
+
+  private CompletionStage<?> loaded() {
+    CompletableFuture<Void> loaded = locks.loaded().toCompletableFuture();
+    return loaded.isDone() && !loaded.isCompletedExceptionally()
+        ? loaded
+        : loaded
+            .copy()
+            .orTimeout(HOLD_MILLIS, TimeUnit.MILLISECONDS)
+            .exceptionally(
+                late -> {
+                  throw new HttpProblem(500, LockKeeper.NO_LEADER);
+                });
+  }
+
+  /** What was read from the leader is shown from here, so all of it must have arrived. */
+  private static void checkRead(LockResult result) {
+    if (!result.done()) {
+      throw new HttpProblem(500, result.failures().get(0).text());
+    }
+  }
+
+  /** Passes on that a client has gone. */
+  private static final class CancellableStage<T> extends CompletableFuture<T> {
+    private volatile @Nullable CompletableFuture<?> awaited;
+
+    <S> CompletionStage<S> dependingOn(CompletionStage<S> work) {
+      awaited = work.toCompletableFuture();
+      if (isCancelled()) {
+        cancel(false);
+      }
+      return work;
+    }
+
+    @Override
+    public boolean cancel(boolean interrupt) {
+      boolean cancelled = super.cancel(interrupt);
+      Optional.ofNullable(awaited).ifPresent(work -> work.cancel(false));
+      return cancelled;
+    }
+  }
+
+  private Response answer(
+      LockView view, LockView.Scope scope, Function<LockView, Response> answer) {
+    return answer
+        .apply(view)
+        .with(headers())
+        .with("X-Consul-Index", Long.toString(view.index(scope)));
+  }
+
+  Map<String, String> headers() {
+    return Map.of(
+        "X-Consul-KnownLeader",
+        Boolean.toString(!leader().isEmpty()),
+        "X-Consul-LastContact",
+        "0",
+        "X-Ring-Daemon-Locks",
+        locks.strength());
+  }
+
+  /** The leader's address; empty if there is none. */
+  String leader() {
+    return service
+        .ring(locks.ring())
+        .flatMap(ring -> ring.leader())
+        .map(leader -> leader.addr())
+        .orElse("");
+  }
+
+  static void checkDatacenter(Params query) {
+    String datacenter = query.text("dc");
+    if (!datacenter.isEmpty() && !datacenter.equals(DATACENTER)) {
+      throw new HttpProblem(500, "No path to datacenter");
+    }
+  }
+
+  /** The body of a change; fails with 413 if it is larger than Consul allows. */
+  static byte[] body(Request request) {
+    byte[] body = request.body().array();
+    if (body.length > MAX_BODY) {
+      throw new HttpProblem(
+          413,
+          "Request body(%d bytes) too large, max size: %d bytes.".formatted(body.length, MAX_BODY));
+    }
+    return body;
+  }
+
+  private static long index(Params query) {
+    String text = query.text("index");
+    try {
+      return text.isEmpty() ? 0 : Long.parseUnsignedLong(text);
+    } catch (NumberFormatException malformed) {
+      throw HttpProblem.badRequest("Invalid index");
+    }
+  }
+
+  private static Duration wait(Params query) {
+    String text = query.text("wait");
+    Duration wait =
+        text.isEmpty()
+            ? Duration.ZERO
+            : GoDuration.parse(text).orElseThrow(() -> HttpProblem.badRequest("Invalid wait time"));
+    if (wait.isZero() || wait.isNegative()) {
+      return DEFAULT_WAIT;
+    }
+    return wait.compareTo(MAX_WAIT) > 0 ? MAX_WAIT : wait;
+  }
+
+  /** A number as Go parses it; {@code text} isn't empty. */
+  static long number(String text) {
+    try {
+      return Long.parseUnsignedLong(text);
+    } catch (NumberFormatException malformed) {
+      throw new HttpProblem(
+          500, "strconv.ParseUint: parsing \"%s\": invalid syntax".formatted(text));
+    }
+  }
+
+  /** Has the leader execute a command; fails with 500 if it can't. */
+  CompletionStage<LockResult> submit(Request request, LockCommand command) {
+    return locks
+        .submit(command, request.actor())
+        .thenApply(
+            result -> {
+              if (result.outcome() != Result.Outcome.DONE) {
+                throw new HttpProblem(
+                    500,
+                    result.why().equals(CommandProtocol.NO_LEADER)
+                        ? LockKeeper.NO_LEADER
+                        : result.why());
+              }
+              return result.effect().orElseThrow();
+            });
+  }
+}

@@ -1,0 +1,160 @@
+package io.ringdaemon.feature.locks;
+
+import io.ringdaemon.command.Result;
+import io.ringdaemon.daemon.assembly.NodeContext;
+import io.ringdaemon.daemon.assembly.RingRuntime;
+import io.ringdaemon.daemon.assembly.RingStore;
+import io.ringdaemon.daemon.config.KvStoreConfig.Store;
+import io.ringdaemon.lock.LockCommand;
+import io.ringdaemon.lock.LockMember;
+import io.ringdaemon.lock.LockResult;
+import io.ringdaemon.lock.LockView;
+import io.ringdaemon.lock.SavedLocks;
+import io.ringdaemon.member.RingMember;
+import io.ringdaemon.node.Courier;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All that a daemon runs for sessions and locks.
+ *
+ * <p><b>Threading:</b> created on the loop; otherwise any thread.
+ */
+final class LockRuntime implements LockService {
+  private static final String KEY = "/locks";
+  private static final long MAX_MEMORY = Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 16);
+
+  private final NodeContext node;
+  private final RingStore store;
+  private final LockMember member;
+  private final LockPolls polls;
+  private final CompletionStage<Void> loaded;
+
+  private final LockFile file;
+  private boolean saves; // not before the saved locks are restored
+
+  /** Reads the saved locks, so not on the loop. */
+  static LockRuntime start(NodeContext node, RingRuntime ring) {
+    RingStore store = ring.store();
+    LockFile file = new LockFile(node.world(), node.dataDir(), store.ring());
+    SavedLocks saved =
+        gossips(store)
+            ? file.load(node.config().memberlist().tombstoneRetention(), 2 * MAX_MEMORY)
+            : SavedLocks.NONE;
+    return node.create(() -> new LockRuntime(node, store, ring.member(), file, saved));
+  }
+
+  private LockRuntime(
+      NodeContext node, RingStore store, RingMember instances, LockFile file, SavedLocks saved) {
+    this.file = file;
+    this.node = node;
+    this.store = store;
+    // Elsewhere the store itself puts changes in a row.
+    @Nullable Courier courier =
+        gossips(store) ? node.gossip().map(it -> it.store().courier()).orElse(null) : null;
+    this.polls = new LockPolls(node.answers(), node.world().chance().nextLong());
+    this.member =
+        new LockMember(
+            store.world(),
+            store.store(),
+            store.key() + KEY,
+            node.self(),
+            instances,
+            courier,
+            MAX_MEMORY,
+            saved,
+            node.metrics(),
+            step -> {
+              polls.changed(step);
+              save();
+            });
+    member
+        .loaded()
+        .thenRun(
+            () -> {
+              saves = gossips(store);
+              save();
+            });
+    this.loaded = node.offLoop(member.loaded());
+    node.metrics()
+        .gauge(
+            "ring_daemon_lock_waiting_requests",
+            "Requests of lock clients that wait for a change",
+            polls::waiting);
+    node.metrics()
+        .gauge(
+            "ring_daemon_lock_sessions",
+            "Sessions of lock clients",
+            () -> view().table().sessions().stream().filter(one -> !one.isTombstone()).count());
+  }
+
+  private static boolean gossips(RingStore store) {
+    return store.kvstore().store() == Store.MEMBERLIST;
+  }
+
+  @Override
+  public CompletionStage<Void> stop() {
+    return CompletableFuture.runAsync(
+        () -> {
+          member.stop();
+          file.stop();
+        },
+        node.world().loop());
+  }
+
+  private void save() {
+    if (saves) {
+      file.save(view().table());
+    }
+  }
+
+  @Override
+  public Optional<String> saveFailure() {
+    return file.failure();
+  }
+
+  @Override
+  public String ring() {
+    return store.ring();
+  }
+
+  @Override
+  public String strength() {
+    return gossips(store) ? "advisory" : "strong";
+  }
+
+  @Override
+  public CompletionStage<Void> loaded() {
+    return loaded;
+  }
+
+  @Override
+  public LockView view() {
+    return polls.view();
+  }
+
+  @Override
+  public Duration timeLeft(String session) {
+    return Duration.ofMillis(member.millisLeft(session));
+  }
+
+  @Override
+  public int waiting(String key) {
+    return polls.waiting(LockView.Scope.key(key));
+  }
+
+  @Override
+  public CompletionStage<Result<LockResult>> submit(LockCommand command, String actor) {
+    return node.offLoop(
+        CompletableFuture.supplyAsync(() -> member.submit(command, actor), node.world().loop())
+            .thenCompose(result -> result));
+  }
+
+  @Override
+  public CompletionStage<LockView> changed(LockView.Scope scope, long index, Duration wait) {
+    return polls.ask(scope, index, wait);
+  }
+}

@@ -1,0 +1,50 @@
+package io.ringdaemon.feature.locks;
+
+import io.ringdaemon.command.Result;
+import io.ringdaemon.lock.LockCommand;
+import io.ringdaemon.lock.LockResult;
+import io.ringdaemon.lock.LockView;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** Sessions and locks of a ring. Any thread; nothing blocks. */
+interface LockService {
+  /** The name of the ring whose leader grants the locks. */
+  String ring();
+
+  /**
+   * {@code strong} if at most one session holds a key at any time; {@code advisory} if each side of
+   * a network partition can grant the same key.
+   */
+  String strength();
+
+  /** Completes once {@link #view} has what existed when this node started. */
+  CompletionStage<Void> loaded();
+
+  /** What this node knows. */
+  LockView view();
+
+  /** The minimum time until a session expires without a renewal; zero if this node doesn't know. */
+  Duration timeLeft(String session);
+
+  /** The number of requests at this node that wait for a change of a key. */
+  int waiting(String key);
+
+  /**
+   * Sends a command to the leader. Completes when {@link #view} has the changes. Fails if it is
+   * unknown whether the command was executed.
+   */
+  CompletionStage<Result<LockResult>> submit(LockCommand command, String actor);
+
+  /**
+   * Completes with the view once the index of the scope is larger than {@code index}, or after
+   * {@code wait}. A caller that stops waiting must cancel the stage's future.
+   */
+  CompletionStage<LockView> changed(LockView.Scope scope, long index, Duration wait);
+
+  /** Why the locks can't be written to the disk; empty if they can. */
+  Optional<String> saveFailure();
+
+  CompletionStage<Void> stop();
+}

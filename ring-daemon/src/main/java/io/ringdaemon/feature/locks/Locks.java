@@ -1,0 +1,91 @@
+package io.ringdaemon.feature.locks;
+
+import static io.ringdaemon.web.http.HttpHandler.now;
+
+import io.ringdaemon.daemon.assembly.NodeContext;
+import io.ringdaemon.daemon.assembly.RingRuntime;
+import io.ringdaemon.web.DaemonState;
+import io.ringdaemon.web.Feature;
+import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.http.Access;
+import io.ringdaemon.web.http.Router;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** Sessions and locks with Consul's API (docs/locks.md). Workers may hold locks. */
+public final class Locks implements Feature {
+  private final LockService locks;
+
+  Locks(LockService locks) {
+    this.locks = locks;
+  }
+
+  /** Starts if locks are enabled. Blocks. */
+  public static Optional<Feature> start(NodeContext node, Map<String, RingRuntime> rings) {
+    LocksConfig config = node.config().locks();
+    return config
+        .ringIn(node.config())
+        .filter(any -> config.enabled())
+        .map(rings::get)
+        .map(ring -> new Locks(LockRuntime.start(node, ring)));
+  }
+
+  @Override
+  public Optional<Summary> summary() {
+    Optional<Finding> unsaved =
+        locks
+            .saveFailure()
+            .map(
+                why ->
+                    new Finding(
+                        Finding.Level.WARNING,
+                        "not saved",
+                        "Locks can't be saved: " + why + ".",
+                        "They are lost if all daemons stop.",
+                        "Fix data_dir."));
+    return Optional.of(new Summary("Locks", "/locks", unsaved.stream().toList()));
+  }
+
+  @Override
+  public void routes(Router router, DaemonState state) {
+    LocksPage page = new LocksPage(state, locks);
+    LockQueries queries = new LockQueries(state, locks);
+    KeyApi keys = new KeyApi(queries);
+    SessionApi sessions = new SessionApi(state, queries);
+    AgentApi agent = new AgentApi(state, queries);
+    router
+        .get("/locks", now(request -> page.show(summary().orElseThrow(), request)))
+        .post("/locks", page::destroy)
+        .get("/v1/kv/{key...}", keys::get)
+        .on("PUT", "/v1/kv/{key...}", Access.WORK, keys::put)
+        .on("DELETE", "/v1/kv/{key...}", Access.WORK, keys::delete)
+        .on("PUT", "/v1/txn", Access.WORK, new TransactionApi(queries)::execute)
+        .on("PUT", "/v1/session/create", Access.WORK, sessions::create)
+        .on("PUT", "/v1/session/destroy/{id...}", Access.WORK, sessions::destroy)
+        .on("PUT", "/v1/session/renew/{id...}", Access.WORK, sessions::renew)
+        .get("/v1/session/info/{id...}", sessions::info)
+        .get("/v1/session/node/{node...}", sessions::ofNode)
+        .get("/v1/session/list", sessions::list)
+        .get("/v1/agent/self", now(agent::self))
+        .get("/v1/agent/members", now(agent::members))
+        .get("/v1/agent/checks", now(agent::nothing))
+        .get("/v1/agent/services", now(agent::nothing))
+        .get("/v1/status/leader", now(agent::leader))
+        .get("/v1/status/peers", now(agent::peers))
+        .get("/v1/catalog/datacenters", now(agent::datacenters))
+        .get("/v1/catalog/nodes", agent::nodes)
+        .get("/v1/catalog/services", agent::services)
+        .get("/v1/catalog/service/{service}", agent::serviceNodes)
+        .get("/v1/event/list", agent::emptyList)
+        .get("/v1/health/checks/{service}", agent::emptyList)
+        .get("/v1/health/state/{state}", agent::checksInState)
+        .get("/v1/health/node/{node}", agent::nodeHealth)
+        .get("/v1/health/service/{service}", agent::serviceHealth);
+  }
+
+  @Override
+  public CompletionStage<Void> stop() {
+    return locks.stop();
+  }
+}

@@ -1,0 +1,120 @@
+package io.ringdaemon.feature.pairs;
+
+import io.prometheus.metrics.model.registry.MultiCollector;
+import io.ringdaemon.daemon.assembly.Gossip;
+import io.ringdaemon.daemon.assembly.NodeContext;
+import io.ringdaemon.daemon.assembly.Stores;
+import io.ringdaemon.daemon.config.KvStoreConfig;
+import io.ringdaemon.gossip.mesh.Mesh;
+import io.ringdaemon.gossip.mesh.Peer;
+import io.ringdaemon.hatracker.Elections;
+import io.ringdaemon.hatracker.HaTracker;
+import io.ringdaemon.hatracker.ReplicaDescCodec;
+import io.ringdaemon.hatracker.ReplicaElections;
+import io.ringdaemon.hatracker.StoredElections;
+import io.ringdaemon.time.World;
+import io.ringdaemon.web.DaemonState;
+import io.ringdaemon.web.Feature;
+import io.ringdaemon.web.http.HttpHandler;
+import io.ringdaemon.web.http.Router;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** Stores the samples of a Prometheus pair once (docs/prometheus-ha.md). */
+public final class Pairs implements Feature {
+  /** How long a daemon without seeds waits for others before it elects replicas. */
+  private static final Duration ALONE_AFTER = Duration.ofSeconds(2);
+
+  private final PairSource source;
+
+  Pairs(PairSource source) {
+    this.source = source;
+  }
+
+  /** Starts the proxy if it is enabled. Otherwise shows the pairs of a Mimir in gossip. Blocks. */
+  public static Feature start(NodeContext node, Stores stores) {
+    HaConfig config = node.config().ha();
+    if (!config.enabled()) {
+      Optional<Gossip> observed = node.gossip().filter(any -> node.config().discoverRings());
+      return new Pairs(
+          () ->
+              observed.flatMap(
+                  it -> MimirPairs.status(it.store().keyValues(), node.world().now())));
+    }
+    World world = node.gossip().map(it -> it.store().world()).orElse(node.world());
+    HaRuntime.ElectionsStart elections =
+        (tracker, listener, memory) ->
+            config.kvstore().store() == KvStoreConfig.Store.MEMBERLIST
+                ? gossiped(node, config, tracker, listener)
+                : new StoredElections(
+                    world,
+                    stores.map(config.kvstore(), ReplicaDescCodec.INSTANCE, memory),
+                    tracker,
+                    listener,
+                    node.metrics());
+    HaRuntime runtime =
+        node.create(() -> new HaRuntime(config, world, elections, node.answers(), node.metrics()));
+    try {
+      runtime.listen().toCompletableFuture().join();
+    } catch (RuntimeException portTaken) {
+      runtime.stop();
+      throw portTaken;
+    }
+    return new Pairs(runtime);
+  }
+
+  private static Elections gossiped(
+      NodeContext node, HaConfig config, HaTracker tracker, Elections.Listener listener) {
+    Gossip gossip = node.gossip().orElseThrow();
+    boolean hasSeeds = !node.config().memberlist().joinMembers().isEmpty();
+    ReplicaElections.Peers peers =
+        new ReplicaElections.Peers(
+            gossip.store().courier(),
+            () ->
+                gossip.mesh().peers().stream()
+                    .filter(peer -> peer.state().reachable())
+                    .map(Peer::id)
+                    .toList(),
+            hasSeeds ? config.failoverTimeout() : ALONE_AFTER);
+    ReplicaElections elections =
+        new ReplicaElections(
+            gossip.store().world(),
+            gossip.store(),
+            config.kvstore().prefix(),
+            tracker,
+            peers,
+            listener,
+            node.metrics());
+    gossip
+        .store()
+        .listenToPeers(
+            peer -> {
+              if (!peer.state().reachable() && !Mesh.isOtherProgram(peer.id())) {
+                elections.lost(peer.id());
+              }
+            });
+    return elections;
+  }
+
+  @Override
+  public Optional<Summary> summary() {
+    return source.problems().map(PairsPage::summary);
+  }
+
+  @Override
+  public void routes(Router router, DaemonState state) {
+    PairsPage page = new PairsPage(state, source);
+    router.get("/ha", HttpHandler.now(page::show)).post("/ha", page::change);
+  }
+
+  @Override
+  public Optional<MultiCollector> metrics() {
+    return Optional.of(new HaMetrics(source::status));
+  }
+
+  @Override
+  public CompletionStage<Void> stop() {
+    return source.stop();
+  }
+}

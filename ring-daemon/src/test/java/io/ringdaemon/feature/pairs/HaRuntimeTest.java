@@ -1,0 +1,311 @@
+package io.ringdaemon.feature.pairs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.ringdaemon.daemon.config.Defaults;
+import io.ringdaemon.daemon.local.NettyLoop;
+import io.ringdaemon.feature.pairs.WriteRequests.Series;
+import io.ringdaemon.gossip.wire.SnappyBlock;
+import io.ringdaemon.hatracker.ReplicaElections;
+import io.ringdaemon.hatracker.ReplicaElections.Peers;
+import io.ringdaemon.kv.InMemoryKvStore;
+import io.ringdaemon.metrics.Metrics;
+import io.ringdaemon.node.Courier;
+import io.ringdaemon.node.NodeLife;
+import io.ringdaemon.time.World;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ForkJoinPool;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * The proxy with a real listener, before a receiver that notes what it is sent. Labels and header
+ * have other names than by default.
+ */
+class HaRuntimeTest {
+  private static final HttpClient HTTP =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private static final String V1 = "application/x-protobuf";
+  private static final String V2 = V1 + ";proto=io.prometheus.write.v2.Request";
+
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  private record Received(Map<String, List<String>> headers, byte[] body) {}
+
+  /** Another node that never answers is none. */
+  static final Courier NOBODY =
+      new Courier() {
+        @Override
+        public void send(NodeLife to, String topic, byte[] message) {}
+
+        @Override
+        public void receive(String topic, Receiver receiver) {}
+
+        @Override
+        public void stopReceiving(String topic) {}
+      };
+
+  private final Queue<Received> received = new ConcurrentLinkedQueue<>();
+  private final NettyLoop loop = new NettyLoop(Metrics.noop());
+  private HttpServer receiver;
+  private HaRuntime proxy;
+  private URI address;
+  private volatile int status = 204;
+  private volatile CountDownLatch held = new CountDownLatch(0);
+
+  @BeforeEach
+  void start() throws Exception {
+    receiver = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    receiver.createContext("/api/v1/write", this::receive);
+    receiver.start();
+    World world = new World(Clock.systemUTC(), loop, new SplittableRandom(1));
+    HaConfig config =
+        new HaConfig(
+            true,
+            "127.0.0.1:0",
+            false,
+            List.of(
+                "http://127.0.0.1:1/",
+                "http://127.0.0.1:" + receiver.getAddress().getPort() + "/api/v1/write"),
+            "pair",
+            "server",
+            "X-Tenant",
+            Duration.ofSeconds(30),
+            false,
+            2,
+            Duration.ofSeconds(5),
+            Defaults.CONFIG.ha().kvstore());
+    proxy =
+        CompletableFuture.supplyAsync(
+                () ->
+                    new HaRuntime(
+                        config,
+                        world,
+                        (tracker, listener, memory) ->
+                            new ReplicaElections(
+                                world,
+                                new InMemoryKvStore(world),
+                                "ha-tracker/",
+                                tracker,
+                                new Peers(NOBODY, List::of, Duration.ofSeconds(2)),
+                                listener,
+                                Metrics.noop()),
+                        ForkJoinPool.commonPool(),
+                        Metrics.noop()),
+                loop)
+            .join();
+    InetSocketAddress bound = proxy.listen().toCompletableFuture().join();
+    address = URI.create("http://127.0.0.1:" + bound.getPort() + "/api/v1/write");
+  }
+
+  @AfterEach
+  void stop() {
+    proxy.stop().toCompletableFuture().join();
+    receiver.stop(0);
+    loop.stop();
+  }
+
+  private void receive(HttpExchange exchange) throws IOException {
+    byte[] body = exchange.getRequestBody().readAllBytes();
+    received.add(new Received(exchange.getRequestHeaders(), body));
+    try {
+      held.await();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    exchange.getResponseHeaders().add("Retry-After", "7");
+    exchange.getResponseHeaders().add("X-Prometheus-Remote-Write-Samples-Written", "1");
+    if (status == 308) {
+      exchange.getResponseHeaders().add("Location", "http://10.0.0.9/write");
+    }
+    exchange.sendResponseHeaders(status, -1);
+    exchange.close();
+  }
+
+  private HttpResponse<String> post(String type, byte[] body) throws Exception {
+    return HTTP.send(
+        HttpRequest.newBuilder(address)
+            .header("Content-Type", type)
+            .header("Content-Encoding", "snappy")
+            .header("X-Tenant", "team")
+            .POST(HttpRequest.BodyPublishers.ofByteArray(body))
+            .build(),
+        HttpResponse.BodyHandlers.ofString());
+  }
+
+  private static Series series(String cluster, String replica) {
+    return Series.of(1_000, "__name__", "up", "pair", cluster, "server", replica);
+  }
+
+  private HttpResponse<String> post(WriteFormat format, Series... series) throws Exception {
+    return post(
+        format == WriteFormat.V1 ? V1 : V2,
+        SnappyBlock.compress(WriteRequests.of(format, List.of(series))));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void samplesOfOneReplicaReachTheReceiver(WriteFormat format) throws Exception {
+    assertThat(post(format, series("prod", "a")).statusCode()).isEqualTo(204);
+    HttpResponse<String> dropped = post(format, series("prod", "b"));
+    assertThat(dropped.statusCode()).isEqualTo(202);
+    assertThat(dropped.body()).contains("replica \"b\"", "replica \"a\" is elected", "\"prod\"");
+    HttpResponse<String> mixed = post(format, series("prod", "b"), series("prod", "a"));
+    assertThat(mixed.statusCode()).isEqualTo(204);
+    String written = "X-Prometheus-Remote-Write-Samples-Written";
+    assertThat(mixed.headers().firstValue(written)).contains("2");
+    if (format == WriteFormat.V2) {
+      assertThat(dropped.headers().firstValue(written)).contains("1");
+    }
+    assertThat(received).hasSize(2);
+    for (Received one : received) {
+      assertThat(one.headers()).containsEntry("X-tenant", List.of("team"));
+      assertThat(WriteRequests.read(format, SnappyBlock.decompress(one.body(), 1 << 20)))
+          .containsExactly(Series.of(1_000, "__name__", "up", "pair", "prod"));
+    }
+    assertThat(proxy.status().orElseThrow().clusters())
+        .singleElement()
+        .satisfies(
+            cluster -> {
+              assertThat(cluster.id().tenant()).isEqualTo("team");
+              assertThat(cluster.replica()).isEqualTo("a");
+              assertThat(cluster.standby()).isEqualTo("b");
+              assertThat(cluster.duplicates()).isEqualTo(2);
+            });
+  }
+
+  @ParameterizedTest
+  @CsvSource({"429", "400", "500"})
+  void answersOfTheReceiverArePassedBack(int answer) throws Exception {
+    status = answer;
+    HttpResponse<String> response = post(WriteFormat.V1, series("prod", "a"));
+    assertThat(response.statusCode()).isEqualTo(answer);
+    assertThat(response.headers().firstValue("Retry-After")).contains("7");
+  }
+
+  @Test
+  void nothingIsAcknowledgedWithoutAReceiver() throws Exception {
+    receiver.stop(0);
+    HttpResponse<String> response = post(WriteFormat.V1, series("prod", "a"));
+    assertThat(response.statusCode()).isEqualTo(503);
+    assertThat(response.body()).startsWith("Not delivered: can't connect to http://127.0.0.1:");
+  }
+
+  @Test
+  void aReceiverThatDoesNotAnswerIsNotWaitedForTooLong() throws Exception {
+    held = new CountDownLatch(1);
+    HttpResponse<String> response = post(WriteFormat.V1, series("prod", "a"));
+    held.countDown();
+    assertThat(response.statusCode()).isEqualTo(503);
+    assertThat(response.body()).contains("didn't answer in time");
+  }
+
+  @Test
+  void memoryOfRequestsThatFailCanBeUsedAgain() throws Exception {
+    long most = Runtime.getRuntime().maxMemory() / 3 / WriteRequest.MEMORY;
+    byte[] corrupt = new byte[6];
+    long length = most / 2;
+    for (int i = 0; i < 5; i++) { // as a varint
+      corrupt[i] = (byte) ((length >> (7 * i) & 0x7F) | (i < 4 ? 0x80 : 0));
+    }
+
+    for (int i = 0; i < 5; i++) {
+      assertThat(post(V1, corrupt).statusCode()).isEqualTo(400);
+    }
+
+    assertThat(post(WriteFormat.V1, series("prod", "a")).statusCode()).isEqualTo(204);
+  }
+
+  @Test
+  void badRequestsAreRefusedWithTheReason() throws Exception {
+    byte[] good = SnappyBlock.compress(WriteRequests.v1(List.of(series("prod", "a"))));
+    byte[] corrupt = good.clone();
+    corrupt[corrupt.length / 2] ^= (byte) 0xFF;
+    corrupt[corrupt.length - 1] ^= (byte) 0xFF;
+    byte[] bomb = {(byte) 0xFF, (byte) 0xFF, (byte) 0xFF, (byte) 0xFF, 7, 0, 0};
+    check(post(V1, new byte[] {(byte) 0xFF}), 400, "Invalid request");
+    check(post(V1, bomb), 413, "2147483647 bytes uncompressed");
+    check(post("application/json", good), 415, "application/x-protobuf");
+    check(post(WriteFormat.V1, Series.of(1, "__name__", "up")), 400, "external_labels");
+    assertThat(post(V1, corrupt).statusCode()).isEqualTo(400);
+    post(WriteFormat.V1, series("one", "a"));
+    post(WriteFormat.V1, series("two", "a"));
+    check(post(WriteFormat.V1, series("three", "a")), 400, "ha.max_clusters");
+    assertThat(received).hasSize(2);
+  }
+
+  @Test
+  void whatCanBeStoredOfARequestIsStored() throws Exception {
+    post(WriteFormat.V2, series("one", "a"), series("two", "a"));
+    received.clear();
+    Series unlabelled = Series.of(1, "__name__", "up");
+    HttpResponse<String> response =
+        post(WriteFormat.V2, series("one", "a"), series("three", "a"), unlabelled);
+    check(response, 400, "external_labels");
+    assertThat(response.headers().firstValue("X-Prometheus-Remote-Write-Samples-Written"))
+        .contains("1");
+    assertThat(received).hasSize(1);
+    assertThat(
+            WriteRequests.read(
+                WriteFormat.V2, SnappyBlock.decompress(received.remove().body(), 1 << 20)))
+        .containsExactly(Series.of(1_000, "__name__", "up", "pair", "one"));
+    check(post(WriteFormat.V2, series("one", "b"), unlabelled), 400, "external_labels");
+  }
+
+  /** Prometheus would send the samples of both replicas there. */
+  @Test
+  void aRedirectIsExplainedAndNotPassedOn() throws Exception {
+    status = 308;
+    HttpResponse<String> response = post(WriteFormat.V1, series("prod", "a"));
+    check(response, 502, "redirects to http://10.0.0.9/write: set ha.forward_to");
+    assertThat(response.headers().firstValue("Location")).isEmpty();
+  }
+
+  @Test
+  void aRequestWithoutHeadersIsOfTheFirstVersion() throws Exception {
+    byte[] body = SnappyBlock.compress(WriteRequests.v1(List.of(series("prod", "a"))));
+    HttpRequest request =
+        HttpRequest.newBuilder(address).POST(HttpRequest.BodyPublishers.ofByteArray(body)).build();
+    assertThat(HTTP.send(request, HttpResponse.BodyHandlers.discarding()).statusCode())
+        .isEqualTo(204);
+  }
+
+  @Test
+  void oneHundredThousandClustersAreRefused() throws Exception {
+    for (int from = 0; from < 100_000; from += 1_000) {
+      Series[] some =
+          IntStream.range(from, from + 1_000)
+              .mapToObj(i -> series("c" + i, "a"))
+              .toArray(Series[]::new);
+      check(post(WriteFormat.V1, some), 400, "ha.max_clusters");
+    }
+    assertThat(proxy.status().orElseThrow().clusters()).hasSize(2);
+    assertThat(received).as("of the first two clusters").hasSize(1);
+  }
+
+  private static void check(HttpResponse<String> response, int status, String reason) {
+    assertThat(response.statusCode()).as(response.body()).isEqualTo(status);
+    assertThat(response.body()).contains(reason);
+  }
+}

@@ -1,0 +1,32 @@
+package io.ringdaemon.web;
+
+import io.prometheus.metrics.model.registry.MultiCollector;
+import io.ringdaemon.web.http.Router;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * A capability that lives in a folder of its own (docs/contributing.md, "Add a feature"). The rest
+ * of the daemon knows it only by this interface.
+ *
+ * <p><b>Threading:</b> any thread; nothing blocks.
+ */
+public interface Feature {
+  /** How a feature appears in the menu, on the health page, in {@code status} and in alerts. */
+  record Summary(String title, String path, List<Finding> problems) {}
+
+  /** Empty while there is nothing to show. Called for every page, so it must be cheap. */
+  Optional<Summary> summary();
+
+  /** Adds its routes, among them its {@code FeaturePage}. Called once. */
+  void routes(Router router, DaemonState state);
+
+  /** Metrics whose labels come and go. Others are registered when the feature is created. */
+  default Optional<MultiCollector> metrics() {
+    return Optional.empty();
+  }
+
+  /** Called once, after the daemon has left its rings. */
+  CompletionStage<Void> stop();
+}

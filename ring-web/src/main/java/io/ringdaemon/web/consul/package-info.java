@@ -1,5 +1,0 @@
-/** Consul's HTTP API for sessions, locks and what lock clients ask beside them (docs/locks.md). */
-@NullMarked
-package io.ringdaemon.web.consul;
-
-import org.jspecify.annotations.NullMarked;

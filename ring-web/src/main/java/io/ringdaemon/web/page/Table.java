@@ -1,0 +1,108 @@
+package io.ringdaemon.web.page;
+
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+
+/**
+ * A table of a {@link FeaturePage}, with a row for each item. The first column names the row, and
+ * is searched. Text from elsewhere is safe in every cell.
+ */
+public final class Table<T> {
+  private static final int MAX_ROWS = 500;
+
+  /** A cell; {@code note} stands below its text in small letters. */
+  public record Cell(String text, String note) {}
+
+  /** A button that posts {@code fields} to its page; {@code object} says what it acts on. */
+  public record Action(String verb, String object, boolean destroys, Map<String, String> fields) {}
+
+  public record Column(String name, boolean number) {}
+
+  public record Row(boolean warning, List<Cell> cells, List<Action> actions) {}
+
+  /** What the template shows; {@code more} rows are left out. */
+  public record View(String title, String empty, List<Column> columns, List<Row> rows, int more) {
+    public boolean hasActions() {
+      return rows.stream().anyMatch(row -> !row.actions.isEmpty());
+    }
+  }
+
+  private final String title;
+  private final String empty;
+  private final List<T> items;
+  private final Map<Column, Function<T, Cell>> columns = new LinkedHashMap<>();
+  private Function<T, List<Action>> actions = item -> List.of();
+  private Predicate<T> warning = item -> false;
+
+  /** {@code empty} is shown instead of a table without items. */
+  public Table(String title, String empty, List<T> items) {
+    this.title = title;
+    this.empty = empty;
+    this.items = items;
+  }
+
+  public Table<T> text(String column, Function<T, String> text) {
+    return text(column, text, item -> "");
+  }
+
+  public Table<T> text(String column, Function<T, String> text, Function<T, String> note) {
+    columns.put(new Column(column, false), item -> new Cell(text.apply(item), note.apply(item)));
+    return this;
+  }
+
+  public Table<T> number(String column, ToLongFunction<T> number) {
+    columns.put(
+        new Column(column, true), item -> new Cell(Wording.number(number.applyAsLong(item)), ""));
+    return this;
+  }
+
+  /** A column of moments in the past. */
+  public Table<T> time(String column, Instant now, Function<T, Instant> moment) {
+    Function<T, When> when = item -> When.of(moment.apply(item), now);
+    return text(column, item -> when.apply(item).age() + " ago", item -> when.apply(item).utc());
+  }
+
+  /** The buttons of a row. Only operators see them. */
+  public Table<T> actions(Function<T, List<Action>> ofItem) {
+    actions = ofItem;
+    return this;
+  }
+
+  /** These rows are marked, and come first. */
+  public Table<T> warnIf(Predicate<T> condition) {
+    warning = condition;
+    return this;
+  }
+
+  View view(String search, boolean mayChange) {
+    String wanted = search.strip().toLowerCase(Locale.ROOT);
+    Function<T, String> name =
+        columns.values().iterator().next().andThen(cell -> cell.note + "/" + cell.text);
+    List<T> found =
+        items.stream()
+            .filter(
+                item ->
+                    wanted.isEmpty() || name.apply(item).toLowerCase(Locale.ROOT).contains(wanted))
+            .sorted(Comparator.comparing(item -> !warning.test(item)))
+            .toList();
+    List<Row> rows = found.stream().limit(MAX_ROWS).map(item -> row(item, mayChange)).toList();
+    return new View(
+        title,
+        items.isEmpty() ? empty : "Nothing matches the search.",
+        List.copyOf(columns.keySet()),
+        rows,
+        found.size() - rows.size());
+  }
+
+  private Row row(T item, boolean mayChange) {
+    List<Cell> cells = columns.values().stream().map(column -> column.apply(item)).toList();
+    return new Row(warning.test(item), cells, mayChange ? actions.apply(item) : List.of());
+  }
+}
