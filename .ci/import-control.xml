@@ -113,7 +113,7 @@
   <subpackage name="hatracker">
     <allow pkg="io.ringdaemon.hatracker"/>
     <allow pkg="io.ringdaemon.(metrics|time|node|kv)" regex="true"/>
-    <file name=".*Codec" regex="true">
+    <file name="(.*Codec|ReplicaElections)" regex="true">
       <allow pkg="com.google.protobuf"/>
       <allow pkg="io.ringdaemon.proto"/>
     </file>
@@ -123,7 +123,7 @@
     <allow pkg="io.ringdaemon.lock"/>
     <allow pkg="io.ringdaemon.(metrics|time|node|kv|ring|election|command|member)" regex="true"/>
     <allow class="com.google.protobuf.ByteString"/>
-    <file name=".*Codec" regex="true">
+    <file name="(.*Codec|LockKeeper)" regex="true">
       <allow pkg="com.google.protobuf"/>
       <allow pkg="io.ringdaemon.proto"/>
     </file>

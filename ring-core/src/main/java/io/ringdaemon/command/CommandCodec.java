@@ -1,6 +1,5 @@
 package io.ringdaemon.command;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.ringdaemon.kv.MalformedValueException;
 import io.ringdaemon.kv.ProtobufLimit;
 import io.ringdaemon.node.NodeLife;
@@ -82,8 +81,7 @@ public abstract class CommandCodec<C, T> {
   /** Throws only {@link MalformedValueException}, for any input. */
   public CommandMessage<C, T> decode(byte[] bytes) {
     try {
-      ProtobufLimit.check(bytes, ChangeMessage.getDescriptor());
-      ChangeMessage proto = ChangeMessage.parseFrom(bytes);
+      ChangeMessage proto = ProtobufLimit.parse(bytes, ChangeMessage.getDefaultInstance());
       return switch (proto.getKindCase()) {
         case ASK -> new CommandMessage.Ask<>(request(proto.getAsk()));
         case APPLY ->
@@ -100,7 +98,7 @@ public abstract class CommandCodec<C, T> {
         case KIND_NOT_SET ->
             throw new MalformedValueException("a message of a kind this version does not know");
       };
-    } catch (InvalidProtocolBufferException | IllegalArgumentException malformed) {
+    } catch (IllegalArgumentException malformed) {
       throw new MalformedValueException(
           "not a message about a change: " + malformed.getMessage(), malformed);
     }

@@ -1,6 +1,5 @@
 package io.ringdaemon.election;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.ringdaemon.election.LeaderRecord.Abstention;
 import io.ringdaemon.election.LeaderRecord.Claim;
 import io.ringdaemon.election.LeaderRecord.Ended;
@@ -78,14 +77,9 @@ public final class LeaderRecordCodec implements Codec<LeaderRecord> {
 
   @Override
   public LeaderRecord decode(byte[] bytes) {
-    io.ringdaemon.proto.LeaderRecord proto;
-    try {
-      ProtobufLimit.check(bytes, io.ringdaemon.proto.LeaderRecord.getDescriptor(), MAX_MESSAGES);
-      proto = io.ringdaemon.proto.LeaderRecord.parseFrom(bytes);
-    } catch (InvalidProtocolBufferException malformed) {
-      throw new MalformedValueException(
-          "not a leader record: " + malformed.getMessage(), malformed);
-    }
+    var proto =
+        ProtobufLimit.parse(
+            bytes, io.ringdaemon.proto.LeaderRecord.getDefaultInstance(), MAX_MESSAGES);
     if (proto.getAbstentionsCount() > LeaderRecord.MAX_ABSTENTIONS) {
       throw new MalformedValueException(proto.getAbstentionsCount() + " abstentions");
     }

@@ -1,6 +1,5 @@
 package io.ringdaemon.hatracker;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.ringdaemon.kv.Codec;
 import io.ringdaemon.kv.DateLimit;
 import io.ringdaemon.kv.MalformedValueException;
@@ -52,13 +51,8 @@ public final class ElectedReplicasCodec implements Codec<ElectedReplicas> {
 
   @Override
   public ElectedReplicas decode(byte[] bytes) {
-    try {
-      ProtobufLimit.check(bytes, io.ringdaemon.proto.ElectedReplicas.getDescriptor());
-      return fromProto(io.ringdaemon.proto.ElectedReplicas.parseFrom(bytes));
-    } catch (InvalidProtocolBufferException malformed) {
-      throw new MalformedValueException(
-          "not elected replicas: " + malformed.getMessage(), malformed);
-    }
+    return fromProto(
+        ProtobufLimit.parse(bytes, io.ringdaemon.proto.ElectedReplicas.getDefaultInstance()));
   }
 
   static ElectedReplicas fromProto(io.ringdaemon.proto.ElectedReplicas proto) {

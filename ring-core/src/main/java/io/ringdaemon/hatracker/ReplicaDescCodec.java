@@ -1,7 +1,6 @@
 package io.ringdaemon.hatracker;
 
-import com.google.protobuf.InvalidProtocolBufferException;
-import io.ringdaemon.kv.MalformedValueException;
+import io.ringdaemon.kv.ProtobufLimit;
 import io.ringdaemon.kv.StoredMap;
 
 /** Converts the value of one cluster to protobuf and back, as Cortex and Mimir store it. */
@@ -17,11 +16,7 @@ public final class ReplicaDescCodec implements StoredMap.Form<ReplicaDesc> {
 
   @Override
   public ReplicaDesc decode(byte[] bytes) {
-    try {
-      return ElectedReplicasCodec.fromProto(io.ringdaemon.proto.ReplicaDesc.parseFrom(bytes));
-    } catch (InvalidProtocolBufferException malformed) {
-      throw new MalformedValueException(
-          "not an elected replica: " + malformed.getMessage(), malformed);
-    }
+    return ElectedReplicasCodec.fromProto(
+        ProtobufLimit.parse(bytes, io.ringdaemon.proto.ReplicaDesc.getDefaultInstance()));
   }
 }

@@ -1,16 +1,19 @@
 package io.ringdaemon.hatracker;
 
-import io.ringdaemon.hatracker.HaMessage.Answer;
-import io.ringdaemon.hatracker.HaMessage.Question;
-import io.ringdaemon.hatracker.HaMessage.Seen;
 import io.ringdaemon.kv.Hashes;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.KvStore;
 import io.ringdaemon.kv.MalformedValueException;
+import io.ringdaemon.kv.ProtobufLimit;
 import io.ringdaemon.kv.StoreTrouble;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.NodeLife;
+import io.ringdaemon.proto.HaAnswer;
+import io.ringdaemon.proto.HaCandidacy;
+import io.ringdaemon.proto.HaMessage;
+import io.ringdaemon.proto.HaQuestion;
+import io.ringdaemon.proto.HaSighting;
 import io.ringdaemon.time.PeriodicTask;
 import io.ringdaemon.time.World;
 import java.time.Duration;
@@ -74,6 +77,7 @@ public final class ReplicaElections implements Elections {
   /** Elections that begin together share a question. */
   private static final Duration COLLECT = Duration.ofMillis(50);
 
+  private static final long MAX_AGE_MILLIS = Duration.ofDays(365).toMillis();
   private static final Duration IDLE = Duration.ofMinutes(30);
   private static final Duration CLEAN_UP = Duration.ofMinutes(5);
 
@@ -282,18 +286,16 @@ public final class ReplicaElections implements Elections {
       this.number = number;
       this.index = index;
       this.candidacies = candidacies;
-      this.question =
-          HaMessageCodec.encode(
-              new Question(
-                  number,
-                  candidacies.stream()
-                      .map(
-                          one ->
-                              new HaMessage.Candidacy(
-                                  one.key,
-                                  one.replica,
-                                  values.get(index).entry(one.key).map(ElectedReplica::desc)))
-                      .toList()));
+      HaQuestion.Builder asked = HaQuestion.newBuilder().setNumber(number);
+      for (Candidacy one : candidacies) {
+        HaCandidacy.Builder entry =
+            asked.addCandidaciesBuilder().setCluster(one.key).setReplica(one.replica);
+        values
+            .get(index)
+            .entry(one.key)
+            .ifPresent(known -> entry.setElected(ElectedReplicasCodec.toProto(known.desc())));
+      }
+      this.question = HaMessage.newBuilder().setQuestion(asked).build().toByteArray();
       this.unanswered = new HashSet<>(peers.reachable().get());
       participants.keySet().retainAll(unanswered);
     }
@@ -434,69 +436,67 @@ public final class ReplicaElections implements Elections {
   }
 
   private void received(NodeLife from, byte[] bytes) {
-    HaMessage message;
     try {
-      message = HaMessageCodec.decode(bytes);
+      HaMessage message = ProtobufLimit.parse(bytes, HaMessage.getDefaultInstance());
+      participants.put(from, true);
+      switch (message.getKindCase()) {
+        case QUESTION -> peers.courier().send(from, TOPIC, answer(message.getQuestion()));
+        case ANSWER -> learn(from, message.getAnswer());
+        case KIND_NOT_SET -> malformed.increment();
+      }
     } catch (MalformedValueException refused) {
       malformed.increment();
-      return;
-    }
-    participants.put(from, true);
-    if (message instanceof Question question) {
-      peers.courier().send(from, TOPIC, HaMessageCodec.encode(answer(question)));
-    } else if (message instanceof Answer answer) {
-      learn(from, answer);
-    } else {
-      throw new IllegalStateException("unexpected message: " + message);
     }
   }
 
-  private Answer answer(Question question) {
-    List<Seen> seen = new ArrayList<>();
+  private byte[] answer(HaQuestion question) {
+    HaAnswer.Builder answer = HaAnswer.newBuilder().setNumber(question.getNumber());
     List<ElectedReplica> newer = new ArrayList<>();
-    question.candidacies().stream()
-        .limit(CLUSTERS_PER_QUESTION)
-        .forEach(
-            asked -> {
-              seen.add(seen(asked.key()));
-              values
-                  .get(index(asked.key()))
-                  .entry(asked.key())
-                  .filter(own -> isNewer(own, asked))
-                  .ifPresent(newer::add);
-            });
-    return new Answer(question.number(), seen, ElectedReplicas.of(newer));
+    for (int i = 0; i < Math.min(CLUSTERS_PER_QUESTION, question.getCandidaciesCount()); i++) {
+      HaCandidacy asked = question.getCandidacies(i);
+      String key = ElectedReplicasCodec.key(asked.getCluster());
+      answer.addSightings(seen(key));
+      values.get(index(key)).entry(key).filter(own -> isNewer(own, asked)).ifPresent(newer::add);
+    }
+    answer.setNewer(ElectedReplicasCodec.toProto(ElectedReplicas.of(newer)));
+    return HaMessage.newBuilder().setAnswer(answer).build().toByteArray();
   }
 
-  private static boolean isNewer(ElectedReplica own, HaMessage.Candidacy asked) {
-    return asked
-        .elected()
-        .map(desc -> new ElectedReplica(own.id(), desc))
-        .filter(their -> their.equals(own) || their.join(own, Long.MAX_VALUE).equals(their))
-        .isEmpty();
+  private static boolean isNewer(ElectedReplica own, HaCandidacy asked) {
+    if (!asked.hasElected()) {
+      return true;
+    }
+    var their = new ElectedReplica(own.id(), ElectedReplicasCodec.fromProto(asked.getElected()));
+    return !their.join(own, Long.MAX_VALUE).equals(their);
   }
 
-  private Seen seen(String key) {
+  private HaSighting seen(String key) {
     Candidacy own = pending.get(key);
-    String rival = own == null ? "" : own.replica;
+    HaSighting.Builder seen =
+        HaSighting.newBuilder().setCluster(key).setRival(own == null ? "" : own.replica);
     HaTracker.Sighting last = tracker.sighting(key);
-    return last == null
-        ? new Seen(key, "", 0, 0, rival)
-        : new Seen(
-            key,
-            last.replica(),
-            Math.max(0, TimeUnit.NANOSECONDS.toMillis(world.nanoTime() - last.nanos())),
-            last.newestSample(),
-            rival);
+    if (last != null) {
+      seen.setReplica(last.replica())
+          .setAgeMillis(Math.max(0, TimeUnit.NANOSECONDS.toMillis(world.nanoTime() - last.nanos())))
+          .setNewestSampleMillis(last.newestSample());
+    }
+    return seen.build();
   }
 
-  private void learn(NodeLife from, Answer answer) {
-    Round round = rounds.get(answer.number());
+  private void learn(NodeLife from, HaAnswer answer) {
+    Round round = rounds.get(answer.getNumber());
     if (round == null) {
       return; // late
     }
+    for (HaSighting seen : answer.getSightingsList()) {
+      String key = ElectedReplicasCodec.key(seen.getCluster());
+      if (seen.getRival().length() > ClusterId.LONGEST_NAME) {
+        throw new MalformedValueException("too long a name for a replica of " + key);
+      }
+    }
     ElectedReplicas newer =
-        answer.newer().only(round.candidacies.stream().map(one -> one.key).toList());
+        ElectedReplicasCodec.fromProto(answer.getNewer())
+            .only(round.candidacies.stream().map(one -> one.key).toList());
     CompletionStage<?> merged =
         newer.entries().isEmpty()
             ? CompletableFuture.completedFuture(null)
@@ -505,20 +505,22 @@ public final class ReplicaElections implements Elections {
     var unused =
         merged.whenComplete(
             (done, failure) -> {
-              answer.seen().forEach(this::learn);
+              answer.getSightingsList().forEach(this::learn);
               round.answered(from);
             });
   }
 
-  private void learn(Seen seen) {
-    long nanos = world.nanoTime() - TimeUnit.MILLISECONDS.toNanos(seen.ageMillis());
-    if (!seen.replica().isEmpty()) {
-      tracker.seenElsewhere(seen.key(), seen.replica(), nanos, seen.newestSample());
+  private void learn(HaSighting seen) {
+    long age = Math.max(0, Math.min(MAX_AGE_MILLIS, seen.getAgeMillis()));
+    long nanos = world.nanoTime() - TimeUnit.MILLISECONDS.toNanos(age);
+    if (!seen.getReplica().isEmpty()) {
+      tracker.seenElsewhere(
+          seen.getCluster(), seen.getReplica(), nanos, seen.getNewestSampleMillis());
     }
-    Candidacy own = pending.get(seen.key());
-    if (own != null && !seen.rival().isEmpty()) {
-      own.rival =
-          own.rival.isEmpty() || seen.rival().compareTo(own.rival) < 0 ? seen.rival() : own.rival;
+    Candidacy own = pending.get(seen.getCluster());
+    String rival = seen.getRival();
+    if (own != null && !rival.isEmpty()) {
+      own.rival = own.rival.isEmpty() || rival.compareTo(own.rival) < 0 ? rival : own.rival;
     }
   }
 }

@@ -3,6 +3,7 @@ package io.ringdaemon.kv;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
 import com.google.protobuf.WireFormat;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +56,27 @@ public final class ProtobufLimit {
       new ProtobufLimit(bytes, maxMessages).walk(type);
     } catch (IOException malformed) {
       throw new MalformedValueException("no protobuf: " + malformed.getMessage(), malformed);
+    }
+  }
+
+  /**
+   * Parses {@code bytes} if they pass {@link #check}. Throws only {@link MalformedValueException}.
+   */
+  public static <M extends Message> M parse(byte[] bytes, M type) {
+    return parse(bytes, type, Integer.MAX_VALUE);
+  }
+
+  /** The same with a limit for nested messages. */
+  @SuppressWarnings("unchecked") // a message's parser returns its own class
+  public static <M extends Message> M parse(byte[] bytes, M type, int maxMessages) {
+    check(bytes, type.getDescriptorForType(), maxMessages);
+    try {
+      return (M) type.getParserForType().parseFrom(bytes);
+    } catch (IOException malformed) {
+      throw new MalformedValueException(
+          "not a valid %s: %s"
+              .formatted(type.getDescriptorForType().getName(), malformed.getMessage()),
+          malformed);
     }
   }
 

@@ -7,9 +7,13 @@ import io.ringdaemon.election.Leadership;
 import io.ringdaemon.kv.DateLimit;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.KvStore;
+import io.ringdaemon.kv.MalformedValueException;
 import io.ringdaemon.kv.Mergeable;
+import io.ringdaemon.kv.ProtobufLimit;
 import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.NodeLife;
+import io.ringdaemon.proto.LockMessage;
+import io.ringdaemon.proto.LockState;
 import io.ringdaemon.ring.Health;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
@@ -139,12 +143,12 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
 
   /** A part of a batch that no other node has stored yet. */
   private static final class Unconfirmed {
-    private final LockMessage.Copy copy;
+    private final byte[] copy;
     private final CompletableFuture<Boolean> stored = new CompletableFuture<>();
     private long sentAt;
     private int attempts;
 
-    private Unconfirmed(LockMessage.Copy copy) {
+    private Unconfirmed(byte[] copy) {
       this.copy = copy;
     }
   }
@@ -368,8 +372,11 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
     // A node with only some of the pieces must not treat the transactions as executed.
     Map<Long, Long> transactions = pieces.size() == 1 ? Map.copyOf(batch.transactions) : Map.of();
     for (Mergeable.Piece<LockTable> piece : pieces) {
-      Unconfirmed change = new Unconfirmed(new LockMessage.Copy(piece.value(), transactions));
       long id = ++lastId;
+      LockMessage.Builder copy =
+          message(current.epoch, id).setCopy(LockTableCodec.toProto(piece.value()));
+      Unconfirmed change =
+          new Unconfirmed(copy.putAllTransactions(transactions).build().toByteArray());
       current.unconfirmed.put(id, change);
       send(current, id, change);
       confirmed = confirmed.thenCombine(change.stored, Boolean::logicalAnd);
@@ -402,9 +409,9 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
       return;
     }
     change.sentAt = world.nanoTime();
-    byte[] message = LockMessageCodec.encode(new LockMessage(current.epoch, id, change.copy));
+
     for (int i = 0; i < Math.min(COPIES, others.size()); i++) {
-      send(others.get((change.attempts + i) % others.size()), message);
+      send(others.get((change.attempts + i) % others.size()), change.copy);
     }
     change.attempts++;
   }
@@ -492,10 +499,7 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
     if (current.awaited.isEmpty()) {
       return;
     }
-    byte[] message =
-        LockMessageCodec.encode(
-            new LockMessage(
-                current.epoch, current.claimId, new LockMessage.Claim(store.get(key).digest())));
+    var message = message(current.epoch, current.claimId).setClaim(store.get(key).digest());
     current.awaited.keySet().forEach(node -> send(node, message));
   }
 
@@ -514,24 +518,29 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
   }
 
   private void received(NodeLife from, byte[] bytes) {
-    LockMessage message = LockMessageCodec.decode(bytes);
-    if (message.body() instanceof LockMessage.Claim claim) {
-      if (saved == null && promise(from, message)) { // otherwise the leader asks again
-        answerClaim(from, message, claim.digest());
-        var unused = store.firstContact().thenRun(() -> loaded.complete(null));
+    LockMessage message = ProtobufLimit.parse(bytes, LockMessage.getDefaultInstance());
+    switch (message.getKindCase()) {
+      case CLAIM -> {
+        if (saved == null && promise(from, message)) { // otherwise the leader asks again
+          answerClaim(from, message);
+          var unused = store.firstContact().thenRun(() -> loaded.complete(null));
+        }
       }
-    } else if (message.body() instanceof LockMessage.Copy copy) {
-      if (promise(from, message)) {
-        var unused =
-            merge(copy.entries())
-                .thenRun(
-                    () -> {
-                      copy.transactions().forEach(executed::add);
-                      answer(from, message.epoch(), message, new LockMessage.Stored());
-                    });
-      }
-    } else {
-      onAnswer(from, message);
+      case COPY -> onCopy(from, message);
+      case STATE, STORED, REFUSED -> onAnswer(from, message);
+      case KIND_NOT_SET -> throw new MalformedValueException("an unknown kind of message");
+    }
+  }
+
+  private void onCopy(NodeLife from, LockMessage copy) {
+    LockTable entries = LockTableCodec.fromProto(copy.getCopy());
+    if (promise(from, copy)) {
+      merge(entries)
+          .thenRun(
+              () -> {
+                copy.getTransactionsMap().forEach(executed::add);
+                send(from, message(copy.getEpoch(), copy.getId()).setStored(true));
+              });
     }
   }
 
@@ -546,14 +555,14 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
    * now on.
    */
   private boolean promise(NodeLife from, LockMessage message) {
-    if (message.epoch() > DateLimit.seconds(world.now())) {
+    if (message.getEpoch() > DateLimit.seconds(world.now())) {
       return false; // there could be no valid epoch after it
     }
-    if (!isLatest(message.epoch(), from)) {
-      answer(from, promised, message, new LockMessage.Refused());
+    if (!isLatest(message.getEpoch(), from)) {
+      send(from, message(promised, message.getId()).setRefused(true));
       return false;
     }
-    promised = message.epoch();
+    promised = message.getEpoch();
     promisedTo = from;
     if (term != null) {
       refused = Math.max(refused, term.epoch);
@@ -562,22 +571,24 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
     return true;
   }
 
-  private void answer(NodeLife to, long epoch, LockMessage question, LockMessage.Body body) {
-    send(to, LockMessageCodec.encode(new LockMessage(epoch, question.id(), body)));
+  private static LockMessage.Builder message(long epoch, long id) {
+    return LockMessage.newBuilder().setEpoch(epoch).setId(id);
   }
 
-  private void answerClaim(NodeLife from, LockMessage claim, long digest) {
+  private void send(NodeLife to, LockMessage.Builder message) {
+    send(to, message.build().toByteArray());
+  }
+
+  private void answerClaim(NodeLife from, LockMessage claim) {
     LockTable table = store.get(key);
     List<Mergeable.Piece<LockTable>> pieces =
-        table.digest() == digest ? List.of() : table.pieces(PIECE);
+        table.digest() == claim.getClaim() ? List.of() : table.pieces(PIECE);
     for (int i = 0; i < Math.max(1, pieces.size()); i++) {
       LockTable entries = pieces.isEmpty() ? LockTable.EMPTY : pieces.get(i).value();
       Map<Long, Long> transactions = i == 0 ? executed.all() : Map.of();
-      answer(
-          from,
-          claim.epoch(),
-          claim,
-          new LockMessage.State(i, pieces.size(), entries, transactions));
+      LockState.Builder state = LockState.newBuilder().setPart(i).setParts(pieces.size());
+      state.setTable(LockTableCodec.toProto(entries)).putAllExecuted(transactions);
+      send(from, message(claim.getEpoch(), claim.getId()).setState(state));
     }
   }
 
@@ -586,33 +597,36 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
     if (current == null) {
       return;
     }
-    if (message.body() instanceof LockMessage.Refused) {
-      if (message.epoch() >= current.epoch) {
+    if (message.hasRefused()) {
+      if (message.getEpoch() >= current.epoch) {
         refused = current.epoch;
         endTerm();
       }
-    } else if (message.epoch() != current.epoch) {
+    } else if (message.getEpoch() != current.epoch) {
       return;
-    } else if (message.body() instanceof LockMessage.Stored) {
-      Unconfirmed change = current.unconfirmed.remove(message.id());
+    } else if (message.hasStored()) {
+      Unconfirmed change = current.unconfirmed.remove(message.getId());
       if (change != null) {
         change.stored.complete(true);
       }
-    } else if (message.body() instanceof LockMessage.State state
-        && message.id() == current.claimId
-        && state.parts() <= MAX_PARTS
-        && state.part() >= 0
-        && state.part() <= state.parts()) {
-      var unused = merge(state.entries()).thenRun(() -> onState(current, from, state));
+    } else if (message.getId() == current.claimId) {
+      LockState state = message.getState();
+      if (state.getPart() >= 0
+          && state.getPart() <= state.getParts()
+          && state.getParts() <= MAX_PARTS) {
+        var unused =
+            merge(LockTableCodec.fromProto(state.getTable()))
+                .thenRun(() -> onState(current, from, state));
+      }
     }
   }
 
-  private void onState(Term current, NodeLife from, LockMessage.State state) {
-    state.executed().forEach(executed::add);
+  private void onState(Term current, NodeLife from, LockState state) {
+    state.getExecutedMap().forEach(executed::add);
     BitSet parts = current.awaited.get(from);
     if (term == current && parts != null) {
-      parts.set(state.part());
-      if (parts.cardinality() >= state.parts()) {
+      parts.set(state.getPart());
+      if (parts.cardinality() >= state.getParts()) {
         current.awaited.remove(from);
         current.confirmedNodes.add(from);
         settle(current);

@@ -1,7 +1,6 @@
 package io.ringdaemon.lock;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.ringdaemon.kv.Codec;
 import io.ringdaemon.kv.MalformedValueException;
 import io.ringdaemon.kv.ProtobufLimit;
@@ -93,12 +92,8 @@ public final class LockTableCodec implements Codec<LockTable> {
 
   @Override
   public LockTable decode(byte[] bytes) {
-    try {
-      ProtobufLimit.check(bytes, io.ringdaemon.proto.LockTable.getDescriptor());
-      return fromProto(io.ringdaemon.proto.LockTable.parseFrom(bytes));
-    } catch (InvalidProtocolBufferException malformed) {
-      throw new MalformedValueException("not locks: " + malformed.getMessage(), malformed);
-    }
+    return fromProto(
+        ProtobufLimit.parse(bytes, io.ringdaemon.proto.LockTable.getDefaultInstance()));
   }
 
   static LockTable fromProto(io.ringdaemon.proto.LockTable proto) {

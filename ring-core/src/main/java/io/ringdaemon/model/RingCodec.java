@@ -1,6 +1,5 @@
 package io.ringdaemon.model;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.ringdaemon.kv.CanonicalProtobuf;
 import io.ringdaemon.kv.Codec;
 import io.ringdaemon.kv.DateLimit;
@@ -49,17 +48,12 @@ public final class RingCodec implements Codec<RingDesc> {
 
   @Override
   public RingDesc decode(byte[] bytes) {
-    try {
-      ProtobufLimit.check(bytes, Desc.getDescriptor());
-      List<InstanceDesc> entries = new ArrayList<>();
-      for (Map.Entry<String, io.ringdaemon.proto.InstanceDesc> entry :
-          Desc.parseFrom(bytes).getIngestersMap().entrySet()) {
-        entries.add(fromProto(entry.getKey(), entry.getValue()));
-      }
-      return RingDesc.of(entries);
-    } catch (InvalidProtocolBufferException malformed) {
-      throw new MalformedValueException("not a ring: " + malformed.getMessage(), malformed);
+    List<InstanceDesc> entries = new ArrayList<>();
+    for (Map.Entry<String, io.ringdaemon.proto.InstanceDesc> entry :
+        ProtobufLimit.parse(bytes, Desc.getDefaultInstance()).getIngestersMap().entrySet()) {
+      entries.add(fromProto(entry.getKey(), entry.getValue()));
     }
+    return RingDesc.of(entries);
   }
 
   /** Without tombstones, and with the tokens that each instance owns, not those it claims. */

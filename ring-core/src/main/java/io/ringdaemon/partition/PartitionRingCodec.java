@@ -1,6 +1,5 @@
 package io.ringdaemon.partition;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.ringdaemon.kv.CanonicalProtobuf;
 import io.ringdaemon.kv.Codec;
@@ -54,14 +53,8 @@ public final class PartitionRingCodec implements Codec<PartitionRingDesc> {
 
   @Override
   public PartitionRingDesc decode(byte[] bytes) {
-    io.ringdaemon.proto.PartitionRingDesc proto;
-    try {
-      ProtobufLimit.check(bytes, io.ringdaemon.proto.PartitionRingDesc.getDescriptor());
-      proto = io.ringdaemon.proto.PartitionRingDesc.parseFrom(bytes);
-    } catch (InvalidProtocolBufferException malformed) {
-      throw new MalformedValueException(
-          "not a partition ring: " + malformed.getMessage(), malformed);
-    }
+    var proto =
+        ProtobufLimit.parse(bytes, io.ringdaemon.proto.PartitionRingDesc.getDefaultInstance());
     List<PartitionEntry> entries = new ArrayList<>();
     proto.getPartitionsMap().forEach((number, desc) -> entries.add(fromProto(number, desc)));
     proto.getOwnersMap().forEach((owner, desc) -> entries.add(fromProto(owner, desc)));

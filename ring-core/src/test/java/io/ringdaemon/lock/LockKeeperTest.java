@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.command.Result;
 import io.ringdaemon.lock.Operation.Verb;
+import io.ringdaemon.proto.LockMessage;
 import io.ringdaemon.ring.Health;
 import java.time.Duration;
 import java.util.List;
@@ -38,7 +39,7 @@ class LockKeeperTest {
   @Test
   void aChangeThatGetsLostIsSentAgain() {
     a.done(createSession("s", TTL));
-    all.arrives = message -> !message.is(LockMessage.Copy.class);
+    all.arrives = message -> !message.is(LockMessage.KindCase.COPY);
     CompletableFuture<Result<LockResult>> answer = a.execute(operation(Verb.LOCK, "s"));
     runFor(0.2);
     assertThat(answer).isNotDone();
@@ -70,7 +71,7 @@ class LockKeeperTest {
 
   @Test
   void aClaimThatGetsLostIsSentAgain() {
-    all.arrives = message -> !message.is(LockMessage.Claim.class);
+    all.arrives = message -> !message.is(LockMessage.KindCase.CLAIM);
     all.lead("b");
     runFor(0.3);
     all.arrives = message -> true;
@@ -104,7 +105,7 @@ class LockKeeperTest {
 
   @Test
   void aNodeThatAnswersLateStoresChangesFromThenOn() {
-    all.arrives = message -> message.from().equals("a") && !message.is(LockMessage.Claim.class);
+    all.arrives = message -> message.from().equals("a") && !message.is(LockMessage.KindCase.CLAIM);
     all.lead("a");
     runFor(5);
     all.arrives = message -> true;
@@ -165,7 +166,7 @@ class LockKeeperTest {
   @Test
   void aCommandEndsWhenTheLeadIsLostBeforeItIsStored() {
     a.done(createSession("s", TTL));
-    all.arrives = message -> !message.is(LockMessage.Copy.class);
+    all.arrives = message -> !message.is(LockMessage.KindCase.COPY);
     CompletableFuture<Result<LockResult>> answer = a.execute(operation(Verb.LOCK, "s"));
     runFor(0.1);
     all.lead("b");
@@ -207,7 +208,7 @@ class LockKeeperTest {
   @Test
   void aRepeatedTransactionIsRecognizedByANodeThatStoredIt() {
     LockCommand release = executedRelease();
-    all.arrives = message -> !message.is(LockMessage.State.class);
+    all.arrives = message -> !message.is(LockMessage.KindCase.STATE);
     all.lead("b");
     runFor(4);
     assertThat(b.done(release).repeated()).isTrue();

@@ -8,11 +8,13 @@ import io.ringdaemon.kv.InMemoryKvStore;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.KvStore;
 import io.ringdaemon.kv.Mergeable;
+import io.ringdaemon.kv.ProtobufLimit;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.InstanceDesc.Origin;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.NodeLife;
+import io.ringdaemon.proto.LockMessage;
 import io.ringdaemon.ring.Health;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
@@ -43,8 +45,8 @@ final class LockNodes {
   /** A message on its way. */
   record Sent(String from, String to, LockMessage message) {
     /** Whether it is a request for the whole table, or a changed entry. */
-    boolean is(Class<? extends LockMessage.Body> kind) {
-      return kind.isInstance(message.body());
+    boolean is(LockMessage.KindCase kind) {
+      return kind == message.getKindCase();
     }
   }
 
@@ -223,7 +225,8 @@ final class LockNodes {
 
     @Override
     public void send(NodeLife to, String topic, byte[] bytes) {
-      Sent message = new Sent(name, to.name(), LockMessageCodec.decode(bytes));
+      Sent message =
+          new Sent(name, to.name(), ProtobufLimit.parse(bytes, LockMessage.getDefaultInstance()));
       sent.add(message);
       if (arrives.test(message)) {
         Node receiver = nodes.get(to.name());

@@ -107,13 +107,7 @@ public final class MessageCodec {
 
   /** Fails with {@link MalformedValueException}, whatever the bytes are. */
   public Message decode(byte[] bytes) {
-    GossipMessage proto;
-    try {
-      ProtobufLimit.check(bytes, GossipMessage.getDescriptor());
-      proto = GossipMessage.parseFrom(bytes);
-    } catch (InvalidProtocolBufferException malformed) {
-      throw new MalformedValueException("not a message: " + malformed.getMessage(), malformed);
-    }
+    var proto = ProtobufLimit.parse(bytes, GossipMessage.getDefaultInstance());
     return switch (proto.getKindCase()) {
       case UPDATES ->
           new Updates(
