@@ -11,6 +11,7 @@
   <allow pkg="java.security"/>
   <allow pkg="org.jspecify.annotations"/>
   <allow class="io.ringdaemon.text.Failures"/>
+  <allow pkg="io.ringdaemon.collect"/>
 
   <!-- ring-core: each package imports only from those above it. -->
   <subpackage name="text">

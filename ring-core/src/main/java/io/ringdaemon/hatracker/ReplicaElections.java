@@ -1,5 +1,6 @@
 package io.ringdaemon.hatracker;
 
+import io.ringdaemon.collect.BoundedMap;
 import io.ringdaemon.kv.Hashes;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.KvStore;
@@ -21,10 +22,10 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -127,7 +128,7 @@ public final class ReplicaElections implements Elections {
    */
   private final Map<NodeLife, Boolean> participants = new HashMap<>();
 
-  private final Set<NodeLife> lost = new LinkedHashSet<>();
+  private final Set<NodeLife> lost = Collections.newSetFromMap(BoundedMap.fifo(MOST_LOST));
   private final LongAdder elections;
   private final LongAdder malformed;
   private final PeriodicTask cleanUp;
@@ -199,9 +200,6 @@ public final class ReplicaElections implements Elections {
   public void lost(NodeLife peer) {
     // Once for each process, or one that comes and goes could prevent elections.
     if (participants.getOrDefault(peer, true) && lost.add(peer)) {
-      if (lost.size() > MOST_LOST) {
-        lost.remove(lost.iterator().next());
-      }
       tracker.lostNode(world.nanoTime());
     }
   }

@@ -81,7 +81,7 @@ public final class QuorumCall<T> {
       throw new IllegalArgumentException(
           "a replication set that counts zones must have maxErrors 0, not " + set.maxErrors());
     }
-    QuorumCall<T> call = new QuorumCall<>(world, set, request, options, tracker(set, byZone));
+    QuorumCall<T> call = new QuorumCall<>(world, set, request, options, new Tracker(set, byZone));
     List<List<Integer>> groups = call.tracker.groups(options.zones(), world.chance());
     int first = options.hedging().minimizeRequests() ? call.tracker.needed() : groups.size();
     call.waiting.addAll(groups.subList(first, groups.size()));
@@ -90,13 +90,6 @@ public final class QuorumCall<T> {
       call.hedging = PeriodicTask.start(world, options.hedging().delay(), 0, call::onTick);
     }
     return call;
-  }
-
-  private static Tracker tracker(ReplicationSet set, boolean byZone) {
-    return byZone
-        ? new ZoneTracker(
-            set.instances().stream().map(Instance::zone).toList(), set.maxUnavailableZones())
-        : new InstanceTracker(set.instances().size(), set.maxErrors());
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.ringdaemon.gossip.replica;
 
+import io.ringdaemon.collect.BoundedMap;
 import io.ringdaemon.node.NodeLife;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -20,7 +21,7 @@ final class AnswerLimit {
     private long bytes;
   }
 
-  private final Map<NodeLife, Window> peers = new LruMap<>(MOST_PEERS);
+  private final Map<NodeLife, Window> peers = BoundedMap.lru(MOST_PEERS);
   private final LongAdder withheld = new LongAdder();
 
   /** Whether an answer of this size may be sent now. Counts refusals. */

@@ -1,5 +1,6 @@
 package io.ringdaemon.gossip.replica;
 
+import io.ringdaemon.collect.BoundedMap;
 import io.ringdaemon.gossip.replica.Directive.Contacted;
 import io.ringdaemon.gossip.replica.Directive.Send;
 import io.ringdaemon.gossip.replica.Message.Buckets;
@@ -54,8 +55,8 @@ final class AntiEntropy {
   private final RecentChanges recentChanges;
   private final Supplier<GoneProcesses> gone;
   private final Exchanges exchanges = new Exchanges();
-  private final Map<NodeLife, Long> goneKnown = new LruMap<>(MOST_PEERS);
-  private final Map<NodeLife, Duration> roundTrips = new LruMap<>(MOST_PEERS);
+  private final Map<NodeLife, Long> goneKnown = BoundedMap.lru(MOST_PEERS);
+  private final Map<NodeLife, Duration> roundTrips = BoundedMap.lru(MOST_PEERS);
 
   AntiEntropy(
       Slots slots,

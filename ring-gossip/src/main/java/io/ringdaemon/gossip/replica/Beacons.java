@@ -1,5 +1,6 @@
 package io.ringdaemon.gossip.replica;
 
+import io.ringdaemon.collect.BoundedMap;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +26,7 @@ final class Beacons {
 
   private record Received(Beacon beacon, long arrivedAt) {}
 
-  private final Map<String, Received> newest = new LruMap<>(MOST);
+  private final Map<String, Received> newest = BoundedMap.lru(MOST);
   private boolean seen;
   private long lastSeen;
   private long sequence;

@@ -1,10 +1,10 @@
 package io.ringdaemon.gossip.replica;
 
+import io.ringdaemon.collect.BoundedMap;
 import io.ringdaemon.node.NodeLife;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -39,16 +39,13 @@ final class Exchanges {
     }
   }
 
-  private final LinkedHashMap<Long, Exchange> open = new LinkedHashMap<>();
+  private final Map<Long, Exchange> open = BoundedMap.fifo(MOST);
   private long last;
   private boolean contacted;
 
   /** Starts an exchange and returns its id. */
   long start(NodeLife peer, long nanos) {
     open.put(++last, new Exchange(peer, nanos));
-    while (open.size() > MOST) {
-      open.remove(open.keySet().iterator().next());
-    }
     return last;
   }
 

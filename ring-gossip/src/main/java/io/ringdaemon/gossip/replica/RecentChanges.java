@@ -1,11 +1,11 @@
 package io.ringdaemon.gossip.replica;
 
+import io.ringdaemon.collect.BoundedMap;
 import io.ringdaemon.gossip.replica.BroadcastQueue.Name;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -19,16 +19,13 @@ final class RecentChanges {
   private static final int MOST = 16;
   private static final Duration MAX_AGE = Duration.ofSeconds(10);
 
-  private final LinkedHashMap<Name, Instant> changed = new LinkedHashMap<>();
+  private final Map<Name, Instant> changed = BoundedMap.fifo(MOST);
 
   void add(String key, Collection<String> ids, Instant now) {
     for (String id : ids) {
       Name name = new Name(key, id);
       changed.remove(name);
       changed.put(name, now);
-    }
-    while (changed.size() > MOST) {
-      changed.remove(changed.keySet().iterator().next());
     }
   }
 

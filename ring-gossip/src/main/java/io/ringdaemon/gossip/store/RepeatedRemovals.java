@@ -1,12 +1,12 @@
 package io.ringdaemon.gossip.store;
 
+import io.ringdaemon.collect.BoundedMap;
 import io.ringdaemon.kv.DateLimit;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.Mergeable;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -29,15 +29,7 @@ final class RepeatedRemovals {
   private record Name(String key, String id) {}
 
   /** The timestamps of the removed entries. */
-  private final Map<Name, Long> removed =
-      new LinkedHashMap<>() {
-        private static final long serialVersionUID = 1;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<Name, Long> eldest) {
-          return size() > MOST;
-        }
-      };
+  private final Map<Name, Long> removed = BoundedMap.fifo(MOST);
 
   /** Notes which entries a local change removed, and returns their ids. */
   <V extends Mergeable<V>> List<String> onLocalChange(Key<V> key, V before, V after) {

@@ -1,10 +1,10 @@
 package io.ringdaemon.web.page;
 
+import io.ringdaemon.collect.BoundedMap;
 import io.ringdaemon.web.MemberStatus;
 import io.ringdaemon.web.RingStatus;
 import io.ringdaemon.web.Sighting;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,7 +27,7 @@ final class Outcomes {
       List<Sighting> nodes,
       Map<String, String> otherRings) {}
 
-  private final Map<String, Done> last = new LinkedHashMap<>();
+  private final Map<String, Done> last = BoundedMap.fifo(MOST);
   private long number;
 
   /** Keeps a result and returns its number. */
@@ -39,9 +39,6 @@ final class Outcomes {
       Map<String, String> otherRings) {
     String id = Long.toString(++number);
     last.put(id, new Done(ring, forgotten, living, nodes, otherRings));
-    if (last.size() > MOST) {
-      last.remove(last.keySet().iterator().next());
-    }
     return id;
   }
 

@@ -1,7 +1,7 @@
 package io.ringdaemon.gossip.mesh.peers;
 
+import io.ringdaemon.collect.BoundedMap;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
@@ -12,13 +12,7 @@ public final class LogLimiter {
   private static final int MAX_KEYS = 256;
   private static final long INTERVAL = Duration.ofMinutes(1).toNanos();
 
-  private final Map<String, Long> last =
-      new LinkedHashMap<>() {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Long> eldest) {
-          return size() > MAX_KEYS;
-        }
-      };
+  private final Map<String, Long> last = BoundedMap.fifo(MAX_KEYS);
 
   public boolean allows(String key, long now) {
     Long previous = last.get(key);

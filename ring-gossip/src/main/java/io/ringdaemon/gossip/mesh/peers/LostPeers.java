@@ -1,5 +1,6 @@
 package io.ringdaemon.gossip.mesh.peers;
 
+import io.ringdaemon.collect.BoundedMap;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -19,7 +20,7 @@ final class LostPeers {
 
   private record Lost(String name, long since) {}
 
-  private final Map<String, Lost> byAddress = new LinkedHashMap<>(); // oldest first
+  private final Map<String, Lost> byAddress = BoundedMap.fifo(MAX); // oldest first
   private final Deque<Long> losses = new ArrayDeque<>(); // of the last minute
   private long lostManyUntil;
   private boolean everLostMany;
@@ -28,9 +29,6 @@ final class LostPeers {
   void lost(String address, String name, int left, long now) {
     byAddress.remove(address);
     byAddress.put(address, new Lost(name, now));
-    if (byAddress.size() > MAX) {
-      byAddress.remove(byAddress.keySet().iterator().next());
-    }
     losses.add(now);
     while (losses.size() > MAX || now - losses.peek() > MINUTE) {
       losses.remove();

@@ -1,5 +1,6 @@
 package io.ringdaemon.gossip.mesh.peers;
 
+import io.ringdaemon.collect.BoundedMap;
 import io.ringdaemon.gossip.mesh.Mesh;
 import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.gossip.mesh.PeerState;
@@ -73,13 +74,8 @@ public final class PeerTable {
   private final Consumer<Peer> changed;
   private final Map<String, Entry> byMember = new LinkedHashMap<>();
   private final Map<String, Hello> introductions = // by member id, oldest first
-      new LinkedHashMap<>(64, 0.75f, true) {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Hello> eldest) {
-          return size() > Mesh.MAX_MEMBERS;
-        }
-      };
-  private final Map<String, Preferred> preferred = new LinkedHashMap<>(); // by name
+      BoundedMap.lru(Mesh.MAX_MEMBERS);
+  private final Map<String, Preferred> preferred = BoundedMap.fifo(Mesh.MAX_MEMBERS); // by name
   private volatile List<Peer> snapshot = List.of();
 
   public PeerTable(World world, NodeLife self, Consumer<Peer> changed) {
@@ -134,9 +130,6 @@ public final class PeerTable {
    */
   void prefer(String name, String memberId, boolean confirmed) {
     preferred.put(name, new Preferred(memberId, confirmed));
-    if (preferred.size() > Mesh.MAX_MEMBERS) {
-      preferred.remove(preferred.keySet().iterator().next());
-    }
     publish(name);
   }
 

@@ -1,5 +1,6 @@
 package io.ringdaemon.gossip.mesh.peers;
 
+import io.ringdaemon.collect.BoundedMap;
 import io.ringdaemon.gossip.mesh.wire.Address;
 import io.ringdaemon.time.World;
 import java.time.Duration;
@@ -32,7 +33,7 @@ public final class Problems {
   private final MeshConfig config;
   private final Map<String, String> seedOf = new LinkedHashMap<>(); // address → as written
   private final Map<String, String> failures = new LinkedHashMap<>(); // seed as written → why
-  private final Map<String, Refused> refusals = new LinkedHashMap<>(); // by address
+  private final Map<String, Refused> refusals = BoundedMap.fifo(MAX_REFUSALS); // by address
   private final LogLimiter logLimiter = new LogLimiter();
   private volatile List<String> lines = List.of();
   private boolean aloneReported;
@@ -112,9 +113,6 @@ public final class Problems {
 
   private void store(String key, String text) {
     refusals.put(key, new Refused(text, world.nanoTime()));
-    if (refusals.size() > MAX_REFUSALS) {
-      refusals.remove(refusals.keySet().iterator().next());
-    }
   }
 
   /** Updates {@link #lines}. {@code canLead}: whether this node may lead while it is alone. */

@@ -1,10 +1,12 @@
 package io.ringdaemon.gossip.mesh.peers;
 
+import io.ringdaemon.collect.BoundedMap;
 import io.ringdaemon.time.Loop;
 import io.ringdaemon.time.World;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -50,7 +52,7 @@ final class Rejoin {
   private final Problems problems;
   private final Contacts contacts;
   private final LostPeers lost = new LostPeers();
-  private final Set<String> joined = new LinkedHashSet<>();
+  private final Set<String> joined = Collections.newSetFromMap(BoundedMap.fifo(MAX_JOINED));
 
   /**
    * Addresses that led to this node, and when. That of a load balancer may lead elsewhere later.
@@ -127,9 +129,6 @@ final class Rejoin {
 
   void joined(Collection<String> addresses) {
     joined.addAll(addresses);
-    while (joined.size() > MAX_JOINED) {
-      joined.remove(joined.iterator().next());
-    }
   }
 
   /** Whether a configured seed leads to another node, or may do so. */

@@ -1,5 +1,6 @@
 package io.ringdaemon.gossip.mesh.peers;
 
+import io.ringdaemon.collect.BoundedMap;
 import io.ringdaemon.gossip.mesh.wire.Address;
 import io.ringdaemon.gossip.mesh.wire.DnsClient;
 import io.ringdaemon.gossip.mesh.wire.NetworkServices;
@@ -42,13 +43,7 @@ public final class Resolver {
 
   private final World world;
   private final NetworkServices network;
-  private final Map<String, Resolved> results =
-      new LinkedHashMap<>() {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Resolved> eldest) {
-          return size() > MAX_RESULTS;
-        }
-      };
+  private final Map<String, Resolved> results = BoundedMap.fifo(MAX_RESULTS);
   private final Map<String, CompletableFuture<Void>> lookups = new LinkedHashMap<>();
   private final Deque<Runnable> hosts = new ArrayDeque<>(); // blocking lookups that wait
   private boolean hostLookupRunning;

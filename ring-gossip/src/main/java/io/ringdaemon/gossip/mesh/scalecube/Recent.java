@@ -1,8 +1,8 @@
 package io.ringdaemon.gossip.mesh.scalecube;
 
+import io.ringdaemon.collect.BoundedMap;
 import java.time.Duration;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** What was added in the last 10 s. <b>Bounds:</b> the newest 10,000. */
@@ -11,12 +11,7 @@ final class Recent<T> {
   private static final int MAX = 10_000;
 
   private final Map<T, Long> added = // oldest first
-      new LinkedHashMap<>() {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<T, Long> eldest) {
-          return size() > MAX;
-        }
-      };
+      BoundedMap.fifo(MAX);
 
   /** Whether it wasn't there yet. {@code now} is in nanoseconds. */
   boolean add(T thing, long now) {

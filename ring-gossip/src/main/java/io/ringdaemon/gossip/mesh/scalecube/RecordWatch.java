@@ -1,11 +1,11 @@
 package io.ringdaemon.gossip.mesh.scalecube;
 
+import io.ringdaemon.collect.BoundedMap;
 import io.ringdaemon.gossip.mesh.Mesh;
 import io.ringdaemon.gossip.mesh.PeerState;
 import io.ringdaemon.gossip.mesh.peers.PeerTable;
 import io.ringdaemon.proto.SwimMember;
 import io.ringdaemon.proto.SwimRecord;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -95,11 +95,6 @@ final class RecordWatch {
   }
 
   private static Map<String, Integer> lruMap() {
-    return new LinkedHashMap<>(64, 0.75f, true) {
-      @Override
-      protected boolean removeEldestEntry(Map.Entry<String, Integer> eldest) {
-        return size() > MAX;
-      }
-    };
+    return BoundedMap.lru(MAX);
   }
 }

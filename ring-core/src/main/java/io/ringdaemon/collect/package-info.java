@@ -1,0 +1,5 @@
+/** Collections that the JDK lacks. */
+@NullMarked
+package io.ringdaemon.collect;
+
+import org.jspecify.annotations.NullMarked;
