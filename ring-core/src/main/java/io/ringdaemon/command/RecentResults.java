@@ -13,7 +13,7 @@ import java.util.function.ToLongFunction;
  * Confined to the loop.
  */
 public final class RecentResults<C extends Command, T> {
-  static final Duration RETENTION = Duration.ofSeconds(60);
+  public static final Duration RETENTION = Duration.ofSeconds(60);
   static final long MOST_BYTES = 16 << 20;
 
   /** The approximate memory of a result without its effect. */
@@ -42,7 +42,7 @@ public final class RecentResults<C extends Command, T> {
                     ? entry.result
                     : Result.refused(
                         entry.result.version(),
-                        "this id stood for another change: " + entry.command));
+                        "this key was used for another change in the last minute"));
   }
 
   /** Stores a result, unless the outcome is unknown: then a retry must be executed. */

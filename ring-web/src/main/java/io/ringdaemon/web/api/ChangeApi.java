@@ -2,6 +2,8 @@ package io.ringdaemon.web.api;
 
 import io.ringdaemon.change.Change;
 import io.ringdaemon.change.Effect;
+import io.ringdaemon.collect.BoundedMap;
+import io.ringdaemon.command.RecentResults;
 import io.ringdaemon.election.Leadership;
 import io.ringdaemon.web.Changes;
 import io.ringdaemon.web.RingStatus;
@@ -9,8 +11,10 @@ import io.ringdaemon.web.http.HttpProblem;
 import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Response;
 import io.ringdaemon.web.page.PageRoutes;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -20,6 +24,7 @@ import java.util.concurrent.CompletionStage;
  */
 final class ChangeApi {
   private static final int LONGEST_KEY = 200;
+  private static final int MAX_RESIGNATIONS = 1_000;
 
   private record Forgotten(List<String> forgotten) {}
 
@@ -27,6 +32,11 @@ final class ChangeApi {
 
   private final Changes changes;
   private final RingPoll poll;
+
+  private record Resignation(Change.Resign change, Instant at) {}
+
+  /** By ring and key. A retry must name the same leader, although another one leads by then. */
+  private final Map<List<String>, Resignation> resignations = BoundedMap.fifo(MAX_RESIGNATIONS);
 
   ChangeApi(Changes changes, RingPoll poll) {
     this.changes = changes;
@@ -80,6 +90,16 @@ final class ChangeApi {
   /** Asks the leader to step down until another instance has led, for at most 30 s. */
   CompletionStage<Response> resign(Request request) {
     RingStatus status = poll.ring(request);
+    Change.Resign resign = resignation(status, key(request));
+    Resigned answer = new Resigned(status.name(), resign.leaderId(), resign.epoch());
+    return change(request, status, resign).thenApply(effect -> Json.response(200, answer));
+  }
+
+  private synchronized Change.Resign resignation(RingStatus status, String key) {
+    Resignation earlier = key.isEmpty() ? null : resignations.get(List.of(status.name(), key));
+    if (earlier != null && status.now().isBefore(earlier.at.plus(RecentResults.RETENTION))) {
+      return earlier.change;
+    }
     Leadership.Leader leader =
         status
             .leader()
@@ -88,10 +108,9 @@ final class ChangeApi {
                     new HttpProblem(
                             409, "The ring \"" + status.name() + "\" has no leader at the moment.")
                         .ofType("no-leader"));
-    String id = leader.instanceId();
-    long epoch = leader.epoch();
-    return change(request, status, new Change.Resign(id, epoch))
-        .thenApply(effect -> Json.response(200, new Resigned(status.name(), id, epoch)));
+    Change.Resign change = new Change.Resign(leader.instanceId(), leader.epoch());
+    resignations.put(List.of(status.name(), key), new Resignation(change, status.now()));
+    return change;
   }
 
   private CompletionStage<Effect> change(Request request, RingStatus status, Change change) {
