@@ -140,7 +140,7 @@
     <!--
       A mesh in layers; each imports only from those above it, and from .mesh, the interface to the rest of the program:
         .mesh.security   certificates, keys, sealing
-        .mesh.wire       connections, frames, introductions
+        .mesh.wire       addresses, names, threads, introductions
         .mesh.peers      who is known, suspected or lost, and where to look for peers
         .mesh.scalecube, .mesh.memberlist  the engines: membership and failure detection. They don't import each other.
     -->
@@ -182,6 +182,10 @@
         <allow pkg="org.slf4j"/>
         <allow pkg="java.net"/>
         <allow pkg="java.io"/>
+        <allow pkg="io.ringdaemon.gossip.mesh.scalecube.link"/>
+        <subpackage name="link">
+          <allow pkg="io.netty"/>
+        </subpackage>
       </subpackage>
       <subpackage name="memberlist">
         <allow pkg="io.ringdaemon.gossip.mesh.memberlist"/>
@@ -201,7 +205,7 @@
           <allow pkg="java.net"/>
           <allow pkg="java.io"/>
         </file>
-        <file name="(Endpoint|TransportServices)" regex="true">
+        <file name="Endpoint">
           <allow pkg="java.net"/>
         </file>
       </subpackage>

@@ -6,11 +6,11 @@ import io.ringdaemon.daemon.config.MemberlistConfig.ZoneAwareRouting;
 import io.ringdaemon.daemon.config.MemberlistConfig.ZoneAwareRouting.Role;
 import io.ringdaemon.daemon.local.DataDir;
 import io.ringdaemon.daemon.local.PeersFile;
-import io.ringdaemon.gossip.mesh.memberlist.MemberlistMesh;
-import io.ringdaemon.gossip.mesh.memberlist.MemberlistMesh.Packets;
-import io.ringdaemon.gossip.mesh.peers.AbstractMesh;
+import io.ringdaemon.gossip.mesh.memberlist.MemberlistEngine;
+import io.ringdaemon.gossip.mesh.memberlist.MemberlistEngine.Packets;
 import io.ringdaemon.gossip.mesh.peers.MeshConfig;
-import io.ringdaemon.gossip.mesh.scalecube.ScalecubeMesh;
+import io.ringdaemon.gossip.mesh.peers.PeerMesh;
+import io.ringdaemon.gossip.mesh.scalecube.ScalecubeEngine;
 import io.ringdaemon.gossip.store.GossipConfig;
 import io.ringdaemon.gossip.store.GossipKvStore;
 import io.ringdaemon.metrics.Metrics;
@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** The gossip of a daemon: mesh and store, made from its configuration. */
-public record Gossip(AbstractMesh mesh, GossipKvStore store) {
+public record Gossip(PeerMesh mesh, GossipKvStore store) {
   private static final System.Logger LOG = System.getLogger("io.ringdaemon");
 
   static Gossip of(
@@ -34,7 +34,7 @@ public record Gossip(AbstractMesh mesh, GossipKvStore store) {
     MemberlistConfig options = config.memberlist();
     ZoneAwareRouting routing = options.zoneAwareRouting();
     MeshConfig meshConfig = config.mesh(life, httpAddress);
-    AbstractMesh mesh = mesh(options, meshConfig, world, metrics, peersFile(dataDir));
+    PeerMesh mesh = mesh(options, meshConfig, world, metrics, peersFile(dataDir));
     GossipConfig gossip =
         new GossipConfig(
             options.gossipInterval(),
@@ -47,16 +47,16 @@ public record Gossip(AbstractMesh mesh, GossipKvStore store) {
     return new Gossip(mesh, new GossipKvStore(world, mesh, gossip, Startup.GOSSIPED, metrics));
   }
 
-  private static AbstractMesh mesh(
+  private static PeerMesh mesh(
       MemberlistConfig options,
       MeshConfig config,
       World world,
       Metrics metrics,
       PeersFile peersFile) {
     return switch (options.engine()) {
-      case SCALECUBE -> new ScalecubeMesh(config, world, metrics, peersFile);
+      case SCALECUBE -> ScalecubeEngine.mesh(config, world, metrics, peersFile);
       case MEMBERLIST ->
-          new MemberlistMesh(
+          MemberlistEngine.mesh(
               config,
               world,
               metrics,

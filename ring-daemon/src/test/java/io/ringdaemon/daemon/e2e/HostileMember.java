@@ -6,8 +6,9 @@ import io.ringdaemon.gossip.mesh.Mesh;
 import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.gossip.mesh.peers.MeshConfig;
 import io.ringdaemon.gossip.mesh.peers.PeerMemory;
+import io.ringdaemon.gossip.mesh.peers.PeerMesh;
 import io.ringdaemon.gossip.mesh.peers.TestMeshConfig;
-import io.ringdaemon.gossip.mesh.scalecube.ScalecubeMesh;
+import io.ringdaemon.gossip.mesh.scalecube.ScalecubeEngine;
 import io.ringdaemon.gossip.wire.SnappyBlock;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.node.NodeLife;
@@ -22,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 /** A member of the mesh that sends what no daemon would. */
 final class HostileMember implements AutoCloseable {
   private final NettyLoop loop = new NettyLoop(Metrics.noop());
-  private final ScalecubeMesh mesh;
+  private final PeerMesh mesh;
 
   /** Joins the mesh of the daemon that gossips at {@code port}. */
   HostileMember(int port) {
@@ -32,7 +33,7 @@ final class HostileMember implements AutoCloseable {
             .withSeeds(List.of("127.0.0.1:" + port))
             .build();
     World world = new World(Clock.systemUTC(), loop, new SplittableRandom());
-    mesh = new ScalecubeMesh(config, world, Metrics.noop(), PeerMemory.NONE);
+    mesh = ScalecubeEngine.mesh(config, world, Metrics.noop(), PeerMemory.NONE);
     mesh.start(new Deaf()).toCompletableFuture().orTimeout(10, TimeUnit.SECONDS).join();
   }
 

@@ -6,7 +6,7 @@ import io.ringdaemon.election.EpochStore;
 import io.ringdaemon.gossip.mesh.peers.MeshConfig;
 import io.ringdaemon.gossip.mesh.peers.PeerMemory;
 import io.ringdaemon.gossip.mesh.peers.TestMeshConfig;
-import io.ringdaemon.gossip.mesh.scalecube.ScalecubeMesh;
+import io.ringdaemon.gossip.mesh.scalecube.ScalecubeEngine;
 import io.ringdaemon.gossip.store.GossipConfig;
 import io.ringdaemon.gossip.store.GossipKvStore;
 import io.ringdaemon.kv.Key;
@@ -132,7 +132,7 @@ public final class StoreBench {
             .build();
     return new GossipKvStore(
         world,
-        new ScalecubeMesh(config, world, Metrics.noop(), PeerMemory.NONE),
+        ScalecubeEngine.mesh(config, world, Metrics.noop(), PeerMemory.NONE),
         GossipConfig.DEFAULTS,
         List.of(RingCodec.INSTANCE),
         Metrics.noop());

@@ -5,8 +5,9 @@ import io.ringdaemon.gossip.mesh.PeerState;
 import io.ringdaemon.gossip.mesh.TestLoop;
 import io.ringdaemon.gossip.mesh.peers.MeshConfig;
 import io.ringdaemon.gossip.mesh.peers.PeerMemory;
+import io.ringdaemon.gossip.mesh.peers.PeerMesh;
 import io.ringdaemon.gossip.mesh.peers.TestMeshConfig;
-import io.ringdaemon.gossip.mesh.scalecube.ScalecubeMesh;
+import io.ringdaemon.gossip.mesh.scalecube.ScalecubeEngine;
 import io.ringdaemon.gossip.sim.Disk;
 import io.ringdaemon.gossip.store.GossipConfig;
 import io.ringdaemon.gossip.store.GossipKvStore;
@@ -35,7 +36,7 @@ final class BenchNode implements AutoCloseable {
 
   final String name;
   final TestLoop loop = new TestLoop();
-  private final ScalecubeMesh mesh;
+  private final PeerMesh mesh;
   private final GossipKvStore store;
   private final RingMember member;
 
@@ -47,7 +48,7 @@ final class BenchNode implements AutoCloseable {
         TestMeshConfig.of(name, world.now().toEpochMilli(), "127.0.0.1", 0)
             .withSeeds(seeds)
             .build();
-    mesh = new ScalecubeMesh(config, world, metrics, PeerMemory.NONE);
+    mesh = ScalecubeEngine.mesh(config, world, metrics, PeerMemory.NONE);
     store =
         new GossipKvStore(
             world,

@@ -4,9 +4,9 @@ import com.sun.management.OperatingSystemMXBean;
 import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.gossip.mesh.PeerState;
 import io.ringdaemon.gossip.mesh.RealNode;
-import io.ringdaemon.gossip.mesh.memberlist.MemberlistMesh;
-import io.ringdaemon.gossip.mesh.memberlist.MemberlistMesh.Packets;
-import io.ringdaemon.gossip.mesh.scalecube.ScalecubeMesh;
+import io.ringdaemon.gossip.mesh.memberlist.MemberlistEngine;
+import io.ringdaemon.gossip.mesh.memberlist.MemberlistEngine.Packets;
+import io.ringdaemon.gossip.mesh.scalecube.ScalecubeEngine;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -43,13 +43,13 @@ public final class EngineBench {
     LOG.setLevel(Level.OFF);
     RealNode.Engine engine =
         switch (args[0]) {
-          case "scalecube" -> ScalecubeMesh::new;
+          case "scalecube" -> ScalecubeEngine::mesh;
           case "memberlist-tcp" ->
               (config, world, metrics, memory) ->
-                  new MemberlistMesh(config, world, metrics, memory, Packets.TCP);
+                  MemberlistEngine.mesh(config, world, metrics, memory, Packets.TCP);
           case "memberlist-udp" ->
               (config, world, metrics, memory) ->
-                  new MemberlistMesh(config, world, metrics, memory, Packets.UDP);
+                  MemberlistEngine.mesh(config, world, metrics, memory, Packets.UDP);
           default -> throw new IllegalArgumentException(args[0]);
         };
     EngineBench warmUp = new EngineBench(engine); // classes are loaded

@@ -1,10 +1,10 @@
 package io.ringdaemon.gossip.mesh;
 
-import io.ringdaemon.gossip.mesh.peers.AbstractMesh;
 import io.ringdaemon.gossip.mesh.peers.MeshConfig;
 import io.ringdaemon.gossip.mesh.peers.PeerMemory;
+import io.ringdaemon.gossip.mesh.peers.PeerMesh;
 import io.ringdaemon.gossip.mesh.peers.TestMeshConfig;
-import io.ringdaemon.gossip.mesh.scalecube.ScalecubeMesh;
+import io.ringdaemon.gossip.mesh.scalecube.ScalecubeEngine;
 import io.ringdaemon.gossip.mesh.security.Protection;
 import io.ringdaemon.gossip.mesh.wire.Address;
 import io.ringdaemon.metrics.Metrics;
@@ -21,18 +21,18 @@ import java.util.stream.Collectors;
 public final class RealNode implements AutoCloseable {
   /** Makes the mesh of a node. */
   public interface Engine {
-    AbstractMesh mesh(MeshConfig config, World world, Metrics metrics, PeerMemory memory);
+    PeerMesh mesh(MeshConfig config, World world, Metrics metrics, PeerMemory memory);
   }
 
   public final TestLoop loop = new TestLoop();
   public final Metrics metrics = Metrics.noop();
   public final RecordingListener seen = new RecordingListener();
-  public final AbstractMesh mesh;
+  public final PeerMesh mesh;
   public final Protection protection;
 
   /** A node with the engine that is the default. */
   public RealNode(TestMeshConfig options) {
-    this(ScalecubeMesh::new, options);
+    this(ScalecubeEngine::mesh, options);
   }
 
   public RealNode(Engine engine, TestMeshConfig options) {
@@ -42,7 +42,7 @@ public final class RealNode implements AutoCloseable {
   }
 
   public static RealNode named(String name, String... seeds) {
-    return named(ScalecubeMesh::new, name, seeds);
+    return named(ScalecubeEngine::mesh, name, seeds);
   }
 
   public static RealNode named(Engine engine, String name, String... seeds) {

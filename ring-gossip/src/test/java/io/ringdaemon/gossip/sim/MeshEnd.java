@@ -22,7 +22,7 @@ import java.util.concurrent.CompletionStage;
 
 /** One life's end of a {@link SimulatedMesh}: what it thinks of each other life, and when. */
 final class MeshEnd implements Mesh {
-  /** As ScalecubeMesh: this many DEAD or LEFT are listed. */
+  /** As ScalecubeEngine: this many DEAD or LEFT are listed. */
   private static final int MOST_GONE = 1_000;
 
   private static final class Seen {

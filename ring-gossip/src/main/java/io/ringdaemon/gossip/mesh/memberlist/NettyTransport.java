@@ -13,21 +13,16 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.EventLoopGroup;
 import io.netty.channel.FixedRecvByteBufAllocator;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.group.ChannelGroup;
-import io.netty.channel.group.ChannelGroupFuture;
 import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.DatagramPacket;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.ImmediateExecutor;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.ringdaemon.gossip.mesh.MeshException;
@@ -39,7 +34,7 @@ import io.ringdaemon.gossip.mesh.security.TlsCredentials;
 import io.ringdaemon.gossip.mesh.security.TlsFailures;
 import io.ringdaemon.gossip.mesh.security.TlsPipeline;
 import io.ringdaemon.gossip.mesh.wire.Address;
-import io.ringdaemon.gossip.mesh.wire.NettyWire;
+import io.ringdaemon.gossip.mesh.wire.NettyNetwork;
 import io.ringdaemon.gossip.mesh.wire.Wire;
 import io.ringdaemon.gossip.wire.StateLimit;
 import io.ringdaemon.kv.MalformedValueException;
@@ -55,9 +50,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -68,11 +63,39 @@ import org.jspecify.annotations.Nullable;
  * computes TLS handshakes. Otherwise a sender could close its connection before the handshake ends
  * here, and its packet would be lost.
  *
+ * <p><b>Threading:</b> methods may be called from any thread and don't block. Callbacks run on the
+ * I/O thread.
+ *
  * <p><b>Bounds:</b> 512 connections in each direction, each for 10 s at most; beyond that, the
  * oldest caller is disconnected. {@link StateLimit#BYTES} in one direction of a connection; three
  * times as much that are being received or sent, on all connections together.
  */
-final class NettyTransport implements Transport {
+final class NettyTransport extends NettyNetwork {
+  /** Receives what other nodes send. */
+  interface Receiver {
+    /** {@code from} is what the sender says, if packets are sent over TCP. */
+    void packet(byte[] packet, Endpoint from);
+
+    /**
+     * A message on a stream.
+     *
+     * @param host the other node's, for messages to users
+     * @param answer sends an answer, or closes the stream if it is empty; must be called once
+     */
+    void stream(StreamMessage message, String host, Consumer<Optional<StreamMessage>> answer);
+
+    /** A connection from {@code host} was closed because of an error. */
+    void failed(String host, ConnectionFailure failure);
+  }
+
+  /** Receives the answer on a stream. Exactly one of the methods is called. */
+  interface Answer {
+    void answered(StreamMessage answer);
+
+    /** {@code refused}: something answers, but it can't belong to this cluster as configured. */
+    void failed(String why, boolean refused);
+  }
+
   /** How long a packet over UDP should be, so that it isn't divided. */
   static final int UDP_PACKET = 1_400;
 
@@ -89,10 +112,7 @@ final class NettyTransport implements Transport {
   private static final Set<String> OWN_LIMITS = Set.of("limit", "memory");
 
   private final boolean overTcp;
-  private final EventLoopGroup group =
-      new MultiThreadIoEventLoopGroup(
-          1, new DefaultThreadFactory("memberlist-io", true), NioIoHandler.newFactory());
-  private final ChannelGroup listening = new DefaultChannelGroup(group.next(), true);
+
   private final ChannelGroup incoming = new DefaultChannelGroup(group.next(), true);
   private final ChannelGroup outgoing = new DefaultChannelGroup(group.next(), true);
   private final Set<Channel> callers = new LinkedHashSet<>(); // oldest first; on the I/O thread
@@ -101,8 +121,7 @@ final class NettyTransport implements Transport {
   private volatile boolean anyLabel;
   private volatile Optional<Encryption> encryption = Optional.empty();
   private final SecureRandom secure = new SecureRandom();
-  private final AtomicBoolean closing = new AtomicBoolean();
-  private final CompletableFuture<Void> closed = new CompletableFuture<>();
+
   private volatile Credentials credentials = new Credentials.None();
   private volatile String sender = "";
   private volatile @Nullable Channel datagrams;
@@ -119,14 +138,14 @@ final class NettyTransport implements Transport {
         now instanceof KeyRing keys ? Optional.of(new Encryption(keys, secure)) : Optional.empty();
   }
 
-  @Override
-  public void label(String changed, boolean any) {
+  /** Changes the cluster's label; see {@link Envelope}. */
+  void label(String changed, boolean any) {
     label = changed;
     anyLabel = any;
   }
 
-  @Override
-  public Envelope envelope() {
+  /** What packets and streams have around them now. */
+  Envelope envelope() {
     return new Envelope(label, anyLabel, encryption);
   }
 
@@ -135,8 +154,8 @@ final class NettyTransport implements Transport {
     sender = address.toString();
   }
 
-  @Override
-  public CompletionStage<Integer> bind(String host, int port, Receiver receiver) {
+  /** Listens on an IP literal, and completes with the port. */
+  CompletionStage<Integer> bind(String host, int port, Receiver receiver) {
     if (!overTcp && credentials instanceof TlsCredentials) {
       String why = "gossip over UDP can't use TLS: set memberlist.transport to tcp";
       return CompletableFuture.failedFuture(new MeshException(why, new IllegalStateException()));
@@ -176,7 +195,7 @@ final class NettyTransport implements Transport {
           packets.addListener(
               done -> {
                 if (done.isSuccess()) {
-                  listening.add(packets.channel());
+                  channels.add(packets.channel());
                   datagrams = packets.channel();
                   bound.complete(chosen);
                 } else if (port == 0 && attempts > 1) { // free for TCP, but not for UDP
@@ -195,7 +214,7 @@ final class NettyTransport implements Transport {
     binding.addListener(
         done -> {
           if (done.isSuccess()) {
-            listening.add(binding.channel());
+            channels.add(binding.channel());
             then.accept(((InetSocketAddress) binding.channel().localAddress()).getPort());
           } else {
             failed.completeExceptionally(done.cause());
@@ -203,8 +222,8 @@ final class NettyTransport implements Transport {
         });
   }
 
-  @Override
-  public void send(Address to, byte[] packet, Wire.Delivery delivery) {
+  /** Sends a packet. {@code delivery} says whether it was written, not whether it arrived. */
+  void send(Address to, byte[] packet, Wire.Delivery delivery) {
     Channel udp = datagrams;
     if (overTcp) {
       write(to, DskitFrame.encode(sender, packet), delivery);
@@ -224,8 +243,8 @@ final class NettyTransport implements Transport {
     }
   }
 
-  @Override
-  public void send(Address to, StreamMessage message, Wire.Delivery delivery) {
+  /** Sends a message on a stream, without waiting for an answer. */
+  void send(Address to, StreamMessage message, Wire.Delivery delivery) {
     write(to, stream(message), delivery);
   }
 
@@ -282,8 +301,8 @@ final class NettyTransport implements Transport {
     }
   }
 
-  @Override
-  public void ask(Address to, StreamMessage message, Duration timeout, Answer answer) {
+  /** Sends a message on a stream, and waits for the answer. */
+  void ask(Address to, StreamMessage message, Duration timeout, Answer answer) {
     Asking asking = new Asking(answer);
     connect(
         to,
@@ -337,7 +356,7 @@ final class NettyTransport implements Transport {
         connected -> {
           if (!connected.isSuccess()) {
             held.addAndGet(-bytes.length);
-            written.accept(null, NettyWire.describe(connected.cause(), timeout));
+            written.accept(null, describe(connected.cause(), timeout));
             return;
           }
           Channel channel = connecting.channel();
@@ -398,29 +417,13 @@ final class NettyTransport implements Transport {
     incoming.add(channel);
   }
 
-  @Override
-  public void execute(Runnable task) {
+  /** Runs a task on the I/O thread, unless this is closed. */
+  void execute(Runnable task) {
     try {
       group.next().execute(task);
     } catch (RejectedExecutionException unused) {
       assert closing.get();
     }
-  }
-
-  @Override
-  public CompletionStage<Void> close() {
-    if (closing.compareAndSet(false, true)) {
-      ChannelGroupFuture unusedIncoming = incoming.close();
-      ChannelGroupFuture unusedOutgoing = outgoing.close();
-      listening
-          .close()
-          .addListener(
-              all ->
-                  group
-                      .shutdownGracefully(0, 1, TimeUnit.SECONDS)
-                      .addListener(gone -> closed.complete(null)));
-    }
-    return closed;
   }
 
   /** The problem of a connection, if users can do something about it. */

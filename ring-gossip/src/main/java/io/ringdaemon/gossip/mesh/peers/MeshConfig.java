@@ -3,8 +3,8 @@ package io.ringdaemon.gossip.mesh.peers;
 import io.ringdaemon.gossip.mesh.security.Protection;
 import io.ringdaemon.gossip.mesh.wire.Address;
 import io.ringdaemon.gossip.mesh.wire.AdvertiseAddress;
-import io.ringdaemon.gossip.mesh.wire.Handshake;
 import io.ringdaemon.gossip.mesh.wire.TextCheck;
+import io.ringdaemon.gossip.mesh.wire.Wire;
 import io.ringdaemon.proto.Hello;
 import java.time.Duration;
 import java.util.List;
@@ -95,7 +95,7 @@ public record MeshConfig(
 
   /** How this node introduces itself to peers. */
   public Hello hello(String memberId, Address advertised) {
-    return Handshake.hello()
+    return Wire.hello()
         .setClusterLabel(clusterLabel)
         .setName(nodeName)
         .setLife(life)

@@ -22,7 +22,7 @@ public final class Problems {
   private static final int MAX_REFUSALS = 64;
   private static final String FIRST_NODE =
       ". If this is the first node of a new cluster, start it once with --bootstrap";
-  static final String DIAL_BACK = "dial-back ";
+  public static final String DIAL_BACK = "dial-back ";
   private static final String REFUSED = "refused";
   private static final long MIN_RETENTION = Duration.ofMinutes(2).toNanos();
   private static final Logger LOG = LoggerFactory.getLogger(Problems.class);
@@ -98,7 +98,7 @@ public final class Problems {
   }
 
   /** Reports another problem; it is kept as long as a refusal. */
-  void report(String key, String text) {
+  public void report(String key, String text) {
     long now = world.nanoTime();
     if (logLimiter.allows(key, now)) {
       LOG.warn("{}", text);
@@ -107,7 +107,7 @@ public final class Problems {
   }
 
   /** The problem that was reported with this key is solved. */
-  void solved(String key) {
+  public void solved(String key) {
     refusals.remove(key);
   }
 

@@ -1,8 +1,8 @@
 package io.ringdaemon.gossip.mesh.scalecube;
 
 import io.ringdaemon.gossip.mesh.peers.Member;
-import io.ringdaemon.gossip.mesh.wire.Link;
-import io.ringdaemon.gossip.mesh.wire.Links;
+import io.ringdaemon.gossip.mesh.scalecube.link.Link;
+import io.ringdaemon.gossip.mesh.scalecube.link.Links;
 import io.ringdaemon.gossip.mesh.wire.MeshMetrics;
 import io.ringdaemon.gossip.mesh.wire.Wire;
 import io.ringdaemon.kv.Hashes;

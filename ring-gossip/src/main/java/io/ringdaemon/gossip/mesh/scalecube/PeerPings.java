@@ -2,7 +2,6 @@ package io.ringdaemon.gossip.mesh.scalecube;
 
 import io.ringdaemon.gossip.mesh.Mesh;
 import io.ringdaemon.gossip.mesh.peers.HealthScore;
-import io.ringdaemon.gossip.mesh.peers.Probes;
 import io.ringdaemon.gossip.mesh.wire.Wire;
 import io.ringdaemon.time.Loop;
 import io.ringdaemon.time.World;

@@ -40,7 +40,7 @@ public final class MeshMetrics {
   /** Exceptions in callbacks, which are always bugs. */
   public final LongAdder failures;
 
-  final AtomicInteger connections = new AtomicInteger();
+  public final AtomicInteger connections = new AtomicInteger();
   private final Metrics metrics;
   private final Map<String, LongAdder> dropped = new ConcurrentHashMap<>();
 

@@ -1,6 +1,7 @@
 package io.ringdaemon.gossip.mesh.wire;
 
 import io.ringdaemon.gossip.mesh.security.ConnectionFailure;
+import io.ringdaemon.proto.Hello;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -8,7 +9,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The network below {@link Links}: connections that carry frames, and blocking tasks. {@link
+ * The network below {@code Links}: connections that carry frames, and blocking tasks. {@code
  * NettyWire} uses TCP; tests use memory and virtual time.
  *
  * <p><b>Threading:</b> methods may be called from any thread, and don't block unless noted.
@@ -20,6 +21,16 @@ public interface Wire extends NetworkServices {
 
   /** Why {@link #dial} fails if the host answers, but no process listens at the port. */
   String REFUSED = "connection refused";
+
+  int WIRE_VERSION = 1;
+  int OLDEST_WIRE_VERSION = 1;
+
+  /** An introduction with our wire versions; the caller adds the data about the node. */
+  static Hello.Builder hello() {
+    return Hello.newBuilder()
+        .setWireVersion(WIRE_VERSION)
+        .setOldestWireVersion(OLDEST_WIRE_VERSION);
+  }
 
   /** Listens on an IP literal; completes with the port bound. {@code accepted} sees each caller. */
   CompletionStage<Integer> bind(String host, int port, Function<Pipe, PipeListener> accepted);

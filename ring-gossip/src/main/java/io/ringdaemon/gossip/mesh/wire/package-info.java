@@ -1,8 +1,4 @@
-/**
- * Connections between nodes: {@link io.ringdaemon.gossip.mesh.wire.Links} opens them, exchanges
- * introductions and passes frames on; {@link io.ringdaemon.gossip.mesh.wire.Wire} is the network
- * below. Nothing here decides who is a member or who has failed.
- */
+/** What both engines need of the network: addresses, names, threads and introductions. */
 @NullMarked
 package io.ringdaemon.gossip.mesh.wire;
 

@@ -4,7 +4,7 @@ import io.ringdaemon.gossip.mesh.Mesh;
 import io.ringdaemon.gossip.mesh.PeerState;
 import io.ringdaemon.gossip.mesh.RealNode;
 import io.ringdaemon.gossip.mesh.TestLoop;
-import io.ringdaemon.gossip.mesh.memberlist.MemberlistMesh.Packets;
+import io.ringdaemon.gossip.mesh.memberlist.MemberlistEngine.Packets;
 import io.ringdaemon.gossip.mesh.peers.MeshConfig.Security;
 import io.ringdaemon.gossip.mesh.peers.PeerMemory;
 import io.ringdaemon.gossip.mesh.peers.TestMeshConfig;
@@ -189,7 +189,7 @@ final class GoMembers {
         GoMember go2 = new GoMember(program, packets, "go2", go1.port(), "-ring", key.name())) {
       World world = loop.world(1);
       Mesh mesh =
-          new MemberlistMesh(
+          MemberlistEngine.mesh(
               config("a", go1.port()).build(), world, Metrics.noop(), PeerMemory.NONE, packets);
       GossipKvStore store =
           new GossipKvStore(
@@ -244,7 +244,7 @@ final class GoMembers {
   private RealNode node(String name, int join) {
     RealNode.Engine engine =
         (config, world, metrics, memory) ->
-            new MemberlistMesh(config, world, metrics, memory, packets);
+            MemberlistEngine.mesh(config, world, metrics, memory, packets);
     return new RealNode(engine, config(name, join)).start();
   }
 

@@ -1,13 +1,13 @@
 package io.ringdaemon.gossip.mesh.memberlist;
 
 import io.ringdaemon.gossip.mesh.MeshContract;
-import io.ringdaemon.gossip.mesh.memberlist.MemberlistMesh.Packets;
+import io.ringdaemon.gossip.mesh.memberlist.MemberlistEngine.Packets;
 
 /** The contract of a mesh, with packets over TCP as in dskit. */
 class MemberlistMeshTest extends MeshContract {
   MemberlistMeshTest() {
     super(
         (config, world, metrics, memory) ->
-            new MemberlistMesh(config, world, metrics, memory, Packets.TCP));
+            MemberlistEngine.mesh(config, world, metrics, memory, Packets.TCP));
   }
 }

@@ -1,7 +1,7 @@
 package io.ringdaemon.gossip.mesh.memberlist;
 
 import io.ringdaemon.gossip.mesh.TlsContract;
-import io.ringdaemon.gossip.mesh.memberlist.MemberlistMesh.Packets;
+import io.ringdaemon.gossip.mesh.memberlist.MemberlistEngine.Packets;
 import io.ringdaemon.gossip.mesh.security.TestCertificates;
 import io.ringdaemon.gossip.mesh.security.Tls;
 import java.nio.file.Path;
@@ -17,7 +17,7 @@ class MemberlistSecurityTest extends TlsContract {
   MemberlistSecurityTest() {
     super(
         (config, world, metrics, memory) ->
-            new MemberlistMesh(config, world, metrics, memory, Packets.TCP),
+            MemberlistEngine.mesh(config, world, metrics, memory, Packets.TCP),
         ours,
         tls);
   }

@@ -3,11 +3,14 @@ package io.ringdaemon.gossip.mesh.peers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.gossip.mesh.PeerState;
-import io.ringdaemon.gossip.mesh.wire.Link;
-import io.ringdaemon.gossip.mesh.wire.Links;
+import io.ringdaemon.gossip.mesh.scalecube.DialBack;
+import io.ringdaemon.gossip.mesh.scalecube.Probes;
+import io.ringdaemon.gossip.mesh.scalecube.SuspicionTracker;
+import io.ringdaemon.gossip.mesh.scalecube.link.Link;
+import io.ringdaemon.gossip.mesh.scalecube.link.Links;
+import io.ringdaemon.gossip.mesh.scalecube.link.TestWire;
+import io.ringdaemon.gossip.mesh.scalecube.link.TestWire.TestPipe;
 import io.ringdaemon.gossip.mesh.wire.MeshMetrics;
-import io.ringdaemon.gossip.mesh.wire.TestWire;
-import io.ringdaemon.gossip.mesh.wire.TestWire.TestPipe;
 import io.ringdaemon.gossip.mesh.wire.Wire;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.node.NodeLife;

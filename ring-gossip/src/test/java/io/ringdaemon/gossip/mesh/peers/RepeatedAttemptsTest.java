@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
 import io.ringdaemon.gossip.mesh.PeerState;
-import io.ringdaemon.gossip.mesh.wire.TestWire;
+import io.ringdaemon.gossip.mesh.scalecube.link.TestWire;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.time.VirtualTime;
 import java.time.Duration;

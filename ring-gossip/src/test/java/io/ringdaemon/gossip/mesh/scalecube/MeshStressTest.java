@@ -9,6 +9,7 @@ import io.ringdaemon.gossip.mesh.RecordingListener;
 import io.ringdaemon.gossip.mesh.TestLoop;
 import io.ringdaemon.gossip.mesh.peers.MeshConfig;
 import io.ringdaemon.gossip.mesh.peers.PeerMemory;
+import io.ringdaemon.gossip.mesh.peers.PeerMesh;
 import io.ringdaemon.gossip.mesh.peers.TestMeshConfig;
 import io.ringdaemon.gossip.mesh.wire.Address;
 import io.ringdaemon.gossip.mesh.wire.Wire;
@@ -136,8 +137,8 @@ class MeshStressTest {
             TestMeshConfig.of("a", 1, "127.0.0.1", 0)
                 .withSeeds(List.of(other.address(), "10.255.255.1:1"))
                 .build();
-        ScalecubeMesh mesh =
-            new ScalecubeMesh(config, loop.world(1), Metrics.noop(), PeerMemory.NONE);
+        PeerMesh mesh =
+            ScalecubeEngine.mesh(config, loop.world(1), Metrics.noop(), PeerMemory.NONE);
         var started = mesh.start(new RecordingListener()).toCompletableFuture();
         if (i > 0) {
           started.orTimeout(10, TimeUnit.SECONDS).join();

@@ -11,9 +11,10 @@ import io.ringdaemon.gossip.mesh.RealNode;
 import io.ringdaemon.gossip.mesh.RecordingListener;
 import io.ringdaemon.gossip.mesh.TestLoop;
 import io.ringdaemon.gossip.mesh.peers.PeerMemory;
+import io.ringdaemon.gossip.mesh.peers.PeerMesh;
 import io.ringdaemon.gossip.mesh.peers.TestMeshConfig;
+import io.ringdaemon.gossip.mesh.scalecube.link.NettyWire;
 import io.ringdaemon.gossip.mesh.wire.HostNetwork;
-import io.ringdaemon.gossip.mesh.wire.NettyWire;
 import io.ringdaemon.metrics.Metrics;
 import java.io.IOException;
 import java.io.InputStream;
@@ -32,7 +33,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class ScalecubeMeshSocketTest extends MeshContract {
   ScalecubeMeshSocketTest() {
-    super(ScalecubeMesh::new);
+    super(ScalecubeEngine::mesh);
   }
 
   @Test
@@ -50,8 +51,8 @@ class ScalecubeMeshSocketTest extends MeshContract {
           }
         };
     try (TestLoop loop = new TestLoop()) {
-      ScalecubeMesh mesh =
-          new ScalecubeMesh(
+      PeerMesh mesh =
+          ScalecubeEngine.mesh(
               TestMeshConfig.of("a", 1, "0.0.0.0", 0).build(),
               loop.world(1),
               Metrics.noop(),

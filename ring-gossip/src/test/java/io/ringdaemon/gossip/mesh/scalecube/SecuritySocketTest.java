@@ -49,7 +49,7 @@ class SecuritySocketTest extends TlsContract {
   }
 
   SecuritySocketTest() {
-    super(ScalecubeMesh::new, ours, tls);
+    super(ScalecubeEngine::mesh, ours, tls);
   }
 
   @Test

@@ -5,6 +5,7 @@ import io.ringdaemon.gossip.mesh.PeerState;
 import io.ringdaemon.gossip.mesh.RecordingListener;
 import io.ringdaemon.gossip.mesh.peers.MeshConfig;
 import io.ringdaemon.gossip.mesh.peers.PeerMemory;
+import io.ringdaemon.gossip.mesh.peers.PeerMesh;
 import io.ringdaemon.gossip.mesh.peers.TestMeshConfig;
 import io.ringdaemon.gossip.mesh.wire.HostNetwork;
 import io.ringdaemon.metrics.Metrics;
@@ -22,7 +23,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import reactor.core.scheduler.Schedulers;
 
-/** Nodes of a {@link ScalecubeMesh} each, on one network in virtual time. */
+/** Nodes of a {@link ScalecubeEngine} each, on one network in virtual time. */
 final class VirtualCluster implements AutoCloseable {
   final VirtualTime time;
   final MemoryNetwork network;
@@ -51,7 +52,7 @@ final class VirtualCluster implements AutoCloseable {
     final MemoryNetwork.MemoryWire wire;
     final Metrics metrics = Metrics.noop();
     final RecordingListener seen = new RecordingListener();
-    final ScalecubeMesh mesh;
+    final PeerMesh mesh;
     boolean gone;
 
     private Node(
@@ -62,7 +63,7 @@ final class VirtualCluster implements AutoCloseable {
       this.loop = loop;
       this.wire = wire;
       this.mesh =
-          new ScalecubeMesh(config, loop.world(), metrics, memory, wire, HostNetwork.SYSTEM);
+          ScalecubeEngine.mesh(config, loop.world(), metrics, memory, wire, HostNetwork.SYSTEM);
     }
 
     NodeLife id() {

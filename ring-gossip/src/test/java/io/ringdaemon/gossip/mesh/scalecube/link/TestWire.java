@@ -1,6 +1,9 @@
-package io.ringdaemon.gossip.mesh.wire;
+package io.ringdaemon.gossip.mesh.scalecube.link;
 
 import io.ringdaemon.gossip.mesh.security.Credentials;
+import io.ringdaemon.gossip.mesh.wire.Address;
+import io.ringdaemon.gossip.mesh.wire.DnsClient;
+import io.ringdaemon.gossip.mesh.wire.Wire;
 import io.ringdaemon.proto.Frame;
 import io.ringdaemon.proto.Hello;
 import java.net.InetAddress;
@@ -102,7 +105,7 @@ public final class TestWire implements Wire {
   /** How a node introduces itself. */
   public static Frame hello(String name, String address) {
     Hello hello =
-        Handshake.hello().setName(name).setLife(1).setMemberId(name).setAddress(address).build();
+        Wire.hello().setName(name).setLife(1).setMemberId(name).setAddress(address).build();
     return Frame.newBuilder().setHello(hello).build();
   }
 

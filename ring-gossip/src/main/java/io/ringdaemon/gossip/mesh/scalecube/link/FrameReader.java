@@ -1,4 +1,4 @@
-package io.ringdaemon.gossip.mesh.wire;
+package io.ringdaemon.gossip.mesh.scalecube.link;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
@@ -7,6 +7,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.TooLongFrameException;
 import io.ringdaemon.gossip.mesh.security.ConnectionFailure;
 import io.ringdaemon.gossip.mesh.security.SealedSession;
+import io.ringdaemon.gossip.mesh.wire.Wire;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

@@ -1,4 +1,4 @@
-package io.ringdaemon.gossip.mesh.wire;
+package io.ringdaemon.gossip.mesh.scalecube.link;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
@@ -6,80 +6,46 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.ConnectTimeoutException;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
-import io.netty.channel.group.ChannelGroup;
-import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.ringdaemon.gossip.mesh.security.Credentials;
 import io.ringdaemon.gossip.mesh.security.Side;
 import io.ringdaemon.gossip.mesh.security.TlsPipeline;
-import java.net.ConnectException;
-import java.net.InetAddress;
+import io.ringdaemon.gossip.mesh.wire.Address;
+import io.ringdaemon.gossip.mesh.wire.NettyNetwork;
+import io.ringdaemon.gossip.mesh.wire.Wire;
 import java.net.InetSocketAddress;
-import java.net.NoRouteToHostException;
-import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * TCP connections, with or without TLS, by Netty on NIO. Has one I/O thread, two threads for
- * blocking work, and one for the computations of TLS handshakes. {@link FrameReader} splits the
- * stream into frames.
+ * TCP connections, with or without TLS, by Netty on NIO. TLS handshakes are computed on a thread of
+ * their own, so that they delay no ping. {@link FrameReader} splits the stream into frames.
  *
- * <p><b>Bounds:</b> 1 MiB of unsent data per connection, 256 blocking tasks, 1,024 handshake steps;
- * a connection whose step finds no room is closed.
+ * <p><b>Bounds:</b> 1 MiB of unsent data per connection, 1,024 handshake steps; a connection whose
+ * step finds no room is closed.
  */
-public final class NettyWire implements Wire {
-  private static final int BLOCKING_TASKS = 256;
+public final class NettyWire extends NettyNetwork implements Wire {
   private static final int HANDSHAKE_TASKS = 1_024;
 
-  private final EventLoopGroup group =
-      new MultiThreadIoEventLoopGroup(
-          1, new DefaultThreadFactory("mesh-io", true), NioIoHandler.newFactory());
-  private final ChannelGroup channels = new DefaultChannelGroup(group.next(), true);
-  private final ThreadPoolExecutor blocking =
-      new ThreadPoolExecutor(
-          2,
-          2,
-          5,
-          TimeUnit.SECONDS,
-          new LinkedBlockingQueue<>(BLOCKING_TASKS),
-          new DefaultThreadFactory("mesh-blocking", true));
-  private final NettyDnsClient dns = new NettyDnsClient(group.next());
-  private final ThreadPoolExecutor handshakes = // for TLS handshakes; must not delay pings
-      new ThreadPoolExecutor(
-          1,
-          1,
-          5,
-          TimeUnit.SECONDS,
-          new LinkedBlockingQueue<>(HANDSHAKE_TASKS),
-          new DefaultThreadFactory("mesh-tls", true));
+  private final ExecutorService handshakes = pool("mesh-tls", 1, HANDSHAKE_TASKS);
   private final FrameReader.Memory unfinished = new FrameReader.Memory();
   private final AtomicLong unsent = new AtomicLong();
-  private final AtomicBoolean closing = new AtomicBoolean();
-  private final CompletableFuture<Void> closed = new CompletableFuture<>();
+
   private volatile Credentials credentials = new Credentials.None();
 
-  public NettyWire() {
-    blocking.allowCoreThreadTimeOut(true);
-    handshakes.allowCoreThreadTimeOut(true);
+  @Override
+  public CompletionStage<Void> close() {
+    return super.close().thenRun(handshakes::shutdown);
   }
 
   @Override
@@ -142,11 +108,6 @@ public final class NettyWire implements Wire {
   }
 
   @Override
-  public InetAddress[] lookup(String host) throws UnknownHostException {
-    return InetAddress.getAllByName(host);
-  }
-
-  @Override
   public void later(Duration delay, Runnable task) {
     try {
       ScheduledFuture<?> unused =
@@ -154,36 +115,6 @@ public final class NettyWire implements Wire {
     } catch (RejectedExecutionException e) {
       return; // it is being closed
     }
-  }
-
-  @Override
-  public DnsClient dns() {
-    return dns;
-  }
-
-  @Override
-  public Executor blocking() {
-    return blocking;
-  }
-
-  @Override
-  public CompletionStage<Void> close() {
-    if (closing.compareAndSet(false, true)) {
-      dns.close();
-      channels
-          .close()
-          .addListener(
-              all ->
-                  group
-                      .shutdownGracefully(0, 1, TimeUnit.SECONDS)
-                      .addListener(
-                          gone -> {
-                            blocking.shutdown();
-                            handshakes.shutdown();
-                            closed.complete(null);
-                          }));
-    }
-    return closed;
   }
 
   private ChannelInitializer<Channel> frames(
@@ -206,19 +137,5 @@ public final class NettyWire implements Wire {
 
   private static WriteBufferWaterMark marks() {
     return new WriteBufferWaterMark(MAX_FRAME / 2, MAX_FRAME);
-  }
-
-  /** Why a connection couldn't be made, for operators. */
-  public static String describe(Throwable cause, Duration timeout) {
-    if (cause instanceof ConnectTimeoutException) {
-      return "no answer within " + timeout.toMillis() + " ms";
-    }
-    if (cause instanceof NoRouteToHostException) {
-      return "no route to host";
-    }
-    if (cause instanceof ConnectException) {
-      return REFUSED;
-    }
-    return String.valueOf(cause.getMessage());
   }
 }

@@ -1,9 +1,12 @@
-package io.ringdaemon.gossip.mesh.peers;
+package io.ringdaemon.gossip.mesh.scalecube;
 
 import io.ringdaemon.gossip.mesh.Mesh;
-import io.ringdaemon.gossip.mesh.wire.Handshake;
-import io.ringdaemon.gossip.mesh.wire.Link;
-import io.ringdaemon.gossip.mesh.wire.Links;
+import io.ringdaemon.gossip.mesh.peers.LogLimiter;
+import io.ringdaemon.gossip.mesh.peers.PeerTable;
+import io.ringdaemon.gossip.mesh.peers.Problems;
+import io.ringdaemon.gossip.mesh.scalecube.link.Handshake;
+import io.ringdaemon.gossip.mesh.scalecube.link.Link;
+import io.ringdaemon.gossip.mesh.scalecube.link.Links;
 import io.ringdaemon.gossip.mesh.wire.TextCheck;
 import io.ringdaemon.proto.DialedBack;
 import io.ringdaemon.proto.Frame;

@@ -1,8 +1,8 @@
-package io.ringdaemon.gossip.mesh.peers;
+package io.ringdaemon.gossip.mesh.scalecube;
 
-import io.ringdaemon.gossip.mesh.wire.Handshake;
-import io.ringdaemon.gossip.mesh.wire.Link;
-import io.ringdaemon.gossip.mesh.wire.Links;
+import io.ringdaemon.gossip.mesh.scalecube.link.Handshake;
+import io.ringdaemon.gossip.mesh.scalecube.link.Link;
+import io.ringdaemon.gossip.mesh.scalecube.link.Links;
 import io.ringdaemon.gossip.mesh.wire.Wire;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.proto.Frame;

@@ -1,7 +1,8 @@
-package io.ringdaemon.gossip.mesh.peers;
+package io.ringdaemon.gossip.mesh.scalecube;
 
 import io.ringdaemon.gossip.mesh.Mesh;
 import io.ringdaemon.gossip.mesh.PeerState;
+import io.ringdaemon.gossip.mesh.peers.PeerTable;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.Predicate;

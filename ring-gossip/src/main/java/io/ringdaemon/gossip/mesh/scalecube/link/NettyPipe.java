@@ -1,4 +1,4 @@
-package io.ringdaemon.gossip.mesh.wire;
+package io.ringdaemon.gossip.mesh.scalecube.link;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -13,6 +13,7 @@ import io.ringdaemon.gossip.mesh.security.ConnectionFailure;
 import io.ringdaemon.gossip.mesh.security.Credentials;
 import io.ringdaemon.gossip.mesh.security.TlsFailures;
 import io.ringdaemon.gossip.mesh.security.TlsPipeline;
+import io.ringdaemon.gossip.mesh.wire.Wire;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;

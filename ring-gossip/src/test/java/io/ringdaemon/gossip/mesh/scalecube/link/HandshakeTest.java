@@ -1,7 +1,8 @@
-package io.ringdaemon.gossip.mesh.wire;
+package io.ringdaemon.gossip.mesh.scalecube.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.gossip.mesh.wire.Wire;
 import io.ringdaemon.proto.Hello;
 import io.ringdaemon.proto.Refusal;
 import java.util.List;
@@ -16,7 +17,7 @@ class HandshakeTest {
   /** Whatever a peer says of itself is shown on pages and in logs. */
   @Test
   void anIntroductionWithUnprintableTextIsRefused() {
-    Hello ours = Handshake.hello().setName("n1").setMemberId("id").setAddress("10.0.0.1:1").build();
+    Hello ours = Wire.hello().setName("n1").setMemberId("id").setAddress("10.0.0.1:1").build();
     assertThat(Handshake.refusal(ours, ours, false)).isEmpty();
     String evil = "\u001b[2J";
     for (Hello theirs :

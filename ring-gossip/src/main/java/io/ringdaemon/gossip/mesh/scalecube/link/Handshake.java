@@ -1,6 +1,9 @@
-package io.ringdaemon.gossip.mesh.wire;
+package io.ringdaemon.gossip.mesh.scalecube.link;
 
 import io.ringdaemon.gossip.mesh.security.ConnectionFailure;
+import io.ringdaemon.gossip.mesh.wire.Address;
+import io.ringdaemon.gossip.mesh.wire.TextCheck;
+import io.ringdaemon.gossip.mesh.wire.Wire;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.proto.Frame;
 import io.ringdaemon.proto.Hello;
@@ -12,18 +15,9 @@ import java.util.Optional;
  * cluster, or with an unsupported wire version, is refused with the reason in words. Pure.
  */
 public final class Handshake {
-  private static final int WIRE_VERSION = 1;
-  private static final int OLDEST_WIRE_VERSION = 1;
   private static final int MAX_LENGTH = 255;
 
   private Handshake() {}
-
-  /** An introduction with our wire versions; the caller adds the data about the node. */
-  public static Hello.Builder hello() {
-    return Hello.newBuilder()
-        .setWireVersion(WIRE_VERSION)
-        .setOldestWireVersion(OLDEST_WIRE_VERSION);
-  }
 
   /**
    * Whether the labels match; with {@code anyLabel}, which is set while labels are being changed,
@@ -35,15 +29,15 @@ public final class Handshake {
 
   /** Why {@code theirs} is refused; empty if it isn't. */
   static Optional<Refusal> refusal(Hello ours, Hello theirs, boolean anyLabel) {
-    if (theirs.getWireVersion() < OLDEST_WIRE_VERSION
-        || theirs.getOldestWireVersion() > WIRE_VERSION) {
+    if (theirs.getWireVersion() < Wire.OLDEST_WIRE_VERSION
+        || theirs.getOldestWireVersion() > Wire.WIRE_VERSION) {
       return refuse(
           Refusal.Reason.WIRE_VERSION,
           ours,
           "speaks wire versions "
-              + OLDEST_WIRE_VERSION
+              + Wire.OLDEST_WIRE_VERSION
               + " to "
-              + WIRE_VERSION
+              + Wire.WIRE_VERSION
               + ", you speak "
               + theirs.getOldestWireVersion()
               + " to "

@@ -1,9 +1,11 @@
-package io.ringdaemon.gossip.mesh.wire;
+package io.ringdaemon.gossip.mesh.scalecube.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.ringdaemon.gossip.mesh.wire.TestWire.TestPipe;
+import io.ringdaemon.gossip.mesh.scalecube.link.TestWire.TestPipe;
+import io.ringdaemon.gossip.mesh.wire.MeshMetrics;
+import io.ringdaemon.gossip.mesh.wire.Wire;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.proto.Frame;
 import io.ringdaemon.proto.Hello;

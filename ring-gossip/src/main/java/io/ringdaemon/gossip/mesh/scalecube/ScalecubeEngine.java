@@ -2,22 +2,23 @@ package io.ringdaemon.gossip.mesh.scalecube;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.ringdaemon.gossip.mesh.Mesh;
-import io.ringdaemon.gossip.mesh.peers.AbstractMesh;
-import io.ringdaemon.gossip.mesh.peers.DialBack;
 import io.ringdaemon.gossip.mesh.peers.LogLimiter;
 import io.ringdaemon.gossip.mesh.peers.Member;
 import io.ringdaemon.gossip.mesh.peers.MeshConfig;
+import io.ringdaemon.gossip.mesh.peers.MeshEngine;
 import io.ringdaemon.gossip.mesh.peers.PeerMemory;
-import io.ringdaemon.gossip.mesh.peers.Probes;
-import io.ringdaemon.gossip.mesh.peers.SuspicionTracker;
+import io.ringdaemon.gossip.mesh.peers.PeerMesh;
+import io.ringdaemon.gossip.mesh.peers.PeerTable;
+import io.ringdaemon.gossip.mesh.scalecube.link.Handshake;
+import io.ringdaemon.gossip.mesh.scalecube.link.Link;
+import io.ringdaemon.gossip.mesh.scalecube.link.Links;
+import io.ringdaemon.gossip.mesh.scalecube.link.NettyWire;
+import io.ringdaemon.gossip.mesh.scalecube.link.SealedWire;
 import io.ringdaemon.gossip.mesh.security.SharedKeys;
 import io.ringdaemon.gossip.mesh.wire.Address;
-import io.ringdaemon.gossip.mesh.wire.Handshake;
 import io.ringdaemon.gossip.mesh.wire.HostNetwork;
-import io.ringdaemon.gossip.mesh.wire.Link;
-import io.ringdaemon.gossip.mesh.wire.Links;
-import io.ringdaemon.gossip.mesh.wire.NettyWire;
-import io.ringdaemon.gossip.mesh.wire.SealedWire;
+import io.ringdaemon.gossip.mesh.wire.MeshMetrics;
+import io.ringdaemon.gossip.mesh.wire.TaskRunner;
 import io.ringdaemon.gossip.mesh.wire.Wire;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.node.NodeLife;
@@ -41,7 +42,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The mesh based on scalecube-cluster, which decides who is a member and who has failed. It uses
+ * The engine based on scalecube-cluster, which decides who is a member and who has failed. It uses
  * our connections and codec. Updates bypass it and are sent directly to each peer.
  * docs/reference/gossip.md describes how scalecube behaves.
  *
@@ -54,11 +55,15 @@ import org.slf4j.LoggerFactory;
  * <p><b>Guarantees:</b> those of {@link Mesh}. <b>Not guaranteed:</b> that a reachable peer can
  * also reach this node, or that the process of a DEAD peer has ended.
  *
- * <p><b>Threading:</b> as {@link AbstractMesh}.
+ * <p><b>Threading:</b> as {@link MeshEngine}.
  */
-public final class ScalecubeMesh extends AbstractMesh {
-  private static final Logger LOG = LoggerFactory.getLogger(ScalecubeMesh.class);
+public final class ScalecubeEngine implements MeshEngine {
+  private static final Logger LOG = LoggerFactory.getLogger(ScalecubeEngine.class);
 
+  private final PeerMesh.Events mesh;
+  private final MeshConfig config;
+  private final World world;
+  private final PeerTable peers;
   private final Wire wire;
   private final String memberId;
   private final Links links;
@@ -69,41 +74,42 @@ public final class ScalecubeMesh extends AbstractMesh {
   private final EngineSupervisor supervisor;
   private final LogLimiter logLimiter = new LogLimiter();
 
-  public ScalecubeMesh(MeshConfig config, World world, Metrics metrics, PeerMemory memory) {
-    this(config, world, metrics, memory, new NettyWire(), HostNetwork.SYSTEM);
+  /** Creates a mesh with this engine. */
+  public static PeerMesh mesh(MeshConfig config, World world, Metrics metrics, PeerMemory memory) {
+    return mesh(config, world, metrics, memory, new NettyWire(), HostNetwork.SYSTEM);
   }
 
-  ScalecubeMesh(
+  static PeerMesh mesh(
       MeshConfig config,
       World world,
-      Metrics registry,
+      Metrics metrics,
       PeerMemory memory,
       Wire plain,
       HostNetwork network) {
-    this(
-        config.security().protection() instanceof SharedKeys
-            ? new SealedWire(plain, new SecureRandom())
-            : plain,
+    boolean sealed = config.security().protection() instanceof SharedKeys;
+    Wire wire = sealed ? new SealedWire(plain, new SecureRandom()) : plain;
+    return new PeerMesh(
         config,
         world,
-        registry,
+        metrics,
         memory,
-        network);
+        wire,
+        network,
+        context -> new ScalecubeEngine(context, wire, metrics));
   }
 
-  private ScalecubeMesh(
-      Wire wire,
-      MeshConfig config,
-      World world,
-      Metrics registry,
-      PeerMemory memory,
-      HostNetwork network) {
-    super(config, world, registry, memory, wire, network);
+  private ScalecubeEngine(MeshEngine.Context context, Wire wire, Metrics registry) {
+    mesh = context.events();
+    config = context.config();
+    world = context.world();
+    peers = context.peers();
+    MeshMetrics metrics = context.metrics();
+    TaskRunner tasks = context.tasks();
     this.wire = wire;
     memberId = new UUID(world.chance().nextLong(), world.chance().nextLong()).toString();
     links = new Links(world, wire, metrics, new Connections());
     probes = new Probes(world, links);
-    dialBack = new DialBack(world, links, probes, peers, problems);
+    dialBack = new DialBack(world, links, probes, peers, context.problems());
     records = new RecordWatch(peers, memberId);
     suspicions = new SuspicionTracker(peers, records::suspects);
     ScalecubeMetrics counters = new ScalecubeMetrics(registry);
@@ -117,55 +123,55 @@ public final class ScalecubeMesh extends AbstractMesh {
   }
 
   @Override
-  protected CompletionStage<Integer> bind(String host, int port) {
+  public CompletionStage<Integer> bind(String host, int port) {
     return wire.bind(host, port, links::accepted);
   }
 
   @Override
-  protected void introduce(Address advertised) {
+  public void introduce(Address advertised) {
     links.introduce(config.hello(memberId, advertised));
-    supervisor.introduce(new Member(memberId, self().id(), advertised.toString()));
+    supervisor.introduce(new Member(memberId, mesh.self().id(), advertised.toString()));
   }
 
   @Override
-  protected void label(String label, boolean any) {
+  public void label(String label, boolean any) {
     links.label(label, any);
   }
 
   @Override
-  protected void startEngine(List<String> seeds) {
+  public void start(List<String> seeds) {
     supervisor.start(seeds);
   }
 
   @Override
-  protected void check() {
+  public void check() {
     supervisor.check();
     links.sweep();
   }
 
   @Override
-  protected void contact(String address, Wire.Delivery delivery) {
+  public void contact(String address, Wire.Delivery delivery) {
     supervisor.transport().contact(address, delivery);
   }
 
   @Override
-  protected void send(String address, byte[] message) {
+  public void send(String address, byte[] message) {
     Frame frame = Frame.newBuilder().setGossip(UnsafeByteOperations.unsafeWrap(message)).build();
     links.send(address, Link.Lane.GOSSIP, frame, Wire.Delivery.IGNORED);
   }
 
   @Override
   public Optional<String> unreachable() {
-    return dialBack.unreachable(self().address());
+    return dialBack.unreachable(mesh.self().address());
   }
 
   @Override
-  protected CompletionStage<Boolean> probe(NodeLife peer, String address, Duration timeout) {
+  public CompletionStage<Boolean> probe(NodeLife peer, String address, Duration timeout) {
     return probes.probe(peer, address, timeout);
   }
 
   @Override
-  protected CompletionStage<Boolean> hasName(String address, String name, Duration timeout) {
+  public CompletionStage<Boolean> hasName(String address, String name, Duration timeout) {
     CompletableFuture<Boolean> answer = new CompletableFuture<>();
     probes.probe(
         address,
@@ -177,9 +183,9 @@ public final class ScalecubeMesh extends AbstractMesh {
   }
 
   @Override
-  protected CompletionStage<Void> sendGoodbyes(Set<String> addresses) {
+  public CompletionStage<Void> sendGoodbyes(Set<String> addresses) {
     supervisor.transport().mute();
-    NodeLife id = self().id();
+    NodeLife id = mesh.self().id();
     Frame goodbye =
         Frame.newBuilder()
             .setGoodbye(Goodbye.newBuilder().setName(id.name()).setLife(id.life()))
@@ -200,14 +206,14 @@ public final class ScalecubeMesh extends AbstractMesh {
   }
 
   @Override
-  protected void stopEngine() {
+  public void stop() {
     probes.stop();
     supervisor.stop();
     links.stop();
   }
 
   private void onEvent(MembershipEvent event) {
-    if (!running()) {
+    if (!mesh.running()) {
       return;
     }
     SwimCheck.alias(String.valueOf(event.member().alias()))
@@ -216,7 +222,7 @@ public final class ScalecubeMesh extends AbstractMesh {
             member -> {
               if (event.isAdded()) {
                 records.contacted(member.id());
-                onAdded(member).forEach(supervisor.transport()::declareDead);
+                mesh.onAdded(member).forEach(supervisor.transport()::declareDead);
               } else if (event.isRemoved()) {
                 onRemoved(member);
               }
@@ -224,7 +230,7 @@ public final class ScalecubeMesh extends AbstractMesh {
   }
 
   private void onRemoved(Member member) {
-    onFailed(member);
+    mesh.onFailed(member);
     suspicions.gone(member.id());
     if (peers.reachableAt(member.address()).isEmpty()) {
       links.drop(member.address());
@@ -234,7 +240,7 @@ public final class ScalecubeMesh extends AbstractMesh {
   /** A goodbye counts only if it comes from the peer itself. */
   private void onGoodbye(Hello peer, Goodbye goodbye) {
     if (goodbye.getName().equals(peer.getName()) && goodbye.getLife() == peer.getLife()) {
-      onLeft(peer.getMemberId(), peer.getAddress());
+      mesh.onLeft(peer.getMemberId(), peer.getAddress());
       peers.member(peer.getMemberId()).ifPresent(supervisor.transport()::declareDead);
     }
   }
@@ -253,7 +259,7 @@ public final class ScalecubeMesh extends AbstractMesh {
         return;
       }
       dialBack.opened(link, peer);
-      onHello(peer, link.outbound() ? link.address() : peer.getAddress());
+      mesh.onHello(peer, link.outbound() ? link.address() : peer.getAddress());
       suspicions.contact(peer.getMemberId());
     }
 
@@ -274,7 +280,7 @@ public final class ScalecubeMesh extends AbstractMesh {
         }
         case MEMBERS_DIGEST ->
             supervisor.transport().compare(peer.getAddress(), frame.getMembersDigest());
-        case GOSSIP -> deliver(Handshake.id(peer), frame.getGossip().toByteArray());
+        case GOSSIP -> mesh.deliver(Handshake.id(peer), frame.getGossip().toByteArray());
         case GOODBYE -> onGoodbye(peer, frame.getGoodbye());
         case PROBE -> onProbe(link, peer, frame.getProbe());
         case PROBE_REPLY -> probes.onReply(peer, frame.getProbeReply());
@@ -287,7 +293,7 @@ public final class ScalecubeMesh extends AbstractMesh {
     private void onProbe(Link link, Hello peer, Probe probe) {
       ProbeReply.Builder reply = ProbeReply.newBuilder().setId(probe.getId());
       if (probe.getAddress().isEmpty()) {
-        send(link, reply.setRefused(!running()));
+        send(link, reply.setRefused(!mesh.running()));
         supervisor.onPing(peer.getMemberId());
         dialBack.called(link, peer);
       } else if (peers.reachableAt(probe.getAddress()).isEmpty()) {
@@ -323,14 +329,14 @@ public final class ScalecubeMesh extends AbstractMesh {
     public void connectionLost(String address) {
       peers
           .reachableAt(address)
-          .filter(member -> running())
+          .filter(member -> mesh.running())
           .ifPresent(
               member -> probes.connect(address, () -> {}, () -> suspicions.suspect(member.id())));
     }
 
     @Override
     public void unreachable(String address, String why) {
-      onUnreachable(address, why);
+      mesh.onUnreachable(address, why);
       dialBack.failed(address, why);
       if (why.equals(Wire.REFUSED)) {
         peers.reachableAt(address).ifPresent(member -> supervisor.onRefused(member.id()));
@@ -344,13 +350,13 @@ public final class ScalecubeMesh extends AbstractMesh {
             case CLUSTER_LABEL, SECURITY, WIRE_VERSION -> true;
             default -> false; // it is busy, or no node at all
           };
-      onRefused(address, how + Handshake.text(refusal), excluded);
+      mesh.onRefused(address, how + Handshake.text(refusal), excluded);
       dialBack.failed(address, how + Handshake.text(refusal));
     }
 
     @Override
     public void connectedToSelf(String address) {
-      onConnectedToSelf(address);
+      mesh.onConnectedToSelf(address);
       dialBack.failed(address, "that leads to the node that was called");
     }
   }

@@ -1,4 +1,4 @@
-package io.ringdaemon.gossip.mesh.wire;
+package io.ringdaemon.gossip.mesh.scalecube.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.TooLongFrameException;
+import io.ringdaemon.gossip.mesh.wire.Wire;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;

@@ -13,15 +13,18 @@ import io.ringdaemon.gossip.mesh.memberlist.StreamMessage.NodeState;
 import io.ringdaemon.gossip.mesh.memberlist.StreamMessage.OtherCluster;
 import io.ringdaemon.gossip.mesh.memberlist.StreamMessage.PushPull;
 import io.ringdaemon.gossip.mesh.memberlist.StreamMessage.Single;
-import io.ringdaemon.gossip.mesh.peers.AbstractMesh;
 import io.ringdaemon.gossip.mesh.peers.LogLimiter;
 import io.ringdaemon.gossip.mesh.peers.Member;
 import io.ringdaemon.gossip.mesh.peers.MeshConfig;
+import io.ringdaemon.gossip.mesh.peers.MeshEngine;
 import io.ringdaemon.gossip.mesh.peers.PeerMemory;
+import io.ringdaemon.gossip.mesh.peers.PeerMesh;
+import io.ringdaemon.gossip.mesh.peers.PeerTable;
+import io.ringdaemon.gossip.mesh.peers.Problems;
 import io.ringdaemon.gossip.mesh.security.ConnectionFailure;
 import io.ringdaemon.gossip.mesh.wire.Address;
 import io.ringdaemon.gossip.mesh.wire.HostNetwork;
-import io.ringdaemon.gossip.mesh.wire.NettyWire;
+import io.ringdaemon.gossip.mesh.wire.MeshMetrics;
 import io.ringdaemon.gossip.mesh.wire.TextCheck;
 import io.ringdaemon.gossip.mesh.wire.Wire;
 import io.ringdaemon.kv.MalformedValueException;
@@ -50,17 +53,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The mesh that speaks the protocol of hashicorp/memberlist. {@link Swim} decides, this class sends
- * and receives for it.
+ * The engine that speaks the protocol of hashicorp/memberlist. {@link Swim} decides, this class
+ * sends and receives for it.
  *
  * <p>Each process has a name of its own in memberlist, made of the node's name and its start time.
  * So a restarted node can have another address at once. Nodes of other programs are peers with the
  * start time 0. They get messages as they are; {@link PeerMessage} is for ring-daemons.
  *
- * <p><b>Threading:</b> as {@link AbstractMesh}. <b>Bounds:</b> 8 MiB of messages that wait for the
+ * <p><b>Threading:</b> as {@link MeshEngine}. <b>Bounds:</b> 8 MiB of messages that wait for the
  * loop; 1,000 pings for {@link #probe}.
  */
-public final class MemberlistMesh extends AbstractMesh {
+public final class MemberlistEngine implements MeshEngine {
   /** How packets are sent. All nodes of a cluster must do it in the same way. */
   public enum Packets {
     /** Over UDP, as in Serf and Consul. */
@@ -69,7 +72,7 @@ public final class MemberlistMesh extends AbstractMesh {
     TCP
   }
 
-  private static final Logger LOG = LoggerFactory.getLogger(MemberlistMesh.class);
+  private static final Logger LOG = LoggerFactory.getLogger(MemberlistEngine.class);
   private static final String NOT_RUNNING = "this node is starting or leaving";
   private static final Duration STREAM_TIMEOUT = Duration.ofSeconds(2);
   private static final long MAX_WAITING = 8 << 20;
@@ -87,6 +90,12 @@ public final class MemberlistMesh extends AbstractMesh {
 
   private static final int TCP_PACKET = 64 << 10;
 
+  private final PeerMesh.Events mesh;
+  private final MeshConfig config;
+  private final World world;
+  private final PeerTable peers;
+  private final MeshMetrics metrics;
+  private final Problems problems;
   private final Packets packets;
   private final NettyTransport transport;
   private final AtomicLong waiting = new AtomicLong(); // bytes for the loop
@@ -102,41 +111,43 @@ public final class MemberlistMesh extends AbstractMesh {
   private boolean hasOthersValues; // since there is contact
   private boolean stopped;
 
-  public MemberlistMesh(
+  /** Creates a mesh with this engine. */
+  public static PeerMesh mesh(
       MeshConfig config, World world, Metrics metrics, PeerMemory memory, Packets packets) {
-    this(config, world, metrics, memory, packets, new NettyTransport(packets == Packets.TCP));
-  }
-
-  private MemberlistMesh(
-      MeshConfig config,
-      World world,
-      Metrics registry,
-      PeerMemory memory,
-      Packets packets,
-      NettyTransport transport) {
-    super(
+    NettyTransport transport = new NettyTransport(packets == Packets.TCP);
+    return new PeerMesh(
         config,
         world,
-        registry,
+        metrics,
         memory,
-        new TransportServices(new NettyWire(), transport),
-        HostNetwork.SYSTEM);
+        transport,
+        HostNetwork.SYSTEM,
+        context -> new MemberlistEngine(context, packets, transport));
+  }
+
+  private MemberlistEngine(MeshEngine.Context context, Packets packets, NettyTransport transport) {
+    mesh = context.events();
+    config = context.config();
+    world = context.world();
+    peers = context.peers();
+    metrics = context.metrics();
+    problems = context.problems();
     this.packets = packets;
     this.transport = transport;
   }
 
   @Override
-  protected CompletionStage<Integer> bind(String host, int port) {
+  public CompletionStage<Integer> bind(String host, int port) {
     return transport.bind(host, port, new Received());
   }
 
   @Override
-  protected void introduce(Address advertised) {
+  public void introduce(Address advertised) {
     transport.sender(advertised);
     Alive own =
         new Alive(
             1,
-            nameOf(self().id()),
+            nameOf(mesh.self().id()),
             Endpoint.of(advertised),
             NodeMeta.encode(config.hello("", advertised)),
             Versions.OURS);
@@ -153,18 +164,18 @@ public final class MemberlistMesh extends AbstractMesh {
   }
 
   @Override
-  protected void label(String label, boolean any) {
+  public void label(String label, boolean any) {
     transport.label(label, any);
   }
 
   @Override
-  protected void startEngine(List<String> seeds) {
+  public void start(List<String> seeds) {
     follow(swim().start(now()));
     seeds.forEach(seed -> contact(seed, Wire.Delivery.IGNORED));
   }
 
   @Override
-  protected void check() {}
+  public void check() {}
 
   private Swim swim() {
     Swim present = swim;
@@ -207,7 +218,7 @@ public final class MemberlistMesh extends AbstractMesh {
       } else if (directive instanceof Directive.NameConflict conflict) {
         onNameConflict(conflict);
       } else if (directive instanceof Directive.Refuted) {
-        onSuspected();
+        mesh.onSuspected();
       } else {
         throw new IllegalStateException("unknown directive: " + directive);
       }
@@ -242,7 +253,7 @@ public final class MemberlistMesh extends AbstractMesh {
   }
 
   private void onNoAnswer(Endpoint endpoint) {
-    if (running()) {
+    if (mesh.running()) {
       follow(swim().unreachable(endpoint, now()));
     }
   }
@@ -265,7 +276,7 @@ public final class MemberlistMesh extends AbstractMesh {
                     address,
                     new Single(directive.ping()),
                     directive.timeout(),
-                    new Transport.Answer() {
+                    new NettyTransport.Answer() {
                       @Override
                       public void answered(StreamMessage answer) {
                         if (answer instanceof Single one
@@ -281,9 +292,9 @@ public final class MemberlistMesh extends AbstractMesh {
   }
 
   @Override
-  protected void contact(String address, Wire.Delivery delivery) {
+  public void contact(String address, Wire.Delivery delivery) {
     Optional<Address> to = Address.canonical(address);
-    if (to.isEmpty() || address.equals(self().address()) || joining.containsKey(address)) {
+    if (to.isEmpty() || address.equals(mesh.self().address()) || joining.containsKey(address)) {
       delivery.lost("unreachable");
       return;
     }
@@ -297,8 +308,8 @@ public final class MemberlistMesh extends AbstractMesh {
     if (join) {
       joining.put(address, request);
     }
-    Transport.Answer answer =
-        new Transport.Answer() {
+    NettyTransport.Answer answer =
+        new NettyTransport.Answer() {
           @Override
           public void answered(StreamMessage answer) {
             onLoop(
@@ -312,9 +323,9 @@ public final class MemberlistMesh extends AbstractMesh {
                     String why =
                         answer instanceof Failure failure ? printable(failure.text()) : "?";
                     if (why.equals(NOT_RUNNING)) {
-                      onUnreachable(address, why);
+                      mesh.onUnreachable(address, why);
                     } else {
-                      onRefused(address, "refused us: " + why, true);
+                      mesh.onRefused(address, "refused us: " + why, true);
                     }
                     delivery.lost("unreachable");
                   }
@@ -327,9 +338,9 @@ public final class MemberlistMesh extends AbstractMesh {
                 () -> {
                   boolean joins = joining.remove(address) != null; // or it was this node itself
                   if (joins && refused) {
-                    onRefused(address, why, true);
+                    mesh.onRefused(address, why, true);
                   } else if (joins) {
-                    onUnreachable(address, why);
+                    mesh.onUnreachable(address, why);
                   }
                   delivery.lost("unreachable");
                 });
@@ -347,7 +358,7 @@ public final class MemberlistMesh extends AbstractMesh {
       then.accept(nodes);
       return;
     }
-    Supplier<byte[]> values = sharedState();
+    Supplier<byte[]> values = mesh.sharedState();
     transport.execute(
         () ->
             then.accept(
@@ -381,7 +392,7 @@ public final class MemberlistMesh extends AbstractMesh {
     if (fromOther) {
       heardFromOthers(complete);
     }
-    deliverState(from, state.userState().toByteArray(), first);
+    mesh.deliverState(from, state.userState().toByteArray(), first);
   }
 
   private NodeLife peerAt(String address) {
@@ -408,7 +419,7 @@ public final class MemberlistMesh extends AbstractMesh {
   }
 
   @Override
-  protected void send(String address, byte[] message) {
+  public void send(String address, byte[] message) {
     Optional<Address> to = Address.canonical(address);
     Optional<Member> peer = peers.reachableAt(address);
     if (to.isEmpty() || peer.isEmpty()) {
@@ -423,7 +434,8 @@ public final class MemberlistMesh extends AbstractMesh {
       return;
     }
     ByteString content = ByteString.copyFrom(message);
-    User user = new User(other ? content : new PeerMessage(nameOf(self().id()), content).encode());
+    User user =
+        new User(other ? content : new PeerMessage(nameOf(mesh.self().id()), content).encode());
     Wire.Delivery counted = Wire.Delivery.of(() -> {}, metrics::dropped);
     if (packets == Packets.TCP || user.content().size() < NettyTransport.UDP_PACKET / 2) {
       byte[] packet =
@@ -435,13 +447,13 @@ public final class MemberlistMesh extends AbstractMesh {
   }
 
   @Override
-  protected CompletionStage<Boolean> probe(NodeLife peer, String address, Duration timeout) {
+  public CompletionStage<Boolean> probe(NodeLife peer, String address, Duration timeout) {
     return ping(nameOf(peer), address, timeout);
   }
 
   /** Earlier versions saved no names, so whoever is at their addresses is unknown. */
   @Override
-  protected CompletionStage<Boolean> hasName(String address, String name, Duration timeout) {
+  public CompletionStage<Boolean> hasName(String address, String name, Duration timeout) {
     return name.isEmpty() ? CompletableFuture.completedFuture(false) : ping(name, address, timeout);
   }
 
@@ -455,7 +467,7 @@ public final class MemberlistMesh extends AbstractMesh {
     long sequence = swim().nextSequence();
     pings.put(sequence, answer);
     Loop.Timer timer = world.loop().after(timeout, () -> answer.complete(false));
-    Source source = new Source(Endpoint.of(ownAddress()), nameOf(self().id()));
+    Source source = new Source(Endpoint.of(ownAddress()), nameOf(mesh.self().id()));
     sendPacket(
         to.get(),
         List.of(MessageCodec.encode(new Ping(sequence, name, source))),
@@ -469,11 +481,11 @@ public final class MemberlistMesh extends AbstractMesh {
   }
 
   private Address ownAddress() {
-    return Address.canonical(self().address()).orElseThrow();
+    return Address.canonical(mesh.self().address()).orElseThrow();
   }
 
   @Override
-  protected CompletionStage<Void> sendGoodbyes(Set<String> addresses) {
+  public CompletionStage<Void> sendGoodbyes(Set<String> addresses) {
     byte[] farewell = MessageCodec.encode(swim().leave(now()));
     List<CompletableFuture<Void>> sent = new ArrayList<>();
     for (String address : addresses) {
@@ -489,7 +501,7 @@ public final class MemberlistMesh extends AbstractMesh {
   }
 
   @Override
-  protected void stopEngine() {
+  public void stop() {
     stopped = true;
     next.cancel();
     List.copyOf(pings.values()).forEach(ping -> ping.complete(false));
@@ -508,14 +520,14 @@ public final class MemberlistMesh extends AbstractMesh {
 
   private void onChanged(Alive node, NodeState state) {
     Optional<Address> address = node.endpoint().address();
-    if (!running() || address.isEmpty() || !TextCheck.valid(node.node())) {
+    if (!mesh.running() || address.isEmpty() || !TextCheck.valid(node.node())) {
       return;
     }
     Member known = reachable.get(node.node());
     switch (state) {
       case ALIVE -> {
         Hello hello = introduction(node, address.get());
-        onHello(hello, hello.getAddress());
+        mesh.onHello(hello, hello.getAddress());
         if (known != null) {
           peers.updateState(known.id(), PeerState.ALIVE);
           return;
@@ -530,7 +542,7 @@ public final class MemberlistMesh extends AbstractMesh {
           foreign.add(node.node());
           choosePace();
         }
-        List<Member> replaced = onAdded(member);
+        List<Member> replaced = mesh.onAdded(member);
         reachable.forEach(
             (name, other) -> {
               if (replaced.contains(other)) {
@@ -549,9 +561,9 @@ public final class MemberlistMesh extends AbstractMesh {
           choosePace();
         }
         if (known != null && state == NodeState.LEFT) {
-          onLeft(known.id(), known.address());
+          mesh.onLeft(known.id(), known.address());
         } else if (known != null) {
-          onFailed(known);
+          mesh.onFailed(known);
         }
       }
     }
@@ -594,7 +606,7 @@ public final class MemberlistMesh extends AbstractMesh {
     if (message.isEmpty()) {
       if (othersHaveRings()) {
         heardFromOthers(false);
-        deliverFromOthers(from.get(), user.content().toByteArray());
+        mesh.deliverFromOthers(from.get(), user.content().toByteArray());
       }
       return;
     }
@@ -604,11 +616,11 @@ public final class MemberlistMesh extends AbstractMesh {
       return;
     }
     peers.onMessage(sender.id());
-    deliver(sender.peer(), message.get().content().toByteArray());
+    mesh.deliver(sender.peer(), message.get().content().toByteArray());
   }
 
   /** Handles what arrives. Decodes on the I/O thread, to keep the loop free. */
-  private final class Received implements Transport.Receiver {
+  private final class Received implements NettyTransport.Receiver {
     @Override
     public void packet(byte[] packet, Endpoint from) {
       metrics.receivedBytes.add(packet.length);
@@ -641,7 +653,7 @@ public final class MemberlistMesh extends AbstractMesh {
       onLoop(
           () -> {
             waiting.addAndGet(-bytes);
-            if (running()) {
+            if (mesh.running()) {
               task.run();
             }
           });
@@ -652,7 +664,7 @@ public final class MemberlistMesh extends AbstractMesh {
         StreamMessage message, String host, Consumer<Optional<StreamMessage>> answer) {
       onLoop(
           () -> {
-            if (!running()) {
+            if (!mesh.running()) {
               answer.accept(Optional.of(new Failure(NOT_RUNNING)));
             } else if (message instanceof PushPull state) {
               answer(state, host, answer);
@@ -670,7 +682,7 @@ public final class MemberlistMesh extends AbstractMesh {
               .findFirst();
       if (own.isPresent()) {
         joining.remove(own.get());
-        onConnectedToSelf(own.get());
+        mesh.onConnectedToSelf(own.get());
         answer.accept(Optional.empty());
         return;
       }
@@ -688,7 +700,7 @@ public final class MemberlistMesh extends AbstractMesh {
         onUser(user, () -> peerOn(host));
       } else if (message instanceof OtherCluster other) {
         metrics.dropped("label");
-        onRefused(host, "has " + labelText(other.label()) + "; this node's differs", true);
+        mesh.onRefused(host, "has " + labelText(other.label()) + "; this node's differs", true);
       }
       return Optional.empty();
     }
@@ -697,7 +709,7 @@ public final class MemberlistMesh extends AbstractMesh {
     public void failed(String host, ConnectionFailure failure) {
       metrics.dropped(failure.reason());
       if (!failure.description().isEmpty()) {
-        onLoop(() -> onRefused(host, failure.description(), true));
+        onLoop(() -> mesh.onRefused(host, failure.description(), true));
       }
     }
   }

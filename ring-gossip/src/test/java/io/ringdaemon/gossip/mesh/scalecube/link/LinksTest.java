@@ -1,7 +1,9 @@
-package io.ringdaemon.gossip.mesh.wire;
+package io.ringdaemon.gossip.mesh.scalecube.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.gossip.mesh.wire.MeshMetrics;
+import io.ringdaemon.gossip.mesh.wire.Wire;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.time.VirtualTime;
 import java.lang.reflect.Proxy;
@@ -35,7 +37,7 @@ class LinksTest {
 
   @Test
   void callersInTheHandshakeAreLimitedWhoeverHasGoneMeanwhile() {
-    links.introduce(Handshake.hello().setName("n").setAddress("10.0.0.1:1").build());
+    links.introduce(Wire.hello().setName("n").setAddress("10.0.0.1:1").build());
     for (int i = 0; i < Links.MAX_HANDSHAKES; i++) {
       Wire.PipeListener gone = links.accepted(new Caller());
       gone.closed();

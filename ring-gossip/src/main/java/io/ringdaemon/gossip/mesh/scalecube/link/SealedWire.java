@@ -1,10 +1,13 @@
-package io.ringdaemon.gossip.mesh.wire;
+package io.ringdaemon.gossip.mesh.scalecube.link;
 
 import io.ringdaemon.gossip.mesh.security.ConnectionFailure;
 import io.ringdaemon.gossip.mesh.security.Credentials;
 import io.ringdaemon.gossip.mesh.security.KeyRing;
 import io.ringdaemon.gossip.mesh.security.SealedSession;
 import io.ringdaemon.gossip.mesh.security.Side;
+import io.ringdaemon.gossip.mesh.wire.Address;
+import io.ringdaemon.gossip.mesh.wire.DnsClient;
+import io.ringdaemon.gossip.mesh.wire.Wire;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;

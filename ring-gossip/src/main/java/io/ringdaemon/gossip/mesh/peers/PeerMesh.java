@@ -35,6 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -43,13 +44,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The part of a mesh that doesn't depend on its protocol: which address to advertise, the list of
- * peers, the search for new and lost ones, credentials, and problems. A subclass talks to peers and
- * detects failures. It reports what it learns with the protected final methods.
+ * peers, the search for new and lost ones, credentials, and problems. Its {@link MeshEngine} talks
+ * to peers and detects failures.
  *
  * <p><b>Threading:</b> the methods of {@link Mesh} may be called from any thread. Everything else
  * is confined to the loop, unless noted.
  */
-public abstract class AbstractMesh implements Mesh {
+public final class PeerMesh implements Mesh {
   private static final int MAX_SAVED_WITHOUT_JITTER = 10;
   private static final Duration GOODBYE_TIMEOUT = Duration.ofMillis(500);
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
@@ -68,14 +69,15 @@ public abstract class AbstractMesh implements Mesh {
     STOPPED
   }
 
-  protected final MeshConfig config;
-  protected final World world;
+  private final MeshConfig config;
+  private final World world;
   private final NetworkServices services;
-  protected final MeshMetrics metrics;
-  protected final TaskRunner tasks;
-  protected final PeerTable peers;
-  protected final Problems problems;
+  private final MeshMetrics metrics;
+  private final TaskRunner tasks;
+  private final PeerTable peers;
+  private final Problems problems;
   private final NodeLife id;
+  private final MeshEngine engine;
   private final HostNetwork network;
   private final WatchedFiles<Credentials> credentials;
   private final Resolver resolver;
@@ -96,14 +98,14 @@ public abstract class AbstractMesh implements Mesh {
   private Phase phase = Phase.NEW;
   private volatile Peer self;
 
-  @SuppressWarnings("this-escape") // the callbacks are first called after start()
-  protected AbstractMesh(
+  public PeerMesh(
       MeshConfig config,
       World world,
       Metrics registry,
       PeerMemory memory,
       NetworkServices services,
-      HostNetwork network) {
+      HostNetwork network,
+      Function<MeshEngine.Context, MeshEngine> protocol) {
     this.config = config;
     this.world = world;
     this.services = services;
@@ -123,6 +125,9 @@ public abstract class AbstractMesh implements Mesh {
             new WatchedFiles.Content<>(config.security().protection(), new Credentials.None(), ""));
     resolver = new Resolver(world, services);
     problems = new Problems(world, config);
+    engine =
+        protocol.apply(
+            new MeshEngine.Context(config, world, metrics, tasks, peers, problems, new Events()));
     rejoin =
         new Rejoin(
             world,
@@ -133,7 +138,7 @@ public abstract class AbstractMesh implements Mesh {
             new Rejoin.Contacts() {
               @Override
               public void seed(String address) {
-                contact(address, Wire.Delivery.IGNORED);
+                engine.contact(address, Wire.Delivery.IGNORED);
               }
 
               @Override
@@ -141,79 +146,47 @@ public abstract class AbstractMesh implements Mesh {
                 contactAgain(address, name);
               }
             });
-    joins = new JoinRequests(world, resolver, this::contact);
-    nameConflicts = new NameConflicts(peers, this::probe);
+    joins = new JoinRequests(world, resolver, engine::contact);
+    nameConflicts = new NameConflicts(peers, engine::probe);
     savedPeers = new SavedPeers(world, services, memory);
     membership = new ClusterMembership(config.clusterLabel());
     self = selfAt(config.bindHost() + ":" + config.bindPort());
   }
 
-  /** Listens on an IP literal, and completes with the port. May block; not on the loop. */
-  protected abstract CompletionStage<Integer> bind(String host, int port);
-
-  /** Starts to answer and to connect to peers, as the node at this address. */
-  protected abstract void introduce(Address advertised);
-
-  /** Changes the cluster label. With {@code any}, nodes with other labels are accepted too. */
-  protected abstract void label(String label, boolean any);
-
-  /** Starts to detect failures. {@code seeds} are addresses of nodes to contact first. */
-  protected abstract void startEngine(List<String> seeds);
-
-  /** Called every second while the mesh runs. */
-  protected abstract void check();
-
-  /** Introduces this node to the node at an address, and requests the members that it knows. */
-  protected abstract void contact(String address, Wire.Delivery delivery);
-
-  /**
-   * Completes on the loop with whether the node at an address has this name, without introducing
-   * this node. An empty name stands for a peer that an earlier version saved.
-   */
-  protected abstract CompletionStage<Boolean> hasName(
-      String address, String name, Duration timeout);
-
   private void contactAgain(String address, String name) {
-    hasName(address, name, RECOGNITION_TIMEOUT)
+    engine
+        .hasName(address, name, RECOGNITION_TIMEOUT)
         .thenAccept(
             same -> {
               if (same && running()) {
-                contact(address, Wire.Delivery.IGNORED);
+                engine.contact(address, Wire.Delivery.IGNORED);
               }
             });
   }
 
-  /** Sends a message of the application. */
-  protected abstract void send(String address, byte[] message);
-
-  /** Completes with whether this process answers at the address in time. */
-  protected abstract CompletionStage<Boolean> probe(
-      NodeLife peer, String address, Duration timeout);
-
-  /** Tells all peers that this node leaves. Completes when that is sent, or can't be. */
-  protected abstract CompletionStage<Void> sendGoodbyes(Set<String> addresses);
-
-  /** Closes all connections and stops to detect failures. */
-  protected abstract void stopEngine();
-
   @Override
-  public final Peer self() {
+  public Peer self() {
     return self;
   }
 
   @Override
-  public final List<Peer> peers() {
+  public List<Peer> peers() {
     return peers.snapshot();
   }
 
   @Override
-  public final List<String> problems() {
+  public List<String> problems() {
     return Stream.concat(credentialProblem().stream(), problems.lines().stream()).toList();
   }
 
   @Override
-  public final Optional<String> clusterTrouble() {
+  public Optional<String> clusterTrouble() {
     return membership.trouble(rejoin.hasSeeds(self.address()), problems.excludedBySeed());
+  }
+
+  @Override
+  public Optional<String> unreachable() {
+    return engine.unreachable();
   }
 
   private double certificateExpiry() {
@@ -238,7 +211,7 @@ public abstract class AbstractMesh implements Mesh {
   }
 
   @Override
-  public final void send(NodeLife to, byte[] message) {
+  public void send(NodeLife to, byte[] message) {
     byte[] copy = message.clone();
     onLoop(
         () ->
@@ -246,11 +219,11 @@ public abstract class AbstractMesh implements Mesh {
                 .reachableAddress(to)
                 .filter(address -> running())
                 .ifPresentOrElse(
-                    address -> send(address, copy), () -> metrics.dropped("unreachable")));
+                    address -> engine.send(address, copy), () -> metrics.dropped("unreachable")));
   }
 
   @Override
-  public final CompletionStage<Boolean> probe(NodeLife peer, Duration limit) {
+  public CompletionStage<Boolean> probe(NodeLife peer, Duration limit) {
     Duration timeout = Collections.min(List.of(limit, config.pingInterval()));
     CompletableFuture<Boolean> answer = new CompletableFuture<>();
     onLoop(
@@ -259,13 +232,13 @@ public abstract class AbstractMesh implements Mesh {
                 .lastAddress(peer)
                 .filter(address -> running())
                 .ifPresentOrElse(
-                    address -> probe(peer, address, timeout).thenAccept(answer::complete),
+                    address -> engine.probe(peer, address, timeout).thenAccept(answer::complete),
                     () -> answer.complete(false)));
     return answer;
   }
 
   @Override
-  public final CompletionStage<Map<String, String>> join(List<String> seeds) {
+  public CompletionStage<Map<String, String>> join(List<String> seeds) {
     CompletableFuture<Map<String, String>> answered = new CompletableFuture<>();
     List<String> wanted = seeds.stream().distinct().toList();
     onLoop(
@@ -283,7 +256,7 @@ public abstract class AbstractMesh implements Mesh {
   }
 
   @Override
-  public final void forget(NodeLife peer) {
+  public void forget(NodeLife peer) {
     onLoop(() -> peers.forget(peer));
   }
 
@@ -293,7 +266,7 @@ public abstract class AbstractMesh implements Mesh {
    * {@link MeshException} if a file can't be used, and then changes nothing. Whether TLS, shared
    * keys or neither is used can't be changed.
    */
-  public final CompletionStage<Void> secure(String clusterLabel, MeshConfig.Security security) {
+  public CompletionStage<Void> secure(String clusterLabel, MeshConfig.Security security) {
     if (!security.protection().getClass().equals(config.security().protection().getClass())) {
       throw new IllegalArgumentException("TLS or keys can't be turned on or off while running");
     }
@@ -310,7 +283,7 @@ public abstract class AbstractMesh implements Mesh {
                       .loop()
                       .execute(
                           () -> {
-                            label(clusterLabel, security.anyLabel());
+                            engine.label(clusterLabel, security.anyLabel());
                             membership.rename(clusterLabel);
                             savedPeers.changed();
                             done.complete(null);
@@ -340,7 +313,7 @@ public abstract class AbstractMesh implements Mesh {
   }
 
   @Override
-  public final CompletionStage<Void> leave() {
+  public CompletionStage<Void> leave() {
     onLoop(
         () -> {
           if (!running()) {
@@ -349,13 +322,13 @@ public abstract class AbstractMesh implements Mesh {
           }
           phase = Phase.LEAVING;
           world.loop().after(GOODBYE_TIMEOUT, this::end);
-          sendGoodbyes(peers.reachableAddresses()).thenRun(() -> onLoop(this::end));
+          engine.sendGoodbyes(peers.reachableAddresses()).thenRun(() -> onLoop(this::end));
         });
     return ended;
   }
 
   @Override
-  public final CompletionStage<Void> stop() {
+  public CompletionStage<Void> stop() {
     onLoop(this::end);
     return ended;
   }
@@ -372,13 +345,13 @@ public abstract class AbstractMesh implements Mesh {
     rejoin.stop();
     joins.stop();
     if (begun) {
-      stopEngine();
+      engine.stop();
     }
     fail("the mesh was stopped before it had started", new IllegalStateException());
   }
 
   @Override
-  public final CompletionStage<Void> start(Listener meshListener) {
+  public CompletionStage<Void> start(Listener meshListener) {
     offLoop(
         () -> {
           try {
@@ -394,7 +367,8 @@ public abstract class AbstractMesh implements Mesh {
   }
 
   private void bind(InetAddress host, Listener meshListener) {
-    bind(Address.of(host, 1).ip().getHostAddress(), config.bindPort())
+    engine
+        .bind(Address.of(host, 1).ip().getHostAddress(), config.bindPort())
         .whenComplete(
             (port, e) -> {
               if (e == null) {
@@ -460,8 +434,8 @@ public abstract class AbstractMesh implements Mesh {
           phase = Phase.RUNNING;
           listener = meshListener;
           self = selfAt(address.toString());
-          introduce(address);
-          label(config.clusterLabel(), config.security().anyLabel());
+          engine.introduce(address);
+          engine.label(config.clusterLabel(), config.security().anyLabel());
           lastCheck = world.nanoTime();
           checks = PeriodicTask.start(world, CHECK_INTERVAL, 0, this::checkEverySecond);
           savedPeers.load(this::findPeers);
@@ -498,7 +472,7 @@ public abstract class AbstractMesh implements Mesh {
     seeds.remove(self.address());
     List<String> sampled = Resolver.sample(seeds, Resolver.SAMPLE, world.chance());
     if (running()) {
-      startEngine(sampled);
+      engine.start(sampled);
     }
   }
 
@@ -511,7 +485,7 @@ public abstract class AbstractMesh implements Mesh {
       LOG.warn("node={} was paused for {} ms, contacting peers again", id.name(), pause.toMillis());
       rejoin.onPause();
     }
-    check();
+    engine.check();
     if (!hasChanges && ++quietSeconds % 5 != 0) {
       return;
     }
@@ -528,105 +502,8 @@ public abstract class AbstractMesh implements Mesh {
   }
 
   /** Whether the mesh has started and isn't leaving. */
-  protected final boolean running() {
+  private boolean running() {
     return phase == Phase.RUNNING;
-  }
-
-  /** A peer that was reached at {@code address} has introduced itself. */
-  protected final void onHello(Hello peer, String address) {
-    hasChanges = true;
-    peers.onHello(peer);
-    problems.answered(address);
-  }
-
-  /** No connection to an address could be made. */
-  protected final void onUnreachable(String address, String why) {
-    hasChanges = true;
-    problems.unreachable(address, why);
-    joins.failed(address, why);
-  }
-
-  /** See {@link Problems#refused}. */
-  protected final void onRefused(String address, String why, boolean excluded) {
-    hasChanges = true;
-    problems.refused(address, why, excluded);
-    joins.failed(address, why);
-  }
-
-  /** Peers suspected this node, although it is alive. */
-  protected final void onSuspected() {
-    if (suspicionsOfSelf.add(world.nanoTime())) {
-      problems.report(
-          Problems.DIAL_BACK + self.address(),
-          "peers suspect this node again and again: they can't connect to "
-              + self.address()
-              + ", so this node may miss what they send. Set memberlist.advertise_addr to an"
-              + " address that they reach, and open its port");
-    }
-  }
-
-  /** An address leads to this node. */
-  protected final void onConnectedToSelf(String address) {
-    rejoin.addOwnAddress(address);
-    joins.failed(address, "that is this node itself");
-  }
-
-  /** A member answers. Returns other members at the same address, which are now DEAD. */
-  protected final List<Member> onAdded(Member member) {
-    membership.met();
-    nameConflicts.onContact(member);
-    List<Member> replaced = peers.onContact(member);
-    rejoin.onSettled(member.address());
-    problems.answered(member.address());
-    savedPeers.changed();
-    return replaced;
-  }
-
-  /** A member has failed. */
-  protected final void onFailed(Member member) {
-    peers.onGone(member.id(), PeerState.DEAD);
-    if (peers.left(member.id())) {
-      rejoin.onSettled(member.address());
-    } else if (peers.reachableAt(member.address()).isEmpty()) {
-      rejoin.lost(member);
-    }
-  }
-
-  /** A member said that it leaves. */
-  protected final void onLeft(String memberId, String address) {
-    peers.onGone(memberId, PeerState.LEFT);
-    rejoin.onSettled(address);
-    savedPeers.changed();
-  }
-
-  /** Passes a message of the application on. */
-  protected final void deliver(NodeLife from, byte[] message) {
-    Listener meshListener = listener;
-    if (meshListener != null && running()) {
-      tasks.run(() -> meshListener.received(from, message));
-    }
-  }
-
-  /** Passes a message of another program on. */
-  protected final void deliverFromOthers(NodeLife from, byte[] message) {
-    Listener meshListener = listener;
-    if (meshListener != null && running()) {
-      tasks.run(() -> meshListener.receivedFromOthers(from, message));
-    }
-  }
-
-  /** See {@link Listener#sharedState}. */
-  protected final Supplier<byte[]> sharedState() {
-    Listener meshListener = listener;
-    return meshListener == null ? () -> new byte[0] : meshListener.sharedState();
-  }
-
-  /** Passes the state of another program on; see {@link Listener#receivedState}. */
-  protected final void deliverState(NodeLife from, byte[] state, boolean first) {
-    Listener meshListener = listener;
-    if (meshListener != null && running() && state.length > 0) {
-      tasks.run(() -> meshListener.receivedState(from, state, first));
-    }
   }
 
   private void onPeerChanged(Peer peer) {
@@ -696,5 +573,117 @@ public abstract class AbstractMesh implements Mesh {
   private void fail(String message, Throwable cause) {
     services.close().thenRun(() -> ended.complete(null));
     started.completeExceptionally(new MeshException(message, cause));
+  }
+
+  /** What the engine asks and reports. */
+  public final class Events {
+    private Events() {}
+
+    /** See {@link Mesh#self}. */
+    public Peer self() {
+      return self;
+    }
+
+    /** Whether the mesh has started and isn't leaving. */
+    public boolean running() {
+      return PeerMesh.this.running();
+    }
+
+    /** A peer that was reached at {@code address} has introduced itself. */
+    public void onHello(Hello peer, String address) {
+      hasChanges = true;
+      peers.onHello(peer);
+      problems.answered(address);
+    }
+
+    /** No connection to an address could be made. */
+    public void onUnreachable(String address, String why) {
+      hasChanges = true;
+      problems.unreachable(address, why);
+      joins.failed(address, why);
+    }
+
+    /** See {@link Problems#refused}. */
+    public void onRefused(String address, String why, boolean excluded) {
+      hasChanges = true;
+      problems.refused(address, why, excluded);
+      joins.failed(address, why);
+    }
+
+    /** Peers suspected this node, although it is alive. */
+    public void onSuspected() {
+      if (suspicionsOfSelf.add(world.nanoTime())) {
+        problems.report(
+            Problems.DIAL_BACK + self.address(),
+            "peers suspect this node again and again: they can't connect to "
+                + self.address()
+                + ", so this node may miss what they send. Set memberlist.advertise_addr to an"
+                + " address that they reach, and open its port");
+      }
+    }
+
+    /** An address leads to this node. */
+    public void onConnectedToSelf(String address) {
+      rejoin.addOwnAddress(address);
+      joins.failed(address, "that is this node itself");
+    }
+
+    /** A member answers. Returns other members at the same address, which are now DEAD. */
+    public List<Member> onAdded(Member member) {
+      membership.met();
+      nameConflicts.onContact(member);
+      List<Member> replaced = peers.onContact(member);
+      rejoin.onSettled(member.address());
+      problems.answered(member.address());
+      savedPeers.changed();
+      return replaced;
+    }
+
+    /** A member has failed. */
+    public void onFailed(Member member) {
+      peers.onGone(member.id(), PeerState.DEAD);
+      if (peers.left(member.id())) {
+        rejoin.onSettled(member.address());
+      } else if (peers.reachableAt(member.address()).isEmpty()) {
+        rejoin.lost(member);
+      }
+    }
+
+    /** A member said that it leaves. */
+    public void onLeft(String memberId, String address) {
+      peers.onGone(memberId, PeerState.LEFT);
+      rejoin.onSettled(address);
+      savedPeers.changed();
+    }
+
+    /** Passes a message of the application on. */
+    public void deliver(NodeLife from, byte[] message) {
+      Listener meshListener = listener;
+      if (meshListener != null && running()) {
+        tasks.run(() -> meshListener.received(from, message));
+      }
+    }
+
+    /** Passes a message of another program on. */
+    public void deliverFromOthers(NodeLife from, byte[] message) {
+      Listener meshListener = listener;
+      if (meshListener != null && running()) {
+        tasks.run(() -> meshListener.receivedFromOthers(from, message));
+      }
+    }
+
+    /** See {@link Listener#sharedState}. */
+    public Supplier<byte[]> sharedState() {
+      Listener meshListener = listener;
+      return meshListener == null ? () -> new byte[0] : meshListener.sharedState();
+    }
+
+    /** Passes the state of another program on; see {@link Listener#receivedState}. */
+    public void deliverState(NodeLife from, byte[] state, boolean first) {
+      Listener meshListener = listener;
+      if (meshListener != null && running() && state.length > 0) {
+        tasks.run(() -> meshListener.receivedState(from, state, first));
+      }
+    }
   }
 }
