@@ -122,7 +122,7 @@
         <artifactId>ring-web</artifactId>
         <version>${project.version}</version>
       </dependency>
-      <!-- The five native artifacts of netty-all 4.2.20 cannot be fetched; without them it runs on NIO. -->
+      <!-- Without its native artifacts Netty runs on NIO, on any system. -->
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-all</artifactId>

@@ -8,10 +8,10 @@
 <input type="hidden" name="expect" value="down">
 <input type="hidden" name="from" value="page">
 <button class="danger" name="forget" value="${finding.forget().get(0)}">Forget <bdi>${Wording.names(finding.forget())}</bdi></button>
-<span>${finding.todo()}</span>
+<span>${finding.action()}</span>
 </form>
 @elseif(page.mayChange() && finding.forget().size() > 1)
-<p class="act"><a class="button danger" href="?ask=down">Forget ${finding.forget().size()} instances…</a> <span>${finding.todo()}</span></p>
-@elseif(!finding.todo().isEmpty())
-<p>${finding.todo()}</p>
+<p class="act"><a class="button danger" href="?ask=down">Forget ${finding.forget().size()} instances…</a> <span>${finding.action()}</span></p>
+@elseif(!finding.action().isEmpty())
+<p>${finding.action()}</p>
 @endif

@@ -7,7 +7,7 @@
 @for(var finding : view.page().findings())
 <div class="verdict ${finding.level().style()}">
 <p class="what"><span class="sign" aria-hidden="true">${finding.level().sign()}</span> <span class="vh">${finding.level().word()}: </span><bdi>${finding.what()}</bdi></p>
-@if(!finding.effect().isEmpty())<p>${finding.effect()} ${finding.todo()}</p>@endif
+@if(!finding.effect().isEmpty())<p>${finding.effect()} ${finding.action()}</p>@endif
 </div>
 @endfor
 <form method="get" action="${path}" class="filter" role="search">

@@ -4,8 +4,8 @@
 <div class="title"><h1>Health</h1><p>Everything this node checks. The <a href="${"/docs/runbooks.md"}">runbooks</a> say what to do.</p></div>
 <section class="verdict ${page.worst().level().style()}" data-live="verdict" aria-label="Health">
 <p class="what"><span class="sign" aria-hidden="true">${page.worst().level().sign()}</span> <span class="vh">${page.worst().level().word()}: </span>${page.worst().what()}</p>
-@if(!page.worst().effect().isEmpty() || !page.worst().todo().isEmpty())
-<p>${page.worst().effect()} ${page.worst().todo()}</p>
+@if(!page.worst().effect().isEmpty() || !page.worst().action().isEmpty())
+<p>${page.worst().effect()} ${page.worst().action()}</p>
 @endif
 @if(page.wrong() > 1)<p>${page.wrong()} problems found. This is the most serious one.</p>@endif
 </section>

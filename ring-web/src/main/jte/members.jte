@@ -4,7 +4,7 @@
 <div class="title"><h1>Members</h1><p>The nodes of this cluster, as this node sees them</p></div>
 <section class="verdict ${page.verdict().level().style()}" data-live="verdict" aria-label="Health">
 <p class="what"><span class="sign" aria-hidden="true">${page.verdict().level().sign()}</span> <span class="vh">${page.verdict().level().word()}: </span>${page.verdict().what()}</p>
-@if(!page.verdict().effect().isEmpty())<p>${page.verdict().effect()} ${page.verdict().todo()}</p>@endif
+@if(!page.verdict().effect().isEmpty())<p>${page.verdict().effect()} ${page.verdict().action()}</p>@endif
 </section>
 <section aria-label="Members" data-live="members">
 @template.memberTable(members = page.members(), zones = page.zones())

@@ -13,7 +13,7 @@ still read, until nobody needs its data any more.</p>
 <section class="verdict ${first.level().style()}" data-live="verdict" aria-label="Health">
 <p class="what"><span class="sign" aria-hidden="true">${first.level().sign()}</span> <span class="vh">${first.level().word()}: </span><bdi>${first.what()}</bdi></p>
 @if(!first.effect().isEmpty())<p><bdi>${first.effect()}</bdi></p>@endif
-@if(!first.todo().isEmpty())<p>${first.todo()}</p>@endif
+@if(!first.action().isEmpty())<p>${first.action()}</p>@endif
 @if(page.findings().size() > 1)
 <ul class="findings">
 @for(var other : page.findings().subList(1, page.findings().size()))

@@ -7,10 +7,10 @@ import java.util.List;
 /** A change of a ring that an operator requests. */
 public sealed interface Change extends Command {
   /** The maximum number of ids in one change. */
-  int MOST_IDS = 1_000;
+  int MAX_IDS = 1_000;
 
   /** The maximum size of all ids in one change, in UTF-8. */
-  int MOST_ID_BYTES = 60_000;
+  int MAX_ID_BYTES = 60_000;
 
   /** Removes instances. With {@code allOrNothing} it removes none unless all are in the ring. */
   record Forget(List<String> ids, boolean allOrNothing) implements Change {
@@ -18,16 +18,16 @@ public sealed interface Change extends Command {
     public Forget {
       ids = ids.stream().distinct().toList();
       int bytes = ids.stream().mapToInt(id -> id.getBytes(StandardCharsets.UTF_8).length).sum();
-      if (ids.isEmpty() || ids.size() > MOST_IDS || bytes > MOST_ID_BYTES) {
+      if (ids.isEmpty() || ids.size() > MAX_IDS || bytes > MAX_ID_BYTES) {
         throw new IllegalArgumentException(
             "a change names 1 to %d instances in at most %d bytes, not %d in %d"
-                .formatted(MOST_IDS, MOST_ID_BYTES, ids.size(), bytes));
+                .formatted(MAX_IDS, MAX_ID_BYTES, ids.size(), bytes));
       }
     }
   }
 
   /**
-   * Removes all instances that the executing node sees as unhealthy, at most {@link #MOST_IDS}.
+   * Removes all instances that the executing node sees as unhealthy, at most {@link #MAX_IDS}.
    *
    * @param force even if no instance of another program has a fresh heartbeat, and all of them
    *     would be removed

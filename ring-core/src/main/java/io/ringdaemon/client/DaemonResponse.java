@@ -18,8 +18,8 @@ import java.util.Locale;
  * has at most 64 MiB.
  */
 final class DaemonResponse implements Closeable {
-  private static final int LONGEST_LINE = 64 << 20;
-  private static final int MOST_HEADERS = 100;
+  private static final int MAX_LINE = 64 << 20;
+  private static final int MAX_HEADERS = 100;
 
   private final Socket socket;
   private final InputStream in;
@@ -59,7 +59,7 @@ final class DaemonResponse implements Closeable {
     String[] first = line().split(" ", 3);
     boolean ringDaemon = false;
     String header = line();
-    for (int i = 0; i < MOST_HEADERS && !header.isEmpty(); i++) {
+    for (int i = 0; i < MAX_HEADERS && !header.isEmpty(); i++) {
       ringDaemon |= header.toLowerCase(Locale.ROOT).startsWith("x-ring-daemon:");
       header = line();
     }
@@ -118,7 +118,7 @@ final class DaemonResponse implements Closeable {
   /** Moves what isn't returned yet to the beginning; a long line gets a larger buffer. */
   private void makeRoom() throws IOException {
     int length = end - start;
-    if (length == buffer.length && length >= LONGEST_LINE) {
+    if (length == buffer.length && length >= MAX_LINE) {
       throw new IOException("the daemon's response has a line of more than 64 MiB");
     }
     byte[] larger = length == buffer.length ? new byte[length * 2] : buffer;

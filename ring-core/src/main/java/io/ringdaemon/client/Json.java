@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Anything malformed throws an {@link IOException}.
  */
 final class Json {
-  private static final int MOST_NESTED = 16;
+  private static final int MAX_NESTED = 16;
 
   private final String text;
   private int at;
@@ -86,7 +86,7 @@ final class Json {
   }
 
   private @Nullable Object value(int depth) throws IOException {
-    if (depth > MOST_NESTED) {
+    if (depth > MAX_NESTED) {
       throw malformed();
     }
     return switch (next()) {

@@ -72,7 +72,7 @@ public final class RingClient implements AutoCloseable {
   private static final long TRY_FIRST = Duration.ofSeconds(5).toNanos();
 
   private static final long FIRST_PAUSE = 100;
-  private static final long LONGEST_PAUSE = 2_000;
+  private static final long MAX_PAUSE = 2_000;
   private static final int SHARD_TOKENS = 1 << 20;
 
   private final List<DaemonAddress> daemons;
@@ -388,7 +388,7 @@ public final class RingClient implements AutoCloseable {
       for (int i = 0; i < daemons.size() && !answered && !closed; i++) {
         answered = follow(daemons.get(i));
       }
-      pause = answered ? FIRST_PAUSE : Math.min(LONGEST_PAUSE, pause * 2);
+      pause = answered ? FIRST_PAUSE : Math.min(MAX_PAUSE, pause * 2);
       pause(pause / 2 + random.nextLong(pause)); // not all clients of a daemon at the same time
     }
   }

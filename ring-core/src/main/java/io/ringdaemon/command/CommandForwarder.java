@@ -183,7 +183,7 @@ public final class CommandForwarder<C extends Command, T>
     } else if (directive instanceof Directive.Answer<C, T> answer) {
       answer(answer.id(), answer.result());
     } else if (directive instanceof Directive.Timeout<C, T> timeout) {
-      count("answered", "told to clients", "timeout");
+      count("answered", "sent to clients", "timeout");
       Optional.ofNullable(waiting.remove(timeout.id()))
           .ifPresent(
               future ->
@@ -208,13 +208,13 @@ public final class CommandForwarder<C extends Command, T>
   private void executed(String id, Result<T> result) {
     count(
         "carried_out",
-        "carried out here, for clients or as the leader",
+        "executed here, for clients or as the leader",
         result.outcome().name().toLowerCase(Locale.ROOT));
     execute(protocol.onExecuted(id, result, world.nanoTime(), this));
   }
 
   private void answer(String id, Result<T> result) {
-    count("answered", "told to clients", result.outcome().name().toLowerCase(Locale.ROOT));
+    count("answered", "sent to clients", result.outcome().name().toLowerCase(Locale.ROOT));
     Optional.ofNullable(waiting.remove(id)).ifPresent(future -> future.complete(result));
   }
 

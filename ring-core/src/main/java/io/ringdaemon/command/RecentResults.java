@@ -9,12 +9,12 @@ import java.util.function.ToLongFunction;
 
 /**
  * Results of recent commands, kept for {@link #RETENTION} so that a retry isn't executed again.
- * <b>Bounds:</b> a number of results and {@link #MOST_BYTES}; the oldest are dropped first.
- * Confined to the loop.
+ * <b>Bounds:</b> a number of results and {@link #MAX_BYTES}; the oldest are dropped first. Confined
+ * to the loop.
  */
 public final class RecentResults<C extends Command, T> {
   public static final Duration RETENTION = Duration.ofSeconds(60);
-  static final long MOST_BYTES = 16 << 20;
+  static final long MAX_BYTES = 16 << 20;
 
   /** The approximate memory of a result without its effect. */
   private static final int BASE_BYTES = 300;
@@ -55,7 +55,7 @@ public final class RecentResults<C extends Command, T> {
     Entry<C, T> previous = byId.put(id, entry);
     bytes += entry.bytes - (previous == null ? 0 : previous.bytes);
     Iterator<Entry<C, T>> oldest = byId.values().iterator();
-    while (byId.size() > most || bytes > MOST_BYTES) {
+    while (byId.size() > most || bytes > MAX_BYTES) {
       bytes -= oldest.next().bytes;
       oldest.remove();
       evicted++;

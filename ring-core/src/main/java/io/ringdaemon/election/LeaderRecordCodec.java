@@ -20,7 +20,7 @@ public final class LeaderRecordCodec implements Codec<LeaderRecord> {
   private static final long HIGHEST_EPOCH = 1L << 53;
 
   /** In milliseconds. No node abstains for more than 80 s. */
-  private static final long LONGEST_ABSTENTION = 120_000;
+  private static final long MAX_ABSTENTION = 120_000;
 
   /** The claim, the last ended epoch, and two for each abstention. */
   private static final int MAX_MESSAGES = 2 + 2 * LeaderRecord.MAX_ABSTENTIONS;
@@ -107,7 +107,7 @@ public final class LeaderRecordCodec implements Codec<LeaderRecord> {
   private static Abstention abstention(io.ringdaemon.proto.Abstention proto) {
     long since = proto.getSinceMillis();
     long until = proto.getUntilMillis();
-    if (since < 0 || until < since || until - since > LONGEST_ABSTENTION) {
+    if (since < 0 || until < since || until - since > MAX_ABSTENTION) {
       throw new MalformedValueException("an abstention from %d to %d".formatted(since, until));
     }
     return new Abstention(since, until, proto.getEpoch(), proto.getLastResort());

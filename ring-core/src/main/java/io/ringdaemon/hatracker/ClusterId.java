@@ -6,26 +6,26 @@ package io.ringdaemon.hatracker;
  */
 public record ClusterId(String tenant, String cluster) {
   /** The longest name of a tenant, a cluster and a replica. */
-  public static final int LONGEST_TENANT = 150;
+  public static final int MAX_TENANT = 150;
 
-  public static final int LONGEST_NAME = 256;
+  public static final int MAX_NAME = 256;
 
   public ClusterId {
     if (!isTenant(tenant) || !isName(cluster)) {
       throw new IllegalArgumentException(
           "a tenant has 1 to %d characters and no slash, a cluster 1 to %d, not %d and %d"
-              .formatted(LONGEST_TENANT, LONGEST_NAME, tenant.length(), cluster.length()));
+              .formatted(MAX_TENANT, MAX_NAME, tenant.length(), cluster.length()));
     }
   }
 
   /** Whether a tenant can have this name. */
   public static boolean isTenant(String name) {
-    return !name.isEmpty() && name.length() <= LONGEST_TENANT && name.indexOf('/') < 0;
+    return !name.isEmpty() && name.length() <= MAX_TENANT && name.indexOf('/') < 0;
   }
 
   /** Whether a cluster or a replica can have this name. */
   public static boolean isName(String name) {
-    return !name.isEmpty() && name.length() <= LONGEST_NAME;
+    return !name.isEmpty() && name.length() <= MAX_NAME;
   }
 
   /** The name in stores. */

@@ -16,7 +16,7 @@ public final class ElectedReplicas extends EntryMap<ElectedReplica, ElectedRepli
     super(ids, entries, version);
   }
 
-  /** The given entries; of several with one id the last. */
+  /** The given entries. If entries share an id, the last one counts. */
   public static ElectedReplicas of(Collection<ElectedReplica> entries) {
     return EMPTY.holding(entries);
   }

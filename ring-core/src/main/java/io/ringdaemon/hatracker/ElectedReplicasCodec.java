@@ -83,7 +83,7 @@ public final class ElectedReplicasCodec implements Codec<ElectedReplicas> {
             proto.getElectedChanges());
     boolean named = desc.deletedAt() != 0 || ClusterId.isName(desc.replica());
     if (!named
-        || desc.replica().length() > ClusterId.LONGEST_NAME
+        || desc.replica().length() > ClusterId.MAX_NAME
         || !DateLimit.isTime(desc.receivedAt())
         || !DateLimit.isTime(desc.deletedAt())
         || !DateLimit.isTime(desc.electedAt())

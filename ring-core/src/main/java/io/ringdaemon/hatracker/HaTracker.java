@@ -115,7 +115,7 @@ public final class HaTracker {
     }
   }
 
-  private static final int MOST_NAMES = 10_000;
+  private static final int MAX_NAMES = 10_000;
 
   private final Settings settings;
   private final long timeoutNanos;
@@ -124,7 +124,7 @@ public final class HaTracker {
   private final Map<String, Integer> perTenant = new ConcurrentHashMap<>();
   private final Map<String, String> names = new HashMap<>();
 
-  /** About how much all clusters take in the store, removed ones too. */
+  /** Estimated size of all clusters in the store, including removed ones. */
   private volatile long memory;
 
   public HaTracker(Settings settings) {
@@ -248,7 +248,7 @@ public final class HaTracker {
   }
 
   private String shared(String replica) {
-    if (names.size() >= MOST_NAMES) {
+    if (names.size() >= MAX_NAMES) {
       names.clear();
     }
     return names.computeIfAbsent(replica, name -> name);

@@ -54,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  * the smallest name. During a network partition each side elects for itself; afterwards the later
  * election wins.
  *
- * <p><b>Threading:</b> confined to the loop. <b>Bounds:</b> {@link #MOST_PENDING} elections at a
+ * <p><b>Threading:</b> confined to the loop. <b>Bounds:</b> {@link #MAX_PENDING} elections at a
  * time.
  */
 public final class ReplicaElections implements Elections {
@@ -62,16 +62,16 @@ public final class ReplicaElections implements Elections {
   static final int KEYS = 64;
 
   private static final String TOPIC = "ha";
-  private static final int MOST_PENDING = 10_000;
-  private static final int MOST_LOST = 1_000;
+  private static final int MAX_PENDING = 10_000;
+  private static final int MAX_LOST = 1_000;
 
   /** Messages with the longest names still fit into a message between nodes. */
   private static final int CLUSTERS_PER_QUESTION = 50;
 
-  private static final int MOST_QUESTIONS = 5;
+  private static final int MAX_QUESTIONS = 5;
 
   /** Nodes that have answered before are asked until the mesh would know that they are dead. */
-  private static final int MOST_REPEATED = 40;
+  private static final int MAX_REPEATED = 40;
 
   private static final Duration REPEAT = Duration.ofMillis(150);
 
@@ -128,7 +128,7 @@ public final class ReplicaElections implements Elections {
    */
   private final Map<NodeLife, Boolean> participants = new HashMap<>();
 
-  private final Set<NodeLife> lost = Collections.newSetFromMap(BoundedMap.fifo(MOST_LOST));
+  private final Set<NodeLife> lost = Collections.newSetFromMap(BoundedMap.fifo(MAX_LOST));
   private final LongAdder elections;
   private final LongAdder malformed;
   private final PeriodicTask cleanUp;
@@ -238,7 +238,7 @@ public final class ReplicaElections implements Elections {
       known.replica = known.replica.isEmpty() ? replica : known.replica;
       return known.decided;
     }
-    if (pending.size() >= MOST_PENDING) {
+    if (pending.size() >= MAX_PENDING) {
       return CompletableFuture.completedFuture(null);
     }
     Candidacy candidacy = new Candidacy(key, replica, arrival);
@@ -303,10 +303,10 @@ public final class ReplicaElections implements Elections {
         return;
       }
       unanswered.retainAll(peers.reachable().get());
-      if (questions == MOST_QUESTIONS) {
+      if (questions == MAX_QUESTIONS) {
         unanswered.forEach(peer -> participants.putIfAbsent(peer, false));
       }
-      if (questions == MOST_REPEATED) {
+      if (questions == MAX_REPEATED) {
         end();
       } else if (questions == 0 || !endIfAnswered()) {
         questions++;
@@ -488,7 +488,7 @@ public final class ReplicaElections implements Elections {
     }
     for (HaSighting seen : answer.getSightingsList()) {
       String key = ElectedReplicasCodec.key(seen.getCluster());
-      if (seen.getRival().length() > ClusterId.LONGEST_NAME) {
+      if (seen.getRival().length() > ClusterId.MAX_NAME) {
         throw new MalformedValueException("too long a name for a replica of " + key);
       }
     }

@@ -36,12 +36,12 @@ import java.util.function.Supplier;
  * <p>While the store is unavailable, the last known elections stay in use. Nobody is elected then,
  * so samples that need an election are refused, and Prometheus repeats them.
  *
- * <p><b>Threading:</b> confined to the loop. <b>Bounds:</b> {@link #MOST_PENDING} elections and
- * {@link #MOST_WRITES} other writes at a time.
+ * <p><b>Threading:</b> confined to the loop. <b>Bounds:</b> {@link #MAX_PENDING} elections and
+ * {@link #MAX_WRITES} other writes at a time.
  */
 public final class StoredElections implements Elections {
-  private static final int MOST_PENDING = 1_000;
-  private static final int MOST_WRITES = 64;
+  private static final int MAX_PENDING = 1_000;
+  private static final int MAX_WRITES = 64;
   private static final Duration IDLE = Duration.ofMinutes(30);
   private static final Duration CLEAN_UP = Duration.ofMinutes(5);
   private static final ReplicaDesc REMOVED = new ReplicaDesc("", 0, 1, 0, 0);
@@ -157,7 +157,7 @@ public final class StoredElections implements Elections {
     }
     boolean added = tracker.sighting(key) == null;
     CompletableFuture<Void> decided = new CompletableFuture<>();
-    if (pending.size() >= MOST_PENDING
+    if (pending.size() >= MAX_PENDING
         || (added && !tracker.hasRoomFor(tenant, adding.getOrDefault(tenant, 0) + 1))) {
       decided.complete(null);
       return decided;
@@ -276,7 +276,7 @@ public final class StoredElections implements Elections {
       return; // a write that ends at once doesn't start the next one itself
     }
     starting = true;
-    while (running < MOST_WRITES && !writes.isEmpty()) {
+    while (running < MAX_WRITES && !writes.isEmpty()) {
       running++;
       var unused =
           writes

@@ -16,7 +16,7 @@ import java.util.function.Function;
  */
 public interface StoredMap<V> {
   /** Encodes and decodes the values. */
-  interface Form<V> {
+  interface ValueCodec<V> {
     byte[] encode(V value);
 
     /** Throws only {@link MalformedValueException}, for any input. */

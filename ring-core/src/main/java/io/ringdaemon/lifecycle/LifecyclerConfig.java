@@ -35,9 +35,9 @@ public record LifecyclerConfig(
     if (instanceId.isEmpty()) {
       throw new IllegalArgumentException("instance_id must not be empty");
     }
-    if (numTokens < 1 || numTokens > InstanceDesc.MOST_TOKENS) {
+    if (numTokens < 1 || numTokens > InstanceDesc.MAX_TOKENS) {
       throw new IllegalArgumentException(
-          "num_tokens must be 1 to " + InstanceDesc.MOST_TOKENS + ", not " + numTokens);
+          "num_tokens must be 1 to " + InstanceDesc.MAX_TOKENS + ", not " + numTokens);
     }
     if (heartbeatPeriod.isNegative()) {
       throw new IllegalArgumentException(

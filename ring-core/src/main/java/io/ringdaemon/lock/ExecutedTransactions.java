@@ -7,10 +7,10 @@ import java.util.TreeMap;
 
 /**
  * The latest transactions that were executed, so that a new leader doesn't execute them again if
- * their clients never got the answer. Confined to the loop. <b>Bounds:</b> {@link #MOST}.
+ * their clients never got the answer. Confined to the loop. <b>Bounds:</b> {@link #MAX}.
  */
 final class ExecutedTransactions {
-  static final int MOST = 10_000;
+  static final int MAX = 10_000;
 
   private final TreeMap<Long, Long> idsByIndex = new TreeMap<>();
   private final Set<Long> ids = new HashSet<>();
@@ -27,7 +27,7 @@ final class ExecutedTransactions {
     if (other != null) {
       ids.remove(other);
     }
-    if (idsByIndex.size() > MOST) {
+    if (idsByIndex.size() > MAX) {
       ids.remove(idsByIndex.pollFirstEntry().getValue());
     }
   }

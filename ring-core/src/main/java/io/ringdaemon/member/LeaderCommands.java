@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * executes them, and the store keeps concurrent changes apart. Confined to the loop.
  */
 public final class LeaderCommands<C extends Command, T> {
-  private static final int MOST_RESULTS = 1_000;
+  private static final int MAX_RESULTS = 1_000;
 
   private final World world;
   private final Supplier<Optional<Leadership>> leadership;
@@ -42,7 +42,7 @@ public final class LeaderCommands<C extends Command, T> {
     this.leadership = leadership;
     this.executor = executor;
     this.forwarder = forwarder;
-    this.recent = new RecentResults<>(MOST_RESULTS, memory);
+    this.recent = new RecentResults<>(MAX_RESULTS, memory);
   }
 
   /**

@@ -113,7 +113,7 @@ final class RingEditor implements CommandForwarder.Executor<Change, Effect> {
     return watcher.ring().instances().stream()
         .filter(instance -> !instance.health().healthy() || (force && isUnheard(instance)))
         .map(Instance::id)
-        .limit(Change.MOST_IDS)
+        .limit(Change.MAX_IDS)
         .toList();
   }
 

@@ -96,7 +96,7 @@ public final class RingMember {
   private static final Duration ALONE_AFTER = Duration.ofSeconds(2);
 
   /** This many ids fit into one change, whatever their length. */
-  private static final int MAX_FORGOTTEN_AT_ONCE = Change.MOST_ID_BYTES / 1024;
+  private static final int MAX_FORGOTTEN_AT_ONCE = Change.MAX_ID_BYTES / 1024;
 
   private final World world;
   private final Config config;

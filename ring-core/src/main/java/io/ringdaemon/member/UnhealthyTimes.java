@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class UnhealthyTimes {
   /** Calls are never this far apart, unless the process was stopped. */
-  private static final long LONGEST_PAUSE = Duration.ofSeconds(30).toNanos();
+  private static final long MAX_PAUSE = Duration.ofSeconds(30).toNanos();
 
   /** An instance that recovered and failed again has another {@code since}. */
   private record Seen(Instant since, long nanos) {}
@@ -31,7 +31,7 @@ final class UnhealthyTimes {
   /** Must be called every few seconds. */
   @SuppressWarnings("ReferenceEquality") // another ring whenever it changed
   void update(Ring ring, Liveness liveness, long nanos) {
-    boolean paused = nanos - updated >= LONGEST_PAUSE;
+    boolean paused = nanos - updated >= MAX_PAUSE;
     updated = nanos;
     if (ring == seenRing && !othersUnhealthy) {
       return;

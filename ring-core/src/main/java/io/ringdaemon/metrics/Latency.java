@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.LongAdder;
 
 /**
  * A distribution of durations behind one method: how many took at most each of {@link #bounds}.
- * Some hundred bytes, so that one for each route and status is cheap.
+ * Takes a few hundred bytes, so that one for each route and status is cheap.
  *
  * <p><b>Threading:</b> any thread; {@link #record} is wait-free.
  */
@@ -36,7 +36,7 @@ public final class Latency {
   private final AtomicLongArray buckets = new AtomicLongArray(BOUNDS.length + 1);
   private final LongAdder total = new LongAdder();
 
-  /** Notes one duration; what is negative counts as zero. */
+  /** Records a duration. Negative ones count as zero. */
   public void record(long duration) {
     long nanos = Math.max(0, duration);
     int found = Arrays.binarySearch(BOUNDS, nanos);

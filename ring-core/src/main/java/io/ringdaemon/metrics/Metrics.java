@@ -20,7 +20,7 @@ public interface Metrics {
   /** A distribution of durations, shown in seconds. */
   Latency latency(String name, String help, String... labels);
 
-  /** Counts, and shows nobody. */
+  /** Counts, but exports nothing. */
   static Metrics noop() {
     return new NoopMetrics();
   }

@@ -13,13 +13,13 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * All of an entry but its sign of life. Shared by the entries that differ only in that, and with it
- * the hash, which takes microseconds to work out and is worked out once.
+ * All fields of an entry except its heartbeat. Heartbeats share one body, so its hash, which takes
+ * microseconds, is computed once.
  *
  * <p><b>Threading:</b> immutable but for the remembered hash; any thread.
  */
 final class EntryBody {
-  /** The fields of one to come. */
+  /** The fields of a body under construction. */
   static final class Draft {
     final String id;
     String addr = "";
@@ -37,9 +37,8 @@ final class EntryBody {
     }
   }
 
-  // Bytes of memory, about. A token is in the entry, in the view, and in the next view while that
-  // is
-  // made.
+  // Estimated heap bytes. A token is stored in the entry, in the view, and in the next view while
+  // that is built.
   private static final int ENTRY = 400;
   private static final int TOKEN = 16;
   private static final int VERSION = 64;
@@ -60,10 +59,10 @@ final class EntryBody {
   private volatile long hash; // 0: not worked out yet
 
   EntryBody(Draft draft) {
-    if (draft.id.isEmpty() || draft.id.length() > InstanceDesc.LONGEST_ID) {
+    if (draft.id.isEmpty() || draft.id.length() > InstanceDesc.MAX_ID) {
       throw new IllegalArgumentException(
           "an instance id has 1 to %d characters, not %d"
-              .formatted(InstanceDesc.LONGEST_ID, draft.id.length()));
+              .formatted(InstanceDesc.MAX_ID, draft.id.length()));
     }
     this.id = draft.id;
     this.addr = draft.addr;

@@ -87,10 +87,10 @@ public final class InstanceDesc implements EntryMap.Entry<InstanceDesc> {
                       : Arrays.compareUnsigned(RingCodec.canonical(a), RingCodec.canonical(b)));
 
   /** The longest id, in characters. The shortest has one. */
-  public static final int LONGEST_ID = 1_024;
+  public static final int MAX_ID = 1_024;
 
   /** Most tokens of an instance. */
-  public static final int MOST_TOKENS = 16_384;
+  public static final int MAX_TOKENS = 16_384;
 
   private final EntryBody body;
   private final long timestamp;

@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 
 /**
  * Converts a ring to protobuf and back, byte-compatible with dskit's {@code ringDesc}. Compression
- * is added by others. The encoding is canonical: instances in the order of their ids, fields in
+ * is left to the caller. The encoding is canonical: instances in the order of their ids, fields in
  * ascending order, unknown fields last.
  */
 public final class RingCodec implements Codec<RingDesc> {
@@ -71,7 +71,7 @@ public final class RingCodec implements Codec<RingDesc> {
     return stored;
   }
 
-  /** A line an entry. */
+  /** One line for each entry. */
   @Override
   public String text(RingDesc ring) {
     return ring.entries().stream().map(entry -> entry + "\n").collect(Collectors.joining());
@@ -106,13 +106,13 @@ public final class RingCodec implements Codec<RingDesc> {
   }
 
   private static InstanceDesc fromProto(String id, io.ringdaemon.proto.InstanceDesc proto) {
-    if (id.isEmpty() || id.length() > InstanceDesc.LONGEST_ID) {
+    if (id.isEmpty() || id.length() > InstanceDesc.MAX_ID) {
       throw new MalformedValueException("an instance id of %d characters".formatted(id.length()));
     }
-    if (proto.getTokensCount() > InstanceDesc.MOST_TOKENS) {
+    if (proto.getTokensCount() > InstanceDesc.MAX_TOKENS) {
       throw new MalformedValueException(
           "instance %s has %d tokens, more than %d"
-              .formatted(id, proto.getTokensCount(), InstanceDesc.MOST_TOKENS));
+              .formatted(id, proto.getTokensCount(), InstanceDesc.MAX_TOKENS));
     }
     EntryBody.Draft draft = new EntryBody.Draft(id);
     draft.addr = proto.getAddr();

@@ -15,7 +15,7 @@ public final class RingDesc extends EntryMap<InstanceDesc, RingDesc> {
     super(ids, entries, version);
   }
 
-  /** The given entries; of several with one id the last. */
+  /** The given entries. If entries share an id, the last one counts. */
   public static RingDesc of(Collection<InstanceDesc> entries) {
     return EMPTY.holding(entries);
   }

@@ -6,8 +6,8 @@ import java.util.BitSet;
 
 /**
  * All tokens of a ring in unsigned order, each with the ordinal of the one instance that owns it
- * ({@link TokenConflicts} says which). Sorted by radix, so its cost does not depend on how the
- * tokens lie.
+ * ({@link TokenConflicts} says which). Sorted by radix, so its cost does not depend on the tokens'
+ * values.
  *
  * <p><b>Threading:</b> immutable; any thread.
  */

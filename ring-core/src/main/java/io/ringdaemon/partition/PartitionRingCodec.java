@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 
 /**
  * Converts a partition ring to protobuf and back, byte-compatible with dskit's {@code
- * partitionRingDesc}. Compression is added by others. The encoding is canonical.
+ * partitionRingDesc}. Compression is left to the caller. The encoding is canonical.
  */
 public final class PartitionRingCodec implements Codec<PartitionRingDesc> {
   public static final PartitionRingCodec INSTANCE = new PartitionRingCodec();
@@ -114,10 +114,10 @@ public final class PartitionRingCodec implements Codec<PartitionRingDesc> {
     if (number < 0) {
       throw new MalformedValueException("a partition has the number " + number);
     }
-    if (proto.getTokensCount() > InstanceDesc.MOST_TOKENS) {
+    if (proto.getTokensCount() > InstanceDesc.MAX_TOKENS) {
       throw new MalformedValueException(
           "partition %d has %d tokens, more than %d"
-              .formatted(number, proto.getTokensCount(), InstanceDesc.MOST_TOKENS));
+              .formatted(number, proto.getTokensCount(), InstanceDesc.MAX_TOKENS));
     }
     return new PartitionDesc(
         new Content(

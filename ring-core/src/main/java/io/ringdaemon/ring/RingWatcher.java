@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class RingWatcher {
   private static final Duration CHECK = Duration.ofMillis(250);
 
-  /** Where nobody's health depends on the time, only this node's clock is looked at. */
+  /** If no instance's health depends on time, only this node's clock is checked. */
   private static final Duration CHECK_CLOCK = Duration.ofSeconds(10);
 
   /** If the check is later than this, the process was paused. */
@@ -145,8 +145,8 @@ public final class RingWatcher {
   }
 
   /**
-   * How many seconds the clock is ahead that an instance's entry is dated by, as seen when it
-   * arrived; 0: not noticeably. On the loop.
+   * How far the writer's clock was ahead of ours when its entry arrived, in seconds; 0 if not
+   * noticeably. On the loop.
    */
   public long clockAhead(String id) {
     List<Instance> instances = ring.instances();

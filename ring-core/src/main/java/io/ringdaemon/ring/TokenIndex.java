@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  * 14 bytes a token at 512,000, 16 at 128,000.
  */
 final class TokenIndex {
-  private static final int MOST_PACKED = OwnerSets.NOBODY - 1;
+  private static final int MAX_PACKED = OwnerSets.NOBODY - 1;
   private static final int AT_ONCE = 4; // tokens compared without a branch
-  private static final int LONGEST_SCAN = 8;
+  private static final int MAX_SCAN = 8;
 
   private final Roster roster;
   private final boolean packing;
@@ -55,7 +55,7 @@ final class TokenIndex {
       flipped[i] = tokens.token32(i) ^ Integer.MIN_VALUE;
     }
     int[] starts = starts(flipped, size);
-    if (!packing || roster.size() > MOST_PACKED || size == 0) {
+    if (!packing || roster.size() > MAX_PACKED || size == 0) {
       int[] owners = new int[size + 1];
       for (int i = 0; i < size; i++) {
         owners[i] = tokens.owner(i);
@@ -131,7 +131,7 @@ final class TokenIndex {
 
   private int further(int flip, int from, int end) {
     int at = Math.min(from + AT_ONCE, end);
-    if (end - at > LONGEST_SCAN) {
+    if (end - at > MAX_SCAN) {
       return aboveWithin(flip, at, end);
     }
     while (at < end && flipped[at] <= flip) {

@@ -28,7 +28,7 @@ public final class TooFewHealthyInstancesException extends RuntimeException {
     this.unhealthy = List.copyOf(unhealthy);
   }
 
-  /** Where whole zones count; {@code unhealthy} are instances all the same. */
+  /** For a quorum of zones. {@code unhealthy} still lists instances. */
   static TooFewHealthyInstancesException zones(int needed, int found, List<String> unhealthy) {
     return new TooFewHealthyInstancesException("zones", needed, found, unhealthy);
   }

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 public final class GoDuration {
   private static final Pattern PART =
       Pattern.compile("(\\d+\\.?\\d*|\\.\\d+)(ns|us|µs|μs|ms|s|m|h)");
-  private static final BigDecimal LONGEST = BigDecimal.valueOf(Long.MAX_VALUE);
+  private static final BigDecimal MAX = BigDecimal.valueOf(Long.MAX_VALUE);
   private static final long SECOND = 1_000_000_000L;
 
   private GoDuration() {}
@@ -43,7 +43,7 @@ public final class GoDuration {
               new BigDecimal(part.group(1)).multiply(BigDecimal.valueOf(nanosOf(part.group(2)))));
       end = part.end();
     }
-    if (nanos.compareTo(LONGEST) > 0) {
+    if (nanos.compareTo(MAX) > 0) {
       return Optional.empty();
     }
     long whole = nanos.longValue();

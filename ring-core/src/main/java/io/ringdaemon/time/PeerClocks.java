@@ -22,13 +22,13 @@ import java.util.TreeMap;
  * detected at once.
  *
  * <p>Pure. Confined to the loop, except for {@link #instant} and {@link #trouble}. <b>Bounds:</b>
- * {@link #MOST} nodes, the ones heard from last.
+ * {@link #MAX} nodes, the ones heard from last.
  */
 public final class PeerClocks implements InstantSource {
   /** A clock this far off is wrong, not just inexact. */
   public static final Duration FAR = Duration.ofDays(1);
 
-  private static final int MOST = 1_000;
+  private static final int MAX = 1_000;
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
 
   /** The median of all clocks is this node's own clock, limited to this range. */
@@ -43,7 +43,7 @@ public final class PeerClocks implements InstantSource {
 
         @Override
         protected boolean removeEldestEntry(Map.Entry<String, Long> eldest) {
-          if (size() <= MOST) {
+          if (size() <= MAX) {
             return false;
           }
           count(eldest.getValue(), -1);

@@ -23,7 +23,7 @@ public final class Tokens {
     this.flipped = flipped;
   }
 
-  /** The given tokens, in any order, doubles dropped. Each is 0..2^32-1. */
+  /** The given tokens, in any order; duplicates are dropped. Each is 0..2^32-1. */
   public static Tokens of(long... tokens) {
     return ofInts(
         Arrays.stream(tokens)
@@ -36,7 +36,7 @@ public final class Tokens {
                 }));
   }
 
-  /** The given tokens as raw 32-bit patterns, in any order, doubles dropped. */
+  /** The given tokens as raw 32-bit patterns, in any order; duplicates are dropped. */
   public static Tokens ofInts(IntStream tokens) {
     int[] flipped = tokens.map(token -> token ^ Integer.MIN_VALUE).toArray();
     if (!ascending(flipped)) {
@@ -65,7 +65,7 @@ public final class Tokens {
     return kept == sorted.length ? sorted : Arrays.copyOf(sorted, kept);
   }
 
-  /** The given tokens as raw 32-bit patterns, in any order, doubles dropped. */
+  /** The given tokens as raw 32-bit patterns, in any order; duplicates are dropped. */
   public static Tokens ofInts(Collection<Integer> tokens) {
     return ofInts(tokens.stream().mapToInt(Integer::intValue));
   }

@@ -12,7 +12,7 @@ public final class Measure {
   /** Where results go, so that nothing is optimised away. */
   private static volatile long unusedSink;
 
-  private static final int MOST_WARM_UP = 2_000;
+  private static final int MAX_WARM_UP = 2_000;
   private static final com.sun.management.ThreadMXBean THREADS =
       (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
 
@@ -31,7 +31,7 @@ public final class Measure {
     Histogram tenths = new Histogram(3);
     int call = 0;
     long warmUntil = System.nanoTime() + 1_500_000_000L;
-    for (int i = 0; i < MOST_WARM_UP && (i < 20 || System.nanoTime() < warmUntil); i++) {
+    for (int i = 0; i < MAX_WARM_UP && (i < 20 || System.nanoTime() < warmUntil); i++) {
       call = batch(call, perBatch, work);
     }
     long until = System.nanoTime() + 20_000_000_000L;

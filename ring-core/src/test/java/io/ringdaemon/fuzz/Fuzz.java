@@ -16,8 +16,8 @@ import java.util.function.Function;
  * may allocate no more than a multiple of its input.
  */
 public final class Fuzz {
-  private static final int LONGEST = 64 << 10;
-  private static final int LONGEST_SHOWN = 2_000;
+  private static final int MAX = 64 << 10;
+  private static final int MAX_SHOWN = 2_000;
   private static final ThreadMXBean MEMORY = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
   private final List<byte[]> samples;
@@ -88,7 +88,7 @@ public final class Fuzz {
     int to = Math.min(input.length, from + 1 + chance.nextInt(40));
     byte[] part = Arrays.copyOfRange(input, from, to);
     return switch (chance.nextInt(50)) {
-      case 0 -> joined(input, from, part, chance.nextInt(LONGEST / part.length), to);
+      case 0 -> joined(input, from, part, chance.nextInt(MAX / part.length), to);
       case 1, 2, 3 -> Arrays.copyOf(input, from);
       case 4, 5, 6 -> joined(input, from, new byte[0], 0, to);
       case 7, 8, 9 -> joined(input, from, part, 2, to);
@@ -115,11 +115,11 @@ public final class Fuzz {
     }
     out.write(input, to, input.length - to);
     byte[] joined = out.toByteArray();
-    return joined.length > 2 * LONGEST ? Arrays.copyOf(joined, 2 * LONGEST) : joined;
+    return joined.length > 2 * MAX ? Arrays.copyOf(joined, 2 * MAX) : joined;
   }
 
   private static String shown(byte[] input) {
-    String hex = HexFormat.of().formatHex(input, 0, Math.min(input.length, LONGEST_SHOWN));
-    return input.length + " bytes: " + hex + (input.length > LONGEST_SHOWN ? "…" : "");
+    String hex = HexFormat.of().formatHex(input, 0, Math.min(input.length, MAX_SHOWN));
+    return input.length + " bytes: " + hex + (input.length > MAX_SHOWN ? "…" : "");
   }
 }

@@ -68,7 +68,7 @@ class ElectedReplicasTest {
 
   @Test
   void namesAreLimited() {
-    String cluster = "c".repeat(ClusterId.LONGEST_NAME);
+    String cluster = "c".repeat(ClusterId.MAX_NAME);
     assertThat(ClusterId.parse("t/" + cluster)).isEqualTo(new ClusterId("t", cluster));
     assertThat(ClusterId.parse("t/a/b")).isEqualTo(new ClusterId("t", "a/b"));
     for (String key : List.of("", "t", "/a", "t/", "t/" + cluster + "c")) {

@@ -337,8 +337,8 @@ public abstract class KvStoreContract {
                         one.world(),
                         RingDesc.EMPTY,
                         "large-" + i,
-                        IntStream.range(0, InstanceDesc.MOST_TOKENS)
-                            .map(j -> (i * InstanceDesc.MOST_TOKENS + j) * 10_007)
+                        IntStream.range(0, InstanceDesc.MAX_TOKENS)
+                            .map(j -> (i * InstanceDesc.MAX_TOKENS + j) * 10_007)
                             .toArray()))
             .toList();
     CompletableFuture<RingDesc> large = cas(one, ring -> RingDesc.of(many));

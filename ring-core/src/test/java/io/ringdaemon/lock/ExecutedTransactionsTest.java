@@ -9,12 +9,12 @@ class ExecutedTransactionsTest {
 
   @Test
   void theLatestAreKnown() {
-    for (long id = 1; id <= ExecutedTransactions.MOST + 1; id++) {
+    for (long id = 1; id <= ExecutedTransactions.MAX + 1; id++) {
       executed.add(100 + id, id);
     }
     assertThat(executed.contains(1)).isFalse();
     assertThat(executed.contains(2)).isTrue();
-    assertThat(executed.all()).hasSize(ExecutedTransactions.MOST);
+    assertThat(executed.all()).hasSize(ExecutedTransactions.MAX);
   }
 
   @Test

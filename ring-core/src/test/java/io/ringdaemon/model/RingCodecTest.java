@@ -57,7 +57,7 @@ class RingCodecTest {
 
   @Test
   void idsHaveOneTo1024Characters() {
-    String longest = "x".repeat(InstanceDesc.LONGEST_ID);
+    String longest = "x".repeat(InstanceDesc.MAX_ID);
     RingDesc ring = RingDesc.of(List.of(InstanceDesc.tombstone(longest, 5)));
     assertThat(RingCodec.INSTANCE.decode(RingCodec.INSTANCE.encode(ring))).isEqualTo(ring);
     for (String id : List.of("", longest + "x")) {
@@ -71,9 +71,9 @@ class RingCodecTest {
 
   @Test
   void anInstanceHasAtMost16384Tokens() {
-    Desc most = Desc.newBuilder().putIngesters("i", entry(InstanceDesc.MOST_TOKENS)).build();
+    Desc most = Desc.newBuilder().putIngesters("i", entry(InstanceDesc.MAX_TOKENS)).build();
     assertThat(RingCodec.INSTANCE.decode(most.toByteArray()).instances()).hasSize(1);
-    Desc more = Desc.newBuilder().putIngesters("i", entry(InstanceDesc.MOST_TOKENS + 1)).build();
+    Desc more = Desc.newBuilder().putIngesters("i", entry(InstanceDesc.MAX_TOKENS + 1)).build();
     assertThatThrownBy(() -> RingCodec.INSTANCE.decode(more.toByteArray()))
         .isInstanceOf(MalformedValueException.class);
   }

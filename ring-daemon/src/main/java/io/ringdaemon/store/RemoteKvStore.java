@@ -104,7 +104,7 @@ public final class RemoteKvStore implements KvStore {
    *
    * @param maxMemory of the entries, in bytes
    */
-  public <V> StoredMap<V> map(String prefix, StoredMap.Form<V> form, long maxMemory) {
+  public <V> StoredMap<V> map(String prefix, StoredMap.ValueCodec<V> form, long maxMemory) {
     assert world.loop().inside() : "outside the loop";
     RemoteMap<V> map = new RemoteMap<>(link, prefix, form, maxMemory);
     maps.add(map);

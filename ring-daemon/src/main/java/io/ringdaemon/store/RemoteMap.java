@@ -40,7 +40,7 @@ final class RemoteMap<V> implements StoredMap<V> {
 
   private final Link link;
   private final String prefix;
-  private final Form<V> form;
+  private final ValueCodec<V> form;
   private final long maxMemory;
   private final Map<String, Entry<V>> entries = new HashMap<>();
   private final Watchers<Map<String, Optional<V>>> watchers;
@@ -54,7 +54,7 @@ final class RemoteMap<V> implements StoredMap<V> {
   private boolean full;
 
   /** Starts to follow the entries. */
-  RemoteMap(Link link, String prefix, Form<V> form, long maxMemory) {
+  RemoteMap(Link link, String prefix, ValueCodec<V> form, long maxMemory) {
     this.link = link;
     this.prefix = prefix;
     this.form = form;

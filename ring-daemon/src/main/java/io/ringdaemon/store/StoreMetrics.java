@@ -31,7 +31,7 @@ final class StoreMetrics {
     coalesced =
         metrics.counter(
             "ring_daemon_store_coalesced_updates_total",
-            "Values that a later one overtook before they were looked at",
+            "Updates skipped because a newer one had arrived",
             "store",
             kind);
   }

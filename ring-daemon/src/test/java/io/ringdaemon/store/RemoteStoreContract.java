@@ -23,7 +23,7 @@ public abstract class RemoteStoreContract extends KvStoreContract {
   private static final String PREFIX = "numbers/";
 
   /** Numbers in decimal. */
-  private static final class Numbers implements StoredMap.Form<Integer> {
+  private static final class Numbers implements StoredMap.ValueCodec<Integer> {
     @Override
     public byte[] encode(Integer value) {
       return value.toString().getBytes(StandardCharsets.UTF_8);

@@ -14,7 +14,7 @@ public record Finding(
     String tag,
     String what,
     String effect,
-    String todo,
+    String action,
     List<String> forget,
     String command) {
   /** How bad. */
@@ -47,7 +47,7 @@ public record Finding(
     }
   }
 
-  public Finding(Level level, String tag, String what, String effect, String todo) {
-    this(level, tag, what, effect, todo, List.of(), "");
+  public Finding(Level level, String tag, String what, String effect, String action) {
+    this(level, tag, what, effect, action, List.of(), "");
   }
 }

@@ -18,4 +18,9 @@ public record MemberStatus(
     Instant lastContact,
     String httpAddress,
     String release,
-    boolean self) {}
+    boolean self) {
+  /** Whether the node is up. A suspect one still is. */
+  public boolean up() {
+    return state.equals("alive") || state.equals("suspect");
+  }
+}

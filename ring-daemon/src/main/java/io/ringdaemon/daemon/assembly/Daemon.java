@@ -57,7 +57,7 @@ import java.util.stream.Stream;
 public final class Daemon implements Service {
   private static final System.Logger LOG = System.getLogger("io.ringdaemon");
   private static final Duration CHANGE_LIMIT = Duration.ofSeconds(4);
-  private static final Duration LONGEST_STALL = Duration.ofSeconds(5);
+  private static final Duration MAX_STALL = Duration.ofSeconds(5);
 
   private final AtomicReference<DaemonConfig> config;
   private final NodeContext node;
@@ -319,7 +319,7 @@ public final class Daemon implements Service {
   @Override
   public Optional<String> notLive() {
     Duration stall = stalled();
-    return stall.compareTo(LONGEST_STALL) < 0
+    return stall.compareTo(MAX_STALL) < 0
         ? Optional.empty()
         : Optional.of("the ring loop has not run for " + stall.toSeconds() + " s");
   }

@@ -159,8 +159,8 @@ final class ForgetCheck {
   }
 
   private static List<String> ids(DataInputStream in, int count) throws IOException {
-    if (count < 0 || count > Change.MOST_IDS) {
-      throw new IOException(count + " instances, " + Change.MOST_IDS + " are allowed");
+    if (count < 0 || count > Change.MAX_IDS) {
+      throw new IOException(count + " instances, " + Change.MAX_IDS + " are allowed");
     }
     List<String> ids = new ArrayList<>();
     for (int i = 0; i < count; i++) {

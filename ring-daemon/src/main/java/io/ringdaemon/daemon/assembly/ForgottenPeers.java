@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 
 /**
  * Takes peers out of the mesh that the rings have forgotten: a dead peer stays listed until its
- * last instance is forgotten; a former life of a node goes once the later one speaks for its
+ * last instance is forgotten; the entry of an earlier run is removed once the new run owns its
  * instances.
  *
  * <p><b>Threading:</b> confined to the loop.

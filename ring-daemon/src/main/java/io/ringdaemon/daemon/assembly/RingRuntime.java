@@ -47,8 +47,8 @@ import org.jspecify.annotations.Nullable;
 public final class RingRuntime {
   private static final System.Logger LOG = System.getLogger("io.ringdaemon");
   private static final Duration ALONE_AFTER = Duration.ofSeconds(2);
-  private static final Duration LONGEST_HOOKS = Duration.ofSeconds(3);
-  private static final Duration LONGEST_WORK = Duration.ofSeconds(5);
+  private static final Duration MAX_HOOKS = Duration.ofSeconds(3);
+  private static final Duration MAX_WORK = Duration.ofSeconds(5);
 
   private final NodeContext node;
   private final RingStore store;
@@ -297,9 +297,9 @@ public final class RingRuntime {
         leases
             .map(LeaseService::part)
             .orElse(nothing)
-            .runAfterBoth(hooks.map(it -> it.part(LONGEST_HOOKS)).orElse(nothing), () -> {})
+            .runAfterBoth(hooks.map(it -> it.part(MAX_HOOKS)).orElse(nothing), () -> {})
             .toCompletableFuture()
-            .completeOnTimeout(null, LONGEST_WORK.toMillis(), TimeUnit.MILLISECONDS);
+            .completeOnTimeout(null, MAX_WORK.toMillis(), TimeUnit.MILLISECONDS);
     return left.runAfterBoth(worked, () -> {});
   }
 

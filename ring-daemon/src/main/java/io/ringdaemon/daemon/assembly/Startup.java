@@ -311,8 +311,7 @@ public final class Startup {
   }
 
   /**
-   * A page of elsewhere may reach us under its own name, through the browser of somebody who can
-   * reach us. On loopback that is always refused; beyond, unless we ask for credentials.
+   * Protects against DNS rebinding: always on loopback, elsewhere unless clients must authenticate.
    */
   private static CsrfGuard guard(DaemonConfig config) {
     ServerConfig server = config.server();

@@ -65,7 +65,7 @@ public final class Stores {
    *
    * @param memory that it may take, in bytes
    */
-  public <T> StoredMap<T> map(KvStoreConfig kvstore, StoredMap.Form<T> codec, long memory) {
+  public <T> StoredMap<T> map(KvStoreConfig kvstore, StoredMap.ValueCodec<T> codec, long memory) {
     Remote remote = kvstore.store() == Store.ETCD ? etcd(kvstore.etcd()) : consul(kvstore.consul());
     return remote.store().map(kvstore.prefix(), codec, memory);
   }

@@ -48,7 +48,7 @@ final class DaemonClient {
   /** What our own side of a TLS handshake may take on a busy host: not the daemon's silence. */
   private static final Duration HANDSHAKE = Duration.ofSeconds(3);
 
-  private static final int LARGEST = 64 << 20;
+  private static final int MAX = 64 << 20;
 
   private volatile DaemonUrl url; // with https once the daemon has asked for it
   private final String authorization;
@@ -199,7 +199,7 @@ final class DaemonClient {
   private static byte[] bytes(HttpURLConnection connection, int status) throws IOException {
     try (InputStream in =
         status < 400 ? connection.getInputStream() : connection.getErrorStream()) {
-      return in == null ? new byte[0] : in.readNBytes(LARGEST + 1);
+      return in == null ? new byte[0] : in.readNBytes(MAX + 1);
     }
   }
 
@@ -213,7 +213,7 @@ final class DaemonClient {
           Optional.ofNullable(connection.getContentType()).orElse("").toLowerCase(Locale.ROOT);
       boolean json =
           type.startsWith("application/json") || type.startsWith("application/problem+json");
-      if (!json || bytes.length > LARGEST) {
+      if (!json || bytes.length > MAX) {
         throw foreign();
       }
       return JSON.readTree(bytes);

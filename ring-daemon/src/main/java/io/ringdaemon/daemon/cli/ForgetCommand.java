@@ -144,7 +144,7 @@ final class ForgetCommand extends ClientCommand {
           forgotten.add(ring, id.asString(""));
         }
       }
-    } while (count >= Change.MOST_IDS && all.size() > before); // those that run come back
+    } while (count >= Change.MAX_IDS && all.size() > before); // those that run come back
   }
 
   private int forget(DaemonClient daemon, List<String> rings, List<String> ids) {

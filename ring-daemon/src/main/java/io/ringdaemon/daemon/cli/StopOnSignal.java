@@ -13,14 +13,14 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first signal leaves the rings and the mesh, at most {@link #LONGEST_LEAVE_SECONDS} and only
- * while the ring loop runs; another one more than a second later ends the process at once. A signal
+ * The first signal leaves the rings and the mesh, at most {@link #MAX_LEAVE_SECONDS} and only while
+ * the ring loop runs; another one more than a second later ends the process at once. A signal
  * before the daemon is up ends it at once too.
  */
 final class StopOnSignal {
   private static final Logger LOG = System.getLogger(StopOnSignal.class.getName());
-  private static final long LONGEST_LEAVE_SECONDS = 10;
-  private static final Duration LONGEST_STALL = Duration.ofSeconds(3);
+  private static final long MAX_LEAVE_SECONDS = 10;
+  private static final Duration MAX_STALL = Duration.ofSeconds(3);
   private static final int ENDED_BY_TERM = 143;
   private static final int ENDED_BY_INT = 130;
 
@@ -46,7 +46,7 @@ final class StopOnSignal {
     Long first = firstAt.compareAndExchange(null, now);
     if (first == null) {
       // Whatever hangs: a pipe that nobody reads stops every thread that logs.
-      FatalError.exitWithin(Duration.ofSeconds(LONGEST_LEAVE_SECONDS + 1), code);
+      FatalError.exitWithin(Duration.ofSeconds(MAX_LEAVE_SECONDS + 1), code);
       LOG.log(Level.INFO, "leaving signal={0}", name);
       leave(running, code);
     } else if (now - first > TimeUnit.SECONDS.toNanos(1)) {
@@ -61,7 +61,7 @@ final class StopOnSignal {
     boolean left = false;
     try {
       var leaving = running.leave().toCompletableFuture();
-      for (int i = 0; i < LONGEST_LEAVE_SECONDS && !left && !stalled(running); i++) {
+      for (int i = 0; i < MAX_LEAVE_SECONDS && !left && !stalled(running); i++) {
         left = within(leaving, 1);
       }
       if (!left) {
@@ -70,7 +70,7 @@ final class StopOnSignal {
             "could not leave cleanly: {0}",
             stalled(running)
                 ? "the ring loop does not run"
-                : "not done within " + LONGEST_LEAVE_SECONDS + " s");
+                : "not done within " + MAX_LEAVE_SECONDS + " s");
       }
     } finally {
       if (!left) {
@@ -80,7 +80,7 @@ final class StopOnSignal {
   }
 
   private static boolean stalled(Daemon running) {
-    return running.stalled().compareTo(LONGEST_STALL) > 0;
+    return running.stalled().compareTo(MAX_STALL) > 0;
   }
 
   private static boolean within(CompletableFuture<Void> leaving, int seconds) {

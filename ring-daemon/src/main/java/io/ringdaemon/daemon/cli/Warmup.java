@@ -24,10 +24,10 @@ import picocli.CommandLine;
  * Uses every part once, two daemons on free loopback ports and the commands that ask them, so that
  * the launcher can archive the classes they need: also those of a leader that leaves and of the one
  * that follows, which would else be loaded while nobody leads. Ends normally after at most {@link
- * #LONGEST_SECONDS}, whatever fails.
+ * #MAX_SECONDS}, whatever fails.
  */
 public final class Warmup {
-  private static final long LONGEST_SECONDS = 30;
+  private static final long MAX_SECONDS = 30;
   private static final List<String> SETTINGS = List.of("rings.default.tokens_observe_period=100ms");
   private static final List<String> LOOKS =
       List.of("/", "/ring", "/ring?key=some", "/memberlist", "/metrics", "/ready");
@@ -39,7 +39,7 @@ public final class Warmup {
     var limit =
         new Thread(
             () -> {
-              LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(LONGEST_SECONDS));
+              LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(MAX_SECONDS));
               System.exit(0);
             });
     limit.setDaemon(true);

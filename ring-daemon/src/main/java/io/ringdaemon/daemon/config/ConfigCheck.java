@@ -10,10 +10,7 @@ import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/**
- * What is well written but must not be started: not built yet, open to everybody, or an island by
- * mistake.
- */
+/** Refuses valid values that would be insecure, would not work, or would isolate this node. */
 public final class ConfigCheck {
   private ConfigCheck() {}
 
@@ -153,7 +150,7 @@ public final class ConfigCheck {
           "server.http_listen_address: "
               + server.httpListenAddress()
               + " is beyond loopback, and without credentials anybody there could change rings:"
-              + " name who may in server.auth_file (docs/security.md), bind to 127.0.0.1, or accept"
+              + " list accounts in server.auth_file (docs/security.md), bind to 127.0.0.1, or accept"
               + " that with server.allow_insecure: true");
     }
     MemberlistConfig gossip = config.memberlist();

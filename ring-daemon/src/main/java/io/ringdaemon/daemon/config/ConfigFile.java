@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 
 /** A config file: YAML, at most 1 MiB. */
 final class ConfigFile {
-  private static final long LARGEST = 1 << 20;
+  private static final long MAX = 1 << 20;
 
   /** A no-break space that indents a line or follows a colon: it was copied from a page. */
   private static final Pattern SEPARATOR = Pattern.compile("(?m)(?<=^[ \u00A0-]{0,99}|:)\u00A0");
@@ -30,7 +30,7 @@ final class ConfigFile {
       if (Files.isDirectory(file)) {
         throw new ConfigException(file + ": expected a file, this is a directory");
       }
-      if (Files.size(file) > LARGEST) {
+      if (Files.size(file) > MAX) {
         throw new ConfigException(file + ": expected at most 1 MiB");
       }
       return SEPARATOR.matcher(Files.readString(file)).replaceAll(" ");

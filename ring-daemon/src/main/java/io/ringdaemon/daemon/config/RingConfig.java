@@ -40,7 +40,7 @@ public record RingConfig(
   /** The maximum length of a ring's key in the store. */
   public static final int MAX_KEY = 512;
 
-  private static final int MOST_CHECKS = 16;
+  private static final int MAX_CHECKS = 16;
 
   /** The interface after a link-local address, as in {@code fe80::1%eth0}. */
   private static final Pattern ZONE_ID = Pattern.compile("%[\\w.-]+$");
@@ -76,7 +76,7 @@ public record RingConfig(
         instanceZone.length() <= 255, "instance_zone", instanceZone, "at most 255 characters");
     checks = List.copyOf(checks);
     InvalidSetting.unless(
-        checks.size() <= MOST_CHECKS, "checks", checks.size(), "at most " + MOST_CHECKS);
+        checks.size() <= MAX_CHECKS, "checks", checks.size(), "at most " + MAX_CHECKS);
   }
 
   /** The key under which the value of the ring called {@code name} is stored. */
@@ -115,7 +115,7 @@ public record RingConfig(
       int minVisible,
       List<HookConfig> onLeaderStart,
       List<HookConfig> onLeaderStop) {
-    private static final int MOST_HOOKS = 16;
+    private static final int MAX_HOOKS = 16;
 
     public LeaderElection {
       InvalidSetting.unlessWithin("take_over_delay", takeOverDelay, "0s", "1h");
@@ -123,15 +123,15 @@ public record RingConfig(
       onLeaderStart = List.copyOf(onLeaderStart);
       onLeaderStop = List.copyOf(onLeaderStop);
       InvalidSetting.unless(
-          onLeaderStart.size() <= MOST_HOOKS,
+          onLeaderStart.size() <= MAX_HOOKS,
           "on_leader_start",
           onLeaderStart.size(),
-          "at most " + MOST_HOOKS);
+          "at most " + MAX_HOOKS);
       InvalidSetting.unless(
-          onLeaderStop.size() <= MOST_HOOKS,
+          onLeaderStop.size() <= MAX_HOOKS,
           "on_leader_stop",
           onLeaderStop.size(),
-          "at most " + MOST_HOOKS);
+          "at most " + MAX_HOOKS);
     }
   }
 

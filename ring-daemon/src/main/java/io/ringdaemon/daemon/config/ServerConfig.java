@@ -52,7 +52,7 @@ public record ServerConfig(
     return !tlsCertPath.isEmpty();
   }
 
-  /** Whether somebody must show who he is. */
+  /** Whether clients must authenticate. */
   public boolean credentials() {
     return !authFile.isEmpty() || !tlsClientCaPath.isEmpty();
   }

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DataDir implements AutoCloseable {
   private static final String LOCK = "lock";
-  private static final int LARGEST = 16 << 20;
+  private static final int MAX = 16 << 20;
   private static final FileAttribute<?> DIRECTORY_MODE =
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
   private static final FileAttribute<?> FILE_MODE =
@@ -176,10 +176,10 @@ public final class DataDir implements AutoCloseable {
     }
     byte[] bytes;
     try (InputStream in = Files.newInputStream(file)) {
-      bytes = in.readNBytes(LARGEST + 1); // a device has no size, but no end either
+      bytes = in.readNBytes(MAX + 1); // a device has no size, but no end either
     }
-    if (bytes.length > LARGEST) {
-      throw new IOException(file + " has more than " + (LARGEST >> 20) + " MiB");
+    if (bytes.length > MAX) {
+      throw new IOException(file + " has more than " + (MAX >> 20) + " MiB");
     }
     // Bytes that are no text become characters that no reader accepts.
     return Optional.of(new String(bytes, StandardCharsets.UTF_8));

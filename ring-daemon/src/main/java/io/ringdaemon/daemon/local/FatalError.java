@@ -16,8 +16,8 @@ public final class FatalError {
   /** The exit code that {@code -XX:+ExitOnOutOfMemoryError} uses too. */
   static final int EXIT_CODE = 3;
 
-  private static final int MOST_CAUSES = 10;
-  private static final Duration LONGEST_MESSAGE = Duration.ofMillis(500);
+  private static final int MAX_CAUSES = 10;
+  private static final Duration MAX_MESSAGE = Duration.ofMillis(500);
 
   private FatalError() {}
 
@@ -27,7 +27,7 @@ public final class FatalError {
    */
   static boolean isFatal(Throwable failure) {
     Throwable cause = failure;
-    for (int i = 0; cause != null && i < MOST_CAUSES; i++) {
+    for (int i = 0; cause != null && i < MAX_CAUSES; i++) {
       if (cause instanceof VirtualMachineError) {
         return !(cause instanceof StackOverflowError) && !isDirectMemory(cause);
       }
@@ -53,7 +53,7 @@ public final class FatalError {
   /** Ends the process now. Works without free memory and when nobody reads standard error. */
   static void exit(String reason) {
     try {
-      exitWithin(LONGEST_MESSAGE, EXIT_CODE);
+      exitWithin(MAX_MESSAGE, EXIT_CODE);
       byte[] line = ("ring-daemon: exiting: " + reason + "\n").getBytes(StandardCharsets.UTF_8);
       new FileOutputStream(FileDescriptor.err).write(line); // not closed: others write there
     } catch (IOException | Error unreported) {

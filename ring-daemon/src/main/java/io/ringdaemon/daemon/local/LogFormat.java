@@ -44,7 +44,7 @@ public enum LogFormat {
     }
   };
 
-  private static final int MOST_CAUSES = 10;
+  private static final int MAX_CAUSES = 10;
   private static final DateTimeFormatter TIME =
       new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
 
@@ -83,7 +83,7 @@ public enum LogFormat {
     thrown.printStackTrace(new PrintWriter(text));
     String stack = text.toString();
     Throwable cause = thrown;
-    for (int i = 0; cause != null && i < MOST_CAUSES; i++) {
+    for (int i = 0; cause != null && i < MAX_CAUSES; i++) {
       stack = stack.replace(cause.toString(), oneLine(cause.toString()));
       cause = cause.getCause();
     }

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 public final class Watchdog {
   static final int STALL_SECONDS = 30;
   static final int GC_SECONDS = 15;
-  private static final double MOST_GC = 0.9;
+  private static final double MAX_GC = 0.9;
 
   private final NettyLoop loop;
   private final List<GarbageCollectorMXBean> collectors =
@@ -76,7 +76,7 @@ public final class Watchdog {
   Optional<String> check(long beat, long gcMillis, long now) {
     sinceBeat = beat == lastBeat ? sinceBeat + 1 : 0;
     long elapsed = TimeUnit.NANOSECONDS.toMillis(now - lastCheck);
-    onlyGc = gcMillis - lastGcMillis >= MOST_GC * elapsed ? onlyGc + 1 : 0;
+    onlyGc = gcMillis - lastGcMillis >= MAX_GC * elapsed ? onlyGc + 1 : 0;
     lastBeat = beat;
     lastCheck = now;
     lastGcMillis = gcMillis;

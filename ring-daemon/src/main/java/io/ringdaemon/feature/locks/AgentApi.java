@@ -70,10 +70,6 @@ final class AgentApi {
     return digits.matches("[0-9]{1,5}") ? Integer.parseInt(digits) : 0;
   }
 
-  private static boolean passes(MemberStatus member) {
-    return member.state().equals("alive") || member.state().equals("suspect");
-  }
-
   Response self(Request request) {
     MemberStatus self = self();
     Map<String, Object> config = new LinkedHashMap<>();
@@ -94,7 +90,7 @@ final class AgentApi {
     json.put("Addr", host(member.addr()));
     json.put("Port", port(member.addr()));
     json.put("Tags", Map.of("role", SERVICE, "dc", LockQueries.DATACENTER, "id", id(member)));
-    json.put("Status", member.state().equals("left") ? 3 : passes(member) ? 1 : 4);
+    json.put("Status", member.state().equals("left") ? 3 : member.up() ? 1 : 4);
     for (String protocol : List.of("Protocol", "Delegate")) {
       json.put(protocol + "Min", 2);
       json.put(protocol + "Max", 5);
@@ -149,7 +145,7 @@ final class AgentApi {
         () ->
             members().stream()
                 .filter(member -> member.name().equalsIgnoreCase(name))
-                .map(member -> ConsulJson.healthCheck(member.name(), passes(member)))
+                .map(member -> ConsulJson.healthCheck(member.name(), member.up()))
                 .toList());
   }
 
@@ -159,7 +155,7 @@ final class AgentApi {
         request,
         () ->
             members().stream()
-                .map(member -> ConsulJson.healthCheck(member.name(), passes(member)))
+                .map(member -> ConsulJson.healthCheck(member.name(), member.up()))
                 .filter(check -> wanted.equals("any") || wanted.equals(check.get("Status")))
                 .toList());
   }
@@ -197,7 +193,7 @@ final class AgentApi {
         request,
         () ->
             offering(request).stream()
-                .filter(member -> !passing || passes(member))
+                .filter(member -> !passing || member.up())
                 .map(
                     member ->
                         Map.of(
@@ -216,7 +212,7 @@ final class AgentApi {
                                 "Port",
                                 port(member.httpAddress())),
                             "Checks",
-                            List.of(ConsulJson.healthCheck(member.name(), passes(member)))))
+                            List.of(ConsulJson.healthCheck(member.name(), member.up()))))
                 .toList());
   }
 

@@ -14,10 +14,10 @@ import java.util.function.Supplier;
 /**
  * Metrics of Prometheus pairs under the names of Cortex and Mimir, without their prefix. They
  * follow from the stored elections, so all nodes agree about changes. <b>Bounds:</b> series for the
- * first {@link #MOST} clusters.
+ * first {@link #MAX} clusters.
  */
 final class HaMetrics implements MultiCollector {
-  private static final int MOST = 10_000;
+  private static final int MAX = 10_000;
 
   private final Supplier<Optional<HaStatus>> pairs;
 
@@ -48,7 +48,7 @@ final class HaMetrics implements MultiCollector {
         GaugeSnapshot.builder()
             .name("ha_tracker_last_election_timestamp_seconds")
             .help("When the replica was elected, in Unix seconds.");
-    for (ClusterStatus cluster : status.clusters().stream().limit(MOST).toList()) {
+    for (ClusterStatus cluster : status.clusters().stream().limit(MAX).toList()) {
       Labels labels = Labels.of("user", cluster.id().tenant(), "cluster", cluster.id().cluster());
       changes.dataPoint(count((double) cluster.changes(), labels));
       duplicates.dataPoint(count((double) cluster.duplicates(), labels));

@@ -60,7 +60,7 @@ import org.jspecify.annotations.Nullable;
 final class Receiver {
   private static final int CONNECTIONS = 64;
   private static final int WAITING = 1_000;
-  private static final int LONGEST_RESPONSE = 256 << 10;
+  private static final int MAX_RESPONSE = 256 << 10;
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
   /** Headers that belong to a connection, or to the length of a body. */
@@ -129,7 +129,7 @@ final class Receiver {
                 channel
                     .pipeline()
                     .addLast(new HttpClientCodec())
-                    .addLast(new HttpObjectAggregator(LONGEST_RESPONSE))
+                    .addLast(new HttpObjectAggregator(MAX_RESPONSE))
                     .addLast(new Exchanges());
               }
             },

@@ -199,7 +199,7 @@ final class RemoteWriteProxy implements HttpHandler {
     if (!ClusterId.isTenant(tenant)) {
       throw HttpProblem.badRequest(
           "%s must have 1 to %d characters, and no slash."
-              .formatted(settings.tenantHeader(), ClusterId.LONGEST_TENANT));
+              .formatted(settings.tenantHeader(), ClusterId.MAX_TENANT));
     }
     return request
         .reader()
@@ -322,7 +322,7 @@ final class RemoteWriteProxy implements HttpHandler {
     return ClusterId.isName(source.cluster()) && ClusterId.isName(source.replica())
         ? ""
         : "The labels \"%s\" and \"%s\" can have up to %d characters."
-            .formatted(labels.cluster(), labels.replica(), ClusterId.LONGEST_NAME);
+            .formatted(labels.cluster(), labels.replica(), ClusterId.MAX_NAME);
   }
 
   private String tooManyClusters(Source source) {

@@ -16,13 +16,13 @@ import java.util.function.Predicate;
  * unknown here survive.
  *
  * <p><b>Bounds:</b> {@link #MEMORY} times the size of the request, whatever it contains, and {@link
- * #MOST_SOURCES} replicas.
+ * #MAX_SOURCES} replicas.
  */
 abstract class WriteRequest {
   /** The memory for a request and a copy of it, as a multiple of its size. */
   static final int MEMORY = 6;
 
-  private static final int MOST_SOURCES = 1_000;
+  private static final int MAX_SOURCES = 1_000;
   private static final int SMALL_TABLE = 256 << 10;
 
   // Columns of a series: its bytes, its source, the bytes left out of it, and the list around them.
@@ -186,8 +186,8 @@ abstract class WriteRequest {
     Source source = new Source(text(clusterFrom, clusterTo), text(replicaFrom, replicaTo));
     Integer known = indexes.get(source);
     if (known == null) {
-      if (sources.size() == MOST_SOURCES) {
-        throw new MalformedValueException("more than " + MOST_SOURCES + " replicas in a request");
+      if (sources.size() == MAX_SOURCES) {
+        throw new MalformedValueException("more than " + MAX_SOURCES + " replicas in a request");
       }
       known = sources.size();
       indexes.put(source, known);

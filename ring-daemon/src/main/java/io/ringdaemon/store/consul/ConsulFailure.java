@@ -69,14 +69,14 @@ final class ConsulFailure {
     if (status == 400 && message.contains("HTTPS server")) {
       return "set consul.tls_enabled";
     }
-    return message.contains("No cluster leader") ? "look after Consul's servers" : "";
+    return message.contains("No cluster leader") ? "check Consul's servers" : "";
   }
 
   /** The answer isn't Consul's. */
   static StoreException notConsul(String what) {
     return new StoreException(
         Reason.UNREACHABLE,
-        "what answers there does not speak as Consul does ("
+        "the response isn't from Consul ("
             + StoreException.firstLine(what)
             + "): check consul.host, and what stands in between");
   }

@@ -51,12 +51,14 @@ final class EtcdFailure {
   private static StoreException refused(EtcdConfig config, String message, Throwable why) {
     String fix =
         config.username().isEmpty()
-            ? "it wants credentials: set etcd.username and etcd.password"
+            ? "it requires a user name and password: set etcd.username and etcd.password"
             : "it refuses " + user(config) + ": check etcd.username and etcd.password";
     return new StoreException(Reason.REFUSED, fix + " (" + message + ")", why);
   }
 
   private static String user(EtcdConfig config) {
-    return config.username().isEmpty() ? "who has no name" : "user \"" + config.username() + "\"";
+    return config.username().isEmpty()
+        ? "a client without a user name"
+        : "user \"" + config.username() + "\"";
   }
 }

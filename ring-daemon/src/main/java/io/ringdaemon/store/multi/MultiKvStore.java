@@ -82,7 +82,7 @@ public final class MultiKvStore implements KvStore {
     this.failures =
         metrics.counter(
             "ring_daemon_multi_mirror_failures_total",
-            "Changes the secondary store did not take; the next comparison makes them good");
+            "Changes the secondary store refused; they are retried at the next comparison");
     PeriodicTask.start(world, COMPARE, 0.2, this::compare);
   }
 

@@ -39,7 +39,7 @@ class ConfigCheckTest {
         "rings.a.checks=[{exec: [no-such-check]}] | rings.a.checks.0: no-such-check: no such"
             + " command, or it may not be run: give its whole path",
         "server.http_listen_address=0.0.0.0     | server.http_listen_address: 0.0.0.0 is beyond"
-            + " loopback, and without credentials anybody there could change rings: name who may in"
+            + " loopback, and without credentials anybody there could change rings: list accounts in"
             + " server.auth_file (docs/security.md), bind to 127.0.0.1, or accept that with"
             + " server.allow_insecure: true",
         "memberlist.bind_addr=10.0.0.9          | memberlist.bind_addr: 10.0.0.9 is beyond"

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("fuzz")
 class FileFuzzTest {
-  private static final int LONGEST = 1 << 20;
+  private static final int MAX = 1 << 20;
   private static final List<String> WORDS =
       List.of(
           "",
@@ -112,7 +112,7 @@ class FileFuzzTest {
       byte[] next = Arrays.copyOf(input, from + middle.length + input.length - to);
       System.arraycopy(middle, 0, next, from, middle.length);
       System.arraycopy(input, to, next, from + middle.length, input.length - to);
-      input = next.length > LONGEST ? Arrays.copyOf(next, LONGEST) : next;
+      input = next.length > MAX ? Arrays.copyOf(next, MAX) : next;
     }
     return input;
   }

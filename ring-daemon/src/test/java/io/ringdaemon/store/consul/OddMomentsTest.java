@@ -126,7 +126,7 @@ class OddMomentsTest {
     start(UNLIMITED, asked -> ring("a", 7));
     RealClient.until("it is seen", () -> sees("a"));
     consul.answering = asked -> says(500, "No cluster leader");
-    untilTrouble("look after Consul's servers");
+    untilTrouble("check Consul's servers");
     int before = consul.asked.size();
     long began = System.nanoTime();
     RealClient.until("it goes on asking", () -> consul.asked.size() >= before + 5);
@@ -150,10 +150,10 @@ class OddMomentsTest {
   @Test
   void whatDoesNotSpeakAsConsulDoesIsSaid() throws Exception {
     start(UNLIMITED, asked -> says(200, "<html>welcome</html>"));
-    untilTrouble("does not speak as Consul does (no X-Consul-Index)");
+    untilTrouble("isn't from Consul (no X-Consul-Index)");
     consul.answering =
         asked -> Optional.of(new Reply(200, Optional.of("3"), "<html>welcome</html>"));
-    untilTrouble("does not speak as Consul does (no JSON)");
+    untilTrouble("isn't from Consul (no JSON)");
     consul.answering = asked -> Optional.of(new Reply(200, Optional.of("3"), "x".repeat(17 << 20)));
     untilTrouble("an answer of more than 16777216 bytes");
   }

@@ -14,14 +14,14 @@ final class AnswerLimit {
   /** Less than the send queue of a peer; a ring of 1,000 × 512 tokens fits. */
   static final long BYTES_PER_SECOND = 3 << 20;
 
-  private static final int MOST_PEERS = 10_000;
+  private static final int MAX_PEERS = 10_000;
 
   private static final class Window {
     private long start;
     private long bytes;
   }
 
-  private final Map<NodeLife, Window> peers = BoundedMap.lru(MOST_PEERS);
+  private final Map<NodeLife, Window> peers = BoundedMap.lru(MAX_PEERS);
   private final LongAdder withheld = new LongAdder();
 
   /** Whether an answer of this size may be sent now. Counts refusals. */

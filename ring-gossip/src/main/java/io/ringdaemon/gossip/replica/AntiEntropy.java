@@ -40,13 +40,13 @@ import java.util.stream.IntStream;
  * duplicated or late: the next comparison finds what still differs.
  *
  * <p>Pure; confined to its replica. <b>Bounds:</b> {@link AnswerLimit}; data about at most {@link
- * #MOST_PEERS} peers.
+ * #MAX_PEERS} peers.
  */
 final class AntiEntropy {
   private static final int MAX_PUSHED = 4;
   private static final int STAMPS_PER_MESSAGE = 1_000;
-  private static final int MOST_STAMPS = 10_000;
-  private static final int MOST_PEERS = 1_000;
+  private static final int MAX_STAMPS = 10_000;
+  private static final int MAX_PEERS = 1_000;
 
   private final Slots slots;
   private final List<String> codecs;
@@ -55,8 +55,8 @@ final class AntiEntropy {
   private final RecentChanges recentChanges;
   private final Supplier<GoneProcesses> gone;
   private final Exchanges exchanges = new Exchanges();
-  private final Map<NodeLife, Long> goneKnown = BoundedMap.lru(MOST_PEERS);
-  private final Map<NodeLife, Duration> roundTrips = BoundedMap.lru(MOST_PEERS);
+  private final Map<NodeLife, Long> goneKnown = BoundedMap.lru(MAX_PEERS);
+  private final Map<NodeLife, Duration> roundTrips = BoundedMap.lru(MAX_PEERS);
 
   AntiEntropy(
       Slots slots,
@@ -332,7 +332,7 @@ final class AntiEntropy {
         false,
         theirs.piece(),
         theirs.messages(),
-        newerHere.size() > MOST_STAMPS ? newerHere.subList(0, MOST_STAMPS) : newerHere);
+        newerHere.size() > MAX_STAMPS ? newerHere.subList(0, MAX_STAMPS) : newerHere);
   }
 
   /** Requests entries from a peer, unless they were just requested from another one. */

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  * are never compared. The whole cluster sends about one beacon per {@link #PERIOD}: a node that has
  * seen one recently sends none.
  *
- * <p>Pure; confined to its replica. <b>Bounds:</b> one beacon for each of {@link #MOST} nodes.
+ * <p>Pure; confined to its replica. <b>Bounds:</b> one beacon for each of {@link #MAX} nodes.
  */
 final class Beacons {
   static final Duration PERIOD = Duration.ofSeconds(10);
@@ -21,12 +21,12 @@ final class Beacons {
   /** The key of beacons in the broadcast queue; values never have it. */
   static final String KEY = "";
 
-  private static final int MOST = 1_000;
+  private static final int MAX = 1_000;
   private static final long OLDEST_MICROS = TimeUnit.MINUTES.toMicros(10);
 
   private record Received(Beacon beacon, long arrivedAt) {}
 
-  private final Map<String, Received> newest = BoundedMap.lru(MOST);
+  private final Map<String, Received> newest = BoundedMap.lru(MAX);
   private boolean seen;
   private long lastSeen;
   private long sequence;

@@ -18,14 +18,13 @@ import java.util.concurrent.atomic.LongAdder;
  * change resets its send count. An entry is not sent to a peer that already has it. Pure; confined
  * to its replica.
  *
- * <p><b>Time:</b> adding and picking take constant time. <b>Bounds:</b> {@link #MOST}; if it is
+ * <p><b>Time:</b> adding and picking take constant time. <b>Bounds:</b> {@link #MAX}; if it is
  * full, entries that were sent most often are dropped and counted; anti-entropy repairs this.
  */
 final class BroadcastQueue {
-  static final int MOST = 10_000;
+  static final int MAX = 10_000;
   private static final int RANKS = 32; // above any retransmit limit
-  private static final int MOST_HOLDERS =
-      2 * RANKS; // per entry; further peers may receive it twice
+  private static final int MAX_HOLDERS = 2 * RANKS; // per entry; further peers may receive it twice
 
   /** An entry under a key. */
   record Name(String key, String id) {}
@@ -79,7 +78,7 @@ final class BroadcastQueue {
   private void add(Name name, boolean local) {
     Item known = items.get(name);
     if (known == null) {
-      if (items.size() >= MOST && !makeRoom(local)) {
+      if (items.size() >= MAX && !makeRoom(local)) {
         dropped.increment();
         return;
       }
@@ -118,7 +117,7 @@ final class BroadcastQueue {
   void addHolder(String key, Collection<String> ids, NodeLife peer) {
     for (String id : ids) {
       Item known = items.get(new Name(key, id));
-      if (known != null && known.holders.size() < MOST_HOLDERS) {
+      if (known != null && known.holders.size() < MAX_HOLDERS) {
         known.holders.add(peer);
       }
     }

@@ -11,13 +11,13 @@ import java.util.concurrent.atomic.LongAdder;
  * Decides which entries from peers are kept. Known entries are updated even if there is no room for
  * new ones. Changes made on this node are always kept.
  *
- * <p><b>Bounds:</b> {@link #MOST_INSTANCES} instances and {@link #MOST_TOMBSTONES} tombstones a
- * key; a memory limit for all keys together, which updates of known entries may exceed by half.
- * Refused entries are counted.
+ * <p><b>Bounds:</b> {@link #MAX_INSTANCES} instances and {@link #MAX_TOMBSTONES} tombstones a key;
+ * a memory limit for all keys together, which updates of known entries may exceed by half. Refused
+ * entries are counted.
  */
 final class Capacity {
-  static final int MOST_INSTANCES = 20_000;
-  static final int MOST_TOMBSTONES = 10_000;
+  static final int MAX_INSTANCES = 20_000;
+  static final int MAX_TOMBSTONES = 10_000;
 
   private final long mostBytes;
   private final LongAdder refused = new LongAdder();
@@ -29,7 +29,7 @@ final class Capacity {
   /** The part of {@code arriving} that there is room for; {@code used} bytes are taken already. */
   <V extends Mergeable<V>> V admitted(Slot<V> slot, V arriving, long used) {
     if (used <= mostBytes
-        && slot.value().content().size() + arriving.content().size() <= MOST_TOMBSTONES) {
+        && slot.value().content().size() + arriving.content().size() <= MAX_TOMBSTONES) {
       return arriving;
     }
     Set<String> held = new HashSet<>(slot.value().only(arriving.content()).content());
@@ -45,7 +45,7 @@ final class Capacity {
           continue;
         }
         boolean tombstone = arriving.only(List.of(id)).tombstones() > 0;
-        if (tombstone ? tombstones < MOST_TOMBSTONES : instances < MOST_INSTANCES) {
+        if (tombstone ? tombstones < MAX_TOMBSTONES : instances < MAX_INSTANCES) {
           kept.add(id);
           tombstones += tombstone ? 1 : 0;
           instances += tombstone ? 0 : 1;

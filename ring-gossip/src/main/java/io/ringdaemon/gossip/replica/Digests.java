@@ -10,7 +10,7 @@ import java.util.List;
  */
 final class Digests {
   private static final int ENTRIES_PER_BUCKET = 8;
-  static final int MOST_BITS = 10;
+  static final int MAX_BITS = 10;
 
   private Digests() {}
 
@@ -37,7 +37,7 @@ final class Digests {
   /** The number of buckets for this many entries, as a power of two. */
   static int bits(int entries) {
     int buckets = Math.max(1, entries / ENTRIES_PER_BUCKET);
-    return Math.min(MOST_BITS, 32 - Integer.numberOfLeadingZeros(buckets - 1));
+    return Math.min(MAX_BITS, 32 - Integer.numberOfLeadingZeros(buckets - 1));
   }
 
   /** Which of 2^bits buckets an id is in: the upper bits of its mixed Java hash. */

@@ -13,11 +13,11 @@ import java.util.stream.IntStream;
 
 /**
  * State exchanges that this replica started. Measures round trips, and finds out when the first
- * exchange is complete. Confined to its replica. <b>Bounds:</b> {@link #MOST} exchanges; the oldest
+ * exchange is complete. Confined to its replica. <b>Bounds:</b> {@link #MAX} exchanges; the oldest
  * are dropped.
  */
 final class Exchanges {
-  private static final int MOST = 64;
+  private static final int MAX = 64;
 
   /** The number of messages about a key is unknown until the first one arrives. */
   private static final Set<Integer> UNKNOWN = Set.of(-1);
@@ -39,7 +39,7 @@ final class Exchanges {
     }
   }
 
-  private final Map<Long, Exchange> open = BoundedMap.fifo(MOST);
+  private final Map<Long, Exchange> open = BoundedMap.fifo(MAX);
   private long last;
   private boolean contacted;
 

@@ -107,15 +107,15 @@ public sealed interface Message {
   /** A message of another component, sent from node to node. Replicas ignore it. */
   @SuppressWarnings("ArrayRecordComponent")
   record Direct(String topic, byte[] body) implements Message {
-    public static final int LONGEST_TOPIC = 64;
-    public static final int LARGEST_BODY = 768 << 10;
+    public static final int MAX_TOPIC = 64;
+    public static final int MAX_BODY = 768 << 10;
 
     /** Refuses topics and bodies that peers would not accept. */
     public Direct {
-      if (topic.isEmpty() || topic.length() > LONGEST_TOPIC || body.length > LARGEST_BODY) {
+      if (topic.isEmpty() || topic.length() > MAX_TOPIC || body.length > MAX_BODY) {
         throw new IllegalArgumentException(
             "a direct message has a topic of 1 to %d characters and at most %d bytes, not %d and %d"
-                .formatted(LONGEST_TOPIC, LARGEST_BODY, topic.length(), body.length));
+                .formatted(MAX_TOPIC, MAX_BODY, topic.length(), body.length));
       }
     }
 

@@ -13,13 +13,13 @@ import java.util.TreeMap;
 /**
  * The entries that changed last on this node. If two replicas differ, it is mostly because one of
  * these hasn't reached the other yet, so they are compared first. Confined to its replica.
- * <b>Bounds:</b> {@link #MOST}.
+ * <b>Bounds:</b> {@link #MAX}.
  */
 final class RecentChanges {
-  private static final int MOST = 16;
+  private static final int MAX = 16;
   private static final Duration MAX_AGE = Duration.ofSeconds(10);
 
-  private final Map<Name, Instant> changed = BoundedMap.fifo(MOST);
+  private final Map<Name, Instant> changed = BoundedMap.fifo(MAX);
 
   void add(String key, Collection<String> ids, Instant now) {
     for (String id : ids) {

@@ -35,8 +35,8 @@ import java.util.function.Supplier;
  * <p><b>Guarantees:</b> replicas that exchange messages reach equal values, even if messages are
  * reordered, lost, duplicated or delayed. <b>Not guaranteed:</b> when.
  *
- * <p><b>Threading:</b> confined to the loop. <b>Bounds:</b> {@link Slots#MOST} keys, a broadcast
- * queue of {@link BroadcastQueue#MOST}, tombstones by age and number, answers by {@link
+ * <p><b>Threading:</b> confined to the loop. <b>Bounds:</b> {@link Slots#MAX} keys, a broadcast
+ * queue of {@link BroadcastQueue#MAX}, tombstones by age and number, answers by {@link
  * AnswerLimit}. Everything dropped is counted.
  */
 public final class Replica {

@@ -10,10 +10,10 @@ import java.util.concurrent.TimeUnit;
 /**
  * Entries that this node has just requested from a peer. Several peers offer the same new entry at
  * almost the same time, and only one has to send it. Confined to its replica. <b>Bounds:</b> {@link
- * #MOST}; the oldest are dropped first.
+ * #MAX}; the oldest are dropped first.
  */
 final class RequestedEntries {
-  private static final int MOST = 20_000;
+  private static final int MAX = 20_000;
   private static final long TIMEOUT = TimeUnit.MILLISECONDS.toNanos(800);
 
   private final LinkedHashMap<Name, Long> requestedAt = new LinkedHashMap<>();
@@ -30,7 +30,7 @@ final class RequestedEntries {
         due.add(id);
       }
     }
-    while (requestedAt.size() > MOST) {
+    while (requestedAt.size() > MAX) {
       requestedAt.remove(requestedAt.keySet().iterator().next());
     }
     return due;

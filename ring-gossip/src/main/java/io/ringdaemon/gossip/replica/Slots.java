@@ -22,11 +22,11 @@ import java.util.concurrent.atomic.LongAdder;
  * generation are merged. So a deleted key stays deleted even if a peer missed the deletion, and can
  * be written again. Confined to its replica.
  *
- * <p><b>Bounds:</b> {@link #MOST} keys and those that this node uses; further keys are refused and
+ * <p><b>Bounds:</b> {@link #MAX} keys and those that this node uses; further keys are refused and
  * counted; entries by {@link Capacity}; tombstones by age and number.
  */
 final class Slots {
-  static final int MOST = 1_000;
+  static final int MAX = 1_000;
 
   /** A reserved entry id that stands for the generation of the key. */
   static final String GENERATION = "";
@@ -84,7 +84,7 @@ final class Slots {
 
   /** Whether this key may be added. Those that this node uses always may. */
   boolean hasRoom(String key) {
-    return slots.size() < MOST || codecs.containsKey(key);
+    return slots.size() < MAX || codecs.containsKey(key);
   }
 
   Collection<Slot<?>> all() {

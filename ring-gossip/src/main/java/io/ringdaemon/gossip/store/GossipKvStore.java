@@ -73,7 +73,7 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
   private static final Duration DRAIN_TIMEOUT = Duration.ofMillis(500);
   private static final Duration NEW_PEERS_DELAY = Duration.ofMillis(350);
   private static final int NEW_PEERS_PER_SECOND = 3;
-  private static final int MOST_TOMBSTONES = 10_000;
+  private static final int MAX_TOMBSTONES = 10_000;
 
   /** Watchers that take longer than this get at most a fifth of the loop's time. */
   private static final long SLOW_WATCHER = Duration.ofMillis(2).toNanos();
@@ -146,7 +146,7 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
     this.liveness = new MeshLiveness(world, mesh, clocks);
     this.replica =
         new Replica(
-            new Replica.Retention(config.tombstoneRetention(), MOST_TOMBSTONES),
+            new Replica.Retention(config.tombstoneRetention(), MAX_TOMBSTONES),
             codecs.stream().<String>map(Codec::id).toList(),
             liveness::gone);
     this.routing = new Routing(world, mesh, config.gossipNodes(), config.zoneRouting());

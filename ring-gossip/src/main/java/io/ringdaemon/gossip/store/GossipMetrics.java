@@ -30,11 +30,11 @@ final class GossipMetrics {
         "ring_daemon_gossip_queued_broadcasts", "Changes waiting to be passed on", replica::queued);
     metrics.gauge(
         "ring_daemon_gossip_dropped_broadcasts",
-        "Changes dropped for want of room; anti-entropy repairs them",
+        "Changes dropped because the queue was full; anti-entropy repairs them",
         replica::droppedBroadcasts);
     metrics.gauge(
         "ring_daemon_gossip_withheld_answers",
-        "Answers not given because the peer had its share of that second; it asks again",
+        "Answers not given because the peer exceeded its rate limit; it asks again",
         replica::withheldAnswers);
     metrics.gauge(
         "ring_daemon_gossip_forgotten_tombstones",

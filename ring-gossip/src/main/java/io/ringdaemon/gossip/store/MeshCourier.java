@@ -53,7 +53,7 @@ final class MeshCourier implements Courier {
   @Override
   public void send(NodeLife to, String topic, byte[] message) {
     assert world.loop().inside() : "outside the loop";
-    if (message.length > Direct.LARGEST_BODY) {
+    if (message.length > Direct.MAX_BODY) {
       tooLarge.increment();
       return;
     }

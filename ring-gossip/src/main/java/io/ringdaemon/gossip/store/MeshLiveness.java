@@ -24,11 +24,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Whether nodes are alive, according to the mesh. For processes that this node never saw, it uses
  * reports from peers, so that a new node learns which nodes are dead. If two processes have the
- * same node name, the earlier one is dead. Confined to the loop. <b>Bounds:</b> {@link #MOST}
+ * same node name, the earlier one is dead. Confined to the loop. <b>Bounds:</b> {@link #MAX}
  * reported processes; the oldest are dropped.
  */
 final class MeshLiveness implements Liveness {
-  private static final int MOST = 1_000;
+  private static final int MAX = 1_000;
 
   /** Peers that were lost earlier than this don't come back. */
   private static final Duration LATELY = Duration.ofDays(1);
@@ -177,7 +177,7 @@ final class MeshLiveness implements Liveness {
         gone = null;
       }
     }
-    while (reported.size() > MOST) {
+    while (reported.size() > MAX) {
       reported.remove(reported.keySet().iterator().next());
     }
     return changed;
@@ -214,7 +214,7 @@ final class MeshLiveness implements Liveness {
     List<Gone> found = new ArrayList<>();
     reports.forEach(
         (id, report) -> {
-          if (found.size() < MOST && !replaced(id)) {
+          if (found.size() < MAX && !replaced(id)) {
             found.add(
                 new Gone(
                     id.name(),

@@ -12,12 +12,12 @@ import java.util.List;
 /**
  * The last messages sent and received, for the admin pages.
  *
- * <p><b>Threading:</b> any thread. <b>Bounds:</b> {@link #MOST} messages and {@link #MOST_BYTES} on
+ * <p><b>Threading:</b> any thread. <b>Bounds:</b> {@link #MAX} messages and {@link #MAX_BYTES} on
  * the wire, in each direction.
  */
 public final class MessageHistory {
-  private static final int MOST = 100;
-  private static final int MOST_BYTES = 128 << 10;
+  private static final int MAX = 100;
+  private static final int MAX_BYTES = 128 << 10;
 
   /**
    * A message sent or received.
@@ -42,7 +42,7 @@ public final class MessageHistory {
     private void add(Entry entry) {
       messages.addLast(entry);
       bytes += entry.bytes();
-      while (messages.size() > MOST || (bytes > MOST_BYTES && messages.size() > 1)) {
+      while (messages.size() > MAX || (bytes > MAX_BYTES && messages.size() > 1)) {
         bytes -= messages.removeFirst().bytes();
       }
     }

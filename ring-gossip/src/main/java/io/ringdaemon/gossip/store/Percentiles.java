@@ -11,15 +11,13 @@ import org.HdrHistogram.SynchronizedHistogram;
  * <p><b>Threading:</b> any thread.
  */
 public final class Percentiles {
-  private static final long LONGEST = TimeUnit.HOURS.toNanos(1);
+  private static final long MAX = TimeUnit.HOURS.toNanos(1);
 
-  private final SynchronizedHistogram durations = new SynchronizedHistogram(LONGEST, 2);
+  private final SynchronizedHistogram durations = new SynchronizedHistogram(MAX, 2);
 
-  /**
-   * Notes one duration; what is negative counts as zero, what is longer than an hour as an hour.
-   */
+  /** Records a duration. Negative ones count as zero, those over an hour as an hour. */
   public void record(long nanos) {
-    durations.recordValue(Math.max(0, Math.min(LONGEST, nanos)));
+    durations.recordValue(Math.max(0, Math.min(MAX, nanos)));
   }
 
   /** Everything recorded since the start. */

@@ -15,10 +15,10 @@ import java.util.Map;
  * removal only for minutes, so one that didn't answer for longer still has the entry, and the
  * others accept it again. What others removed is left to them.
  *
- * <p>Confined to the loop. <b>Bounds:</b> {@link #MOST} removals; the oldest are dropped.
+ * <p>Confined to the loop. <b>Bounds:</b> {@link #MAX} removals; the oldest are dropped.
  */
 final class RepeatedRemovals {
-  private static final int MOST = 10_000;
+  private static final int MAX = 10_000;
 
   /** Other programs remember a removal for at least this long. */
   private static final Duration REMEMBERED = Duration.ofMinutes(2);
@@ -29,7 +29,7 @@ final class RepeatedRemovals {
   private record Name(String key, String id) {}
 
   /** The timestamps of the removed entries. */
-  private final Map<Name, Long> removed = BoundedMap.fifo(MOST);
+  private final Map<Name, Long> removed = BoundedMap.fifo(MAX);
 
   /** Notes which entries a local change removed, and returns their ids. */
   <V extends Mergeable<V>> List<String> onLocalChange(Key<V> key, V before, V after) {

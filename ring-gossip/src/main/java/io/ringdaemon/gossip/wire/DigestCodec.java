@@ -19,11 +19,11 @@ import java.util.function.Predicate;
 
 /** The messages of anti-entropy to protobuf and back. Stateless; any thread. */
 final class DigestCodec {
-  private static final int MOST_BITS = 10;
-  private static final int MOST_MESSAGES = 1 << MOST_BITS;
-  private static final int MOST_CODECS = 100;
-  private static final int MOST_RECENT = 100;
-  private static final long LONGEST_AGO = TimeUnit.DAYS.toMillis(3_650);
+  private static final int MAX_BITS = 10;
+  private static final int MAX_MESSAGES = 1 << MAX_BITS;
+  private static final int MAX_CODECS = 100;
+  private static final int MAX_RECENT = 100;
+  private static final long MAX_AGO = TimeUnit.DAYS.toMillis(3_650);
 
   private DigestCodec() {}
 
@@ -65,8 +65,8 @@ final class DigestCodec {
             .filter(sum -> known.test(sum.getCodec()))
             .map(DigestCodec::sum)
             .toList(),
-        limited(proto.getCodecsList(), MOST_CODECS),
-        limited(proto.getRecentList(), MOST_RECENT).stream()
+        limited(proto.getCodecsList(), MAX_CODECS),
+        limited(proto.getRecentList(), MAX_RECENT).stream()
             .filter(stamps -> known.test(stamps.getCodec()))
             .map(DigestCodec::decode)
             .toList(),
@@ -89,7 +89,7 @@ final class DigestCodec {
         name(proto.getName()),
         proto.getLife(),
         proto.getLeft(),
-        Math.max(0, Math.min(LONGEST_AGO, proto.getAgoMillis())));
+        Math.max(0, Math.min(MAX_AGO, proto.getAgoMillis())));
   }
 
   static io.ringdaemon.proto.Buckets encode(Buckets buckets) {
@@ -104,7 +104,7 @@ final class DigestCodec {
 
   static Buckets decode(io.ringdaemon.proto.Buckets proto) {
     int count = proto.getHashesCount();
-    if (Integer.bitCount(count) != 1 || count > 1 << MOST_BITS) {
+    if (Integer.bitCount(count) != 1 || count > 1 << MAX_BITS) {
       throw new MalformedValueException("%d buckets".formatted(count));
     }
     return new Buckets(
@@ -130,13 +130,13 @@ final class DigestCodec {
   }
 
   static Stamps decode(io.ringdaemon.proto.Stamps proto) {
-    List<Integer> covered = limited(proto.getCoveredList(), 1 << MOST_BITS);
+    List<Integer> covered = limited(proto.getCoveredList(), 1 << MAX_BITS);
     int bits = proto.getBits();
     if (bits < 0
-        || bits > MOST_BITS
+        || bits > MAX_BITS
         || covered.stream().anyMatch(bucket -> bucket < 0 || bucket >= 1 << bits)
         || proto.getMessages() < 1
-        || proto.getMessages() > MOST_MESSAGES
+        || proto.getMessages() > MAX_MESSAGES
         || proto.getPiece() < 0
         || proto.getPiece() >= proto.getMessages()) {
       throw new MalformedValueException(

@@ -35,7 +35,7 @@ import java.util.stream.Collectors;
  */
 public final class DskitCodec {
   private static final Set<String> KNOWN = Set.of("ringDesc", "partitionRingDesc");
-  private static final int MOST_OPENED = 2 * StateLimit.BYTES;
+  private static final int MAX_OPENED = 2 * StateLimit.BYTES;
   private static final int LENGTH = 4;
 
   private final List<Codec<?>> codecs;
@@ -99,7 +99,7 @@ public final class DskitCodec {
   /** Reads a change. Empty if it is of a kind that this node doesn't know. */
   public Updates decode(byte[] message) {
     return new Updates(
-        update(message, new AtomicInteger(MOST_OPENED))
+        update(message, new AtomicInteger(MAX_OPENED))
             .<List<Update<?>>>map(List::of)
             .orElse(List.of()));
   }
@@ -108,7 +108,7 @@ public final class DskitCodec {
   public Updates decodeState(byte[] state, Consumer<MalformedValueException> unreadable) {
     List<Update<?>> updates = new ArrayList<>();
     ByteBuffer in = ByteBuffer.wrap(state);
-    AtomicInteger left = new AtomicInteger(MOST_OPENED);
+    AtomicInteger left = new AtomicInteger(MAX_OPENED);
     while (in.remaining() >= LENGTH) {
       int length = in.getInt();
       if (length < 0 || length > in.remaining()) {

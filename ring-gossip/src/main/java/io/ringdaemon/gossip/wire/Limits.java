@@ -6,13 +6,13 @@ import java.util.List;
 
 /** What a message may hold at most (docs/formats.md). */
 final class Limits {
-  private static final int MOST = 10_000;
-  private static final int LONGEST_NAME = 1_024;
+  private static final int MAX = 10_000;
+  private static final int MAX_NAME = 1_024;
 
   private Limits() {}
 
   static <T> List<T> limited(List<T> some) {
-    return limited(some, MOST);
+    return limited(some, MAX);
   }
 
   static <T> List<T> limited(List<T> some, int most) {
@@ -24,7 +24,7 @@ final class Limits {
   }
 
   static String name(String name) {
-    if (name.isEmpty() || name.length() > LONGEST_NAME) {
+    if (name.isEmpty() || name.length() > MAX_NAME) {
       throw new MalformedValueException("a name of %d characters".formatted(name.length()));
     }
     return name;

@@ -41,13 +41,13 @@ import java.util.stream.Collectors;
  * kinds. Stateless; any thread.
  */
 public final class MessageCodec {
-  private static final int MOST_BEACONS = 1_000;
+  private static final int MAX_BEACONS = 1_000;
 
   /**
-   * Bytes to which all Snappy blocks of a message may open. Messages of our own carry about 40 KB
-   * of entries, and single ones that are larger hardly compress: most of them is tokens.
+   * Limit for a message's decompressed size. Messages of our own carry about 40 KB of entries, and
+   * single ones that are larger hardly compress: most of them is tokens.
    */
-  private static final int MOST_OPENED = 2 << 20;
+  private static final int MAX_OPENED = 2 << 20;
 
   /** The year 2106: what fits into 32 bits. */
   private static final long LATEST_CLOCK = (1L << 32) - 1;
@@ -61,7 +61,7 @@ public final class MessageCodec {
     this.codecs = codecs.stream().collect(Collectors.toMap(Codec::id, Function.identity()));
   }
 
-  /** {@code now} is this node's clock, right or wrong: so its peers learn what it shows. */
+  /** Each message carries this node's time, so that peers can measure its clock error. */
   public byte[] encode(Message message, Instant now) {
     GossipMessage.Builder proto = GossipMessage.newBuilder().setClock(now.getEpochSecond());
     if (message instanceof Updates updates) {
@@ -112,7 +112,7 @@ public final class MessageCodec {
       case UPDATES ->
           new Updates(
               updates(proto.getUpdates().getPairsList()),
-              limited(proto.getUpdates().getBeaconsList(), MOST_BEACONS).stream()
+              limited(proto.getUpdates().getBeaconsList(), MAX_BEACONS).stream()
                   .map(MessageCodec::beacon)
                   .toList());
       case ENTRY_REQUEST ->
@@ -165,7 +165,7 @@ public final class MessageCodec {
 
   private List<Update<?>> updates(List<KeyValuePair> pairs) {
     List<Update<?>> updates = new ArrayList<>();
-    int left = MOST_OPENED;
+    int left = MAX_OPENED;
     for (KeyValuePair pair : limited(pairs)) {
       Codec<?> codec = codecs.get(pair.getCodec());
       if (codec != null) {

@@ -70,14 +70,14 @@ class BroadcastQueueTest {
 
   @Test
   void aFullQueueDropsAndCountsTheEntrySentMostOften() {
-    for (int i = 0; i < BroadcastQueue.MOST; i++) {
+    for (int i = 0; i < BroadcastQueue.MAX; i++) {
       queue.add("k", List.of("i-" + i), i % 2 == 0);
     }
     queue.add("k", List.of("late relayed"), false);
     queue.add("k", List.of("late local"), true);
-    assertThat(queue.size()).isEqualTo(BroadcastQueue.MOST);
+    assertThat(queue.size()).isEqualTo(BroadcastQueue.MAX);
     assertThat(queue.dropped()).isEqualTo(2);
-    assertThat(next(1, 9, BroadcastQueue.MOST)).contains("i-0", "late local").doesNotContain("i-1");
+    assertThat(next(1, 9, BroadcastQueue.MAX)).contains("i-0", "late local").doesNotContain("i-1");
   }
 
   @Test

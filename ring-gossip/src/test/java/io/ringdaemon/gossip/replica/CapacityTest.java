@@ -43,8 +43,8 @@ class CapacityTest {
       receive(flood(from));
     }
     RingDesc full = replica.get(RING);
-    assertThat(full.instances()).hasSize(Capacity.MOST_INSTANCES);
-    assertThat(replica.refusedEntries()).isEqualTo(100_002 - Capacity.MOST_INSTANCES);
+    assertThat(full.instances()).hasSize(Capacity.MAX_INSTANCES);
+    assertThat(replica.refusedEntries()).isEqualTo(100_002 - Capacity.MAX_INSTANCES);
 
     receive(List.of(instance("peers", 9), instance("new", 9)));
     assertThat(replica.get(RING).instance("peers").orElseThrow().timestamp()).isEqualTo(stamp(9));
@@ -64,7 +64,7 @@ class CapacityTest {
               .map(entry -> InstanceDesc.tombstone(entry.id(), NOW.getEpochSecond()))
               .toList());
     }
-    assertThat(replica.get(RING).tombstones()).isEqualTo(Capacity.MOST_TOMBSTONES);
+    assertThat(replica.get(RING).tombstones()).isEqualTo(Capacity.MAX_TOMBSTONES);
     receive(List.of(InstanceDesc.tombstone("known", stamp(9))));
     assertThat(replica.get(RING).instances()).isEmpty();
   }

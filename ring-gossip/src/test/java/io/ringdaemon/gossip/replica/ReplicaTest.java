@@ -118,13 +118,13 @@ class ReplicaTest {
 
   @Test
   void keysAreLimitedAndRefusedOnesAreCounted() {
-    for (int i = 0; i < Slots.MOST + 10; i++) {
+    for (int i = 0; i < Slots.MAX + 10; i++) {
       Key<RingDesc> key = new Key<>("k" + i, RingCodec.INSTANCE);
       Message message =
           new Updates(List.of(new Update<>(key, RingDesc.of(List.of(entry("a", 1))))));
       replica.onMessage(PEER, message, AT);
     }
-    assertThat(replica.keyValues()).hasSize(Slots.MOST);
+    assertThat(replica.keyValues()).hasSize(Slots.MAX);
     assertThat(replica.refusedKeys()).isEqualTo(10);
     local(entry("b", 1));
     assertThat(replica.get(KEY).content()).as("keys in use are kept").containsExactly("b");

@@ -23,7 +23,7 @@ import java.util.concurrent.CompletionStage;
 /** One life's end of a {@link SimulatedMesh}: what it thinks of each other life, and when. */
 final class MeshEnd implements Mesh {
   /** As ScalecubeEngine: this many DEAD or LEFT are listed. */
-  private static final int MOST_GONE = 1_000;
+  private static final int MAX_GONE = 1_000;
 
   private static final class Seen {
     private final MeshEnd other;
@@ -233,7 +233,7 @@ final class MeshEnd implements Mesh {
   }
 
   private void limitTheGone() {
-    for (int tooMany = gone - MOST_GONE; tooMany > 0; tooMany--) {
+    for (int tooMany = gone - MAX_GONE; tooMany > 0; tooMany--) {
       seen.values().stream()
           .filter(it -> it.believed != null && !it.reachable() && !it.answers)
           .min(Comparator.comparing(it -> it.peer.since()))

@@ -113,7 +113,7 @@ class MeshCourierTest {
   void largeMessagesAreDroppedAndCountedAndSecondReceiversRefused() {
     a.execute(
         () -> {
-          storeOfA.courier().send(new NodeLife("b", 0), "t", new byte[Direct.LARGEST_BODY + 1]);
+          storeOfA.courier().send(new NodeLife("b", 0), "t", new byte[Direct.MAX_BODY + 1]);
           assertThat(counters.of("ring_daemon_gossip_direct_dropped_total,reason,too_large"))
               .isEqualTo(1);
           assertThatThrownBy(() -> storeOfA.courier().receive("t", (from, body) -> {}))

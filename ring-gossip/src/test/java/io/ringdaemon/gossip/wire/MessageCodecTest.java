@@ -91,7 +91,7 @@ class MessageCodecTest {
     Message.Direct back = (Message.Direct) codec.decode(bytes);
     assertThat(back.topic()).isEqualTo("forget");
     assertThat(back.body()).containsExactly(1, 2, 3);
-    byte[] large = new byte[Message.Direct.LARGEST_BODY + 1];
+    byte[] large = new byte[Message.Direct.MAX_BODY + 1];
     assertThatThrownBy(() -> new Message.Direct("forget", large))
         .isInstanceOf(IllegalArgumentException.class);
     GossipMessage.Builder proto = GossipMessage.newBuilder();

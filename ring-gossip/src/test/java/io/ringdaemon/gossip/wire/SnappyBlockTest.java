@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SnappyBlockTest {
-  private static final int MOST = 16 << 20;
+  private static final int MAX = 16 << 20;
 
   /** Written by Go's encoder. */
   @Test
@@ -21,14 +21,14 @@ class SnappyBlockTest {
         "3b340a390a03692d3112320a0d31302e0102a0313a393039351080e2cfaa06320805ac02ffffffff0f3a067a6f6e652d614098dacfaa064a03692d31";
     String protobuf =
         "0a390a03692d3112320a0d31302e302e302e313a393039351080e2cfaa06320805ac02ffffffff0f3a067a6f6e652d614098dacfaa064a03692d31";
-    assertThat(SnappyBlock.decompress(HexFormat.of().parseHex(block), MOST))
+    assertThat(SnappyBlock.decompress(HexFormat.of().parseHex(block), MAX))
         .isEqualTo(HexFormat.of().parseHex(protobuf));
   }
 
   @Test
   void emptyIsOneZeroByte() {
     assertThat(SnappyBlock.compress(new byte[0])).containsExactly(0);
-    assertThat(SnappyBlock.decompress(new byte[] {0}, MOST)).isEmpty();
+    assertThat(SnappyBlock.decompress(new byte[] {0}, MAX)).isEmpty();
   }
 
   @ParameterizedTest
@@ -42,7 +42,7 @@ class SnappyBlockTest {
       text[i] = (byte) ("ring-" + i / 7).charAt(i % 5);
     }
     for (byte[] bytes : new byte[][] {noise, text, new byte[size]}) {
-      assertThat(SnappyBlock.decompress(SnappyBlock.compress(bytes), MOST)).isEqualTo(bytes);
+      assertThat(SnappyBlock.decompress(SnappyBlock.compress(bytes), MAX)).isEqualTo(bytes);
     }
     if (size > 1_000) {
       assertThat(SnappyBlock.compress(text).length).isLessThan(size / 2);
@@ -52,7 +52,7 @@ class SnappyBlockTest {
   @Test
   void aBlockThatClaimsToBeHugeIsRefusedBeforeAnythingIsAllocated() {
     byte[] huge = HexFormat.of().parseHex("ffffffff07" + "00");
-    assertThatThrownBy(() -> SnappyBlock.decompress(huge, MOST))
+    assertThatThrownBy(() -> SnappyBlock.decompress(huge, MAX))
         .isInstanceOf(MalformedValueException.class)
         .hasMessageContaining("too long");
   }
@@ -70,7 +70,7 @@ class SnappyBlockTest {
         bytes[chance.nextInt(bytes.length)] = (byte) chance.nextInt();
       }
       try {
-        SnappyBlock.decompress(bytes, MOST);
+        SnappyBlock.decompress(bytes, MAX);
       } catch (MalformedValueException expected) {
         refused++;
       }

@@ -23,7 +23,7 @@ import java.util.concurrent.CompletionStage;
  * retry under the same key repeats nothing for a minute.
  */
 final class ChangeApi {
-  private static final int LONGEST_KEY = 200;
+  private static final int MAX_KEY = 200;
   private static final int MAX_RESIGNATIONS = 1_000;
 
   private record Forgotten(List<String> forgotten) {}
@@ -123,9 +123,9 @@ final class ChangeApi {
 
   private static String key(Request request) {
     String key = request.header("idempotency-key").orElse("");
-    if (key.length() > LONGEST_KEY) {
+    if (key.length() > MAX_KEY) {
       throw HttpProblem.invalidParameter(
-          "Idempotency-Key", "Idempotency-Key can have up to " + LONGEST_KEY + " characters.");
+          "Idempotency-Key", "Idempotency-Key can have up to " + MAX_KEY + " characters.");
     }
     return key;
   }

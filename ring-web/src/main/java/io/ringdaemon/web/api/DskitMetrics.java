@@ -10,6 +10,7 @@ import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.ringdaemon.metrics.Latency;
 import io.ringdaemon.web.KeyStatus;
+import io.ringdaemon.web.MemberStatus;
 import io.ringdaemon.web.Service;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -153,11 +154,7 @@ final class DskitMetrics implements MultiCollector {
         all,
         "memberlist_client_cluster_members_count",
         "Members alive or suspect, this one too.",
-        point(
-            (double)
-                service.snapshot().members().stream()
-                    .filter(one -> one.state().equals("alive") || one.state().equals("suspect"))
-                    .count()));
+        point((double) service.snapshot().members().stream().filter(MemberStatus::up).count()));
   }
 
   private double broadcasts(String name) {

@@ -68,7 +68,7 @@ final class HealthApi {
                     level(finding.level()),
                     finding.what(),
                     Json.orNull(finding.effect()),
-                    Json.orNull(finding.todo())))
+                    Json.orNull(finding.action())))
         .toList();
   }
 

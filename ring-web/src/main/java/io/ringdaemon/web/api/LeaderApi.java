@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The leader of a ring, and leases for the leader's work. */
 final class LeaderApi {
-  private static final int LONGEST_HOLDER = 128;
-  private static final Duration LONGEST_SILENCE = Duration.ofMinutes(5);
+  private static final int MAX_HOLDER = 128;
+  private static final Duration MAX_SILENCE = Duration.ofMinutes(5);
 
   private final Service service;
   private final RingPoll poll;
@@ -74,7 +74,7 @@ final class LeaderApi {
     AtomicReference<String> sent = new AtomicReference<>(lastId);
     return new RingFollower(
             service,
-            LONGEST_SILENCE,
+            MAX_SILENCE,
             status -> {
               EventStream.Event event = events.of(status, "leader", LeaderApi::event);
               if (!event.id().equals(sent.getAndSet(event.id()))) {
@@ -156,10 +156,9 @@ final class LeaderApi {
 
   private static String holder(Request request) {
     String holder = request.query().text("holder");
-    if (holder.isEmpty() || holder.length() > LONGEST_HOLDER) {
+    if (holder.isEmpty() || holder.length() > MAX_HOLDER) {
       throw HttpProblem.invalidParameter(
-          "holder",
-          "The \"holder\" must be a unique name of 1 to " + LONGEST_HOLDER + " characters.");
+          "holder", "The \"holder\" must be a unique name of 1 to " + MAX_HOLDER + " characters.");
     }
     return holder;
   }

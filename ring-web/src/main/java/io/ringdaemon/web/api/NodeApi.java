@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** This node and the other nodes of the cluster. */
 final class NodeApi {
   private static final System.Logger log = System.getLogger(NodeApi.class.getName());
-  private static final int MOST_ADDRESSES = 100;
+  private static final int MAX_ADDRESSES = 100;
 
   private record Member(
       String name,
@@ -83,10 +83,10 @@ final class NodeApi {
 
   CompletionStage<Response> join(Request request) {
     List<@Nullable String> addresses = Json.read(request.body().text(), Join.class).addresses();
-    if (addresses == null || addresses.isEmpty() || addresses.size() > MOST_ADDRESSES) {
+    if (addresses == null || addresses.isEmpty() || addresses.size() > MAX_ADDRESSES) {
       throw HttpProblem.invalidParameter(
           "addresses",
-          "\"addresses\" must be a list of 1 to " + MOST_ADDRESSES + " addresses (host:port).");
+          "\"addresses\" must be a list of 1 to " + MAX_ADDRESSES + " addresses (host:port).");
     }
     for (String address : addresses) {
       if (address == null || address.isBlank()) {

@@ -6,8 +6,8 @@ import java.time.Duration;
 
 /** Numbers and durations out of an address. */
 final class Numbers {
-  private static final Duration LONGEST_WAIT = Duration.ofMinutes(10);
-  private static final Duration LONGEST_LOOKBACK = Duration.ofDays(3650);
+  private static final Duration MAX_WAIT = Duration.ofMinutes(10);
+  private static final Duration MAX_LOOKBACK = Duration.ofDays(3650);
 
   private Numbers() {}
 
@@ -17,14 +17,14 @@ final class Numbers {
         GoDuration.parse(text.matches("[0-9]{1,9}") ? text + "s" : text)
             .filter(duration -> !duration.isNegative())
             .orElseThrow(() -> invalid("wait", text, "a duration such as 30s or 5m"));
-    return wait.compareTo(LONGEST_WAIT) > 0 ? LONGEST_WAIT : wait;
+    return wait.compareTo(MAX_WAIT) > 0 ? MAX_WAIT : wait;
   }
 
   /** A duration such as {@code 12h} or {@code 1h30m}; at most ten years. */
   static Duration lookback(String text) {
     return GoDuration.parse(text)
         .filter(duration -> duration.compareTo(Duration.ZERO) > 0)
-        .filter(duration -> duration.compareTo(LONGEST_LOOKBACK) <= 0)
+        .filter(duration -> duration.compareTo(MAX_LOOKBACK) <= 0)
         .orElseThrow(() -> invalid("lookback", text, "a duration such as 12h or 1h30m"));
   }
 

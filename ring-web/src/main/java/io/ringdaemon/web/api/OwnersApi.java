@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The owners of one key, or of many. */
 final class OwnersApi {
-  private static final int MOST_KEYS = 10_000;
-  private static final int LONGEST_KEY = 4096;
+  private static final int MAX_KEYS = 10_000;
+  private static final int MAX_KEY = 4096;
 
   private record Owners(
       String ring,
@@ -85,9 +85,9 @@ final class OwnersApi {
 
   /** The keys in a request body, if they are within the limits. */
   static List<String> keys(@Nullable List<@Nullable String> keys) {
-    if (keys == null || keys.size() > MOST_KEYS) {
+    if (keys == null || keys.size() > MAX_KEYS) {
       throw HttpProblem.invalidParameter(
-          "keys", "\"keys\" must be a list of up to " + MOST_KEYS + " texts.");
+          "keys", "\"keys\" must be a list of up to " + MAX_KEYS + " texts.");
     }
     List<String> checked = new ArrayList<>(keys.size());
     for (String key : keys) {
@@ -142,9 +142,8 @@ final class OwnersApi {
   }
 
   static String checked(String key) {
-    if (key.length() > LONGEST_KEY) {
-      throw HttpProblem.invalidParameter(
-          "key", "A key can have up to " + LONGEST_KEY + " characters.");
+    if (key.length() > MAX_KEY) {
+      throw HttpProblem.invalidParameter("key", "A key can have up to " + MAX_KEY + " characters.");
     }
     return key;
   }

@@ -30,8 +30,8 @@ import java.util.function.Supplier;
 
 /**
  * Metrics for Prometheus. What is counted stays in {@link LongAdder}s and {@link Latency}s, so that
- * counting costs nothing; the official client's collectors read them when scraped and its writer
- * words them.
+ * counting costs nothing; the official client's collectors read them when scraped and it formats
+ * them.
  */
 public final class PrometheusMetrics implements Metrics {
   static final String CONTENT_TYPE = PrometheusTextFormatWriter.CONTENT_TYPE;
@@ -103,13 +103,13 @@ public final class PrometheusMetrics implements Metrics {
     service.features().forEach(feature -> feature.metrics().ifPresent(registry::register));
   }
 
-  /** All durations called {@code name}, by the values of their labels; empty: nobody times it. */
+  /** All durations called {@code name}, by the values of their labels; empty if there is none. */
   Map<List<String>, Latency> latencies(String name) {
     Family<Latency> family = latencies.get(name);
     return family == null ? Map.of() : Collections.unmodifiableMap(family.series);
   }
 
-  /** All counters called {@code name}, by the values of their labels; empty: nobody counts it. */
+  /** All counters called {@code name}, by the values of their labels; empty if there is none. */
   Map<List<String>, LongAdder> counters(String name) {
     Family<LongAdder> family = counters.get(name);
     return family == null ? Map.of() : Collections.unmodifiableMap(family.series);

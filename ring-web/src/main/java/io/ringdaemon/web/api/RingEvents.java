@@ -41,7 +41,7 @@ final class RingEvents implements EventStream {
     return new RingFollower(state, LOOK, new Client(sink)::tell).from(first);
   }
 
-  /** Time and a hash: unlike for different events, but for one in four billion of a millisecond. */
+  /** Time and a hash: unique, apart from hash collisions within a millisecond. */
   static String id(RingStatus.Event event) {
     int hash = (event.kind() + '\0' + event.instance() + '\0' + event.text()).hashCode();
     return "%d-%08x".formatted(event.at().toEpochMilli(), hash);

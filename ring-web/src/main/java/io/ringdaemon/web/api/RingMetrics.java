@@ -30,7 +30,7 @@ final class RingMetrics implements MultiCollector {
           InstanceState.PENDING,
           InstanceState.JOINING);
 
-  private static final int MOST_ZONES = 32;
+  private static final int MAX_ZONES = 32;
 
   /** Gauges of a scrape, by name. */
   private static final class Gauges {
@@ -166,7 +166,7 @@ final class RingMetrics implements MultiCollector {
             .filter(one -> !one.zone().isEmpty())
             .collect(Collectors.groupingBy(Instance::zone, TreeMap::new, Collectors.toList()));
     byZone.entrySet().stream()
-        .limit(MOST_ZONES)
+        .limit(MAX_ZONES)
         .forEach(
             zone ->
                 byState(zone.getValue())

@@ -14,14 +14,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
 /**
- * Answers with a ring's status, or, given {@code ?index=}, waits until it has changed. When the
- * client goes away the wait is cancelled, so that none piles up; 2,000 may wait.
+ * Answers with a ring's status, or, given {@code ?index=}, waits until it has changed. A
+ * disconnected client's poll is cancelled; 2,000 may wait.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // the answer carries every failure
 final class RingPoll {
   private static final Duration USUAL_WAIT = Duration.ofMinutes(5);
 
-  static final int MOST = 2000;
+  static final int MAX = 2000;
 
   private final DaemonState state;
   private final AtomicInteger waiting = new AtomicInteger();
@@ -57,7 +57,7 @@ final class RingPoll {
     }
     long index = Numbers.index(given);
     Duration wait = request.query().first("wait").map(Numbers::wait).orElse(USUAL_WAIT);
-    if (waiting.incrementAndGet() > MOST) {
+    if (waiting.incrementAndGet() > MAX) {
       waiting.decrementAndGet();
       throw new HttpProblem(
               503, "Too many clients are waiting for changes. Try again without \"index\".")

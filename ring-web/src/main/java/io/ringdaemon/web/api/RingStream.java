@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * changes as one.
  */
 final class RingStream implements EventStream {
-  private static final Duration LONGEST_SILENCE = Duration.ofMinutes(5);
+  private static final Duration MAX_SILENCE = Duration.ofMinutes(5);
 
   private final DaemonState state;
   private final RingStatus first;
@@ -29,7 +29,7 @@ final class RingStream implements EventStream {
     Client client = new Client();
     return new RingFollower(
             state,
-            LONGEST_SILENCE,
+            MAX_SILENCE,
             status -> {
               RingFeed.State now = feed.state(status);
               sink.sendLatest(() -> client.next(now));

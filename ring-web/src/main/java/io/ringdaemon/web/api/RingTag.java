@@ -5,10 +5,9 @@ import io.ringdaemon.ring.Ring;
 import io.ringdaemon.web.RingStatus;
 
 /**
- * A ring's {@code ETag}: its version, and, where this node sees somebody unwell or led by another
- * than the owner of the lowest token, a plus sign and a hash of that. So whoever asks with {@code
- * If-None-Match} hears of a death, which changes no entry. {@code If-Match} compares the version
- * alone.
+ * A ring's {@code ETag}: its version, and, if an instance is unhealthy or the leader does not own
+ * the lowest token, a plus sign and a hash of that. So {@code If-None-Match} also detects a
+ * failure, which changes no entry. {@code If-Match} compares the version alone.
  */
 final class RingTag {
   private RingTag() {}

@@ -12,7 +12,7 @@ import java.util.List;
 
 /** Parts of a ring: a tenant's shard, an instance's keys. */
 final class ShardApi {
-  private static final int LONGEST_TENANT = 4096;
+  private static final int MAX_TENANT = 4096;
 
   private record Shard(String ring, String tenant, int size, List<OwnerJson> instances) {}
 
@@ -46,9 +46,9 @@ final class ShardApi {
 
   static String tenant(Params query) {
     String tenant = query.first("tenant").orElseGet(() -> query.text("identifier")); // old name
-    if (tenant.isEmpty() || tenant.length() > LONGEST_TENANT) {
+    if (tenant.isEmpty() || tenant.length() > MAX_TENANT) {
       throw HttpProblem.invalidParameter(
-          "tenant", "The \"tenant\" must have 1 to %d characters.".formatted(LONGEST_TENANT));
+          "tenant", "The \"tenant\" must have 1 to %d characters.".formatted(MAX_TENANT));
     }
     return tenant;
   }

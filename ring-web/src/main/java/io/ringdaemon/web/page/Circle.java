@@ -30,15 +30,15 @@ public record Circle(
     List<Legend> legend,
     String other) {
   /** The largest ring in which each instance has a letter. */
-  static final int MOST_LETTERS = 24;
+  static final int MAX_LETTERS = 24;
 
   /** The largest ring in which each instance has an arc of its own. */
-  private static final int MOST_ARCS = 120;
+  private static final int MAX_ARCS = 120;
 
   /** How long an arc of instances that are down is at least, so that it is seen. */
   private static final double LEAST_DOWN = 0.005;
 
-  private static final int MOST_ZONES = 8;
+  private static final int MAX_ZONES = 8;
   private static final double CENTER = 180;
   private static final int FINEST = 720;
 
@@ -81,7 +81,7 @@ public record Circle(
       this.ring = ring;
       this.key = key;
       this.all = ring.instances();
-      this.small = all.size() <= MOST_LETTERS;
+      this.small = all.size() <= MAX_LETTERS;
     }
 
     Circle circle(RingQuery query) {
@@ -128,7 +128,7 @@ public record Circle(
     }
 
     private List<Legend> legend() {
-      return IntStream.range(0, Math.min(MOST_ZONES, ring.zones().size()))
+      return IntStream.range(0, Math.min(MAX_ZONES, ring.zones().size()))
           .filter(i -> !ring.zones().get(i).isEmpty())
           .mapToObj(i -> new Legend(colour(i), Wording.shown(ring.zones().get(i))))
           .toList();
@@ -155,7 +155,7 @@ public record Circle(
     }
 
     private void add(List<Span> spans, Span next) {
-      if (all.size() > MOST_ARCS && !spans.isEmpty()) {
+      if (all.size() > MAX_ARCS && !spans.isEmpty()) {
         Span last = spans.get(spans.size() - 1);
         boolean sameZone = last.owner.zone().equals(next.owner.zone());
         if (sameZone && isDown(last.owner) == isDown(next.owner)) {
@@ -192,7 +192,7 @@ public record Circle(
     private Piece piece(Span span, double inside, double outside) {
       boolean owner =
           !key.asked() || key.serving().stream().anyMatch(row -> row.id().equals(span.owner.id()));
-      boolean faded = !owner && all.size() <= MOST_ARCS;
+      boolean faded = !owner && all.size() <= MAX_ARCS;
       double least = small || !isDown(span.owner) ? 0 : LEAST_DOWN;
       return new Piece(
           sector(span.from, Math.max(span.to, span.from + least), inside, outside),

@@ -28,7 +28,7 @@ public record ForgetPage(
     String typed,
     String others,
     String wrong) {
-  private static final int MOST_SHOWN = 100;
+  private static final int MAX_SHOWN = 100;
 
   static String render(PageData data, RingStatus status, List<Instance> leaving, String wrong) {
     return Templates.render(data, "forget", of(data, status, leaving, wrong));
@@ -55,10 +55,10 @@ public record ForgetPage(
         effects(status, leaving, running),
         leaving.stream().map(Instance::id).toList(),
         leaving.stream()
-            .limit(MOST_SHOWN)
+            .limit(MAX_SHOWN)
             .map(one -> InstanceRow.of(one, ring.ordinal(one.id()), status))
             .toList(),
-        Math.max(0, leaving.size() - MOST_SHOWN),
+        Math.max(0, leaving.size() - MAX_SHOWN),
         running.isEmpty() ? "" : single ? name : Integer.toString(leaving.size()),
         Wording.names(others),
         wrong);
@@ -121,7 +121,7 @@ public record ForgetPage(
     double[] shares = ring.shares();
     double share = leaving.stream().mapToDouble(one -> shares[ring.ordinal(one.id())]).sum();
     String keys = (single ? "its" : "their") + " keys (" + Wording.percent(share) + ")";
-    String heirs = single ? Heirs.of(ring, leaving.get(0)) : healthyLeft(ring, leaving);
+    String heirs = single ? NextOwners.of(ring, leaving.get(0)) : healthyLeft(ring, leaving);
     if (heirs.isEmpty()) {
       return "No other instance is healthy, so nothing can take over " + keys + ".";
     }

@@ -51,7 +51,7 @@ final class Forgetting {
         status.ring().instances().stream()
             .filter(Forgetting::isDown)
             .map(Instance::id)
-            .limit(Change.MOST_IDS)
+            .limit(Change.MAX_IDS)
             .toList();
     if (ids.isEmpty()) {
       throw new HttpProblem(409, "no instance is down, so there is nothing to forget");

@@ -13,7 +13,7 @@ import java.util.Locale;
  * @param zone empty if gossip ignores zones
  */
 public record GossipBox(String delay, String zone, int queued, List<MessageRow> messages) {
-  private static final int MOST_SHOWN = 50;
+  private static final int MAX_SHOWN = 50;
 
   /** A message on the page. */
   public record MessageRow(
@@ -31,7 +31,7 @@ public record GossipBox(String delay, String zone, int queued, List<MessageRow> 
         delay(status),
         Wording.shown(status.zone()),
         status.queued(),
-        status.messages().stream().limit(MOST_SHOWN).map(one -> row(one, now)).toList());
+        status.messages().stream().limit(MAX_SHOWN).map(one -> row(one, now)).toList());
   }
 
   private static String delay(GossipStatus status) {

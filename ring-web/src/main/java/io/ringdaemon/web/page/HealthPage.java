@@ -63,7 +63,7 @@ public record HealthPage(Frame frame, Finding worst, int wrong, List<Part> parts
       for (Finding finding : part.findings()) {
         if (finding.level().compareTo(worst.level()) > 0) {
           String what = part.name() + ": " + finding.what();
-          worst = new Finding(finding.level(), "", what, finding.effect(), finding.todo());
+          worst = new Finding(finding.level(), "", what, finding.effect(), finding.action());
         }
       }
     }

@@ -33,7 +33,7 @@ public record InstancePage(
     List<Range> ranges,
     int allRanges,
     List<RingPage.EventRow> events) {
-  private static final int MOST_RANGES = 1_000;
+  private static final int MAX_RANGES = 1_000;
   private static final String NOT_REPORTED = "not reported";
 
   /** Keys from {@code start} to {@code end}, the token that owns them, and their share. */
@@ -61,7 +61,7 @@ public record InstancePage(
         Paths.onNode(data.members(), node, Paths.ring(status.name())),
         facts(one, status),
         Wording.percent(status.ring().shares()[status.ring().ordinal(one.id())]),
-        arcs.stream().limit(MOST_RANGES).map(InstancePage::range).toList(),
+        arcs.stream().limit(MAX_RANGES).map(InstancePage::range).toList(),
         arcs.size(),
         RingPage.rows(
             "",

@@ -40,7 +40,7 @@ public record InstanceRow(
     String id = instance.id();
     int size = ring.ring().instances().size();
     double share = ring.ring().shares()[ordinal];
-    boolean small = size <= Circle.MOST_LETTERS;
+    boolean small = size <= Circle.MAX_LETTERS;
     return new InstanceRow(
         small ? Circle.letter(ordinal) : "",
         Circle.colour(ordinal),

@@ -28,7 +28,7 @@ public record KeyPage(
     String deletion,
     List<GossipBox.MessageRow> changes,
     String ring) {
-  private static final int LONGEST = 100_000;
+  private static final int MAX = 100_000;
 
   static String render(PageData data, KeyStatus key, Optional<GossipStatus> gossip) {
     return Templates.render(data, "key", of(data, key, gossip));
@@ -38,7 +38,7 @@ public record KeyPage(
     When updated = When.of(key.updated(), data.now());
     String name = Wording.shown(key.key());
     String text = key.text().get();
-    int shown = Math.min(LONGEST, text.length());
+    int shown = Math.min(MAX, text.length());
     return new KeyPage(
         Frame.of(data, "/memberlist", name, "").at(Paths.viewKey(key.key())),
         name,

@@ -14,7 +14,7 @@ import java.util.Optional;
  * <b>Bounds:</b> the last hundred. <b>Threading:</b> any thread.
  */
 final class Outcomes {
-  private static final int MOST = 100;
+  private static final int MAX = 100;
 
   /**
    * A change that was carried out. {@code living} are those that still run and rejoin. {@code
@@ -27,7 +27,7 @@ final class Outcomes {
       List<Sighting> nodes,
       Map<String, String> otherRings) {}
 
-  private final Map<String, Done> last = BoundedMap.fifo(MOST);
+  private final Map<String, Done> last = BoundedMap.fifo(MAX);
   private long number;
 
   /** Keeps a result and returns its number. */
@@ -87,7 +87,7 @@ final class Outcomes {
             + (done.forgotten().size() == 1 ? " was" : " were")
             + " forgotten"
             + (rejoin ? "." : where(done.nodes()));
-    return new RingPage.Outcome(complete, what, lines.stream().limit(MOST).toList());
+    return new RingPage.Outcome(complete, what, lines.stream().limit(MAX).toList());
   }
 
   private static String where(List<Sighting> nodes) {

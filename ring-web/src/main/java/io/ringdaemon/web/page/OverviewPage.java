@@ -20,8 +20,8 @@ public record OverviewPage(
     List<MemberRow> members,
     int otherMembers,
     List<EventRow> events) {
-  private static final int MOST_MEMBERS = 20;
-  private static final int MOST_EVENTS = 15;
+  private static final int MAX_MEMBERS = 20;
+  private static final int MAX_EVENTS = 15;
 
   /** A ring in short; {@code leader} is empty if there is none. */
   public record RingLine(String name, String href, Finding verdict, String leader, String up) {}
@@ -56,12 +56,12 @@ public record OverviewPage(
                 data.rings().stream().map(ring -> line(ring, data.verdict(ring).first())),
                 data.partitionRings().stream().map(OverviewPage::line))
             .toList(),
-        members.stream().limit(MOST_MEMBERS).toList(),
-        Math.max(0, members.size() - MOST_MEMBERS),
+        members.stream().limit(MAX_MEMBERS).toList(),
+        Math.max(0, members.size() - MAX_MEMBERS),
         data.rings().stream()
             .flatMap(status -> RingPage.rows(status.name(), status.events(), node.now()).stream())
             .sorted(Comparator.comparing((EventRow event) -> event.at().machine()).reversed())
-            .limit(MOST_EVENTS)
+            .limit(MAX_EVENTS)
             .toList());
   }
 

@@ -63,8 +63,8 @@ public final class PartitionFindings {
     return List.copyOf(findings);
   }
 
-  private void add(Level level, String tag, String what, String effect, String todo) {
-    findings.add(new Finding(level, tag, what, effect, todo));
+  private void add(Level level, String tag, String what, String effect, String action) {
+    findings.add(new Finding(level, tag, what, effect, action));
   }
 
   private List<Integer> in(PartitionState state) {

@@ -38,7 +38,7 @@ public record RingPage(
     Optional<Outcome> outcome,
     List<EventRow> events,
     List<Fact> details) {
-  private static final int MOST_EVENTS = 50;
+  private static final int MAX_EVENTS = 50;
   private static final Duration SAME_EVENT = Duration.ofSeconds(2);
 
   /**
@@ -85,11 +85,11 @@ public record RingPage(
         RingTable.of(ring, query, status),
         Verdict.forgettingHelps(ring),
         ring.tokenCount() > 0 ? Optional.of(Circle.of(status, key, query)) : Optional.empty(),
-        ring.instances().size() > Circle.MOST_LETTERS && ring.zones().size() > 1
+        ring.instances().size() > Circle.MAX_LETTERS && ring.zones().size() > 1
             ? Optional.of(Zones.of(ring, query, status))
             : Optional.empty(),
         outcomes.shown(query.done(), status, data.members()),
-        rows("", status.events().stream().limit(MOST_EVENTS).toList(), status.now()),
+        rows("", status.events().stream().limit(MAX_EVENTS).toList(), status.now()),
         details(status));
   }
 

@@ -31,20 +31,20 @@ record RingQuery(
     boolean tokens,
     String done) {
   static final String NO_ZONE = "-";
-  private static final int LONGEST_KEY = 4096;
-  private static final int LONGEST = 300;
+  private static final int MAX_KEY = 4096;
+  private static final int MAX = 300;
 
   static RingQuery of(Params query) {
     return new RingQuery(
-        cut(query.text("key"), LONGEST_KEY),
+        cut(query.text("key"), MAX_KEY),
         Operation.named(query.text("operation")).orElse(Operation.LIVE),
         page(query.text("page")),
-        cut(query.text("q").strip(), LONGEST),
-        cut(query.text("zone"), LONGEST),
-        cut(query.text("status"), LONGEST),
-        cut(query.text("sort"), LONGEST),
+        cut(query.text("q").strip(), MAX),
+        cut(query.text("zone"), MAX),
+        cut(query.text("status"), MAX),
+        cut(query.text("sort"), MAX),
         query.text("circle").equals("tokens"),
-        cut(query.text("done"), LONGEST));
+        cut(query.text("done"), MAX));
   }
 
   private static String cut(String text, int most) {

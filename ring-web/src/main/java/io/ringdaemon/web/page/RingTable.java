@@ -39,7 +39,7 @@ public record RingTable(
     String after) {
   static final int PAGE = 100;
   private static final int GLANCE = 12;
-  private static final int MOST_ZONES = 100;
+  private static final int MAX_ZONES = 100;
 
   /** A count, and a link to the rows it counts. */
   public record Chip(String text, String style, String href, boolean here) {}
@@ -153,7 +153,7 @@ public record RingTable(
 
   private static List<Option> zones(Ring ring, RingQuery query) {
     return ring.zones().stream()
-        .limit(MOST_ZONES)
+        .limit(MAX_ZONES)
         .map(
             zone -> {
               String value = zone.isEmpty() ? RingQuery.NO_ZONE : zone;

@@ -119,8 +119,8 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
       return new Verdict(List.copyOf(findings), replicas);
     }
 
-    private void add(Level level, String tag, String what, String effect, String todo) {
-      findings.add(new Finding(level, tag, what, effect, todo));
+    private void add(Level level, String tag, String what, String effect, String action) {
+      findings.add(new Finding(level, tag, what, effect, action));
     }
 
     private List<Instance> with(Status wanted) {
@@ -160,14 +160,14 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
                   ? "Restart it and it rejoins on its own. Forget it only if it isn't coming back."
                   : "Restarted instances rejoin on their own. Forget only those that aren't coming"
                       + " back.";
-      String todo = cutOff() ? "First check this node's network. " + restart : restart;
+      String action = cutOff() ? "First check this node's network. " + restart : restart;
       findings.add(
           new Finding(
               Level.ALARM,
               down.size() + " down",
               whatIsDown(zone),
               since() + newLeader() + keys() + partition(),
-              zone.isEmpty() ? todo : "Check zone " + zone + ". " + todo,
+              zone.isEmpty() ? action : "Check zone " + zone + ". " + action,
               forget ? down.stream().map(Instance::id).toList() : List.of(),
               ""));
     }
@@ -195,7 +195,7 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
       }
       return count
           + ": "
-          + (down.size() > Wording.MOST_NAMES ? zones().orElse(names(down)) : names(down))
+          + (down.size() > Wording.MAX_NAMES ? zones().orElse(names(down)) : names(down))
           + ".";
     }
 
@@ -208,7 +208,7 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
               && down.size() < size
               && down.stream().allMatch(one -> one.zone().equals(zone))
               && ring.countInZone(zone) < size;
-      boolean telling = down.size() > Wording.MOST_NAMES || down.size() == ring.countInZone(zone);
+      boolean telling = down.size() > Wording.MAX_NAMES || down.size() == ring.countInZone(zone);
       return common && telling ? Wording.shown(zone) : "";
     }
 

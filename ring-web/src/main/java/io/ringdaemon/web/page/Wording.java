@@ -8,11 +8,11 @@ import java.util.Locale;
 /** How figures and names are worded on pages. */
 public final class Wording {
   /** How many names a sentence lists before it only counts the others. */
-  static final int MOST_NAMES = 4;
+  static final int MAX_NAMES = 4;
 
-  private static final int LONGEST_NAME = 160;
-  private static final int LONGEST_SENTENCE = 600;
-  private static final int LONGEST_LINE = 600;
+  private static final int MAX_NAME = 160;
+  private static final int MAX_SENTENCE = 600;
+  private static final int MAX_LINE = 600;
 
   private Wording() {}
 
@@ -55,9 +55,9 @@ public final class Wording {
 
   /** The first few names; then how many more. */
   public static String names(List<String> names) {
-    List<String> shown = names.stream().limit(MOST_NAMES).map(Wording::shown).toList();
-    if (names.size() > MOST_NAMES) {
-      return String.join(", ", shown) + " and " + (names.size() - MOST_NAMES) + " more";
+    List<String> shown = names.stream().limit(MAX_NAMES).map(Wording::shown).toList();
+    if (names.size() > MAX_NAMES) {
+      return String.join(", ", shown) + " and " + (names.size() - MAX_NAMES) + " more";
     }
     return shown.size() < 2
         ? String.join("", shown)
@@ -71,7 +71,7 @@ public final class Wording {
    * direction of writing are made visible, what is too long is cut.
    */
   public static String shown(String name) {
-    return shown(name, LONGEST_NAME);
+    return shown(name, MAX_NAME);
   }
 
   /**
@@ -100,13 +100,13 @@ public final class Wording {
 
   /** A sentence, treated likewise. */
   public static String sentence(String text) {
-    return shown(text, LONGEST_SENTENCE);
+    return shown(text, MAX_SENTENCE);
   }
 
   /** Text of many lines, treated likewise but for its ends of lines. */
   static String lines(String text) {
     return text.lines()
-        .map(line -> shown(line, LONGEST_LINE))
+        .map(line -> shown(line, MAX_LINE))
         .collect(java.util.stream.Collectors.joining("\n"));
   }
 

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
  * @param more zones that are not shown
  */
 public record Zones(List<Line> lines, int more) {
-  private static final int MOST_LINES = 40;
+  private static final int MAX_LINES = 40;
 
   /** Share of instances with problems from which a whole line is marked. */
   private static final double MANY_PROBLEMS = 0.1;
@@ -41,10 +41,10 @@ public record Zones(List<Line> lines, int more) {
 
   static Zones of(Ring ring, RingQuery query, RingStatus status) {
     List<Line> lines = new ArrayList<>();
-    for (String zone : ring.zones().stream().limit(MOST_LINES).toList()) {
+    for (String zone : ring.zones().stream().limit(MAX_LINES).toList()) {
       lines.add(line(ring, zone, query, status));
     }
-    return new Zones(lines, Math.max(0, ring.zones().size() - MOST_LINES));
+    return new Zones(lines, Math.max(0, ring.zones().size() - MAX_LINES));
   }
 
   private static Line line(Ring ring, String zone, RingQuery query, RingStatus status) {

@@ -381,7 +381,7 @@ final class ShapesTest {
 
   @Test
   void refusedLongPollsTakeNoPlace() {
-    for (int i = 0; i <= RingPoll.MOST; i++) {
+    for (int i = 0; i <= RingPoll.MAX; i++) {
       assertThat(site.get("/api/v1/rings/default?index=x").status()).isEqualTo(400);
       assertThat(site.get("/api/v1/rings/default?index=1&wait=x").status()).isEqualTo(400);
     }
@@ -391,10 +391,10 @@ final class ShapesTest {
   @Test
   void thereIsRoomForLongPollsAgainOnceThoseWhoWaitedAreAnswered() {
     String poll = "/api/v1/rings/default?index=";
-    for (int i = 0; i < RingPoll.MOST; i++) {
+    for (int i = 0; i < RingPoll.MAX; i++) {
       assertThat(site.begin("GET", poll + 10, java.util.Map.of(), "")).isNotDone();
     }
-    for (int i = 0; i < RingPoll.MOST; i++) {
+    for (int i = 0; i < RingPoll.MAX; i++) {
       assertThat(site.get(poll + 10).status()).isEqualTo(503);
     }
     service.with(Views.ring("default", 3, LINE), "b");
@@ -405,7 +405,7 @@ final class ShapesTest {
   @Test
   void thereIsRoomForLongPollsAgainOnceTheirClientsHaveGone() {
     String poll = "/api/v1/rings/default?index=10";
-    for (int i = 0; i < RingPoll.MOST; i++) {
+    for (int i = 0; i < RingPoll.MAX; i++) {
       site.begin("GET", poll, java.util.Map.of(), "").cancel(false);
     }
 

@@ -103,7 +103,7 @@ final class VerdictTest {
     assertThat(verdict.first().what()).contains("2 of 3", "b and c");
     assertThat(verdict.first().effect())
         .contains("lookups still work", "fewer than 2 of 3", "there may be two leaders");
-    assertThat(verdict.first().todo()).contains("this node's network", "Restart b and c");
+    assertThat(verdict.first().action()).contains("this node's network", "Restart b and c");
     assertThat(verdict.first().forget()).isEmpty();
     assertThat(verdict.others()).extracting(Finding::tag).contains("no leader");
   }
@@ -124,7 +124,7 @@ final class VerdictTest {
 
     assertThat(verdict.first().what()).contains("2 of 5", "zone y");
     assertThat(verdict.first().effect()).doesNotContain("two leaders");
-    assertThat(verdict.first().todo()).contains("Check zone y");
+    assertThat(verdict.first().action()).contains("Check zone y");
   }
 
   @Test

@@ -49,7 +49,7 @@ final class FailureDetector {
   private record Relay(Endpoint requester, long sequence) {}
 
   private final Members members;
-  private final Agenda agenda;
+  private final TimerQueue agenda;
   private final HealthScore health;
   private final Packets packets;
   private final Consumer<Directive> out;
@@ -68,7 +68,7 @@ final class FailureDetector {
   FailureDetector(
       SwimSettings settings,
       Members members,
-      Agenda agenda,
+      TimerQueue agenda,
       HealthScore health,
       Packets packets,
       Consumer<Directive> out) {

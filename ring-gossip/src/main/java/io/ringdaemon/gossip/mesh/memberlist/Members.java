@@ -69,9 +69,9 @@ final class Members {
     private final Set<String> accusers = new HashSet<>();
     private final long begin;
     private final int wanted; // confirmations
-    private Agenda.Entry end;
+    private TimerQueue.Entry end;
 
-    private Suspicion(String accuser, long begin, int wanted, Agenda.Entry end) {
+    private Suspicion(String accuser, long begin, int wanted, TimerQueue.Entry end) {
       accusers.add(accuser);
       this.begin = begin;
       this.wanted = wanted;
@@ -80,7 +80,7 @@ final class Members {
   }
 
   private final RandomGenerator chance;
-  private final Agenda agenda;
+  private final TimerQueue agenda;
   private final HealthScore health;
   private final Consumer<Directive> out;
   private final Broadcasts broadcasts = new Broadcasts();
@@ -94,7 +94,7 @@ final class Members {
       SwimSettings settings,
       Alive own,
       RandomGenerator chance,
-      Agenda agenda,
+      TimerQueue agenda,
       HealthScore health,
       Consumer<Directive> out) {
     this.settings = settings;
@@ -263,7 +263,7 @@ final class Members {
     suspicion.end = endOfSuspicion(node, suspicion.begin, confirmed + 1, suspicion.wanted);
   }
 
-  private Agenda.Entry endOfSuspicion(Node node, long begin, int confirmed, int wanted) {
+  private TimerQueue.Entry endOfSuspicion(Node node, long begin, int confirmed, int wanted) {
     long length =
         SwimTiming.suspicion(SwimTiming.minSuspicion(settings, size()), confirmed, wanted)
             .toNanos();

@@ -33,7 +33,7 @@ final class Swim {
 
   private final RandomGenerator chance;
   private final int packetBytes;
-  private final Agenda agenda = new Agenda();
+  private final TimerQueue agenda = new TimerQueue();
   private final HealthScore health = new HealthScore();
   private final Members members;
   private final FailureDetector detector;

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Whatever arrives, decoders fail with one kind of exception and stay within their limits. */
 @Tag("fuzz")
 class MemberlistFuzzTest {
-  private static final int MOST = 1 << 18;
+  private static final int MAX = 1 << 18;
 
   /** For ten thousand messages, for decompression, and for classes that a failure loads. */
   private static final int SPARE = 8 << 20;
@@ -24,7 +24,7 @@ class MemberlistFuzzTest {
     samples.removeIf(bytes -> bytes[0] <= 1 && bytes[1] <= 1 && bytes[1] >= 0); // encrypted
     new Fuzz(samples, 200, SPARE)
         .run(
-            bytes -> PacketCodec.decode(Samples.plain(""), bytes, 0, MOST),
+            bytes -> PacketCodec.decode(Samples.plain(""), bytes, 0, MAX),
             packet ->
                 packet
                     .messages()
@@ -45,7 +45,7 @@ class MemberlistFuzzTest {
             .toList();
     new Fuzz(samples, 200, SPARE)
         .run(
-            bytes -> PacketCodec.decode(Samples.encrypted(""), bytes, 0, MOST),
+            bytes -> PacketCodec.decode(Samples.encrypted(""), bytes, 0, MAX),
             packet -> assertThat(packet.messages()).containsExactly(Samples.FULL_PING));
   }
 
@@ -59,7 +59,7 @@ class MemberlistFuzzTest {
     new Fuzz(samples, 200, SPARE)
         .run(
             bytes ->
-                new StreamReader(Samples.plain(""), true, MOST)
+                new StreamReader(Samples.plain(""), true, MAX)
                     .add(bytes)
                     .orElseThrow(() -> new MalformedValueException("incomplete")),
             message -> assertThat(message).isNotNull());

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** Packets and their messages, compared with the bytes of memberlist itself. */
 class PacketCodecTest {
-  private static final int MOST = 1 << 20;
+  private static final int MAX = 1 << 20;
   private static final byte[] PING = MessageCodec.encode(Samples.FULL_PING);
   private final Map<String, byte[]> vectors = Vectors.read("messages.txt");
 
@@ -42,7 +42,7 @@ class PacketCodecTest {
   void aCompoundThatIsCutOffKeepsItsCompleteParts() {
     byte[] bytes = vector("compound");
     PacketCodec.Packet packet =
-        PacketCodec.decode(Samples.plain(""), Arrays.copyOf(bytes, bytes.length - 10), 0, MOST);
+        PacketCodec.decode(Samples.plain(""), Arrays.copyOf(bytes, bytes.length - 10), 0, MAX);
     assertThat(packet.messages()).containsExactly(Samples.FULL_PING);
     assertThat(packet.unreadable()).isEqualTo(2);
   }
@@ -111,7 +111,7 @@ class PacketCodecTest {
 
   private static List<Message> decoded(Envelope envelope, byte[] bytes) {
     int from = Envelope.read(bytes, 0, bytes.length).orElseThrow().end();
-    PacketCodec.Packet packet = PacketCodec.decode(envelope, bytes, from, MOST);
+    PacketCodec.Packet packet = PacketCodec.decode(envelope, bytes, from, MAX);
     assertThat(packet.unreadable()).isZero();
     return packet.messages();
   }

@@ -18,7 +18,7 @@ import java.util.function.BiPredicate;
 final class SimulatedCluster {
   private static final Duration LATENCY = Duration.ofMillis(1);
   private static final Envelope ENVELOPE = Samples.plain("simulation");
-  private static final int MOST = 1 << 20;
+  private static final int MAX = 1 << 20;
 
   final VirtualTime time;
   final List<Node> nodes = new ArrayList<>();
@@ -105,7 +105,7 @@ final class SimulatedCluster {
 
     private void received(byte[] packet, Endpoint from) {
       int begin = Envelope.read(packet, 0, packet.length).orElseThrow().end();
-      PacketCodec.decode(ENVELOPE, packet, begin, MOST)
+      PacketCodec.decode(ENVELOPE, packet, begin, MAX)
           .messages()
           .forEach(message -> follow(swim.received(message, from, now())));
     }
@@ -134,7 +134,7 @@ final class SimulatedCluster {
     }
 
     private static PushPull read(byte[] stream, boolean fromCaller) {
-      return (PushPull) new StreamReader(ENVELOPE, fromCaller, MOST).add(stream).orElseThrow();
+      return (PushPull) new StreamReader(ENVELOPE, fromCaller, MAX).add(stream).orElseThrow();
     }
 
     private void pingOnStream(Directive.PingOnStream ping) {

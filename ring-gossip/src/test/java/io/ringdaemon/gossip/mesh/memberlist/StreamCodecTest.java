@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** Streams, compared with the bytes of memberlist and dskit, and arriving byte by byte. */
 class StreamCodecTest {
-  private static final int MOST = 1 << 20;
+  private static final int MAX = 1 << 20;
   private static final Envelope PLAIN = Samples.plain("");
   private static final Single PING = new Single(new Message.Ping(9, "node-b", Samples.NODE_A));
   private static final PushPull STATE =
@@ -72,7 +72,7 @@ class StreamCodecTest {
         .isEqualTo(STATE);
     for (boolean caller : new boolean[] {true, false}) {
       byte[] bytes = StreamCodec.encode(Samples.encrypted("lab"), STATE, caller);
-      StreamReader reader = new StreamReader(Samples.encrypted("lab"), caller, MOST);
+      StreamReader reader = new StreamReader(Samples.encrypted("lab"), caller, MAX);
       assertThat(reader.add(bytes)).contains(STATE);
     }
   }
@@ -90,11 +90,11 @@ class StreamCodecTest {
   @Test
   void otherLabelsAndPlaintextAreRefused() {
     byte[] labelled = StreamCodec.encode(Samples.plain("lab"), PING, true);
-    assertThat(new StreamReader(PLAIN, true, MOST).add(labelled)).contains(new OtherCluster("lab"));
+    assertThat(new StreamReader(PLAIN, true, MAX).add(labelled)).contains(new OtherCluster("lab"));
     assertThat(
-            new StreamReader(new Envelope("new", true, Optional.empty()), true, MOST).add(labelled))
+            new StreamReader(new Envelope("new", true, Optional.empty()), true, MAX).add(labelled))
         .contains(PING);
-    StreamReader secured = new StreamReader(Samples.encrypted("lab"), true, MOST);
+    StreamReader secured = new StreamReader(Samples.encrypted("lab"), true, MAX);
     assertThatThrownBy(() -> secured.add(labelled)).isInstanceOf(MalformedValueException.class);
     StreamReader limited = new StreamReader(PLAIN, true, 100);
     assertThatThrownBy(() -> limited.add(vector("the whole push/pull, plain")))
@@ -134,7 +134,7 @@ class StreamCodecTest {
 
   /** Reads byte by byte; the message is complete with the last one and not before. */
   private static StreamMessage read(Envelope envelope, byte[] bytes) {
-    StreamReader reader = new StreamReader(envelope, true, MOST);
+    StreamReader reader = new StreamReader(envelope, true, MAX);
     for (int i = 0; i < bytes.length - 1; i++) {
       assertThat(reader.add(new byte[] {bytes[i]})).isEmpty();
     }

@@ -11,17 +11,17 @@ import java.util.TreeMap;
  * Who takes over the keys of an instance once it is forgotten: for each key, the next instance on
  * the ring that is healthy.
  */
-final class Heirs {
-  private static final int MOST_TOKENS = 64 << 10;
+final class NextOwners {
+  private static final int MAX_TOKENS = 64 << 10;
 
-  private Heirs() {}
+  private NextOwners() {}
 
   /**
    * In words: {@code a (12.0%) and b (19.8%)}; empty if no other instance is healthy. For large
    * rings, where this takes too long: {@code other instances}.
    */
   static String of(Ring ring, Instance leaving) {
-    if (ring.tokenCount() > MOST_TOKENS) {
+    if (ring.tokenCount() > MAX_TOKENS) {
       return "other instances";
     }
     List<Ring.Arc> arcs = ring.arcs();

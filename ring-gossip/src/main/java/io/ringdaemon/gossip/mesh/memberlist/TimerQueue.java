@@ -3,8 +3,8 @@ package io.ringdaemon.gossip.mesh.memberlist;
 import java.util.PriorityQueue;
 import java.util.function.LongConsumer;
 
-/** What is to be done at which time. The caller says what time it is, in nanoseconds. */
-final class Agenda {
+/** A queue of timers. The caller supplies the time, in nanoseconds. */
+final class TimerQueue {
   /** One entry. */
   static final class Entry implements Comparable<Entry> {
     private final long at;
