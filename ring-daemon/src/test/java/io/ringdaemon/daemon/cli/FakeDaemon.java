@@ -14,10 +14,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.function.Supplier;
 
 /** Answers as a daemon does, with what a test told it; everything else is not found. */
 final class FakeDaemon implements AutoCloseable {
-  private record Canned(int status, String body) {}
+  private record Canned(int status, Supplier<String> body) {}
 
   private final HttpServer server;
   private final Map<String, Queue<Canned>> answers = new HashMap<>();
@@ -42,9 +43,14 @@ final class FakeDaemon implements AutoCloseable {
    * it has no query, it also answers requests with one, unless they have answers of their own.
    */
   FakeDaemon answer(String request, int status, String body) {
+    return answer(request, status, () -> body);
+  }
+
+  /** The same with a body that is made for each request. */
+  FakeDaemon answer(String request, int status, Supplier<String> body) {
     answers
         .computeIfAbsent(request, key -> new ArrayDeque<>())
-        .add(new Canned(status, body.replace('\'', '"')));
+        .add(new Canned(status, () -> body.get().replace('\'', '"')));
     return this;
   }
 
@@ -84,7 +90,7 @@ final class FakeDaemon implements AutoCloseable {
     if (answer == null) {
       answer =
           new Canned(
-              404, "{\"title\":\"Not found\",\"detail\":\"no such thing: " + request + "\"}");
+              404, () -> "{\"title\":\"Not found\",\"detail\":\"no such thing: " + request + "\"}");
     }
     if (!version.isEmpty()) {
       exchange.getResponseHeaders().set(DaemonClient.HEADER, version);
@@ -93,7 +99,7 @@ final class FakeDaemon implements AutoCloseable {
         .getResponseHeaders()
         .set("Content-Type", answer.status < 400 ? type : "application/problem+json");
     exchange.getResponseHeaders().set("X-Ring-Index", "7");
-    byte[] body = answer.body.getBytes(StandardCharsets.UTF_8);
+    byte[] body = answer.body.get().getBytes(StandardCharsets.UTF_8);
     exchange.sendResponseHeaders(answer.status, body.length == 0 ? -1 : body.length);
     exchange.getResponseBody().write(body);
     exchange.close();

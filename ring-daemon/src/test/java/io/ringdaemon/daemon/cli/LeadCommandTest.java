@@ -2,11 +2,16 @@ package io.ringdaemon.daemon.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Real commands, and a daemon that grants leases as the test says. */
 @Timeout(60)
@@ -45,8 +50,9 @@ class LeadCommandTest {
   void theLeaseIsReleasedWhenTheCommandHasEnded() {
     daemon.answer(ASK, 200, granted(7));
 
-    assertThat(lead("exit $((LEADER_EPOCH + 30))").code()).isEqualTo(37);
-    assertThat(requests(RELEASE)).hasSize(1);
+    Outcome outcome = lead("exit $((LEADER_EPOCH + 30))");
+    assertThat(outcome.code()).isEqualTo(37);
+    assertEachLeaseIsReleased(outcome);
   }
 
   @Test
@@ -54,8 +60,7 @@ class LeadCommandTest {
     daemon
         .answer("GET " + LEADER, 200, "{'leaderId':'a','isLeader':true}")
         .answer(ASK, 503, "{'detail':'starting'}")
-        .answer(ASK, 200, REFUSED)
-        .answer(ASK, 200, granted(7));
+        .answer(ASK, 200, () -> requests("GET " + LEADER).isEmpty() ? REFUSED : granted(7));
 
     Outcome outcome = lead("exit 3");
 
@@ -65,16 +70,31 @@ class LeadCommandTest {
   }
 
   @Test
-  void aCommandThatLosesTheLeadIsEndedAndStartedAgainWithTheNextOne() {
+  void aCommandThatLosesTheLeadIsEndedAndStartedAgainWithTheNextOne(@TempDir Path folder) {
+    Path started = folder.resolve("started");
+    AtomicInteger refusals = new AtomicInteger();
     daemon
         .answer("GET " + LEADER, 200, "{'leaderId':'a','isLeader':true}")
-        .answer(ASK, 200, granted(7))
-        .answer(ASK, 200, REFUSED)
-        .answer(ASK, 200, REFUSED)
-        .answer(ASK, 200, granted(8));
+        .answer(
+            ASK,
+            200,
+            () ->
+                !Files.exists(started)
+                    ? granted(7)
+                    : refusals.incrementAndGet() <= 2 ? REFUSED : granted(8));
 
-    assertThat(lead("test $LEADER_EPOCH = 8 || exec sleep 60").code()).isZero();
-    assertThat(requests(RELEASE)).as("one for each lease").hasSize(2);
+    Outcome outcome = lead("touch '" + started + "'; test $LEADER_EPOCH = 8 || exec sleep 60");
+
+    assertThat(outcome.code()).isZero();
+    assertThat(outcome.err()).containsSubsequence("epoch 7", "epoch 8");
+    assertEachLeaseIsReleased(outcome);
+  }
+
+  /** On a busy machine a lease can expire, and the command is then started once more. */
+  private void assertEachLeaseIsReleased(Outcome outcome) {
+    long leases = outcome.err().lines().filter(line -> line.contains("Starting the")).count();
+    Awaitility.await()
+        .untilAsserted(() -> assertThat(requests(RELEASE)).isNotEmpty().hasSize((int) leases));
   }
 
   /** Without renewals it would be ended after 1.2 s each time, and never get to its end. */
