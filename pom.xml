@@ -70,6 +70,7 @@
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <test.heap>768m</test.heap>
     <test.jit>-XX:TieredStopAtLevel=1</test.jit> <!-- short runs end sooner without the second compiler -->
+    <simulation.jit>${test.jit}</simulation.jit>
   </properties>
 
   <dependencyManagement>
@@ -477,7 +478,7 @@
             <redirectTestOutputToFile>false</redirectTestOutputToFile>
             <!-- they wait more than they work -->
             <forkCount>3</forkCount>
-            <argLine>-Dfile.encoding=UTF-8 -Duser.language=en -Duser.timezone=UTC -Xmx256m</argLine>
+            <argLine>-Dfile.encoding=UTF-8 -Duser.language=en -Duser.timezone=UTC -Xmx256m -XX:+UseSerialGC ${test.jit}</argLine>
             <systemPropertyVariables>
               <project.root>${maven.multiModuleProjectDirectory}</project.root>
             </systemPropertyVariables>
@@ -628,7 +629,7 @@
         <excludedGroups>fuzz</excludedGroups>
         <main.errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated.* -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.ringdaemon -XepOpt:NullAway:UnannotatedSubPackages=io.ringdaemon.proto -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand,picocli.CommandLine.Spec</main.errorprone>
         <test.errorprone>-Xplugin:ErrorProne -Xep:NullAway:OFF</test.errorprone>
-        <test.jit/>
+        <simulation.jit>-XX:TieredStopAtLevel=4</simulation.jit>
         <it.groups/>
         <seeds>15</seeds>
         <fuzz.seconds>3</fuzz.seconds> <!-- for each decoder -->
