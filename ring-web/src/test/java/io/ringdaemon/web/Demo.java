@@ -32,7 +32,7 @@ public final class Demo {
 
   /** Rings of every size and condition, with members and a key. */
   public static FakeService service() {
-    FakeService service = new FakeService();
+    FakeService service = new FakeService().with(new ExampleFeature());
     service.with(Views.ring("default", 3, three("healthy")), "ring-1");
     service.put(
         Views.ring("sick", 3, three("dead")),

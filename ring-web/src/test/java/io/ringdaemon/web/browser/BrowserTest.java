@@ -59,6 +59,7 @@ final class BrowserTest {
               Map.entry("key", "/memberlist?viewKey=collectors%2Fdefault"),
               Map.entry("delete-key", "/memberlist?deleteKey=collectors%2Fdefault"),
               Map.entry("health", "/health"),
+              Map.entry("feature", "/example"),
               Map.entry("configuration", "/config"),
               Map.entry("api", "/api"),
               Map.entry("not-found", "/nope/ring")));
