@@ -481,7 +481,7 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
             : received,
         state.length);
     if (routing.randomReachablePeer().isEmpty()) { // ring-daemons know more, such as who leads
-      firstContact.complete(null);
+      completeFirstContact();
     }
   }
 
@@ -650,6 +650,7 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
 
   private void execute(List<Directive> directives, Consumer<WatchedKey<?>> notifier) {
     Encoded last = null;
+    boolean contacted = false;
     for (Directive directive : directives) {
       if (directive instanceof Send send) {
         last = last != null && last.message == send.message() ? last : encoded(send.message());
@@ -657,7 +658,7 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
       } else if (directive instanceof BroadcastSoon) {
         broadcastSoon();
       } else if (directive instanceof Contacted) {
-        firstContact.complete(null);
+        contacted = true;
       } else if (directive instanceof Delayed delayed) {
         delay.record(delayed.delay(), world.nanoTime());
       } else if (directive instanceof RefusedDates refused) {
@@ -674,6 +675,19 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
       keyValues = replica.keyValues();
     }
     changed.forEach(key -> Optional.ofNullable(watched.get(key)).ifPresent(notifier));
+    if (contacted) {
+      completeFirstContact();
+    }
+  }
+
+  /**
+   * Watchers get all values first. Otherwise their views would count as loaded, but lack entries.
+   */
+  private void completeFirstContact() {
+    if (!firstContact.isDone()) {
+      watched.values().stream().filter(key -> key.scheduled).toList().forEach(this::notifyWatchers);
+      firstContact.complete(null);
+    }
   }
 
   /** Notifies watchers of changes from peers, less often if they are slow, as with large rings. */
