@@ -84,6 +84,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   /** Whether the current request is handled before requests that only read. */
   private boolean urgent;
 
+  private boolean longPoll; // a stop doesn't wait for it
+
   /** Whether further data from the client is dropped. */
   private boolean discarding;
 
@@ -169,6 +171,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
       return;
     }
     urgent = shared.handler.isUrgent(request);
+    longPoll = !urgent && request.query().has("index");
     runInOrder(ctx, incoming, () -> handle(ctx, incoming, request));
   }
 
@@ -566,7 +569,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     EventConnection streaming = eventConnection;
     if (event instanceof HttpServer.Event && streaming != null) {
       streaming.end();
-    } else if (event == HttpServer.Event.STOP && !busy) {
+    } else if (event == HttpServer.Event.STOP && (!busy || (longPoll && pendingResponse != null))) {
       ctx.close();
     }
   }

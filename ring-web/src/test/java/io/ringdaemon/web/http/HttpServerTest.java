@@ -336,6 +336,31 @@ final class HttpServerTest {
     }
   }
 
+  @Test
+  void stopDoesNotWaitForLongPolls() throws Exception {
+    HttpLimits usual = HttpLimits.DEFAULTS;
+    start(
+        new HttpLimits(
+            usual.line(),
+            usual.headers(),
+            usual.headerCount(),
+            1 << 20,
+            1 << 20,
+            usual.unsent(),
+            usual.connections(),
+            usual.handshake(),
+            Duration.ofMinutes(1),
+            usual.writeTimeout(),
+            Duration.ofMinutes(1),
+            usual.streams(),
+            usual.heartbeat()));
+    try (Socket socket = open()) {
+      socket.getOutputStream().write(get("/late?index=7").getBytes(StandardCharsets.UTF_8));
+      awaitRequest();
+      assertThat(server.stop()).succeedsWithin(Duration.ofSeconds(30));
+    }
+  }
+
   /** Another connection's answer shows that the server has read what came before it. */
   private void awaitRequest() throws IOException {
     for (int i = 0; i < 3; i++) {
