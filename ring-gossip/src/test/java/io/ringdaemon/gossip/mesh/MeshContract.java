@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -99,6 +100,34 @@ public abstract class MeshContract {
       RealNode.await("a answers", SOON, () -> probe(b, a));
       a.mesh.stop().toCompletableFuture().orTimeout(5, TimeUnit.SECONDS).join();
       assertThat(probe(b, a)).isFalse();
+    }
+  }
+
+  /** More than the limits allow at a time: whatever a probe or a message took is given back. */
+  @Test
+  void probesAndMessagesGoOnWorking() {
+    try (RealNode a = node("a");
+        RealNode b = node("b", a.address())) {
+      RealNode.await("they meet", SOON, () -> b.in(PeerState.ALIVE).contains("a"));
+      AtomicInteger answered = new AtomicInteger();
+      RealNode.await(
+          "1,100 probes are answered",
+          SOON.multipliedBy(2),
+          () -> {
+            while (answered.get() < 1_100 && probe(b, a)) {
+              answered.incrementAndGet();
+            }
+            return answered.get() == 1_100;
+          });
+      RealNode.await(
+          "10 MB arrive",
+          SOON.multipliedBy(2),
+          () -> {
+            for (int i = 0; i < 10; i++) {
+              b.mesh.send(a.mesh.self().id(), new byte[50_000]);
+            }
+            return a.seen.messages.size() >= 200;
+          });
     }
   }
 

@@ -114,6 +114,17 @@ final class StreamedBodyTest {
   }
 
   @Test
+  void aFinishedResponseMakesRoomForAnother() throws Exception {
+    for (int i = 0; i <= StreamedChunks.MAX; i++) {
+      try (Socket socket = send(get("/none", "Connection: close\r\n"))) {
+        assertThat(socket.getInputStream().readAllBytes())
+            .asString(StandardCharsets.US_ASCII)
+            .startsWith("HTTP/1.1 200");
+      }
+    }
+  }
+
+  @Test
   void comesPackedToWhoTakesThat() throws Exception {
     HttpResponse<InputStream> answer =
         ask(HttpClient.newHttpClient(), "/long", "Accept-Encoding", "gzip");
