@@ -35,7 +35,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -133,7 +135,8 @@ public final class ReplicaElections implements Elections {
   private final LongAdder malformed;
   private final PeriodicTask cleanUp;
   private long lastRound;
-  private boolean ready;
+  private final CompletableFuture<Void> ready = new CompletableFuture<>();
+  private Runnable onChange = () -> {};
   private boolean scheduled;
 
   /**
@@ -196,6 +199,34 @@ public final class ReplicaElections implements Elections {
     List.copyOf(pending.values()).forEach(this::finish);
   }
 
+  /**
+   * Lets elections survive a restart of all nodes. Otherwise a standby could be elected, and the
+   * samples that the elected replica couldn't send meanwhile would be lost.
+   *
+   * @param saved merged once the elections of peers are known, which may be later ones
+   * @param disk gets all elections from then on, after each change; it may read them on any thread
+   */
+  public void keep(ElectedReplicas saved, Consumer<Supplier<ElectedReplicas>> disk) {
+    var unused =
+        ready.thenRun(
+            () -> {
+              saved.entries().stream()
+                  .collect(Collectors.groupingBy(entry -> index(entry.id())))
+                  .forEach(this::restore);
+              onChange = () -> disk.accept(snapshot());
+              onChange.run();
+            });
+  }
+
+  private void restore(int index, List<ElectedReplica> entries) {
+    store.cas(keys.get(index), value -> value.merge(ElectedReplicas.of(entries)).value());
+  }
+
+  private Supplier<ElectedReplicas> snapshot() {
+    List<ElectedReplicas> all = List.copyOf(values);
+    return () -> ElectedReplicas.of(all.stream().flatMap(it -> it.entries().stream()).toList());
+  }
+
   /** To be called when a node can't be reached any more. */
   public void lost(NodeLife peer) {
     // Once for each process, or one that comes and goes could prevent elections.
@@ -205,7 +236,7 @@ public final class ReplicaElections implements Elections {
   }
 
   private void begin() {
-    ready = true;
+    ready.complete(null);
     schedule();
   }
 
@@ -218,6 +249,7 @@ public final class ReplicaElections implements Elections {
                 tracker.update(change.entries(), world.nanoTime(), world.now().toEpochMilli()))
         .filter(changes -> !changes.isEmpty())
         .ifPresent(listener::changed);
+    onChange.run();
   }
 
   /** Uses the low bits; anti-entropy sorts the entries of a key by the high ones. */
@@ -249,7 +281,7 @@ public final class ReplicaElections implements Elections {
   }
 
   private void schedule() {
-    if (ready && !scheduled && !pending.isEmpty()) {
+    if (ready.isDone() && !scheduled && !pending.isEmpty()) {
       scheduled = true;
       world.loop().after(COLLECT, this::startRounds);
     }

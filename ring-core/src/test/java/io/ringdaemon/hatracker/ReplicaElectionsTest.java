@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -332,5 +333,18 @@ class ReplicaElectionsTest {
     assertThat(node.loop.waiting()).isZero();
     assertThat(node.receivers).isEmpty();
     assertThat(watches - node.store.watches).isEqualTo(ReplicaElections.KEYS);
+  }
+
+  @Test
+  void aStandbyStaysOneAfterAllNodesHaveRestarted() {
+    AtomicReference<ElectedReplicas> disk = new AtomicReference<>(ElectedReplicas.EMPTY);
+    for (String firstToSend : List.of("b", "a")) {
+      TestNodes all = new TestNodes(1, 1, TestNodes.settings());
+      Node node = all.nodes.get(0);
+      node.enter(elections -> elections.keep(disk.get(), now -> disk.set(now.get())));
+      node.samples("c", firstToSend, verdict -> {});
+      all.time.runFor(SCRAPE);
+      assertThat(node.elected("c")).isEqualTo("b");
+    }
   }
 }

@@ -141,7 +141,7 @@ public final class DataDir implements AutoCloseable {
   }
 
   /** The same as {@link #write}, for a file that isn't text. */
-  public CompletionStage<Void> writeBytes(Path file, Supplier<byte[]> content) {
+  CompletionStage<Void> writeBytes(Path file, Supplier<byte[]> content) {
     synchronized (waiting) {
       Write write = waiting.get(file);
       if (write == null) {
@@ -155,7 +155,7 @@ public final class DataDir implements AutoCloseable {
   }
 
   /** Sets the modification time of a file, after the writes that are waiting. */
-  public CompletionStage<?> touch(Path file, Instant time) {
+  CompletionStage<?> touch(Path file, Instant time) {
     return onDisk(() -> Optional.of(Files.setLastModifiedTime(file, FileTime.from(time))));
   }
 
@@ -225,7 +225,7 @@ public final class DataDir implements AutoCloseable {
   }
 
   /** What went wrong with a file, in words: Java's own messages are often only the file's name. */
-  public static String text(Exception failure) {
+  static String text(Exception failure) {
     String kind =
         failure
             .getClass()

@@ -5,9 +5,12 @@ import io.ringdaemon.daemon.assembly.NodeContext;
 import io.ringdaemon.daemon.assembly.RingRuntime;
 import io.ringdaemon.daemon.assembly.RingStore;
 import io.ringdaemon.daemon.config.KvStoreConfig.Store;
+import io.ringdaemon.daemon.local.ValueFile;
 import io.ringdaemon.lock.LockCommand;
 import io.ringdaemon.lock.LockMember;
 import io.ringdaemon.lock.LockResult;
+import io.ringdaemon.lock.LockTable;
+import io.ringdaemon.lock.LockTableCodec;
 import io.ringdaemon.lock.LockView;
 import io.ringdaemon.lock.SavedLocks;
 import io.ringdaemon.member.RingMember;
@@ -33,22 +36,30 @@ final class LockRuntime implements LockService {
   private final LockPolls polls;
   private final CompletionStage<Void> loaded;
 
-  private final LockFile file;
+  private final ValueFile<LockTable> file;
   private boolean saves; // not before the saved locks are restored
 
   /** Reads the saved locks, so not on the loop. */
   static LockRuntime start(NodeContext node, RingRuntime ring) {
     RingStore store = ring.store();
-    LockFile file = new LockFile(node.world(), node.dataDir(), store.ring());
+    var file =
+        new ValueFile<>(
+            node.world(), node.dataDir(), store.ring() + ".locks", LockTableCodec.INSTANCE);
     SavedLocks saved =
         gossips(store)
             ? file.load(node.config().memberlist().tombstoneRetention(), 2 * MAX_MEMORY)
+                .map(it -> new SavedLocks(it.value(), it.until()))
+                .orElse(SavedLocks.NONE)
             : SavedLocks.NONE;
     return node.create(() -> new LockRuntime(node, store, ring.member(), file, saved));
   }
 
   private LockRuntime(
-      NodeContext node, RingStore store, RingMember instances, LockFile file, SavedLocks saved) {
+      NodeContext node,
+      RingStore store,
+      RingMember instances,
+      ValueFile<LockTable> file,
+      SavedLocks saved) {
     this.file = file;
     this.node = node;
     this.store = store;
@@ -107,7 +118,7 @@ final class LockRuntime implements LockService {
 
   private void save() {
     if (saves) {
-      file.save(view().table());
+      file.save(view()::table);
     }
   }
 

@@ -5,8 +5,11 @@ import io.ringdaemon.daemon.assembly.Gossip;
 import io.ringdaemon.daemon.assembly.NodeContext;
 import io.ringdaemon.daemon.assembly.Stores;
 import io.ringdaemon.daemon.config.KvStoreConfig;
+import io.ringdaemon.daemon.local.ValueFile;
 import io.ringdaemon.gossip.mesh.Mesh;
 import io.ringdaemon.gossip.mesh.Peer;
+import io.ringdaemon.hatracker.ElectedReplicas;
+import io.ringdaemon.hatracker.ElectedReplicasCodec;
 import io.ringdaemon.hatracker.Elections;
 import io.ringdaemon.hatracker.HaTracker;
 import io.ringdaemon.hatracker.ReplicaDescCodec;
@@ -26,6 +29,9 @@ public final class Pairs implements Feature {
   /** How long a daemon without seeds waits for others before it elects replicas. */
   private static final Duration ALONE_AFTER = Duration.ofSeconds(2);
 
+  /** After a longer pause it is unlikely that the same replicas still run. */
+  private static final Duration MAX_RESTART = Duration.ofMinutes(5);
+
   private final PairSource source;
 
   Pairs(PairSource source) {
@@ -44,10 +50,10 @@ public final class Pairs implements Feature {
     }
     World world = node.gossip().map(it -> it.store().world()).orElse(node.world());
     HaRuntime.ElectionsStart elections =
-        (tracker, listener, memory) ->
-            config.kvstore().store() == KvStoreConfig.Store.MEMBERLIST
-                ? gossiped(node, config, tracker, listener)
-                : new StoredElections(
+        config.kvstore().store() == KvStoreConfig.Store.MEMBERLIST
+            ? gossipedAndSaved(node, config)
+            : (tracker, listener, memory) ->
+                new StoredElections(
                     world,
                     stores.map(config.kvstore(), ReplicaDescCodec.INSTANCE, memory),
                     tracker,
@@ -64,7 +70,25 @@ public final class Pairs implements Feature {
     return new Pairs(runtime);
   }
 
-  private static Elections gossiped(
+  private static HaRuntime.ElectionsStart gossipedAndSaved(NodeContext node, HaConfig config) {
+    var file =
+        new ValueFile<>(
+            node.world(), node.dataDir(), "ha.elections", ElectedReplicasCodec.INSTANCE);
+    ElectedReplicas saved =
+        file.load(
+                node.config().memberlist().tombstoneRetention(),
+                Runtime.getRuntime().maxMemory() / 16)
+            .filter(it -> it.until().plus(MAX_RESTART).isAfter(node.world().now()))
+            .map(ValueFile.Saved::value)
+            .orElse(ElectedReplicas.EMPTY);
+    return (tracker, listener, memory) -> {
+      ReplicaElections elections = gossiped(node, config, tracker, listener);
+      elections.keep(saved, file::save);
+      return elections;
+    };
+  }
+
+  private static ReplicaElections gossiped(
       NodeContext node, HaConfig config, HaTracker tracker, Elections.Listener listener) {
     Gossip gossip = node.gossip().orElseThrow();
     boolean hasSeeds = !node.config().memberlist().joinMembers().isEmpty();

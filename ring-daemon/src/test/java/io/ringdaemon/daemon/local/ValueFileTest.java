@@ -1,13 +1,10 @@
-package io.ringdaemon.feature.locks;
+package io.ringdaemon.daemon.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringdaemon.daemon.local.DataDir;
-import io.ringdaemon.daemon.local.NettyLoop;
 import io.ringdaemon.lock.LockEntry;
 import io.ringdaemon.lock.LockTable;
 import io.ringdaemon.lock.LockTableCodec;
-import io.ringdaemon.lock.SavedLocks;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.time.World;
 import java.io.IOException;
@@ -28,20 +25,25 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The locks on disk. */
-class LockFileTest {
+/** A value on disk. */
+class ValueFileTest {
   private static final Duration MAX_AGE = Duration.ofDays(2);
 
   @TempDir Path folder;
   private final NettyLoop loop = new NettyLoop(Metrics.noop());
   private DataDir dir;
-  private LockFile file;
+  private ValueFile<LockTable> file;
   private Path path;
 
   @BeforeEach
   void open() {
     dir = DataDir.open(folder, loop);
-    file = new LockFile(new World(Clock.systemUTC(), loop, new SplittableRandom(1)), dir, "ring");
+    file =
+        new ValueFile<>(
+            new World(Clock.systemUTC(), loop, new SplittableRandom(1)),
+            dir,
+            "ring.locks",
+            LockTableCodec.INSTANCE);
     path = folder.resolve("ring.locks");
   }
 
@@ -60,33 +62,35 @@ class LockFileTest {
   void aChangeDuringThePauseIsWrittenAfterIt() {
     loop.execute(
         () -> {
-          file.save(table(1));
-          file.save(table(2));
+          file.save(() -> table(1));
+          file.save(() -> table(2));
         });
-    Awaitility.await().until(() -> file.load(MAX_AGE, 100).table().equals(table(2)));
+    Awaitility.await()
+        .until(() -> file.load(MAX_AGE, 100).filter(it -> it.value().equals(table(2))).isPresent());
   }
 
   @Test
   void theLastChangeIsWrittenAtAStop() {
     CompletableFuture.runAsync(
             () -> {
-              file.save(table(1));
-              file.save(table(2));
+              file.save(() -> table(1));
+              file.save(() -> table(2));
               file.stop();
               loop.stop();
             },
             loop)
         .join();
-    Awaitility.await().until(() -> file.load(MAX_AGE, 100).table().equals(table(2)));
+    Awaitility.await()
+        .until(() -> file.load(MAX_AGE, 100).filter(it -> it.value().equals(table(2))).isPresent());
   }
 
   @Test
   void aFailureIsReportedUntilAWriteSucceeds() throws IOException {
     Files.createDirectory(path);
-    loop.execute(() -> file.save(table(1)));
+    loop.execute(() -> file.save(() -> table(1)));
     Awaitility.await().until(() -> file.failure().isPresent());
     Files.delete(path);
-    loop.execute(() -> file.save(table(2)));
+    loop.execute(() -> file.save(() -> table(2)));
     Awaitility.await().until(() -> file.failure().isEmpty());
   }
 
@@ -99,7 +103,7 @@ class LockFileTest {
     if (fault.equals("old")) {
       Files.setLastModifiedTime(path, FileTime.from(Instant.now().minus(MAX_AGE.plusHours(1))));
     }
-    assertThat(file.load(MAX_AGE, fault.equals("large") ? 1 : 100)).isEqualTo(SavedLocks.NONE);
+    assertThat(file.load(MAX_AGE, fault.equals("large") ? 1 : 100)).isEmpty();
     assertThat(folder.resolve("ring.locks.unused")).hasBinaryContent(bytes);
   }
 }

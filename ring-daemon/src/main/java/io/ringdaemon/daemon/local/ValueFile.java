@@ -1,10 +1,8 @@
-package io.ringdaemon.feature.locks;
+package io.ringdaemon.daemon.local;
 
-import io.ringdaemon.daemon.local.DataDir;
+import io.ringdaemon.kv.Codec;
 import io.ringdaemon.kv.MalformedValueException;
-import io.ringdaemon.lock.LockTable;
-import io.ringdaemon.lock.LockTableCodec;
-import io.ringdaemon.lock.SavedLocks;
+import io.ringdaemon.kv.Mergeable;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.time.PeriodicTask;
 import io.ringdaemon.time.World;
@@ -16,34 +14,41 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a copy of all sessions and keys in the data directory. No client waits for the disk. The
- * file's modification time says until when this node ran.
+ * Keeps a copy of a gossiped value in the data directory, so that it survives a restart of all
+ * nodes. No client waits for the disk. The file's modification time says until when this node ran.
  *
  * <p><b>Threading:</b> created off the loop, then confined to it. <b>Bounds:</b> at most five
  * writes and 1 MB a second.
  */
-final class LockFile {
+public final class ValueFile<V extends Mergeable<V>> {
   private static final System.Logger LOG = System.getLogger("io.ringdaemon");
   private static final Duration MIN_PAUSE = Duration.ofMillis(200);
   private static final long BYTES_PER_MILLI = 1_000;
   private static final Duration TOUCH_INTERVAL = Duration.ofSeconds(10);
 
+  /** What the file had, and until when the node that wrote it ran. */
+  public record Saved<V>(V value, Instant until) {}
+
   private final World world;
+  private final Codec<V> codec;
   private final DataDir dir;
   private final Path file;
-  private @Nullable LockTable table; // null until the first save
+  private @Nullable Supplier<V> value; // null until the first save
   private boolean unsaved;
   private boolean pausing;
   private @Nullable PeriodicTask touches;
+  private volatile int lastSize;
   private volatile String failure = "";
 
-  LockFile(World world, DataDir dir, String ring) {
+  public ValueFile(World world, DataDir dir, String name, Codec<V> codec) {
+    this.codec = codec;
     this.world = world;
     this.dir = dir;
-    this.file = dir.resolve(ring + ".locks");
+    this.file = dir.resolve(name);
   }
 
   /**
@@ -51,38 +56,40 @@ final class LockFile {
    *
    * @param maxAge how long peers remember deletions
    */
-  SavedLocks load(Duration maxAge, long maxBytes) {
+  public Optional<Saved<V>> load(Duration maxAge, long maxBytes) {
     if (!Files.isRegularFile(file)) {
-      return SavedLocks.NONE;
+      return Optional.empty();
     }
     try {
       Instant until = Files.getLastModifiedTime(file).toInstant();
       if (until.plus(maxAge).isBefore(world.now())) {
         return setAside(
-            "it is older than memberlist.tombstone_retention, so it may have deleted keys");
+            "it is older than memberlist.tombstone_retention, so it may have deleted entries");
       }
       return Files.size(file) > maxBytes
           ? setAside("it is too large for this Java heap")
-          : new SavedLocks(LockTableCodec.INSTANCE.decode(Files.readAllBytes(file)), until);
+          : Optional.of(new Saved<>(codec.decode(Files.readAllBytes(file)), until));
     } catch (IOException | MalformedValueException unreadable) {
       return setAside(DataDir.text(unreadable));
     }
   }
 
-  private SavedLocks setAside(String why) {
+  private Optional<Saved<V>> setAside(String why) {
     boolean kept = file.toFile().renameTo(new File(file + ".unused"));
     LOG.log(
         Level.WARNING,
-        "The locks in {0} aren''t restored: {1}.{2} See docs/locks.md#restarts",
+        "{0} isn''t restored: {1}.{2}",
         file,
         why,
         kept ? " The file now ends in .unused." : "");
-    return SavedLocks.NONE;
+    return Optional.empty();
   }
 
-  /** Writes the table now, or after the pause that follows the last write. */
-  void save(LockTable latest) {
-    table = latest;
+  /**
+   * Writes the value now, or after the pause that follows the last write. It is made off the loop.
+   */
+  public void save(Supplier<V> latest) {
+    value = latest;
     unsaved = true;
     if (touches == null) {
       touches = PeriodicTask.start(world, TOUCH_INTERVAL, 0, this::touch);
@@ -93,14 +100,23 @@ final class LockFile {
   }
 
   private void write() {
-    LockTable latest = table;
+    Supplier<V> latest = value;
     pausing = unsaved;
     if (latest != null && unsaved) {
       unsaved = false;
-      dir.writeBytes(file, () -> LockTableCodec.INSTANCE.encode(latest))
-          .whenComplete((done, failed) -> failure = failed == null ? "" : Failures.message(failed));
-      world.loop().after(MIN_PAUSE.plusMillis(latest.memory() / BYTES_PER_MILLI), this::write);
+      dir.writeBytes(file, () -> encode(latest.get()))
+          .whenComplete(
+              (done, failed) -> {
+                failure = failed == null ? "" : Failures.message(failed);
+                world.loop().after(MIN_PAUSE.plusMillis(lastSize / BYTES_PER_MILLI), this::write);
+              });
     }
+  }
+
+  private byte[] encode(V latest) {
+    byte[] bytes = codec.encode(latest);
+    lastSize = bytes.length;
+    return bytes;
   }
 
   private void touch() {
@@ -111,18 +127,18 @@ final class LockFile {
                 failure = Failures.message(failed);
                 return null;
               });
-    } else if (table != null) {
-      save(table);
+    } else if (value != null) {
+      save(value);
     }
   }
 
   /** Why the last write failed; empty if it didn't. Any thread. */
-  Optional<String> failure() {
+  public Optional<String> failure() {
     return Optional.of(failure).filter(text -> !text.isEmpty());
   }
 
   /** Writes what is unsaved; the data directory waits for that when it closes. */
-  void stop() {
+  public void stop() {
     if (touches != null) {
       touches.stop();
       write();
