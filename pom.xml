@@ -71,6 +71,7 @@
     <test.heap>768m</test.heap>
     <test.jit>-XX:TieredStopAtLevel=1</test.jit> <!-- short runs end sooner without the second compiler -->
     <simulation.jit>${test.jit}</simulation.jit>
+    <daemon.jit>-XX:TieredStopAtLevel=4</daemon.jit>
   </properties>
 
   <dependencyManagement>
@@ -476,6 +477,9 @@
             <excludedGroups>${it.excluded}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>false</redirectTestOutputToFile>
+            <environmentVariables>
+              <JAVA_OPTS>${daemon.jit}</JAVA_OPTS>
+            </environmentVariables>
             <!-- they wait more than they work -->
             <forkCount>3</forkCount>
             <argLine>-Dfile.encoding=UTF-8 -Duser.language=en -Duser.timezone=UTC -Xmx256m -XX:+UseSerialGC ${test.jit}</argLine>
@@ -630,6 +634,7 @@
         <main.errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated.* -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.ringdaemon -XepOpt:NullAway:UnannotatedSubPackages=io.ringdaemon.proto -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand,picocli.CommandLine.Spec</main.errorprone>
         <test.errorprone>-Xplugin:ErrorProne -Xep:NullAway:OFF</test.errorprone>
         <simulation.jit>-XX:TieredStopAtLevel=4</simulation.jit>
+        <daemon.jit>${test.jit}</daemon.jit> <!-- hundreds of starts; the smoke tests run daemons as users do -->
         <it.groups/>
         <seeds>15</seeds>
         <fuzz.seconds>3</fuzz.seconds> <!-- for each decoder -->

@@ -18,11 +18,14 @@ public record TestCertificate(Path cert, Path key) {
 
   /** One for the names of {@code san}, as keytool has them. */
   public static TestCertificate make(Path folder, String name, String san) throws Exception {
-    Path store = folder.resolve(name + ".p12");
+    Path store = folder.resolve(name + ".jks");
     Process keytool =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
+                "-J-XX:TieredStopAtLevel=1",
                 "-genkeypair",
+                "-keypass",
+                PASSWORD,
                 "-alias",
                 name,
                 "-keyalg",
@@ -36,7 +39,7 @@ public record TestCertificate(Path cert, Path key) {
                 "-validity",
                 "2",
                 "-storetype",
-                "PKCS12",
+                "JKS",
                 "-storepass",
                 PASSWORD,
                 "-keystore",
@@ -46,7 +49,7 @@ public record TestCertificate(Path cert, Path key) {
     if (!keytool.waitFor(1, TimeUnit.MINUTES) || keytool.exitValue() != 0) {
       throw new IllegalStateException("keytool made no certificate");
     }
-    KeyStore keys = KeyStore.getInstance("PKCS12");
+    KeyStore keys = KeyStore.getInstance("JKS");
     try (InputStream in = Files.newInputStream(store)) {
       keys.load(in, PASSWORD.toCharArray());
     }

@@ -9,6 +9,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Guarantees don't depend on the size of a cluster. Each of these runs takes minutes. */
 @Tag("simulation")
 @Tag("slow")
+@Tag("large")
 @Execution(ExecutionMode.CONCURRENT)
 class LargeClustersTest {
   @ParameterizedTest

@@ -48,6 +48,7 @@ final class Chromium implements AutoCloseable {
   private final Playwright playwright;
   private final Browser browser;
   private final String axe;
+  private Page copy; // for the one mode without scripts
 
   /** What the pages complained about in the console: a policy broken, a script that failed. */
   final List<String> complaints = new ArrayList<>();
@@ -129,22 +130,24 @@ final class Chromium implements AutoCloseable {
   private List<?> judgedWithScripts(Mode mode, Page page) {
     String seen =
         page.content().replaceAll("</?noscript>", "").replaceAll("<script [^>]*></script>", "");
-    try (BrowserContext context =
-        browser.newContext(
-            new Browser.NewContextOptions()
-                .setViewportSize(mode.width, mode.height)
-                .setColorScheme(mode.scheme))) {
-      Page copy = context.newPage();
-      copy.route(
-          page.url(),
-          route ->
-              route.fulfill(
-                  new Route.FulfillOptions()
-                      .setBody(seen)
-                      .setContentType("text/html; charset=utf-8")));
-      copy.navigate(page.url());
-      return judged(copy);
+    if (copy == null) {
+      copy =
+          browser.newPage(
+              new Browser.NewPageOptions()
+                  .setViewportSize(mode.width, mode.height)
+                  .setColorScheme(mode.scheme));
     }
+    copy.navigate("about:blank");
+    copy.unrouteAll();
+    copy.route(
+        page.url(),
+        route ->
+            route.fulfill(
+                new Route.FulfillOptions()
+                    .setBody(seen)
+                    .setContentType("text/html; charset=utf-8")));
+    copy.navigate(page.url());
+    return judged(copy);
   }
 
   private List<?> judged(Page page) {
@@ -162,9 +165,11 @@ final class Chromium implements AutoCloseable {
     return ((Number) page.evaluate("() => document.documentElement.scrollWidth")).intValue();
   }
 
-  /** Keeps a picture of what is seen, as build output. */
+  /** With {@code -Dscreenshots}, keeps a picture of what is seen. */
   static void shoot(Page page, String name) {
-    page.screenshot(new Page.ScreenshotOptions().setPath(SHOTS.resolve(name + ".png")));
+    if (Boolean.getBoolean("screenshots")) {
+      page.screenshot(new Page.ScreenshotOptions().setPath(SHOTS.resolve(name + ".png")));
+    }
   }
 
   @Override

@@ -16,7 +16,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A certificate authority and certificates for nodes on loopback, made when a test runs by the
- * JDK's keytool; no key is kept in the repository.
+ * JDK's keytool; no key is kept in the repository. The store is JKS, because PKCS #12 spends a
+ * second on deriving keys from its password.
  */
 public final class TestCertificates {
   private static final char[] PASSWORD = "changeit".toCharArray();
@@ -105,8 +106,9 @@ public final class TestCertificates {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
     command.addAll(List.of("-genkeypair", "-keyalg", "EC", "-groupname", "secp256r1"));
-    command.addAll(List.of("-keystore", store().toString(), "-storetype", "PKCS12"));
-    command.addAll(List.of("-storepass", new String(PASSWORD)));
+    command.addAll(List.of("-keystore", store().toString(), "-storetype", "JKS"));
+    command.addAll(List.of("-storepass", new String(PASSWORD), "-keypass", new String(PASSWORD)));
+    command.add("-J-XX:TieredStopAtLevel=1");
     command.addAll(List.of(options));
     try {
       Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
@@ -123,7 +125,7 @@ public final class TestCertificates {
   }
 
   private Path store() {
-    return folder.resolve(name + ".p12");
+    return folder.resolve(name + ".jks");
   }
 
   private String certificate(String alias) {
@@ -143,7 +145,7 @@ public final class TestCertificates {
   }
 
   private KeyStore load() throws GeneralSecurityException {
-    KeyStore store = KeyStore.getInstance("PKCS12");
+    KeyStore store = KeyStore.getInstance("JKS");
     try (InputStream in = Files.newInputStream(store())) {
       store.load(in, PASSWORD);
       return store;
