@@ -333,6 +333,7 @@ public final class Simulation {
     running().forEach(node -> node.loop().slow(Duration.ZERO));
     runUntil(Duration.ofMinutes(3), "converged at the end", this::converged);
     runFor(Duration.ofSeconds(10)); // a leader whose epoch another used too claims once more
+    runUntil(Duration.ofMinutes(1), "converged again", this::converged);
     steadyLead().begin();
     runFor(Duration.ofSeconds(10));
     watched(
