@@ -93,6 +93,9 @@
     </file>
   </subpackage>
 
+  <subpackage name="vote">
+    <allow pkg="io.ringdaemon.(text|time|node|kv|election|proto)" regex="true"/>
+  </subpackage>
   <subpackage name="command">
     <allow pkg="io.ringdaemon.command"/>
     <allow pkg="io.ringdaemon.(metrics|time|node|kv|model|ring|election)" regex="true"/>

@@ -168,6 +168,16 @@ groups:
           description: "Each change can leave a gap in the data. The page /ha of any daemon shows the replicas."
           runbook: "docs/runbooks.md#prometheusreplicaflaps"
 
+      - alert: RingVoterMissing
+        expr: max by (job, name) (ring_daemon_voters_missing) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "ring {{ $labels.name }} lacks {{ $value }} of its voters"
+          description: "Without most of them nobody leads. ring-daemon status names them."
+          runbook: "docs/runbooks.md#ringvotermissing"
+
       - alert: RingDaemonBug
         expr: increase(ring_daemon_loop_failures_total[15m]) > 0 or increase(ring_daemon_mesh_failures_total[15m]) > 0
         labels:

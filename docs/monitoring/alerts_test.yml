@@ -316,3 +316,20 @@ tests:
               summary: "the gossip certificate of a ends in 10d 0h 0m 0s"
               description: "Afterwards other hosts refuse it. Replace the files; no restart is needed."
               runbook: "docs/runbooks.md#ringcertificateexpires"
+
+  - name: ring jobs lacks 2 of its voters
+    interval: 1m
+    input_series:
+      - series: 'ring_daemon_voters_missing{job="r", name="jobs"}'
+        values: 0x4 2x20
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: RingVoterMissing
+      - eval_time: 20m
+        alertname: RingVoterMissing
+        exp_alerts:
+          - exp_labels: {severity: warning, job: r, name: jobs}
+            exp_annotations:
+              summary: "ring jobs lacks 2 of its voters"
+              description: "Without most of them nobody leads. ring-daemon status names them."
+              runbook: "docs/runbooks.md#ringvotermissing"

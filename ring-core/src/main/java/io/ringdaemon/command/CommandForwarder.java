@@ -10,13 +10,11 @@ import io.ringdaemon.ring.Health;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.RingWatcher;
 import io.ringdaemon.time.World;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
@@ -89,8 +87,7 @@ public final class CommandForwarder<C extends Command, T>
     this.codec = codec;
     this.protocol = new CommandProtocol<>(memory);
     this.self = self;
-    this.topic = // keys may be longer than topics
-        "change/" + UUID.nameUUIDFromBytes(key.getBytes(StandardCharsets.UTF_8));
+    this.topic = Courier.topic("change", key);
     this.metrics = metrics;
     String ring = watcher.ring().name();
     this.malformed =

@@ -13,9 +13,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node's part in the election of a ring's leader. Nobody votes: each node decides from its own
- * view who should lead ({@link Eligibility}), and that node claims the lead with a higher epoch.
- * Pure: it takes events and the current view, and returns what to do. The rules are listed in
+ * One node's part in the election of a ring's leader. Each node decides from its own view who
+ * should lead ({@link Eligibility}), and that node claims the lead with a higher epoch. Pure: it
+ * takes events and the current view, and returns what to do. The rules are listed in
  * docs/reference/elections.md.
  *
  * <pre>
@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Guarantees:</b> one leader per connected part of the cluster once views agree; epochs only
  * grow. <b>Not guaranteed:</b> a single leader at any moment. Each side of a partition has one,
- * unless {@code min_visible} prevents it on the smaller side. Only the protected resource can
- * refuse the older leader, by its epoch.
+ * unless a {@link LeaderLock} or {@code min_visible} prevents it on the smaller side. Only the
+ * protected resource can refuse the older leader, by its epoch.
  *
  * <p><b>Threading:</b> confined to the loop. <b>Time:</b> in {@link ElectionView}.
  */
@@ -153,7 +153,10 @@ final class Candidacy {
       return own;
     }
     if (state instanceof State.Locking) {
-      return Optional.of(new Obstacle(Obstacle.Kind.LOCK_ELSEWHERE, "waits for the store's lock"));
+      return Optional.of(
+          new Obstacle(
+              Obstacle.Kind.LOCK_ELSEWHERE,
+              view.voted() ? "waits for the votes" : "waits for the store's lock"));
     }
     return !config.takeOverDelay().isZero()
             && view.held().filter(held -> !isMine(held)).isPresent()
@@ -213,7 +216,7 @@ final class Candidacy {
         .tick(view.nanoTime(), view.wall(), eligibility.othersReachable(view))
         .ifPresent(disruption -> pause(disruption, view));
     evaluate(view);
-    if (needsLock && epochLoaded && !stopped && state instanceof State.Watching) {
+    if (needsLock && !view.voted() && epochLoaded && !stopped && state instanceof State.Watching) {
       if (view.held().isEmpty()) {
         skipOverdueSuccessor(view);
       }
@@ -306,7 +309,12 @@ final class Candidacy {
       outdatedSince = view.nanoTime();
     } else if (view.nanoTime() - outdatedSince >= RENEWAL_DELAY.toNanos()) {
       outdatedSince = null;
-      saveEpoch(++lastStep, "another node used epoch " + (lowest - 1));
+      String cause = "another node used epoch " + (lowest - 1);
+      if (view.voted()) {
+        claim(cause); // votes are for one epoch
+      } else {
+        saveEpoch(++lastStep, cause);
+      }
     }
   }
 
@@ -326,7 +334,7 @@ final class Candidacy {
     }
     if (monitor.lockFree()) {
       claim(held.instanceId() + " lost the store's lock");
-    } else if (holder.isPresent() || monitor.neverSeen()) {
+    } else if (!view.voted() && (holder.isPresent() || monitor.neverSeen())) {
       state = new State.Asking(++lastStep, held.instanceId());
       outbox.add(new Directive.Probe(lastStep, new NodeLife(held.node(), held.life())));
     } else {
@@ -415,7 +423,9 @@ final class Candidacy {
 
   List<Directive> onLockLost(ElectionView view) {
     lockRequested = false;
-    if (state instanceof State.Leading) {
+    if (state instanceof State.Leading && view.voted()) {
+      stepDown("most voters no longer confirm it", view, null);
+    } else if (state instanceof State.Leading) {
       putOnProbation(Eligibility.PROBATION, view);
       stepDown("the store's lock was lost", view, null);
     } else {

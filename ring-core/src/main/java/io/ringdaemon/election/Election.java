@@ -16,12 +16,10 @@ import io.ringdaemon.ring.RingWatcher;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.time.Loop;
 import io.ringdaemon.time.World;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
@@ -137,16 +135,12 @@ public final class Election {
     this.courier = context.courier();
     this.lock = context.lock();
     this.journal = context.journal();
-    this.topic = // keys may be longer than topics
-        "lead/" + UUID.nameUUIDFromBytes(key.name().getBytes(StandardCharsets.UTF_8));
+    this.topic = Courier.topic("lead", key.name());
     this.candidacy = new Candidacy(config, lock != null, view());
     this.lastStorageCheck = world.nanoTime();
     this.lastChange = lastStorageCheck;
     this.publisher =
-        new LeadershipPublisher(
-            new Leadership.Rules(config.policy().word(), lock == null ? "advisory" : "strong"),
-            config.instanceId(),
-            world.now());
+        new LeadershipPublisher(config.policy(), lock, config.instanceId(), world.now());
     register(context.metrics());
     epochs.load().thenRun(this::start);
   }
@@ -295,9 +289,14 @@ public final class Election {
     return new ElectionView(
         watcher.ring(),
         leaderRecord,
-        clock.or(() -> cluster).or(() -> disk),
+        clock.or(() -> cluster).or(() -> disk).or(() -> majority().flatMap(Majority::obstacle)),
         world.nanoTime(),
-        world.now());
+        world.now(),
+        majority().isPresent());
+  }
+
+  private Optional<Majority> majority() {
+    return lock instanceof Majority votes ? Optional.of(votes) : Optional.empty();
   }
 
   private void onRecord(LeaderRecord value) {
@@ -429,6 +428,7 @@ public final class Election {
   private void acquire(long step) {
     if (lock != null) {
       acquisitions++;
+      majority().ifPresent(votes -> votes.exceed(Math.max(leaderRecord.epoch(), epochs.known())));
       var unused =
           lock.acquire(() -> execute(candidacy.onLockLost(view())))
               .whenComplete(
@@ -441,7 +441,7 @@ public final class Election {
   }
 
   private void saveEpoch(long step) {
-    long epoch = epochs.next(leaderRecord.epoch());
+    long epoch = majority().map(Majority::epoch).orElseGet(() -> epochs.next(leaderRecord.epoch()));
     var unused =
         epochs
             .claim(epoch)

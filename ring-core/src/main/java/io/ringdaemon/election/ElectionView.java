@@ -1,6 +1,7 @@
 package io.ringdaemon.election;
 
 import io.ringdaemon.election.LeaderRecord.Claim;
+import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.ring.Health;
@@ -16,9 +17,15 @@ import java.util.Optional;
  * @param ownTrouble why this node can't lead until it is repaired; other nodes can't see this
  * @param nanoTime elapsed time of this node
  * @param wall wall-clock time of this node
+ * @param voted whether this node elects by vote; then claims without a vote don't count
  */
 record ElectionView(
-    Ring ring, LeaderRecord record, Optional<Obstacle> ownTrouble, long nanoTime, Instant wall) {
+    Ring ring,
+    LeaderRecord record,
+    Optional<Obstacle> ownTrouble,
+    long nanoTime,
+    Instant wall,
+    boolean voted) {
 
   /** The current claim; empty if there is none or its holder has released it. */
   Optional<Claim> held() {
@@ -32,7 +39,7 @@ record ElectionView(
   Optional<Instance> holder(Claim claim) {
     return ring.instance(claim.instanceId())
         .filter(instance -> instance.state() == InstanceState.ACTIVE && instance.health().healthy())
-        .filter(instance -> sameLife(instance, claim));
+        .filter(instance -> sameLife(instance, claim) && (!voted || asksVoters(instance)));
   }
 
   /** Whether the holder of the claim is healthy and not suspected, so that it leads. */
@@ -55,5 +62,9 @@ record ElectionView(
 
   static boolean suspected(Instance instance) {
     return instance.health().reason().equals(Optional.of(Health.Reason.SUSPECTED));
+  }
+
+  static boolean asksVoters(Instance instance) {
+    return instance.desc().versions().containsKey(InstanceDesc.VOTERS);
   }
 }

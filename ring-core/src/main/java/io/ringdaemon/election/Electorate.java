@@ -106,9 +106,11 @@ final class Electorate {
   }
 
   /** The policy's choice among the candidates that are {@code able}. */
-  Optional<Instance> choose(Optional<Instance> leader, Predicate<Instance> able) {
-    return leader
-        .filter(current -> policy.keepsLeader() && isCandidate(current) && able.test(current))
+  Optional<Instance> choose(ElectionView view, Predicate<Instance> able) {
+    return view.held()
+        .flatMap(view::holder)
+        .filter(current -> policy.keepsLeader() || view.voted())
+        .filter(current -> isCandidate(current) && able.test(current))
         .or(() -> candidates.stream().filter(able).findFirst());
   }
 

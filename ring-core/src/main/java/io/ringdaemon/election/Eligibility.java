@@ -170,7 +170,8 @@ final class Eligibility {
   private Predicate<Instance> eligible(ElectionView view) {
     Predicate<Instance> eligible =
         instance ->
-            abstention(instance.id(), view).isEmpty()
+            (!view.voted() || ElectionView.asksVoters(instance))
+                && abstention(instance.id(), view).isEmpty()
                 && !onProbation(instance.id(), view.nanoTime());
     return electorate(view).hasSuspects() || electorate.hasAny(eligible)
         ? eligible
@@ -242,7 +243,7 @@ final class Eligibility {
   }
 
   private Optional<Instance> choose(ElectionView view, Predicate<Instance> eligible) {
-    return electorate(view).choose(view.held().flatMap(view::holder), eligible);
+    return electorate(view).choose(view, eligible);
   }
 
   /** Whether this node should lead. */

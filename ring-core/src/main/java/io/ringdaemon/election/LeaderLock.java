@@ -4,8 +4,9 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * A lock of the store (a lease in etcd, a session in Consul) that a node must hold to lead a ring:
- * {@code strength: strong}. Gossip rings have none. The election acquires the lock when this node
- * should lead, claims once it holds the lock, and releases it when another node should lead.
+ * {@code strength: strong}. Gossip rings have none, or a {@link Majority}. The election acquires
+ * the lock when this node should lead, claims once it holds the lock, and releases it when another
+ * node should lead.
  *
  * <p><b>Threading:</b> confined to the loop; stages complete and {@code lost} is called there.
  */

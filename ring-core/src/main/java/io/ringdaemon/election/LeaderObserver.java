@@ -6,6 +6,7 @@ import io.ringdaemon.ring.RingWatcher;
 import io.ringdaemon.time.World;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reports the leader of a ring on a node that has no instance in it. Reads the leader record and
@@ -16,6 +17,7 @@ import java.util.function.Consumer;
 public final class LeaderObserver {
   private final World world;
   private final RingWatcher watcher;
+  private final boolean voted;
   private final LeadershipPublisher publisher;
   private final KvStore.Watch watch;
   private LeaderRecord leaderRecord = LeaderRecord.EMPTY;
@@ -25,10 +27,12 @@ public final class LeaderObserver {
       KvStore store,
       Key<LeaderRecord> key,
       RingWatcher watcher,
-      Leadership.Rules rules) {
+      Policy policy,
+      @Nullable LeaderLock lock) {
     this.world = world;
     this.watcher = watcher;
-    this.publisher = new LeadershipPublisher(rules, "", world.now());
+    this.voted = lock instanceof Majority;
+    this.publisher = new LeadershipPublisher(policy, lock, "", world.now());
     this.watch = store.watch(key, this::onRecord);
     watcher.listen(ring -> publish());
   }
@@ -55,7 +59,7 @@ public final class LeaderObserver {
   private void publish() {
     ElectionView view =
         new ElectionView(
-            watcher.ring(), leaderRecord, Optional.empty(), world.nanoTime(), world.now());
+            watcher.ring(), leaderRecord, Optional.empty(), world.nanoTime(), world.now(), voted);
     publisher.publish(view, view.held().filter(view::leads), time -> false, Optional.empty());
   }
 }

@@ -2,12 +2,14 @@ package io.ringdaemon.election;
 
 import io.ringdaemon.election.LeaderRecord.Claim;
 import io.ringdaemon.ring.Instance;
+import io.ringdaemon.ring.Ring;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the latest {@link Leadership} and notifies listeners when the leader or the epoch changes.
@@ -15,15 +17,23 @@ import java.util.function.LongPredicate;
  * <p><b>Threading:</b> confined to the loop; {@link #current} may be called from anywhere.
  */
 final class LeadershipPublisher {
-  private final Leadership.Rules rules;
+  private Leadership.Rules rules;
+  private final @Nullable Majority majority;
+  private @Nullable Ring checked; // the ring whose lists of voters were compared last
+
   private final String selfId;
   private final List<Consumer<Leadership>> listeners = new ArrayList<>();
   private volatile Leadership current;
 
-  LeadershipPublisher(Leadership.Rules rules, String selfId, Instant now) {
-    this.rules = rules;
+  LeadershipPublisher(Policy policy, @Nullable LeaderLock lock, String selfId, Instant now) {
+    this.majority = lock instanceof Majority votes ? votes : null;
+    this.rules = rules(policy.word(), lock != null && majority == null);
     this.selfId = selfId;
     this.current = Leadership.nobody(rules, selfId, now);
+  }
+
+  private static Leadership.Rules rules(String policy, boolean strong) {
+    return new Leadership.Rules(policy, strong ? "strong" : "advisory");
   }
 
   Leadership current() {
@@ -52,6 +62,10 @@ final class LeadershipPublisher {
       Optional<Claim> claim,
       LongPredicate confirmed,
       Optional<Obstacle> obstacle) {
+    if (majority != null && checked != view.ring()) {
+      checked = view.ring();
+      rules = rules(rules.policy(), majority.differing(view.ring()).isEmpty());
+    }
     Leadership before = current;
     Leadership now =
         new Leadership(

@@ -29,7 +29,9 @@ public record Obstacle(Kind kind, String text) {
     /** The last leader stopped answering less than {@code take_over_delay} ago. */
     TAKE_OVER_DELAY(""),
     /** Another node still holds the store's lock. */
-    LOCK_ELSEWHERE("");
+    LOCK_ELSEWHERE(""),
+    /** Most voters don't answer, or don't vote. */
+    NO_MAJORITY("");
 
     private final String remedy;
 

@@ -4,6 +4,7 @@ import io.ringdaemon.election.LeaderRecord.Claim;
 import io.ringdaemon.election.LeaderRecord.Ended;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +54,7 @@ public final class WorkLease {
 
   private final String instanceId;
   private final long life;
+  private final LongPredicate follows;
   private LeaderRecord record = LeaderRecord.EMPTY;
   private @Nullable Claim current; // the highest in the record
   private @Nullable Claim previous; // the one before current, as far as this node knows
@@ -60,10 +62,14 @@ public final class WorkLease {
   private @Nullable Holder holder;
 
   /**
-   * Grants leases under the claims of {@code instanceId}. {@code life} is the start time of its
-   * node.
+   * Grants leases under the claims of {@code instanceId}.
+   *
+   * @param life the start time of its node
+   * @param follows whether nobody has led between an epoch and this node; the claim of a leader
+   *     that was cut off may never have arrived
    */
-  public WorkLease(String instanceId, long life) {
+  public WorkLease(String instanceId, long life, LongPredicate follows) {
+    this.follows = follows;
     this.instanceId = instanceId;
     this.life = life;
   }
@@ -81,7 +87,11 @@ public final class WorkLease {
     }
     current = claim;
     if (isMine(claim) && (own == null || own.epoch != claim.epoch())) {
-      own = new OwnClaim(claim.epoch(), previous, nanoTime);
+      own =
+          new OwnClaim(
+              claim.epoch(),
+              previous != null && follows.test(previous.epoch()) ? previous : null,
+              nanoTime);
     }
   }
 
@@ -142,6 +152,11 @@ public final class WorkLease {
   private long untilFree(OwnClaim mine) {
     boolean recorded = mine.before != null && record.ended().of(mine.before);
     return mine.since + (recorded ? SETTLE_TIME : LEASE).toNanos();
+  }
+
+  /** Whether work under all claims before this node's {@code epoch} has ended. */
+  public boolean previousWorkEnded(long epoch, long nanoTime) {
+    return own != null && own.epoch == epoch && untilFree(own) - nanoTime <= 0;
   }
 
   /** The work of {@code name} has ended. Returns whether it had a lease. */

@@ -14,6 +14,7 @@ import io.ringdaemon.election.LeaderObserver;
 import io.ringdaemon.election.LeaderRecord;
 import io.ringdaemon.election.LeaderRecordCodec;
 import io.ringdaemon.election.Leadership;
+import io.ringdaemon.election.Majority;
 import io.ringdaemon.election.Obstacle;
 import io.ringdaemon.election.Policy;
 import io.ringdaemon.kv.Key;
@@ -106,6 +107,7 @@ public final class RingMember {
   private final @Nullable Lifecycler lifecycler;
   private final @Nullable Election election;
   private final @Nullable LeaderObserver observer;
+  private final Optional<Majority> majority;
   private final Journal journal;
   private final Liveness liveness;
   private final UnhealthyTimes unhealthy = new UnhealthyTimes();
@@ -149,6 +151,8 @@ public final class RingMember {
     this.config = config;
     this.store = context.store();
     this.liveness = context.liveness();
+    this.majority =
+        context.lock() instanceof Majority votes ? Optional.of(votes) : Optional.empty();
     this.key = new Key<>(config.key(), RingCodec.INSTANCE);
     this.journal = new Journal(context.log());
     this.watcher = new RingWatcher(world, config.options(), store, key, context.liveness());
@@ -166,9 +170,8 @@ public final class RingMember {
                 store,
                 leaderKey(),
                 watcher,
-                new Leadership.Rules(
-                    config.election().get().policy().word(),
-                    context.lock() == null ? "advisory" : "strong"))
+                config.election().get().policy(),
+                context.lock())
             : null;
     this.editor =
         new RingEditor(
@@ -214,6 +217,7 @@ public final class RingMember {
         .election()
         .ifPresent(rules -> versions.put(InstanceDesc.LEADER_POLICY, rules.policy().number()));
     versions.put(InstanceDesc.REPLICATION, replication(config.options()));
+    majority.ifPresent(votes -> versions.put(InstanceDesc.VOTERS, votes.list()));
     return settings.withVersions(versions);
   }
 
@@ -371,6 +375,7 @@ public final class RingMember {
       observer.stop();
     }
     changes.stop();
+    majority.ifPresent(Majority::stop);
   }
 
   /** Reports why the instance's health check fails; empty if it passes. On the loop. */
@@ -441,6 +446,11 @@ public final class RingMember {
     return Optional.ofNullable(election);
   }
 
+  /** The voters of this ring; empty if it has none. Any thread. */
+  public Optional<Majority> majority() {
+    return majority;
+  }
+
   /** The lifecycle of this node's instance; empty for an observer. Any thread. */
   public Optional<Lifecycler> lifecycler() {
     return Optional.ofNullable(lifecycler);
@@ -486,6 +496,7 @@ public final class RingMember {
               .formatted(users(policies, Policy::word), policies.firstKey().word()));
     }
     replicationDiffers(watcher.ring()).ifPresent(alerts::add);
+    majority.ifPresent(votes -> alerts.addAll(votes.alerts(watcher.ring())));
     return alerts;
   }
 

@@ -68,6 +68,12 @@ public final class InstanceDesc implements EntryMap.Entry<InstanceDesc> {
   public static final long REPLICATION = 0x7265706cL;
 
   /**
+   * Component id in {@code versions} whose value is a hash of the voters that the instance's node
+   * asks: "vote".
+   */
+  public static final long VOTERS = 0x766f7465L;
+
+  /**
    * Decides which of two versions of an entry wins: the later timestamp, then LEFT before other
    * states, then the higher sequence, then the greater bytes. This is a total order, so merging is
    * idempotent, commutative and associative.

@@ -1,5 +1,8 @@
 package io.ringdaemon.node;
 
+import java.nio.charset.StandardCharsets;
+import java.util.UUID;
+
 /**
  * Sends messages from node to node, for what shared values can't do: handing over the lead, or
  * asking another node to change something. Messages may be lost, and may arrive twice.
@@ -24,4 +27,9 @@ public interface Courier {
 
   /** Removes the receiver of a topic. */
   void stopReceiving(String topic);
+
+  /** The topic for messages of one kind about a key. Keys may be longer than topics. */
+  static String topic(String kind, String key) {
+    return kind + "/" + UUID.nameUUIDFromBytes(key.getBytes(StandardCharsets.UTF_8));
+  }
 }

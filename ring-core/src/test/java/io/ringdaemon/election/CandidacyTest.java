@@ -38,7 +38,12 @@ class CandidacyTest {
 
   private ElectionView view() {
     return new ElectionView(
-        TestRing.ring(seen), heard, disk, millis * 1_000_000, TestRing.START.plusMillis(millis));
+        TestRing.ring(seen),
+        heard,
+        disk,
+        millis * 1_000_000,
+        TestRing.START.plusMillis(millis),
+        false);
   }
 
   private static Claim claim(long epoch, String id) {

@@ -17,7 +17,8 @@ class EligibilityTest {
           TestRing.ring("a:10"));
 
   private static ElectionView view(String ring, LeaderRecord record) {
-    return new ElectionView(TestRing.ring(ring), record, Optional.empty(), 0, TestRing.START);
+    return new ElectionView(
+        TestRing.ring(ring), record, Optional.empty(), 0, TestRing.START, false);
   }
 
   private String chosen(String ring) {
@@ -65,7 +66,7 @@ class EligibilityTest {
 
   private static ElectionView viewAt(long nanoTime, LeaderRecord record) {
     return new ElectionView(
-        TestRing.ring("a:10 b:20 c:30"), record, Optional.empty(), nanoTime, TestRing.START);
+        TestRing.ring("a:10 b:20 c:30"), record, Optional.empty(), nanoTime, TestRing.START, false);
   }
 
   @Test

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class WorkLeaseTest {
-  private final WorkLease lease = new WorkLease("a", 1);
+  private final WorkLease lease = new WorkLease("a", 1, epoch -> true);
   private LeaderRecord heard = LeaderRecord.EMPTY;
   private Optional<Leader> leader = Optional.empty();
   private long now = 1_000_000_000_000L;
@@ -215,7 +215,7 @@ class WorkLeaseTest {
     Story(long seed) {
       chance = new SplittableRandom(seed);
       for (int i = 0; i < NODES; i++) {
-        leases.add(new WorkLease("" + i, 1));
+        leases.add(new WorkLease("" + i, 1, epoch -> true));
         views.add(LeaderRecord.EMPTY);
       }
     }
@@ -287,5 +287,14 @@ class WorkLeaseTest {
       assertThat(working).as("epochs at work at " + now / 1e9).hasSizeLessThanOrEqualTo(1);
       return working.size();
     }
+  }
+
+  @Test
+  void theRecordedEndDoesNotCountIfTheVotersKnowALaterLeader() {
+    WorkLease voted = new WorkLease("a", 1, epoch -> epoch == 5);
+    voted.onRecord(heard.withClaim(claim(4, "b", true)), 0);
+    voted.onRecord(heard.withClaim(claim(6, "a", false)).withEnded(new Ended(4, "b")), 0);
+    assertThat(voted.previousWorkEnded(6, WorkLease.LEASE.toNanos() - 1)).isFalse();
+    assertThat(voted.previousWorkEnded(6, WorkLease.LEASE.toNanos())).isTrue();
   }
 }

@@ -73,10 +73,16 @@ public final class RingRuntime {
             .election()
             .map(any -> new LeaseService(node.world(), store.store(), member, node.self().life()));
     this.hooks =
-        member
-            .election()
+        leases
             .filter(any -> Hooks.wanted(options.leaderElection()))
-            .map(any -> new Hooks(node.world(), options.leaderElection(), member, node.metrics()));
+            .map(
+                it ->
+                    new Hooks(
+                        node.world(),
+                        options.leaderElection(),
+                        member,
+                        it::mayStartHooks,
+                        node.metrics()));
     if (!options.checks().isEmpty() && options.register()) {
       new Checks(node.world(), options.checks(), member, node.metrics()).start();
     }
@@ -139,7 +145,9 @@ public final class RingRuntime {
             new EpochFile(node.dataDir(), node.dataDir().resolve(name + ".epoch")),
             (peer, timeout) -> probe(node, peer, timeout),
             courier,
-            store.lock(id),
+            ring.leaderElection().voters().isEmpty()
+                ? store.lock(id)
+                : Voters.start(node, store, ring.leaderElection().voters()),
             node.metrics(),
             event -> log(node, name, event)));
   }

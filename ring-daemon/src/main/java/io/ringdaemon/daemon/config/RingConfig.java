@@ -3,7 +3,9 @@ package io.ringdaemon.daemon.config;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.ringdaemon.time.GoDuration;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -74,6 +76,13 @@ public record RingConfig(
         instanceId.length() <= 255, "instance_id", instanceId, "at most 255 characters");
     InvalidSetting.unless(
         instanceZone.length() <= 255, "instance_zone", instanceZone, "at most 255 characters");
+    if (!leaderElection.voters().isEmpty() && kvstore.store() != KvStoreConfig.Store.MEMBERLIST) {
+      throw new InvalidSetting(
+          leaderElection.voters(),
+          "none, because only rings in gossip have voters; in etcd and Consul the leader holds a lock",
+          "leader_election",
+          "voters");
+    }
     checks = List.copyOf(checks);
     InvalidSetting.unless(
         checks.size() <= MAX_CHECKS, "checks", checks.size(), "at most " + MAX_CHECKS);
@@ -105,6 +114,8 @@ public record RingConfig(
    *
    * @param takeOverDelay how long after a leader fell silent another may claim
    * @param minVisible fewest instances, its own among them, a node must see to lead; 0: any
+   * @param voters {@code HOST} or {@code HOST:PORT} of the nodes of which most must confirm the
+   *     leader; empty: nobody votes
    * @param onLeaderStart done in order when this node's instance begins to lead
    * @param onLeaderStop done in order when it ceases to
    */
@@ -113,13 +124,39 @@ public record RingConfig(
       Policy policy,
       Duration takeOverDelay,
       int minVisible,
+      List<String> voters,
       List<HookConfig> onLeaderStart,
       List<HookConfig> onLeaderStop) {
     private static final int MAX_HOOKS = 16;
+    private static final int MAX_VOTERS = 5;
 
     public LeaderElection {
       InvalidSetting.unlessWithin("take_over_delay", takeOverDelay, "0s", "1h");
       InvalidSetting.unlessWithin("min_visible", minVisible, 0, 10_000);
+      voters =
+          voters.stream()
+              .map(voter -> HostPort.address(HostPort.host(voter)).toLowerCase(Locale.ROOT))
+              .toList();
+      for (String voter : voters) {
+        InvalidSetting.unless(
+            HostPort.isHost(voter) || HostPort.parse(voter).filter(it -> it.port() > 0).isPresent(),
+            "voters",
+            voter,
+            "gossip addresses, as HOST or HOST:PORT");
+        InvalidSetting.unless(
+            Collections.frequency(voters, voter) == 1, "voters", voter, "each address only once");
+      }
+      InvalidSetting.unless(
+          voters.size() != 1 && voters.size() <= MAX_VOTERS,
+          "voters",
+          voters.size(),
+          "three or five addresses, or two or four during a change");
+      InvalidSetting.unless(
+          voters.isEmpty() || minVisible == 0,
+          "min_visible",
+          minVisible,
+          "0, because voters replace it");
+      InvalidSetting.unless(voters.isEmpty() || enabled, "enabled", enabled, "true, or no voters");
       onLeaderStart = List.copyOf(onLeaderStart);
       onLeaderStop = List.copyOf(onLeaderStop);
       InvalidSetting.unless(

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -35,6 +36,7 @@ public final class Hooks {
   private final World world;
   private final RingConfig.LeaderElection hooks;
   private final RingMember member;
+  private final LongPredicate mayStart;
   private final Metrics metrics;
   private final String ring;
   private final HookQueue queue = new HookQueue();
@@ -44,8 +46,17 @@ public final class Hooks {
   private volatile @Nullable Thread worker;
   private boolean leaving;
 
-  /** For a member that takes part in the election of a ring with hooks. */
-  public Hooks(World world, RingConfig.LeaderElection hooks, RingMember member, Metrics metrics) {
+  /**
+   * For a member that takes part in the election of a ring with hooks. The start hooks of an epoch
+   * wait for {@code mayStart}.
+   */
+  public Hooks(
+      World world,
+      RingConfig.LeaderElection hooks,
+      RingMember member,
+      LongPredicate mayStart,
+      Metrics metrics) {
+    this.mayStart = mayStart;
     this.world = world;
     this.hooks = hooks;
     this.member = member;
@@ -73,7 +84,11 @@ public final class Hooks {
     long now = world.nanoTime();
     long epoch =
         leadership.selfLeads(now)
-            ? leadership.leaderAt(now).map(Leadership.Leader::epoch).orElse(0L)
+            ? leadership
+                .leaderAt(now)
+                .map(Leadership.Leader::epoch)
+                .filter(mayStart::test)
+                .orElse(0L)
             : 0;
     if (epoch == 0 && leadership.isClaimedBySelf()) {
       world.loop().after(LOOK_AGAIN, this::update); // nobody is notified if it is confirmed again

@@ -42,7 +42,11 @@ public final class LeaseService {
     this.store = store;
     this.member = member;
     this.key = new Key<>(member.config().key() + "/leader", LeaderRecordCodec.INSTANCE);
-    this.lease = new WorkLease(member.config().selfId(), life);
+    this.lease =
+        new WorkLease(
+            member.config().selfId(),
+            life,
+            epoch -> member.majority().map(votes -> votes.follows(epoch)).orElse(true));
     store.watch(key, this::onRecord);
   }
 
@@ -65,6 +69,14 @@ public final class LeaseService {
   /** Who led before the present leader. Any thread. */
   public Optional<Predecessor> predecessor() {
     return predecessor;
+  }
+
+  /**
+   * Whether the start hooks of {@code epoch} may run. With voters they wait as long as a lease
+   * does.
+   */
+  public boolean mayStartHooks(long epoch) {
+    return member.majority().isEmpty() || lease.previousWorkEnded(epoch, world.nanoTime());
   }
 
   /** Requests or renews a lease. */

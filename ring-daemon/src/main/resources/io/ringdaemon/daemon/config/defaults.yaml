@@ -333,6 +333,10 @@ rings:
       # instances, the smaller side of a network partition has no leader.
       min_visible: 0
 
+      # Gossip addresses of three or five nodes, as HOST or HOST:PORT; the same list on all nodes. Most of them must confirm the
+      # leader, so there are never two. Without a port: that of this node. See docs/voters.md.
+      voters: []
+
       # Hooks to run in order when this node's instance becomes the leader, at most 16. Each is a command or a webhook.
       #   name: ""         # Shown in logs and events, at most 64 characters. Empty: the program, or the host of the webhook.
       #   command: []      # Program and arguments, for example [touch, /var/lib/ring-daemon/leader].

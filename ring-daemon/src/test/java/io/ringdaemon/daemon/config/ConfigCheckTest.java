@@ -195,4 +195,19 @@ class ConfigCheckTest {
         .isInstanceOfSatisfying(
             ConfigException.class, refused -> assertThat(refused.problems()).hasSize(2));
   }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "leader_election: {voters: [a]} | three or five",
+        "leader_election: {voters: [a, A, b]} | only once",
+        "leader_election: {voters: [a, b, c d]} | HOST or HOST:PORT",
+        "leader_election: {voters: [a, b, c], min_visible: 2} | voters replace it",
+        "leader_election: {voters: [a, b, c]}, kvstore: {store: consul} | only rings in gossip"
+      })
+  void votersThatCannotWorkAreRefused(String ring, String problem) {
+    assertThatThrownBy(() -> ConfigFiles.read(directory, "rings: {a: {" + ring + "}}"))
+        .hasMessageContaining(problem);
+  }
 }

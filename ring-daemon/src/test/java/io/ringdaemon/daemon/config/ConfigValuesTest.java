@@ -199,7 +199,10 @@ class ConfigValuesTest {
     same.removeIf(path -> path.startsWith("ha.kvstore.")); // the options of a ring, again
 
     assertThat(same) // each excludes the option whose file it is
-        .containsExactly("ring.kvstore.consul.acl_token_file", "ring.kvstore.etcd.password_file");
+        .containsExactly(
+            "ring.kvstore.consul.acl_token_file",
+            "ring.kvstore.etcd.password_file",
+            "ring.leader_election.voters");
   }
 
   /** Their permissions are watched. */

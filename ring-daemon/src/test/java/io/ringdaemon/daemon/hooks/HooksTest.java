@@ -63,12 +63,13 @@ class HooksTest {
             usual.policy(),
             usual.takeOverDelay(),
             usual.minVisible(),
+            List.of(),
             List.of(onStart),
             List.of(note()));
     loop.execute(
         () -> {
           member = LoneMember.start(loop.world(), store);
-          hooks = new Hooks(loop.world(), config, member, Metrics.noop());
+          hooks = new Hooks(loop.world(), config, member, epoch -> true, Metrics.noop());
         });
     loop.until("it leads", () -> member != null && member.election().orElseThrow().leads());
   }

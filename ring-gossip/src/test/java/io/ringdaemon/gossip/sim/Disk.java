@@ -4,8 +4,11 @@ import io.ringdaemon.election.EpochStore;
 import io.ringdaemon.lifecycle.SavedInstance;
 import io.ringdaemon.lifecycle.TokenStore;
 import io.ringdaemon.model.InstanceDesc.ReadOnly;
+import io.ringdaemon.time.Loop;
 import io.ringdaemon.token.Tokens;
+import io.ringdaemon.vote.VoteStore;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -17,6 +20,7 @@ public final class Disk {
   private ReadOnly readOnly = ReadOnly.NEVER;
   private OptionalLong epoch = OptionalLong.empty();
   private Optional<String> cluster = Optional.empty();
+  private Optional<VoteStore.Saved> vote = Optional.empty();
   private boolean broken;
   private boolean lost;
 
@@ -38,6 +42,7 @@ public final class Disk {
     cluster = Optional.empty();
     broken = false;
     lost = true;
+    vote = Optional.empty();
   }
 
   /** As if an earlier life had left these. */
@@ -110,5 +115,29 @@ public final class Disk {
         return write(() -> epoch = OptionalLong.of(saved));
       }
     };
+  }
+
+  VoteStore voteStore(Loop loop) {
+    return new VoteStore() {
+      @Override
+      public CompletionStage<Optional<Saved>> load() {
+        return CompletableFuture.completedFuture(vote);
+      }
+
+      /** Takes time, so that a node can die before it. */
+      @Override
+      public CompletionStage<Void> save(Saved saved) {
+        CompletableFuture<Void> later = new CompletableFuture<>();
+        loop.after(Duration.ofMillis(5), () -> later.complete(null));
+        return later.thenCompose(now -> write(() -> vote = Optional.of(saved)));
+      }
+    };
+  }
+
+  /** Makes {@code other} the disk of a cloned machine. */
+  void copyTo(Disk other) {
+    other.vote = vote;
+    other.epoch = epoch;
+    other.cluster = cluster;
   }
 }

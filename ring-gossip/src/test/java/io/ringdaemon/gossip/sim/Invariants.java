@@ -87,6 +87,7 @@ final class Invariants {
     epochsOnlyGrow(node, leadership);
     if (leadership.selfLeads(now)) {
       wokeWithoutTheLead(node, now);
+      leadsAloneWithVoters(node);
       leadsOnlyWithAKeptEpoch(node, leadership.leaderAt(now).orElseThrow().epoch());
     }
     if (memory.held != node.store().keyValues()) {
@@ -256,6 +257,19 @@ final class Invariants {
         node.memory.epoch,
         leadership.epoch());
     node.memory.epoch = leadership.epoch();
+  }
+
+  /** A lead begins only with an event of its node, so no overlap is missed. */
+  private void leadsAloneWithVoters(SimNode node) {
+    if (node.member().majority().isPresent()) {
+      for (SimNode other : sim.running()) {
+        check(
+            other == node || other.member().majority().isEmpty() || !other.leads(),
+            "promise 4: %s and %s both lead by vote",
+            node,
+            other);
+      }
+    }
   }
 
   private static void wokeWithoutTheLead(SimNode node, long now) {

@@ -94,6 +94,24 @@ record Mutation(String name, String source, String text, String replacement, Str
               "Long.MAX_VALUE : -instance.owned().at(0)",
               "start"),
           new Mutation(
+              "4: a late release frees a vote",
+              CORE + "vote/Voter.java",
+              "released |= isGrant(epoch, candidate);",
+              "released |= candidate.equals(state.holder());",
+              "votes-alone"),
+          new Mutation(
+              "4: a voter that restarts forgets its grant",
+              CORE + "vote/Voter.java",
+              "this.renewed = now;",
+              "this.renewed = now - GRANT;",
+              "votes-alone"),
+          new Mutation(
+              "4: a vote counts for longer than it is kept",
+              CORE + "vote/Ballot.java",
+              "request.getSent() + VALID",
+              "request.getSent() + 3 * VALID",
+              "vote-storm"),
+          new Mutation(
               "5: the dead are taken for the living",
               CORE + "ring/HealthRule.java",
               "if (node.state() == Liveness.State.DEAD || node.state() == Liveness.State.LEFT) {",

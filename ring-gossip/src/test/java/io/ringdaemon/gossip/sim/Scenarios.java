@@ -51,7 +51,8 @@ public final class Scenarios {
             PartitionStories.ALL,
             Elections.ALL,
             RareFaults.ALL,
-            ClockStories.ALL)
+            ClockStories.ALL,
+            Votes.ALL)
         .flatMap(List::stream)
         .toList();
   }

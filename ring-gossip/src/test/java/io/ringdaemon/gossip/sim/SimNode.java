@@ -4,6 +4,7 @@ import io.ringdaemon.election.LeaderRecord;
 import io.ringdaemon.election.LeaderRecordCodec;
 import io.ringdaemon.election.Leadership;
 import io.ringdaemon.gossip.mesh.Mesh;
+import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.gossip.replica.Message;
 import io.ringdaemon.gossip.store.GossipKvStore;
 import io.ringdaemon.gossip.wire.MessageCodec;
@@ -24,6 +25,8 @@ import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.time.VirtualTime;
 import io.ringdaemon.token.Tokens;
+import io.ringdaemon.vote.Vote;
+import io.ringdaemon.vote.VoterList;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -34,6 +37,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * One life of a node with its part in the ring: a real store, lifecycler and election over the
@@ -133,7 +137,7 @@ public final class SimNode {
         config.options(),
         RING.name(),
         name,
-        Optional.of(lifecycle),
+        Optional.of(lifecycle).filter(any -> !sim.witnesses.contains(name)),
         Optional.of(config.election()),
         config.autoForget());
   }
@@ -147,9 +151,24 @@ public final class SimNode {
         disk.epochStore(),
         mesh::probe,
         store.courier(),
-        null,
+        sim.voters.isEmpty() ? null : vote(),
         gauges,
         event -> {});
+  }
+
+  private Vote vote() {
+    return new Vote(
+        store.world(),
+        RING.name(),
+        mesh.self().id(),
+        new VoterList(sim.voters),
+        voter ->
+            Stream.concat(Stream.of(mesh.self()), mesh.peers().stream())
+                .filter(peer -> peer.id().name().equals(voter) && peer.state().reachable())
+                .map(Peer::id)
+                .findFirst(),
+        store.courier(),
+        disk.voteStore(loop));
   }
 
   /** Takes part in a partition ring, whose owners are the nodes' instances. On its loop. */
@@ -242,7 +261,7 @@ public final class SimNode {
   }
 
   public Phase phase() {
-    return member.lifecycler().map(Lifecycler::phase).orElseThrow();
+    return member.lifecycler().map(Lifecycler::phase).orElseGet(Phase.Pending::new);
   }
 
   public boolean sees(String id) {

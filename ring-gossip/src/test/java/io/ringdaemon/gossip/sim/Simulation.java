@@ -50,6 +50,13 @@ public final class Simulation {
   private SimConfig config = SimConfig.DEFAULTS;
   private String replay = "";
 
+  /**
+   * For nodes started from now on: the names of the voters, and of the nodes without an instance.
+   */
+  List<String> voters = List.of();
+
+  Set<String> witnesses = Set.of();
+
   private Simulation(long seed) {
     this.seed = seed;
     time = new VirtualTime(seed);

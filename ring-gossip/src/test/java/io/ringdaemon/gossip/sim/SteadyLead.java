@@ -48,6 +48,7 @@ final class SteadyLead {
       disturbed();
     } else if (components.isEmpty()
         && sim.config().election().minVisible() == 0
+        && sim.voters.isEmpty()
         && sim.time().nanoTime() - undisturbedSince >= SETTLING) {
       components = connected();
     }

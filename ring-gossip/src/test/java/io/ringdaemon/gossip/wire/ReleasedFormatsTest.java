@@ -14,6 +14,7 @@ import io.ringdaemon.proto.GossipMessage;
 import io.ringdaemon.proto.HaMessage;
 import io.ringdaemon.proto.LeaderRecord;
 import io.ringdaemon.proto.PartitionRingDesc;
+import io.ringdaemon.proto.VoteMessage;
 import java.io.File;
 import java.io.IOException;
 import java.util.HashSet;
@@ -40,6 +41,7 @@ final class ReleasedFormatsTest {
             GossipMessage.getDescriptor(),
             LeaderRecord.getDescriptor(),
             ChangeMessage.getDescriptor(),
+            VoteMessage.getDescriptor(),
             HaMessage.getDescriptor())) {
       collect(message.getFile(), files);
     }

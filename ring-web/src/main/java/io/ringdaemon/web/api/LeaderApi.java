@@ -1,5 +1,6 @@
 package io.ringdaemon.web.api;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ringdaemon.election.Leadership;
 import io.ringdaemon.election.Obstacle;
 import io.ringdaemon.election.WorkLease;
@@ -56,7 +57,12 @@ final class LeaderApi {
       long waitMillis,
       @Nullable String reason) {}
 
-  private record Leading(String ring, @Nullable String leaderId, boolean isLeader, long epoch) {}
+  private record Leading(
+      String ring,
+      @Nullable String leaderId,
+      boolean isLeader,
+      long epoch,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String obstacle) {}
 
   /** As JSON, after a change if the client waits for one, or as a stream of changes. */
   CompletionStage<Response> leader(Request request) {
@@ -204,6 +210,14 @@ final class LeaderApi {
     return Json.response(
         status.selfLeads() ? 200 : 503,
         new Leading(
-            status.name(), status.leaderId().orElse(null), status.selfLeads(), leadership.epoch()));
+            status.name(),
+            status.leaderId().orElse(null),
+            status.selfLeads(),
+            leadership.epoch(),
+            leadership
+                .obstacle()
+                .filter(any -> status.leader().isEmpty() && request.mayRead())
+                .map(Obstacle::text)
+                .orElse(null)));
   }
 }

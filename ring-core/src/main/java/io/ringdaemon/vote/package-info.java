@@ -1,0 +1,9 @@
+/**
+ * Elections by a majority of voters (docs/voters.md). {@link io.ringdaemon.vote.Voter} grants
+ * votes, {@link io.ringdaemon.vote.Ballot} counts them, and {@link io.ringdaemon.vote.Vote}
+ * connects both to the network and the disk.
+ */
+@NullMarked
+package io.ringdaemon.vote;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,118 @@
+package io.ringdaemon.gossip.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringdaemon.node.Courier;
+import io.ringdaemon.node.NodeLife;
+import io.ringdaemon.time.VirtualTime;
+import io.ringdaemon.vote.Vote;
+import io.ringdaemon.vote.VoterList;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+
+/**
+ * The vote without an election, which would mostly let one node ask. Here all ask all the time, for
+ * five minutes, and restart at random. Of ten messages one is lost and one is up to 6 s late; some
+ * arrive twice.
+ */
+final class VotesAlone {
+  private final Simulation sim;
+  private final RandomGenerator chance;
+  private final VoterList list;
+  private final Map<String, Node> nodes = new TreeMap<>();
+  private int wins;
+
+  private VotesAlone(Simulation sim, int count) {
+    this.sim = sim;
+    this.chance = sim.chance();
+    this.list = new VoterList(Simulation.names(count));
+  }
+
+  static void run(Simulation sim, int count) {
+    new VotesAlone(sim, count).play();
+  }
+
+  private void play() {
+    list.addresses().forEach(name -> nodes.put(name, new Node(name)));
+    for (int step = 0; step < 3_000; step++) {
+      sim.runFor(Duration.ofMillis(100));
+      for (String name : list.addresses()) {
+        Node node = nodes.get(name);
+        if (chance.nextInt(500) == 0) {
+          node.loop.kill();
+          if (chance.nextBoolean()) {
+            sim.disk(name).lose();
+          }
+          nodes.put(name, new Node(name));
+        } else if (!node.asks || chance.nextInt(60) == 0) {
+          node.loop.enter(node::ask);
+        }
+      }
+    }
+    assertThat(wins).isGreaterThan(10);
+  }
+
+  private final class Node implements Courier {
+    private final VirtualTime.Node loop = sim.time().node();
+    private final NodeLife id;
+    private final Vote vote;
+    private Receiver receiver;
+    private boolean asks;
+
+    private Node(String name) {
+      id = new NodeLife(name, sim.time().now().toEpochMilli());
+      vote =
+          new Vote(
+              loop.world(),
+              "ring",
+              id,
+              list,
+              voter -> Optional.of(nodes.get(voter).id),
+              this,
+              sim.disk(name).voteStore(loop));
+    }
+
+    private void ask() {
+      asks = true;
+      vote.acquire(() -> asks = false).thenRun(() -> wins++);
+    }
+
+    @Override
+    public void send(NodeLife to, String topic, byte[] message) {
+      int fate = to.equals(id) ? 19 : chance.nextInt(20);
+      if (fate >= 4) {
+        deliver(to, message, 300);
+      }
+      if (fate >= 2 && fate <= 4) {
+        deliver(to, message, 6_000);
+      }
+    }
+
+    /** To whichever process has the address by then. */
+    private void deliver(NodeLife to, byte[] message, int maxMillis) {
+      sim.at(
+          Duration.ofMillis(chance.nextInt(maxMillis)),
+          () -> {
+            Node target = nodes.get(to.name());
+            target.loop.enter(() -> target.receiver.received(id, message));
+            if (nodes.values().stream()
+                    .filter(node -> node.vote.heldUntil() > node.loop.nanoTime())
+                    .count()
+                > 1) {
+              throw new AssertionError("promise 4: two nodes hold a majority");
+            }
+          });
+    }
+
+    @Override
+    public void receive(String topic, Receiver next) {
+      receiver = next;
+    }
+
+    @Override
+    public void stopReceiving(String topic) {}
+  }
+}
