@@ -123,11 +123,15 @@
     </file>
   </subpackage>
 
+  <subpackage name="table">
+    <allow pkg="io.ringdaemon.(time|node|kv|ring|election|proto)" regex="true"/>
+    <allow pkg="com.google.protobuf"/>
+  </subpackage>
   <subpackage name="lock">
     <allow pkg="io.ringdaemon.lock"/>
-    <allow pkg="io.ringdaemon.(metrics|time|node|kv|ring|election|command|member)" regex="true"/>
+    <allow pkg="io.ringdaemon.(metrics|time|node|kv|ring|election|command|member|table)" regex="true"/>
     <allow class="com.google.protobuf.ByteString"/>
-    <file name="(.*Codec|LockKeeper)" regex="true">
+    <file name=".*Codec" regex="true">
       <allow pkg="com.google.protobuf"/>
       <allow pkg="io.ringdaemon.proto"/>
     </file>

@@ -4,33 +4,25 @@ import io.ringdaemon.command.CommandForwarder;
 import io.ringdaemon.command.Request;
 import io.ringdaemon.command.Result;
 import io.ringdaemon.election.Leadership;
-import io.ringdaemon.kv.DateLimit;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.KvStore;
-import io.ringdaemon.kv.MalformedValueException;
-import io.ringdaemon.kv.Mergeable;
-import io.ringdaemon.kv.ProtobufLimit;
 import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.NodeLife;
-import io.ringdaemon.proto.LockMessage;
-import io.ringdaemon.proto.LockState;
 import io.ringdaemon.ring.Health;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
+import io.ringdaemon.table.LeaderTable;
 import io.ringdaemon.time.PeriodicTask;
 import io.ringdaemon.time.World;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -40,11 +32,7 @@ import org.jspecify.annotations.Nullable;
  * Manages the locks of a ring: executes commands according to {@link LockRules}, and ends sessions
  * that expired or whose node failed.
  *
- * <p><b>In gossip</b> only the ring's leader does this. A new leader first asks all reachable nodes
- * for their tables ({@code Claim}). From then on they refuse earlier leaders. A change takes effect
- * once another reachable node has stored it ({@code Copy}), so that it survives a failure of the
- * leader. Before that, no response contains it and gossip doesn't spread it. The ids of recent
- * transactions are sent with their changes, so that the next leader doesn't execute them again.
+ * <p><b>In gossip</b> only the ring's leader does this. See {@link LeaderTable}.
  *
  * <p><b>Guarantees:</b> no two sessions hold a key at the same time, as long as the nodes can reach
  * each other and no two of them fail at the same moment. <b>Not guaranteed:</b> during a network
@@ -67,13 +55,8 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
   public static final String LEADERSHIP_LOST = "leadership lost while committing log";
 
   private static final Duration TICK = Duration.ofMillis(100);
-  private static final long RETRY = Duration.ofMillis(300).toNanos();
-  private static final long SWEEP = Duration.ofMillis(500).toNanos();
 
-  /**
-   * Reachable nodes that don't answer a claim within this time are assumed to have locks disabled.
-   */
-  private static final long CLAIM_TIMEOUT = Duration.ofSeconds(3).toNanos();
+  private static final long SWEEP = Duration.ofMillis(500).toNanos();
 
   /** A node may be down or missing for this long, for example to restart. */
   private static final long RESTART = Duration.ofSeconds(10).toNanos();
@@ -87,12 +70,6 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
   private static final Duration CONFIRMED_DEAD_AFTER = Duration.ofSeconds(10);
 
   private static final Optional<Health.Reason> SUSPECTED = Optional.of(Health.Reason.SUSPECTED);
-  private static final int COPIES = 2;
-  private static final int PIECE = 256 << 10;
-  private static final int MAX_PARTS = 1_000;
-
-  /** The same limit as in a replica. Tombstones use memory that keys and sessions need. */
-  static final int MAX_TOMBSTONES = 10_000;
 
   /** After the store was unavailable, other nodes look dead until their heartbeats arrive. */
   private static final long STORE_SETTLES = Duration.ofSeconds(10).toNanos();
@@ -102,22 +79,17 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
   private final Key<LockTable> key;
   private final NodeLife self;
   private final Supplier<Ring> ring;
-  private final Supplier<Optional<Leadership>> leadership;
-  private final @Nullable Courier courier;
-  private final String topic;
+
+  private final @Nullable LeaderTable<LockTable> gossiped; // null in etcd and Consul
+
   private final LockRules rules;
   private final SessionTimers timers = new SessionTimers();
-  private final ExecutedTransactions executed = new ExecutedTransactions();
+
   private final PeriodicTask ticks;
-  private final KvStore.Watch watch;
-  private long promised; // epoch of the latest claim; earlier leaders are refused
-  private NodeLife promisedTo = NodeLife.UNKNOWN; // of two with the same epoch, the smaller name
-  private long refused; // this node's latest epoch that others refused
-  private @Nullable Term term;
-  private long lastId;
+
+  private long lastIndex;
   private long sweptAt;
   private long troubledAt; // when the store last failed, or this process was paused
-  private boolean writing;
 
   /**
    * Instances that failed while this node could reach most others, so a partition isn't the cause.
@@ -134,55 +106,28 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
   private @Nullable SavedLocks saved; // null once merged, or if there were none
   private long endsSessionsFrom;
 
-  /** Changes made in one iteration of the event loop. They are stored together. */
-  private static final class Batch {
-    private LockTable changes = LockTable.EMPTY;
-    private final Map<Long, Long> transactions = new HashMap<>();
-    private final CompletableFuture<Boolean> stored = new CompletableFuture<>();
-  }
-
-  /** A part of a batch that no other node has stored yet. */
-  private static final class Unconfirmed {
-    private final byte[] copy;
-    private final CompletableFuture<Boolean> stored = new CompletableFuture<>();
-    private long sentAt;
-    private int attempts;
-
-    private Unconfirmed(byte[] copy) {
-      this.copy = copy;
+  private final class TableOwner implements LeaderTable.Owner<LockTable> {
+    @Override
+    public void onLeading() {
+      restore();
+      lastIndex = 0;
+      timers.restart();
+      loaded.complete(null);
     }
-  }
 
-  /** This node's leadership under one epoch. */
-  private static final class Term {
-    private final long epoch;
-    private final long since;
+    @Override
+    public boolean restored() {
+      return saved == null;
+    }
 
-    /** Includes unconfirmed changes. */
-    private LockTable table;
+    @Override
+    public void onClaimAnswered() {
+      var unused = store.firstContact().thenRun(() -> loaded.complete(null));
+    }
 
-    /** Nodes that have answered the claim. Others may have locks disabled. */
-    private final Set<NodeLife> confirmedNodes = new HashSet<>();
-
-    /** Nodes that haven't answered completely, and which parts of their tables have arrived. */
-    private final Map<NodeLife, BitSet> awaited = new HashMap<>();
-
-    private long claimId;
-    private long claimedAt;
-    private boolean ready;
-    private long lastIndex;
-    private final CompletableFuture<Boolean> settled = new CompletableFuture<>();
-    private @Nullable Batch batch; // not sent yet
-
-    /** Completes with whether all changes so far were stored. */
-    private CompletionStage<Boolean> stored = CompletableFuture.completedFuture(true);
-
-    private final Map<Long, Unconfirmed> unconfirmed = new HashMap<>();
-
-    private Term(long epoch, long since, LockTable table) {
-      this.epoch = epoch;
-      this.since = since;
-      this.table = table;
+    @Override
+    public void onMerged(LockTable entries) {
+      lastIndex = Math.max(lastIndex, entries.index());
     }
   }
 
@@ -207,19 +152,22 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
     this.key = key;
     this.self = self;
     this.ring = ring;
-    this.leadership = leadership;
-    this.courier = courier;
     this.rules = new LockRules(maxMemory);
-    this.topic = "locks/" + UUID.nameUUIDFromBytes(key.name().getBytes(StandardCharsets.UTF_8));
     this.sweptAt = world.nanoTime();
     this.troubledAt = sweptAt;
     this.saved = saved.table().entries().isEmpty() ? null : saved;
     boolean anySession = !saved.table().sessions().stream().allMatch(LockEntry::isTombstone);
     this.endsSessionsFrom = sweptAt + (anySession ? LATE_NETWORK : 0);
-    if (courier != null) {
-      courier.receive(topic, this::received);
-    }
-    this.watch = store.watch(key, this::onValue);
+    // Not with a majority: a witness keeps no locks.
+    this.gossiped =
+        courier == null
+            ? null
+            : new LeaderTable<>(
+                new LeaderTable.Context(
+                    world, store, self, ring, leadership, courier, Optional.empty()),
+                "locks",
+                key,
+                new TableOwner());
     this.ticks = PeriodicTask.start(world, TICK, 0, this::tick);
     var unused = store.firstContact().thenRun(this::onFirstContact);
   }
@@ -253,10 +201,8 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
   /** Stops all timers and no longer answers other nodes. */
   public void stop() {
     ticks.stop();
-    watch.cancel();
-    endTerm();
-    if (courier != null) {
-      courier.stopReceiving(topic);
+    if (gossiped != null) {
+      gossiped.stop();
     }
   }
 
@@ -288,15 +234,13 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
 
   @Override
   public CompletionStage<Result<LockResult>> execute(Request<LockCommand> request) {
-    if (courier == null) {
+    if (gossiped == null) {
       return executeInStore(request.command()).thenApply(result -> Result.done("", result));
     }
-    Term current = currentTerm();
-    if (current == null) {
-      return refusal(NO_LEADER);
-    }
-    return current.settled.thenCompose(
-        settled -> settled ? execute(current, request.command()) : refusal(NO_LEADER));
+    return gossiped
+        .whenLeading()
+        .thenCompose(
+            term -> term.isPresent() ? execute(term.get(), request.command()) : refusal(NO_LEADER));
   }
 
   private static CompletionStage<Result<LockResult>> refusal(String why) {
@@ -304,24 +248,23 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
   }
 
   @SuppressWarnings("ReferenceEquality") // the rules return the same table if nothing changed
-  private CompletionStage<Result<LockResult>> execute(Term current, LockCommand command) {
-    if (term != current) {
-      return refusal(NO_LEADER);
-    }
+  private CompletionStage<Result<LockResult>> execute(
+      LeaderTable<LockTable>.Term current, LockCommand command) {
     long id = command instanceof LockCommand.Transaction transaction ? transaction.id() : 0;
-    if (executed.contains(id)) {
-      LockResult result = rules.executedBefore(current.table, (LockCommand.Transaction) command);
+    if (current.executed(id)) {
+      LockResult result = rules.executedBefore(current.table(), (LockCommand.Transaction) command);
       return CompletableFuture.completedFuture(answered(command, result));
     }
     LockRules.Outcome outcome =
-        rules.apply(current.table, command, nextIndex(current), world.now().toEpochMilli());
+        rules.apply(current.table(), command, nextIndex(), world.now().toEpochMilli());
     Result<LockResult> result = answered(command, outcome.result());
-    if (outcome.table() != current.table) {
+    if (outcome.table() != current.table()) {
       commit(current, outcome, id);
     }
     // The result may depend on earlier changes, so they must be stored, too.
-    return current.stored.thenApply(
-        stored -> stored ? result : Result.refused("", LEADERSHIP_LOST));
+    return current
+        .stored()
+        .thenApply(stored -> stored ? result : Result.refused("", LEADERSHIP_LOST));
   }
 
   private Result<LockResult> answered(LockCommand command, LockResult result) {
@@ -337,329 +280,24 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
                 result.failures(), result.results(), LockTable.EMPTY, result.repeated()));
   }
 
-  private long nextIndex(Term current) {
-    long micros = world.now().toEpochMilli() * 1_000;
-    current.lastIndex = Math.max(current.lastIndex + 1, micros);
-    return current.lastIndex;
+  private long nextIndex() {
+    lastIndex = Math.max(lastIndex + 1, world.now().toEpochMilli() * 1_000);
+    return lastIndex;
   }
 
-  /** Copies the changes to another node, then writes them to the store. */
-  private void commit(Term current, LockRules.Outcome outcome, long transaction) {
-    current.table = outcome.table();
-    Batch batch = current.batch;
-    if (batch == null) {
-      Batch begun = new Batch();
-      batch = begun;
-      current.batch = begun;
-      current.stored = current.stored.thenCombine(begun.stored, Boolean::logicalAnd);
-      world.loop().execute(() -> send(current, begun));
-    }
+  private static void commit(
+      LeaderTable<LockTable>.Term current, LockRules.Outcome outcome, long transaction) {
     LockTable changes = outcome.result().entries();
-    batch.changes = batch.changes.merge(changes).value();
-    if (transaction != 0) {
-      batch.transactions.put(changes.index(), transaction);
-    }
-  }
-
-  private void send(Term current, Batch batch) {
-    current.batch = null;
-    if (term != current) {
-      batch.stored.complete(false);
-      return;
-    }
-    CompletionStage<Boolean> confirmed = CompletableFuture.completedFuture(true);
-    List<Mergeable.Piece<LockTable>> pieces = batch.changes.pieces(PIECE);
-    // A node with only some of the pieces must not treat the transactions as executed.
-    Map<Long, Long> transactions = pieces.size() == 1 ? Map.copyOf(batch.transactions) : Map.of();
-    for (Mergeable.Piece<LockTable> piece : pieces) {
-      long id = ++lastId;
-      LockMessage.Builder copy =
-          message(current.epoch, id).setCopy(LockTableCodec.toProto(piece.value()));
-      Unconfirmed change =
-          new Unconfirmed(copy.putAllTransactions(transactions).build().toByteArray());
-      current.unconfirmed.put(id, change);
-      send(current, id, change);
-      confirmed = confirmed.thenCombine(change.stored, Boolean::logicalAnd);
-    }
-    var unused =
-        confirmed
-            .thenCompose(stored -> stored ? store(batch) : CompletableFuture.completedFuture(false))
-            .whenComplete((stored, failure) -> batch.stored.complete(failure == null && stored));
-  }
-
-  private CompletionStage<Boolean> store(Batch batch) {
-    writing = true;
-    try {
-      return merge(batch.changes)
-          .thenApply(
-              done -> {
-                batch.transactions.forEach(executed::add);
-                return true;
-              });
-    } finally {
-      writing = false;
-    }
-  }
-
-  private void send(Term current, long id, Unconfirmed change) {
-    List<NodeLife> others = reachable().stream().filter(current.confirmedNodes::contains).toList();
-    if (others.isEmpty()) {
-      current.unconfirmed.remove(id);
-      change.stored.complete(true);
-      return;
-    }
-    change.sentAt = world.nanoTime();
-
-    for (int i = 0; i < Math.min(COPIES, others.size()); i++) {
-      send(others.get((change.attempts + i) % others.size()), change.copy);
-    }
-    change.attempts++;
-  }
-
-  private void send(NodeLife to, byte[] message) {
-    if (courier != null) {
-      courier.send(to, topic, message);
-    }
-  }
-
-  /** The nodes of the ring that may be alive, without this one. */
-  private List<NodeLife> reachable() {
-    List<NodeLife> nodes = new ArrayList<>();
-    for (Instance instance : ring.get().instances()) {
-      NodeLife node = instance.desc().origin().node();
-      if (node.known() && !node.equals(self) && !isDown(instance)) {
-        nodes.add(node);
-      }
-    }
-    return nodes;
-  }
-
-  private static boolean isDown(Instance instance) {
-    return instance
-        .health()
-        .reason()
-        .filter(why -> why == Health.Reason.DEAD || why == Health.Reason.HEARTBEAT)
-        .isPresent();
-  }
-
-  private @Nullable Term currentTerm() {
-    Optional<Leadership> now =
-        leadership.get().filter(current -> current.selfLeads(world.nanoTime()));
-    long epoch =
-        now.flatMap(current -> current.leaderAt(world.nanoTime()))
-            .map(Leadership.Leader::epoch)
-            .orElse(0L);
-    if (epoch == 0 || epoch <= refused || !isLatest(epoch, self)) {
-      endTerm();
-    } else if (term == null || term.epoch != epoch) {
-      endTerm();
-      beginTerm(epoch);
-    }
-    return term;
-  }
-
-  private void endTerm() {
-    Term ended = term;
-    term = null;
-    if (ended != null) {
-      ended.settled.complete(false);
-      List.copyOf(ended.unconfirmed.values()).forEach(change -> change.stored.complete(false));
-    }
-  }
-
-  private void beginTerm(long epoch) {
-    promised = epoch;
-    promisedTo = self;
-    Term begun = new Term(epoch, world.nanoTime(), store.get(key));
-    begun.claimId = ++lastId;
-    term = begun;
-    claimFromNew(begun);
-    settle(begun);
-  }
-
-  /** Sends the claim to new nodes, and repeats it to those that haven't answered. */
-  private void claimFromNew(Term current) {
-    List<NodeLife> reachable = reachable();
-    current.awaited.keySet().retainAll(reachable);
-    current.confirmedNodes.retainAll(reachable);
-    boolean anyNew = false;
-    for (NodeLife node : reachable) {
-      anyNew |=
-          !current.confirmedNodes.contains(node)
-              && current.awaited.putIfAbsent(node, new BitSet()) == null;
-    }
-    long pause = current.ready ? CLAIM_TIMEOUT : RETRY;
-    if (anyNew || world.nanoTime() - current.claimedAt >= pause) {
-      claim(current);
-    }
-  }
-
-  private void claim(Term current) {
-    current.claimedAt = world.nanoTime();
-    if (current.awaited.isEmpty()) {
-      return;
-    }
-    var message = message(current.epoch, current.claimId).setClaim(store.get(key).digest());
-    current.awaited.keySet().forEach(node -> send(node, message));
-  }
-
-  /** Starts to execute commands once all reachable nodes have answered, or after a timeout. */
-  private void settle(Term current) {
-    if (!current.ready
-        && (current.awaited.isEmpty() || world.nanoTime() - current.since >= CLAIM_TIMEOUT)) {
-      restore();
-      current.table = store.get(key);
-      current.lastIndex = current.table.index();
-      current.ready = true;
-      timers.restart();
-      current.settled.complete(true);
-      loaded.complete(null);
-    }
-  }
-
-  private void received(NodeLife from, byte[] bytes) {
-    LockMessage message = ProtobufLimit.parse(bytes, LockMessage.getDefaultInstance());
-    switch (message.getKindCase()) {
-      case CLAIM -> {
-        if (saved == null && promise(from, message)) { // otherwise the leader asks again
-          answerClaim(from, message);
-          var unused = store.firstContact().thenRun(() -> loaded.complete(null));
-        }
-      }
-      case COPY -> onCopy(from, message);
-      case STATE, STORED, REFUSED -> onAnswer(from, message);
-      case KIND_NOT_SET -> throw new MalformedValueException("an unknown kind of message");
-    }
-  }
-
-  private void onCopy(NodeLife from, LockMessage copy) {
-    LockTable entries = LockTableCodec.fromProto(copy.getCopy());
-    if (promise(from, copy)) {
-      merge(entries)
-          .thenRun(
-              () -> {
-                copy.getTransactionsMap().forEach(executed::add);
-                send(from, message(copy.getEpoch(), copy.getId()).setStored(true));
-              });
-    }
-  }
-
-  /** Whether this node knows no leader later than {@code leader}. */
-  private boolean isLatest(long epoch, NodeLife leader) {
-    return epoch > promised
-        || (epoch == promised && (!promisedTo.known() || leader.compareTo(promisedTo) <= 0));
-  }
-
-  /**
-   * Returns whether the sender is the latest leader known here. If so, refuses earlier ones from
-   * now on.
-   */
-  private boolean promise(NodeLife from, LockMessage message) {
-    if (message.getEpoch() > DateLimit.seconds(world.now())) {
-      return false; // there could be no valid epoch after it
-    }
-    if (!isLatest(message.getEpoch(), from)) {
-      send(from, message(promised, message.getId()).setRefused(true));
-      return false;
-    }
-    promised = message.getEpoch();
-    promisedTo = from;
-    if (term != null) {
-      refused = Math.max(refused, term.epoch);
-      endTerm();
-    }
-    return true;
-  }
-
-  private static LockMessage.Builder message(long epoch, long id) {
-    return LockMessage.newBuilder().setEpoch(epoch).setId(id);
-  }
-
-  private void send(NodeLife to, LockMessage.Builder message) {
-    send(to, message.build().toByteArray());
-  }
-
-  private void answerClaim(NodeLife from, LockMessage claim) {
-    LockTable table = store.get(key);
-    List<Mergeable.Piece<LockTable>> pieces =
-        table.digest() == claim.getClaim() ? List.of() : table.pieces(PIECE);
-    for (int i = 0; i < Math.max(1, pieces.size()); i++) {
-      LockTable entries = pieces.isEmpty() ? LockTable.EMPTY : pieces.get(i).value();
-      Map<Long, Long> transactions = i == 0 ? executed.all() : Map.of();
-      LockState.Builder state = LockState.newBuilder().setPart(i).setParts(pieces.size());
-      state.setTable(LockTableCodec.toProto(entries)).putAllExecuted(transactions);
-      send(from, message(claim.getEpoch(), claim.getId()).setState(state));
-    }
-  }
-
-  private void onAnswer(NodeLife from, LockMessage message) {
-    Term current = term;
-    if (current == null) {
-      return;
-    }
-    if (message.hasRefused()) {
-      if (message.getEpoch() >= current.epoch) {
-        refused = current.epoch;
-        endTerm();
-      }
-    } else if (message.getEpoch() != current.epoch) {
-      return;
-    } else if (message.hasStored()) {
-      Unconfirmed change = current.unconfirmed.remove(message.getId());
-      if (change != null) {
-        change.stored.complete(true);
-      }
-    } else if (message.getId() == current.claimId) {
-      LockState state = message.getState();
-      if (state.getPart() >= 0
-          && state.getPart() <= state.getParts()
-          && state.getParts() <= MAX_PARTS) {
-        var unused =
-            merge(LockTableCodec.fromProto(state.getTable()))
-                .thenRun(() -> onState(current, from, state));
-      }
-    }
-  }
-
-  private void onState(Term current, NodeLife from, LockState state) {
-    state.getExecutedMap().forEach(executed::add);
-    BitSet parts = current.awaited.get(from);
-    if (term == current && parts != null) {
-      parts.set(state.getPart());
-      if (parts.cardinality() >= state.getParts()) {
-        current.awaited.remove(from);
-        current.confirmedNodes.add(from);
-        settle(current);
-      }
-    }
-  }
-
-  /**
-   * Merges changes that arrive by gossip into the leader's table, for example after a partition.
-   */
-  private void onValue(LockTable value) {
-    Term current = term;
-    if (current != null && current.ready && !writing) {
-      current.table = current.table.merge(value).value();
-      current.lastIndex = Math.max(current.lastIndex, value.index());
-    }
+    current.commit(
+        outcome.table(),
+        changes,
+        transaction == 0 ? Map.of() : Map.of(changes.index(), transaction));
   }
 
   private void tick() {
     long now = world.nanoTime();
-    if (courier != null) {
-      Term current = currentTerm();
-      if (current != null) {
-        claimFromNew(current);
-        settle(current);
-        Map.copyOf(current.unconfirmed)
-            .forEach(
-                (id, change) -> {
-                  if (now - change.sentAt >= RETRY) {
-                    send(current, id, change);
-                  }
-                });
-      }
+    if (gossiped != null) {
+      gossiped.tick();
     }
     if (now - sweptAt >= SWEEP) {
       if (now - sweptAt > 4 * SWEEP) {
@@ -672,8 +310,7 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
   }
 
   private void sweep() {
-    Term current = term;
-    if (courier == null) {
+    if (gossiped == null) {
       troubledAt = store.trouble(key.name()).isPresent() ? world.nanoTime() : troubledAt;
       if (world.nanoTime() - troubledAt < STORE_SETTLES) {
         return;
@@ -690,15 +327,14 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
       return;
     }
     countOthers();
-    if (current != null && current.ready) {
-      if (current.table.tombstones() > MAX_TOMBSTONES) {
-        current.table = current.table.withoutTombstones(Instant.EPOCH, MAX_TOMBSTONES).value();
-      }
-      List<String> ended = ended(current.table);
+    var current = gossiped.leading().orElse(null);
+    if (current != null) {
+      current.limitTombstones();
+      List<String> ended = ended(current.table());
       if (!ended.isEmpty() && world.nanoTime() - endsSessionsFrom >= 0) {
         commit(
             current,
-            rules.invalidate(current.table, ended, nextIndex(current), world.now().toEpochMilli()),
+            rules.invalidate(current.table(), ended, nextIndex(), world.now().toEpochMilli()),
             0);
       }
     }
@@ -713,7 +349,9 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
     List<Instance> instances = ring.get().instances();
     List<Instance> silent = // a node that is cut off suspects the others first
         instances.stream()
-            .filter(instance -> isDown(instance) || instance.health().reason().equals(SUSPECTED))
+            .filter(
+                instance ->
+                    instance.health().down() || instance.health().reason().equals(SUSPECTED))
             .toList();
     long lost = silent.stream().filter(instance -> !dead.contains(instance.id())).count();
     cutOff = lost > instances.size() - silent.size();
@@ -721,7 +359,8 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
       Instant before = world.now().minus(CONFIRMED_DEAD_AFTER);
       dead.clear();
       silent.stream()
-          .filter(instance -> isDown(instance) && instance.health().since().isBefore(before))
+          .filter(
+              instance -> instance.health().down() && instance.health().since().isBefore(before))
           .forEach(instance -> dead.add(instance.id()));
     }
   }
@@ -770,7 +409,7 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
     }
     needed.remove(self.name());
     instances.stream()
-        .filter(instance -> !isDown(instance))
+        .filter(instance -> !instance.health().down())
         .forEach(instance -> needed.remove(instance.desc().origin().node().name()));
     missing.keySet().retainAll(needed);
     long now = world.nanoTime();

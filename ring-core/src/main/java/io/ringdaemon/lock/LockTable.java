@@ -1,7 +1,6 @@
 package io.ringdaemon.lock;
 
 import io.ringdaemon.kv.EntryMap;
-import io.ringdaemon.kv.Hashes;
 import io.ringdaemon.kv.SharedList;
 import java.util.Collection;
 import java.util.Collections;
@@ -73,14 +72,5 @@ public final class LockTable extends EntryMap<LockEntry, LockTable> {
       largest = Math.max(largest, entry.index());
     }
     return largest;
-  }
-
-  /** Hash of the whole table. Unlike {@link #version} it includes removed entries. */
-  long digest() {
-    long sum = 0;
-    for (LockEntry entry : entries()) {
-      sum += Hashes.mixed(entry.hash());
-    }
-    return sum;
   }
 }

@@ -1,5 +1,6 @@
 package io.ringdaemon.lock;
 
+import io.ringdaemon.table.LeaderTable;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -22,7 +23,7 @@ public record SavedLocks(LockTable table, Instant until) {
    */
   LockTable toRestore(LockTable known, String node, Instant now, LockRules rules) {
     long index = table.index();
-    if (known.tombstones() >= LockKeeper.MAX_TOMBSTONES
+    if (known.tombstones() >= LeaderTable.MAX_TOMBSTONES
         && known.entries().stream().noneMatch(one -> one.isTombstone() && one.index() <= index)) {
       return LockTable.EMPTY;
     }

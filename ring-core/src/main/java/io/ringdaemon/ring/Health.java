@@ -31,6 +31,11 @@ public record Health(boolean healthy, Optional<Reason> reason, Instant since, St
     }
   }
 
+  /** Its node or its heartbeats have stopped. */
+  public boolean down() {
+    return reason.filter(why -> why == Reason.DEAD || why == Reason.HEARTBEAT).isPresent();
+  }
+
   /** Healthy and not suspected. */
   public boolean well() {
     return healthy && reason.isEmpty();

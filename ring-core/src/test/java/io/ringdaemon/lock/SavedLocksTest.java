@@ -6,6 +6,7 @@ import static io.ringdaemon.lock.LockNodes.operation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.lock.Operation.Verb;
+import io.ringdaemon.table.LeaderTable;
 import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -75,7 +76,7 @@ class SavedLocksTest {
     LockNodes.Node b = all.restart("b", saved);
     b.merge(
         LockTable.of(
-            IntStream.range(0, LockKeeper.MAX_TOMBSTONES)
+            IntStream.range(0, LeaderTable.MAX_TOMBSTONES)
                 .mapToObj(
                     i -> new LockEntry(LockEntry.key("k" + i), later, new LockEntry.Removed(0)))
                 .toList()));

@@ -14,6 +14,7 @@ import io.ringdaemon.proto.GossipMessage;
 import io.ringdaemon.proto.HaMessage;
 import io.ringdaemon.proto.LeaderRecord;
 import io.ringdaemon.proto.PartitionRingDesc;
+import io.ringdaemon.proto.TableMessage;
 import io.ringdaemon.proto.VoteMessage;
 import java.io.File;
 import java.io.IOException;
@@ -42,6 +43,7 @@ final class ReleasedFormatsTest {
             LeaderRecord.getDescriptor(),
             ChangeMessage.getDescriptor(),
             VoteMessage.getDescriptor(),
+            TableMessage.getDescriptor(),
             HaMessage.getDescriptor())) {
       collect(message.getFile(), files);
     }

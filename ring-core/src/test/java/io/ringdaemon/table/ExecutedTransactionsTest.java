@@ -1,4 +1,4 @@
-package io.ringdaemon.lock;
+package io.ringdaemon.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

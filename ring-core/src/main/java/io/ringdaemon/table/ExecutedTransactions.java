@@ -1,4 +1,4 @@
-package io.ringdaemon.lock;
+package io.ringdaemon.table;
 
 import java.util.HashSet;
 import java.util.Map;
