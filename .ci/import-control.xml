@@ -137,6 +137,9 @@
     </file>
   </subpackage>
 
+  <subpackage name="job">
+    <allow pkg="io.ringdaemon.(job|metrics|time|node|kv|ring|election|command|member|table|proto)" regex="true"/>
+  </subpackage>
   <subpackage name="member">
     <allow pkg="io.ringdaemon.(metrics|time|node|kv|token|model|ring|partition|lifecycle|election|command|change)" regex="true"/>
   </subpackage>
@@ -298,11 +301,14 @@
 
   <!-- A feature may use the daemon and its own rules, but no other feature. Only Startup, DaemonConfig and Main name features. -->
   <subpackage name="feature">
-    <disallow pkg="io.ringdaemon.(feature|lock|hatracker|proto)" regex="true"/>
+    <disallow pkg="io.ringdaemon.(feature|lock|job|hatracker|proto)" regex="true"/>
     <allow pkg="(java|io.ringdaemon|io.prometheus|tools.jackson|picocli)" regex="true"/>
     <subpackage name="locks">
       <allow pkg="io.ringdaemon.lock"/>
       <allow class="com.google.protobuf.ByteString"/>
+    </subpackage>
+    <subpackage name="jobs">
+      <allow pkg="io.ringdaemon.(job|proto)" regex="true"/>
     </subpackage>
     <subpackage name="pairs">
       <allow pkg="io.ringdaemon.(feature.pairs|hatracker)" regex="true"/>
@@ -312,7 +318,7 @@
   </subpackage>
 
   <subpackage name="daemon">
-    <disallow pkg="io.ringdaemon.(feature|lock|hatracker|proto)" regex="true"/>
+    <disallow pkg="io.ringdaemon.(feature|lock|job|hatracker|proto)" regex="true"/>
     <allow pkg="io.ringdaemon"/>
     <allow pkg="java"/>
     <subpackage name="config">
@@ -342,7 +348,7 @@
       <allow pkg="io.netty.channel"/>
       <allow class="io.netty.handler.ssl.SslContext"/>
       <file name="Startup">
-        <allow pkg="io.ringdaemon.(feature|lock|hatracker)" regex="true"/>
+        <allow pkg="io.ringdaemon.(feature|lock|job|hatracker)" regex="true"/>
       </file>
     </subpackage>
   </subpackage>

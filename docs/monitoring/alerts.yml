@@ -178,6 +178,26 @@ groups:
           description: "Without most of them nobody leads. ring-daemon status names them."
           runbook: "docs/runbooks.md#ringvotermissing"
 
+      - alert: RingJobOverdue
+        expr: min by (job, name) (ring_daemon_job_overdue) > 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "job {{ $labels.name }} is overdue"
+          description: "No host has begun it in time. The page /jobs of any daemon shows its runs."
+          runbook: "docs/runbooks.md#ringjoboverdue"
+
+      - alert: RingJobFailing
+        expr: min by (job, name) (ring_daemon_job_failures) >= 2
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "job {{ $labels.name }} failed {{ $value }} times in a row"
+          description: "The page /jobs of any daemon shows hosts and exit codes."
+          runbook: "docs/runbooks.md#ringjobfailing"
+
       - alert: RingDaemonBug
         expr: increase(ring_daemon_loop_failures_total[15m]) > 0 or increase(ring_daemon_mesh_failures_total[15m]) > 0
         labels:

@@ -333,3 +333,37 @@ tests:
               summary: "ring jobs lacks 2 of its voters"
               description: "Without most of them nobody leads. ring-daemon status names them."
               runbook: "docs/runbooks.md#ringvotermissing"
+
+  - name: job backup is overdue
+    interval: 1m
+    input_series:
+      - series: 'ring_daemon_job_overdue{job="r", name="backup"}'
+        values: 0x4 2x20
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: RingJobOverdue
+      - eval_time: 20m
+        alertname: RingJobOverdue
+        exp_alerts:
+          - exp_labels: {severity: warning, job: r, name: backup}
+            exp_annotations:
+              summary: "job backup is overdue"
+              description: "No host has begun it in time. The page /jobs of any daemon shows its runs."
+              runbook: "docs/runbooks.md#ringjoboverdue"
+
+  - name: job backup failed 2 times in a row
+    interval: 1m
+    input_series:
+      - series: 'ring_daemon_job_failures{job="r", name="backup"}'
+        values: 0x4 2x20
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: RingJobFailing
+      - eval_time: 20m
+        alertname: RingJobFailing
+        exp_alerts:
+          - exp_labels: {severity: warning, job: r, name: backup}
+            exp_annotations:
+              summary: "job backup failed 2 times in a row"
+              description: "The page /jobs of any daemon shows hosts and exit codes."
+              runbook: "docs/runbooks.md#ringjobfailing"

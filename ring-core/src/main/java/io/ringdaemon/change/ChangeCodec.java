@@ -44,6 +44,7 @@ public final class ChangeCodec extends CommandCodec<Change, Effect> {
           ADD_OWNER,
           REMOVE_OWNER,
           LOCK,
+          JOB,
           CHANGE_NOT_SET ->
           throw new MalformedValueException("a change of a kind this version does not know");
     };

@@ -124,6 +124,7 @@ public final class RingMember {
   private long forgottenAt; // when an instance was last removed, or none was due
   private int instances; // at the last check
   private String failingCheck = "";
+  private volatile boolean drained;
   private final Set<String> reportedDue = new HashSet<>(); // in a dry run
 
   /**
@@ -385,11 +386,31 @@ public final class RingMember {
   }
 
   /**
+   * A drained instance counts as failing its check, so it gives up its keys and the lead. On the
+   * loop.
+   */
+  public void drain(boolean on) {
+    drained = on;
+    publishHealth();
+  }
+
+  /** Any thread. */
+  public boolean drained() {
+    return drained;
+  }
+
+  /**
    * If other nodes can't reach this one, its instance is down for them, so it must be here, too.
    */
   private void publishHealth() {
     if (lifecycler != null) {
-      lifecycler.failingCheck(liveness.unreachable().orElse(failingCheck));
+      lifecycler.failingCheck(
+          liveness
+              .unreachable()
+              .orElse(
+                  drained
+                      ? "drained for maintenance, until \"ring-daemon drain --undo\""
+                      : failingCheck));
     }
   }
 

@@ -3,6 +3,7 @@ package io.ringdaemon.ring;
 import io.ringdaemon.kv.SharedList;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.model.SortedTokens;
+import io.ringdaemon.token.KeyHash;
 import io.ringdaemon.token.TokenRanges;
 import io.ringdaemon.token.Tokens;
 import java.time.Instant;
@@ -282,6 +283,18 @@ public final class Ring {
    */
   public ReplicationSet owners(int key, Operation operation) {
     return lookup().set(key, operation, instances);
+  }
+
+  /**
+   * The instances that handle {@code key} now, its owner first. None if no instance is ACTIVE and
+   * healthy.
+   */
+  public List<Instance> liveOwners(String key) {
+    try {
+      return owners(KeyHash.of(key), Operation.LIVE).instances();
+    } catch (EmptyRingException | TooFewHealthyInstancesException nobody) {
+      return List.of();
+    }
   }
 
   /**

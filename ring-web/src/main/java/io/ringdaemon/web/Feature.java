@@ -27,6 +27,14 @@ public interface Feature {
     return Optional.empty();
   }
 
+  /**
+   * What this host still does for the feature, one sentence each. A drained host waits for it to
+   * end.
+   */
+  default List<String> work() {
+    return List.of();
+  }
+
   /** Called once, after the daemon has left its rings. */
   CompletionStage<Void> stop();
 }

@@ -221,6 +221,22 @@ public final class RingRuntime {
     return store;
   }
 
+  /** What this host still does for the ring, one sentence each. */
+  public List<String> work() {
+    List<String> work = new ArrayList<>();
+    if (member
+        .ring()
+        .instance(member.config().selfId())
+        .filter(own -> own.health().healthy())
+        .isPresent()) {
+      work.add("This host still owns keys of the ring " + store.ring() + ".");
+    }
+    if (leases.filter(LeaseService::busy).isPresent() || hooks.filter(Hooks::busy).isPresent()) {
+      work.add("The leader's command or hooks of the ring " + store.ring() + " still run here.");
+    }
+    return work;
+  }
+
   /** See {@link RingStore#reload}. */
   void reload(RingConfig next) {
     store.reload(next.kvstore());

@@ -9,10 +9,13 @@ import io.ringdaemon.daemon.local.DataDir;
 import io.ringdaemon.daemon.local.NettyLoop;
 import io.ringdaemon.daemon.local.Watchdog;
 import io.ringdaemon.election.LeaderRecordCodec;
+import io.ringdaemon.feature.drain.Drain;
+import io.ringdaemon.feature.jobs.Jobs;
 import io.ringdaemon.feature.locks.Locks;
 import io.ringdaemon.feature.pairs.Pairs;
 import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.hatracker.ElectedReplicasCodec;
+import io.ringdaemon.job.JobCodec;
 import io.ringdaemon.kv.Codec;
 import io.ringdaemon.lock.LockKeeper;
 import io.ringdaemon.lock.LockTableCodec;
@@ -75,7 +78,8 @@ public final class Startup {
           LeaderRecordCodec.INSTANCE,
           PartitionRingCodec.INSTANCE,
           ElectedReplicasCodec.INSTANCE,
-          LockTableCodec.INSTANCE);
+          LockTableCodec.INSTANCE,
+          JobCodec.INSTANCE);
 
   private Startup() {}
 
@@ -174,9 +178,13 @@ public final class Startup {
     run.accept(Pairs.start(node, stores));
 
     Map<String, RingRuntime> rings = node.create(() -> rings(node, places));
+    run.accept(
+        Drain.start(node, rings, features)); // first, so that a drained instance never gets keys
+    loop.execute(() -> rings.values().forEach(ring -> ring.member().start()));
     Map<String, PartitionRuntime> partitionRings =
         node.create(() -> partitionRings(node, partitionPlaces, rings));
     Locks.start(node, rings).ifPresent(run);
+    run.accept(Jobs.start(node, rings));
 
     Daemon daemon =
         node.create(
@@ -219,7 +227,7 @@ public final class Startup {
                   new ForgottenPeers(node.world().loop(), it.mesh(), members);
               members.forEach(ring -> ring.listen(forgotten::forgetSoon));
             });
-    members.forEach(RingMember::start);
+
     return rings;
   }
 

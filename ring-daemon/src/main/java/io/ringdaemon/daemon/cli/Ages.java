@@ -6,11 +6,11 @@ import java.time.InstantSource;
 import java.time.format.DateTimeParseException;
 
 /** How long ago a time was, short: {@code 19s}, {@code 3m}, {@code 5h}, {@code 2d}. */
-record Ages(InstantSource clock) {
-  static final Ages NOW = new Ages(InstantSource.system());
+public record Ages(InstantSource clock) {
+  public static final Ages NOW = new Ages(InstantSource.system());
 
   /** The age of an RFC 3339 time; what isn't one is shown as it is. */
-  String of(String time) {
+  public String of(String time) {
     if (time.isEmpty()) {
       return "";
     }

@@ -11,8 +11,8 @@ import tools.jackson.databind.JsonNode;
  * @param body missing when the answer has none
  * @param index the daemon's counter of changes, empty if it sent none
  */
-record Answer(int status, JsonNode body, String index) {
-  boolean ok() {
+public record Answer(int status, JsonNode body, String index) {
+  public boolean ok() {
     return status < 300;
   }
 
@@ -21,7 +21,7 @@ record Answer(int status, JsonNode body, String index) {
   }
 
   /** This answer, or the daemon's refusal as this command's failure. */
-  Answer orFail() {
+  public Answer orFail() {
     if (ok()) {
       return this;
     }
@@ -30,7 +30,7 @@ record Answer(int status, JsonNode body, String index) {
   }
 
   /** Why the daemon refused. */
-  String problem() {
+  public String problem() {
     if (body.path("type").asString("").endsWith("/unknown-ring")) {
       List<String> rings = new ArrayList<>();
       body.path("rings").forEach(ring -> rings.add(ring.asString("")));

@@ -8,7 +8,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** What every command has: {@code --help} and somewhere to print. */
-abstract class CliCommand implements Callable<Integer> {
+public abstract class CliCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
   @Option(
@@ -23,11 +23,11 @@ abstract class CliCommand implements Callable<Integer> {
     return spec.commandLine();
   }
 
-  final PrintWriter out() {
+  protected final PrintWriter out() {
     return commandLine().getOut();
   }
 
-  final PrintWriter err() {
+  protected final PrintWriter err() {
     return commandLine().getErr();
   }
 }

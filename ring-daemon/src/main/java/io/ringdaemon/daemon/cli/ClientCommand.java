@@ -13,12 +13,12 @@ import picocli.CommandLine.ParameterException;
 import tools.jackson.databind.JsonNode;
 
 /** A command that connects to a running daemon. */
-abstract class ClientCommand extends CliCommand {
+public abstract class ClientCommand extends CliCommand {
   static final String RINGS = "/api/v1/rings";
   private static final String PARTITION_RINGS = "/api/v1/partition-rings";
 
   /** Name of the mixin with the options of the connection. */
-  static final String CONNECTION = "connection";
+  public static final String CONNECTION = "connection";
 
   @Mixin(name = CONNECTION)
   private DaemonOptions daemon;
@@ -46,10 +46,10 @@ abstract class ClientCommand extends CliCommand {
   }
 
   /** Sends the request, prints the response and returns the exit code. */
-  abstract int ask(DaemonClient daemon);
+  protected abstract int ask(DaemonClient daemon);
 
   /** Whether the output is for programs: JSON or YAML. */
-  final boolean json() {
+  protected final boolean json() {
     return form != Form.TABLE;
   }
 
@@ -57,7 +57,7 @@ abstract class ClientCommand extends CliCommand {
     return form;
   }
 
-  final void print(JsonNode body, Table table) {
+  protected final void print(JsonNode body, Table table) {
     if (json()) {
       printJson(body);
     } else {
@@ -65,7 +65,7 @@ abstract class ClientCommand extends CliCommand {
     }
   }
 
-  final void printJson(JsonNode body) {
+  protected final void printJson(JsonNode body) {
     out().print(text(body));
   }
 

@@ -35,7 +35,7 @@ import tools.jackson.databind.node.MissingNode;
  * aren't from a ring-daemon are refused. Uses HttpURLConnection, because java.net.http takes longer
  * to start than the rest of a command.
  */
-final class DaemonClient {
+public final class DaemonClient {
   static final String HEADER = "X-Ring-Daemon";
   static final JsonMapper JSON = new JsonMapper();
 
@@ -69,12 +69,12 @@ final class DaemonClient {
     this.sockets = sockets;
   }
 
-  Answer get(String path) {
+  public Answer get(String path) {
     return answer("GET", path, null, SHORT);
   }
 
   /** Asks for something that the daemon may answer up to {@code wait} later. */
-  Answer get(String path, Duration wait) {
+  public Answer get(String path, Duration wait) {
     return answer("GET", path, null, wait.plus(SHORT));
   }
 
@@ -93,7 +93,7 @@ final class DaemonClient {
    * Changes something; who is there was asked first, so that silence is noticed as soon as in
    * {@link #get}.
    */
-  Answer change(String method, String path, @Nullable JsonNode body) {
+  public Answer change(String method, String path, @Nullable JsonNode body) {
     if (!known) {
       get("/version");
     }
@@ -101,7 +101,7 @@ final class DaemonClient {
   }
 
   /** Changes something that the daemon does at once, or fails within {@code limit}. */
-  Answer changeWithin(String method, String path, Duration limit) {
+  public Answer changeWithin(String method, String path, Duration limit) {
     return answer(method, path, null, limit);
   }
 

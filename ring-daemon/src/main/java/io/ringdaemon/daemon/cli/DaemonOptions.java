@@ -9,7 +9,7 @@ import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** The daemon that a command connects to, and the credentials. */
-final class DaemonOptions {
+public final class DaemonOptions {
   private static final String PASSWORD = "RING_DAEMON_PASSWORD";
 
   @Option(
@@ -56,7 +56,7 @@ final class DaemonOptions {
   private Optional<Path> keyFile = Optional.empty();
 
   /** A client for this daemon. Reads the files, and may ask for a password. */
-  DaemonClient client() {
+  public DaemonClient client() {
     DaemonUrl daemon = DaemonUrl.parse(url);
     if (certFile.isPresent() != keyFile.isPresent()) {
       throw new CommandFailure(ExitCode.USAGE, "Use --cert-file and --key-file together.");

@@ -1,13 +1,13 @@
 package io.ringdaemon.daemon.cli;
 
 /** What the exit codes of every command mean. */
-final class ExitCode {
-  static final int OK = 0;
+public final class ExitCode {
+  public static final int OK = 0;
 
   /** The answer is "no": not found, no leader, problems; of {@code run}: it couldn't start. */
-  static final int NO = 1;
+  public static final int NO = 1;
 
-  static final int USAGE = 2;
+  public static final int USAGE = 2;
 
   /** The daemon can't be reached or doesn't answer. */
   static final int UNREACHABLE = 3;
@@ -16,7 +16,7 @@ final class ExitCode {
   static final int NO_COMMAND = 127;
 
   /** Of {@code lead}, as of shells: ended by a signal; the signal's number is added. */
-  static final int SIGNALLED = 128;
+  public static final int SIGNALLED = 128;
 
   private ExitCode() {}
 }

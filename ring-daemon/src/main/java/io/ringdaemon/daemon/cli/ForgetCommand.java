@@ -79,7 +79,7 @@ final class ForgetCommand extends ClientCommand {
   }
 
   @Override
-  int ask(DaemonClient daemon) {
+  protected int ask(DaemonClient daemon) {
     boolean named = !allRings && words.size() > (allUnhealthy ? 0 : 1);
     List<String> ids = words.subList(named ? 1 : 0, words.size());
     if (ids.isEmpty() != allUnhealthy) {

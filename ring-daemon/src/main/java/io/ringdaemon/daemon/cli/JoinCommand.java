@@ -27,7 +27,7 @@ final class JoinCommand extends ClientCommand {
   private List<String> addresses;
 
   @Override
-  int ask(DaemonClient daemon) {
+  protected int ask(DaemonClient daemon) {
     ObjectNode body = DaemonClient.JSON.createObjectNode();
     addresses.forEach(body.putArray("addresses")::add);
     JsonNode answer = daemon.change("POST", "/api/v1/members/join", body).orFail().body();

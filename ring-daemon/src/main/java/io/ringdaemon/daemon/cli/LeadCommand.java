@@ -1,6 +1,5 @@
 package io.ringdaemon.daemon.cli;
 
-import io.ringdaemon.daemon.process.ProcessGroup;
 import io.ringdaemon.time.GoDuration;
 import java.time.Duration;
 import java.util.List;
@@ -22,7 +21,10 @@ import picocli.CommandLine.Parameters;
           + " answer for 1.2 s, COMMAND and its child processes get SIGTERM, then SIGKILL 1.8 s after"
           + " the last good answer. Then it waits again. Exits when COMMAND exits. Signals (INT,"
           + " TERM, HUP, USR1, USR2) go to COMMAND. If the daemon can't be reached, it keeps trying."
-          + " docs/elections.md explains the guarantees."
+          + " docs/elections.md explains the guarantees.",
+      "",
+      "Only healthy instances lead. If the ring checks COMMAND itself, it never starts: use"
+          + " \"ring-daemon job --check\" instead."
     },
     footer = {
       "",
@@ -59,11 +61,7 @@ final class LeadCommand extends CliCommand {
   @Override
   public Integer call() {
     Optional<Duration> limit = timeout.map(LeadCommand::duration);
-    String program = command.get(0);
-    if (ProcessGroup.find(program, System.getenv().getOrDefault("PATH", "")).isEmpty()) {
-      throw new CommandFailure(
-          ExitCode.NO_COMMAND, "Can't run " + program + ": no such command, or no permission.");
-    }
+    LeasedWork.requireProgram(command.get(0));
     var leases = new LeaseClient(daemon.client(), ring);
     return new LeadLoop(leases, command, once, limit, err()).run();
   }

@@ -1,18 +1,13 @@
 package io.ringdaemon.daemon.cli;
 
-import io.ringdaemon.daemon.process.LeasedCommand;
 import io.ringdaemon.text.Printable;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -27,19 +22,15 @@ import tools.jackson.databind.JsonNode;
  * <p><b>Threading:</b> one thread; signals come in others.
  */
 final class LeadLoop {
-  private static final Duration RENEWAL = Duration.ofMillis(250);
+
   private static final Duration LOOK = Duration.ofSeconds(10);
   private static final Duration LAST_RETRY = Duration.ofSeconds(2);
-  private static final Map<String, Integer> ENDING = Map.of("HUP", 1, "INT", 2, "TERM", 15);
 
   private final LeaseClient leases;
-  private final List<String> command;
+
+  private final LeasedWork work;
   private final boolean once;
   private final Optional<Duration> timeout;
-  private final PrintWriter err;
-  private final AtomicReference<@Nullable LeasedCommand> running = new AtomicReference<>();
-  private volatile boolean toldToEnd;
-  private String said = "";
 
   /**
    * @param once exit when leadership is lost
@@ -52,14 +43,13 @@ final class LeadLoop {
       Optional<Duration> timeout,
       PrintWriter err) {
     this.leases = leases;
-    this.command = command;
+    this.work = new LeasedWork(command, Duration.ZERO, err);
     this.once = once;
     this.timeout = timeout;
-    this.err = err;
   }
 
   int run() {
-    Signals.handle(this::onSignal, "TERM", "INT", "HUP", "USR1", "USR2");
+
     while (true) {
       LeaseClient.Lease turn = await();
       OptionalInt code;
@@ -74,33 +64,20 @@ final class LeadLoop {
     }
   }
 
-  /** Goes to the command; while there is none, those that end a program end this one. */
-  private void onSignal(String name) {
-    LeasedCommand now = running.get();
-    Integer number = ENDING.get(name);
-    toldToEnd |= name.equals("INT") || name.equals("TERM"); // HUP asks many to read their settings
-    if (now != null) {
-      now.signal(name);
-    } else if (number != null) {
-      // Nothing runs; or it was started this very moment, and the watchdog ends it.
-      Runtime.getRuntime().halt(ExitCode.SIGNALLED + number);
-    }
-  }
-
   private LeaseClient.Lease await() {
     long began = System.nanoTime();
-    Duration retry = RENEWAL;
+    Duration retry = LeasedWork.RENEWAL;
     while (true) {
       CommandFailure problem;
       try {
         LeaseClient.Lease turn = leases.ask(LeaseClient.PATIENT);
         if (turn.granted()) {
-          if (turn.asked().age().compareTo(LeaseClient.PROMPT) < 0) {
+          if (turn.asked().age().compareTo(LeasedWork.PROMPT) < 0) {
             return turn;
           }
           continue; // too old by now to start on
         }
-        retry = RENEWAL;
+        retry = LeasedWork.RENEWAL;
         problem = new CommandFailure(ExitCode.NO, turn.reason());
         waitFor(turn, left(began, LOOK));
       } catch (CommandFailure failure) {
@@ -108,7 +85,7 @@ final class LeadLoop {
           throw failure;
         }
         problem = failure;
-        say("Waiting for the daemon. " + failure.getMessage());
+        work.say("Waiting for the daemon. " + failure.getMessage());
         pause(left(began, retry));
         retry = shorter(retry.multipliedBy(2), LAST_RETRY);
       }
@@ -122,21 +99,13 @@ final class LeadLoop {
   private void waitFor(LeaseClient.Lease turn, Duration limit) {
     JsonNode leader = leases.look(Duration.ZERO);
     if (leader.path("isLeader").asBoolean(false)) {
-      say("Waiting to start: " + turn.reason());
-      pause(shorter(shorter(turn.pause(), RENEWAL), limit));
+      work.say("Waiting to start: " + turn.reason());
+      pause(shorter(shorter(turn.pause(), LeasedWork.RENEWAL), limit));
       return;
     }
     String id = Printable.text(Table.field(leader, "leaderId"));
-    say(id.isEmpty() ? "Waiting: there is no leader." : "Waiting: " + id + " is the leader.");
+    work.say(id.isEmpty() ? "Waiting: there is no leader." : "Waiting: " + id + " is the leader.");
     leases.look(limit);
-  }
-
-  private void say(String line) {
-    if (!line.equals(said)) {
-      said = line;
-      err.println("ring-daemon: " + line);
-      err.flush();
-    }
   }
 
   /** Runs the command; its exit code, or empty when the lead was lost and shall be awaited anew. */
@@ -149,88 +118,17 @@ final class LeadLoop {
             turn.leader(),
             "RING",
             leases.ring());
-    say("This node is the leader (epoch " + turn.epoch() + "). Starting the command.");
-    try (LeasedCommand started = LeasedCommand.start(command, environment, turn.asked())) {
-      running.set(started);
-      String lost = keep(started, turn.epoch());
-      if (!lost.isEmpty()) {
-        say("Stopping the command: " + lost);
-      }
-      started.end();
-      if (!endsSoon(started.process())) {
-        throw new CommandFailure(
-            ExitCode.NO,
-            "Can't stop the command. Does it run as another user? Run ring-daemon lead as that user.");
-      }
-      running.set(null);
-      boolean again = !lost.isEmpty() && !once && !toldToEnd;
-      return again ? OptionalInt.empty() : OptionalInt.of(exitCode(started.process()));
-    } catch (LeasedCommand.NotStartedInTime busy) {
-      say(busy.getMessage() + " Trying again.");
-      return OptionalInt.empty();
-    } catch (IOException failed) {
-      throw new CommandFailure(ExitCode.NO, "Can't run the command: " + failed.getMessage());
-    } finally {
-      running.set(null);
-    }
-  }
-
-  private static boolean endsSoon(Process process) {
-    try {
-      return process.waitFor(10, TimeUnit.SECONDS);
-    } catch (InterruptedException stopped) {
-      Thread.currentThread().interrupt();
-      return !process.isAlive();
-    }
-  }
-
-  /** Renews until the command ends (empty) or the lead is lost (why). */
-  private String keep(LeasedCommand started, long epoch) {
-    while (true) {
-      if (ended(started.process())) {
-        // By itself, or by the watchdog while this process could do nothing.
-        return started.lapsed() ? "its lease has expired." : "";
-      }
-      String trouble;
-      try {
-        LeaseClient.Lease turn = leases.ask(LeaseClient.PROMPT);
-        if (turn.epoch() != epoch) {
-          return turn.reason();
-        }
-        started.renewed(turn.asked());
-        continue;
-      } catch (IOException watchdogGone) {
-        if (!ended(started.process())) {
-          return "its watchdog has exited.";
-        }
-        continue; // by itself, or by the watchdog
-      } catch (CommandFailure unheard) {
-        trouble = String.valueOf(unheard.getMessage());
-      }
-      if (started.overdue()) {
-        return trouble;
-      }
-    }
-  }
-
-  private static boolean ended(Process process) {
-    try {
-      return process.waitFor(RENEWAL.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (InterruptedException stopped) {
-      Thread.currentThread().interrupt();
-      return false;
-    }
-  }
-
-  private static int exitCode(Process process) {
-    try {
-      return process.waitFor(1, TimeUnit.SECONDS)
-          ? process.exitValue()
-          : ExitCode.SIGNALLED + 9; // KILL was sent; the kernel has not let it go yet
-    } catch (InterruptedException stopped) {
-      Thread.currentThread().interrupt();
-      return ExitCode.NO;
-    }
+    work.say("This node is the leader (epoch " + turn.epoch() + "). Starting the command.");
+    return work.run(
+            environment,
+            turn.asked(),
+            () ->
+                Optional.of(leases.ask(LeasedWork.PROMPT))
+                    .filter(next -> next.epoch() != turn.epoch())
+                    .map(LeaseClient.Lease::reason))
+        .filter(ended -> ended.stopped().isEmpty() || once || work.toldToEnd())
+        .map(ended -> OptionalInt.of(ended.exitCode()))
+        .orElse(OptionalInt.empty());
   }
 
   private Duration left(long began, Duration most) {

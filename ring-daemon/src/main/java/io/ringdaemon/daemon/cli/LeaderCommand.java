@@ -38,12 +38,21 @@ final class LeaderCommand extends ClientCommand {
   @Option(names = "--watch", description = "Print a line now and at each change until Ctrl-C.")
   private boolean watch;
 
+  @Option(names = "--self", description = "Print nothing, and exit with 0 only if this node leads.")
+  private boolean self;
+
   private String ring = "";
 
   @Override
-  int ask(DaemonClient daemon) {
+  protected int ask(DaemonClient daemon) {
+    if (self && watch) {
+      throw new CommandFailure(ExitCode.USAGE, "Use either --self or --watch.");
+    }
     ring = ring(daemon, name);
     Answer answer = daemon.get(path()).orFail();
+    if (self) {
+      return answer.body().path("isLeader").asBoolean(false) ? ExitCode.OK : ExitCode.NO;
+    }
     return watch ? watch(daemon, answer) : once(answer.body());
   }
 

@@ -9,8 +9,6 @@ import tools.jackson.databind.JsonNode;
 
 /** Requests leases for the work of a ring's leader from the daemon of this node. */
 final class LeaseClient {
-  /** Timeout of renewals. It must leave time to end the command. */
-  static final Duration PROMPT = Duration.ofMillis(600);
 
   /** Timeout of other requests. */
   static final Duration PATIENT = Duration.ofMillis(1500);

@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
     })
 final class LeaveCommand extends ClientCommand {
   @Override
-  int ask(DaemonClient daemon) {
+  protected int ask(DaemonClient daemon) {
     daemon.change("POST", "/api/v1/leave", null).orFail();
     if (json()) {
       printJson(DaemonClient.JSON.createObjectNode().put("leaving", true));

@@ -21,7 +21,7 @@ abstract class ListCommand extends ClientCommand {
   abstract Shown look(DaemonClient daemon);
 
   @Override
-  final int ask(DaemonClient daemon) {
+  protected final int ask(DaemonClient daemon) {
     Shown shown = look(daemon);
     if (!watch) {
       print(shown.body(), shown.table());

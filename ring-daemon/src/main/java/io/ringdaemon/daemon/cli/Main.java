@@ -1,6 +1,9 @@
 package io.ringdaemon.daemon.cli;
 
 import io.ringdaemon.daemon.config.ConfigException;
+import io.ringdaemon.feature.drain.DrainCommand;
+import io.ringdaemon.feature.jobs.JobCommand;
+import io.ringdaemon.feature.jobs.JobsCommand;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +34,8 @@ public final class Main extends CliCommand {
           AttachCommand.class,
           JoinCommand.class,
           LeaveCommand.class,
+          DrainCommand.class,
+          JobCommand.class,
           StatusCommand.class,
           RingsCommand.class,
           RingCommand.class,
@@ -38,6 +43,7 @@ public final class Main extends CliCommand {
           MembersCommand.class,
           OwnersCommand.class,
           LeaderCommand.class,
+          JobsCommand.class,
           EventsCommand.class,
           ForgetCommand.class,
           ResignCommand.class,

@@ -51,7 +51,7 @@ final class OwnersCommand extends ClientCommand {
   private Optional<String> operation = Optional.empty();
 
   @Override
-  int ask(DaemonClient daemon) {
+  protected int ask(DaemonClient daemon) {
     boolean named = words.size() > 1;
     String ring = ring(daemon, named ? Optional.of(words.get(0)) : Optional.empty());
     ArrayNode all = DaemonClient.JSON.createArrayNode();

@@ -65,7 +65,7 @@ final class PartitionCommand extends ClientCommand {
   private Optional<String> removed = Optional.empty();
 
   @Override
-  int ask(DaemonClient daemon) {
+  protected int ask(DaemonClient daemon) {
     String number = words[words.length - 1];
     if (!number.matches("\\d{1,9}")) {
       throw new ParameterException(

@@ -44,7 +44,7 @@ final class ReadOnlyCommand extends ClientCommand {
   private String instance;
 
   @Override
-  int ask(DaemonClient daemon) {
+  protected int ask(DaemonClient daemon) {
     String word = words.get(words.size() - 1).toLowerCase(Locale.ROOT);
     boolean on = word.equals("on");
     if (!on && !word.equals("off")) {

@@ -32,7 +32,7 @@ final class ResignCommand extends ClientCommand {
   private Optional<String> name = Optional.empty();
 
   @Override
-  int ask(DaemonClient daemon) {
+  protected int ask(DaemonClient daemon) {
     String path = ringPath(ringToChange(daemon, name)) + "/leader";
     JsonNode answer = daemon.change("POST", path + "/resign", null).orFail().body();
     if (json()) {

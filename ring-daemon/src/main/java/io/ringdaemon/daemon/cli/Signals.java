@@ -8,14 +8,14 @@ import java.util.function.Consumer;
  * sun.misc.Signal is reached by reflection because the compiler, rightly, complains about it; every
  * JDK has it.
  */
-final class Signals {
+public final class Signals {
   private Signals() {}
 
   /**
    * Calls {@code onSignal} with the name of each, each time in a thread of its own. False if
    * whoever started this process had one of them ignored: Java leaves it so.
    */
-  static boolean handle(Consumer<String> onSignal, String... names) {
+  public static boolean handle(Consumer<String> onSignal, String... names) {
     boolean all = true;
     try {
       Class<?> signal = Class.forName("sun.misc.Signal");

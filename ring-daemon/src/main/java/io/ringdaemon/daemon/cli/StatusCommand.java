@@ -18,7 +18,7 @@ import tools.jackson.databind.JsonNode;
     })
 final class StatusCommand extends ClientCommand {
   @Override
-  int ask(DaemonClient daemon) {
+  protected int ask(DaemonClient daemon) {
     JsonNode health = daemon.get("/api/v1/health").orFail().body();
     if (json()) {
       printJson(health);

@@ -12,7 +12,7 @@ import tools.jackson.databind.JsonNode;
  * Rows under a header, aligned, without frames. On a terminal the table has at most {@link #WIDEST}
  * columns: the widest cells are cut with "…". Columns without any content are left out.
  */
-final class Table {
+public final class Table {
   static final int WIDEST = 100;
   private static final String GAP = "  ";
   private static final int NARROWEST = 6;
@@ -38,11 +38,11 @@ final class Table {
   private final List<String> header;
   private final List<List<String>> rows = new ArrayList<>();
 
-  Table(String... header) {
+  public Table(String... header) {
     this.header = List.of(header);
   }
 
-  Table row(String... cells) {
+  public Table row(String... cells) {
     rows.add(Arrays.stream(cells).map(Printable::text).toList());
     return this;
   }
@@ -114,7 +114,7 @@ final class Table {
   }
 
   /** The text of a field, empty if it isn't there. */
-  static String field(JsonNode node, String name) {
+  public static String field(JsonNode node, String name) {
     return node.path(name).asString("");
   }
 }

@@ -100,6 +100,11 @@ public final class Hooks {
     next();
   }
 
+  /** Whether hooks run or wait. */
+  public boolean busy() {
+    return !queue.idle();
+  }
+
   private void next() {
     queue.next().ifPresent(run -> thread.execute(() -> runHooks(run)));
     if (leaving && queue.idle()) {

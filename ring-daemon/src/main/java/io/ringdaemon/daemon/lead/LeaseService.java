@@ -79,6 +79,11 @@ public final class LeaseService {
     return member.majority().isEmpty() || lease.previousWorkEnded(epoch, world.nanoTime());
   }
 
+  /** Whether a command has a lease. */
+  public boolean busy() {
+    return lease.busy(world.nanoTime());
+  }
+
   /** Requests or renews a lease. */
   public WorkLease.Response ask(String holder) {
     assert world.loop().inside() : "outside the loop";

@@ -50,9 +50,12 @@ public final class LeasedCommand implements AutoCloseable {
   private final OutputStream watchdog;
   private final Path directory;
   private final Path mark;
+  private final Duration kill;
   private Moment renewed;
 
-  private LeasedCommand(ProcessGroup group, OutputStream watchdog, Path directory, Moment renewed) {
+  private LeasedCommand(
+      ProcessGroup group, OutputStream watchdog, Path directory, Duration kill, Moment renewed) {
+    this.kill = kill;
     this.group = group;
     this.watchdog = watchdog;
     this.directory = directory;
@@ -62,10 +65,12 @@ public final class LeasedCommand implements AutoCloseable {
 
   /**
    * Starts {@code command} with {@code environment} added to ours, on a lease asked for at {@code
-   * asked}.
+   * asked}. KILL comes later by {@code stopTime}.
    */
   public static LeasedCommand start(
-      List<String> command, Map<String, String> environment, Moment asked) throws IOException {
+      List<String> command, Map<String, String> environment, Duration stopTime, Moment asked)
+      throws IOException {
+    Duration kill = KILL.plus(stopTime);
     Path directory = Files.createTempDirectory("ring-daemon-lead");
     Path pipe = directory.resolve("pipe");
     Path mark = directory.resolve(MARK);
@@ -76,10 +81,10 @@ public final class LeasedCommand implements AutoCloseable {
       // Both ways first: opening one way alone waits for somebody at the other end.
       both = new RandomAccessFile(pipe.toFile(), "rw");
       watchdog = new FileOutputStream(pipe.toFile());
-      watchdog.write(asked.line(TERM, KILL).getBytes(StandardCharsets.US_ASCII));
+      watchdog.write(asked.line(TERM, kill).getBytes(StandardCharsets.US_ASCII));
       ProcessGroup group = startGroup(command, environment, pipe, mark);
       awaitOpened(pipe, group);
-      return new LeasedCommand(group, watchdog, directory, asked);
+      return new LeasedCommand(group, watchdog, directory, kill, asked);
     } catch (IOException | RuntimeException failed) {
       if (watchdog != null) {
         watchdog.close(); // the watchdog, if it is there, ends what was started
@@ -165,7 +170,7 @@ public final class LeasedCommand implements AutoCloseable {
    * @throws IOException the watchdog is gone: the command must be ended
    */
   public void renewed(Moment asked) throws IOException {
-    watchdog.write(asked.line(TERM, KILL).getBytes(StandardCharsets.US_ASCII));
+    watchdog.write(asked.line(TERM, kill).getBytes(StandardCharsets.US_ASCII));
     renewed = asked;
   }
 
@@ -181,7 +186,7 @@ public final class LeasedCommand implements AutoCloseable {
 
   /** Ends the whole group, at the latest when its lease says so. Returns when it is empty. */
   public void end() {
-    Duration left = KILL.minus(renewed.age());
+    Duration left = kill.minus(renewed.age());
     group.end(left.isNegative() ? Duration.ZERO : left);
   }
 

@@ -6,6 +6,9 @@ import com.networknt.schema.Error;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
+import io.ringdaemon.LoneNode;
+import io.ringdaemon.feature.drain.DrainTest;
+import io.ringdaemon.feature.jobs.JobsTest;
 import io.ringdaemon.feature.pairs.FakePairs;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.RingDesc;
@@ -30,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
@@ -60,10 +64,21 @@ final class OpenApiTest {
     }
   }
 
+  private static final LoneNode NODE = new LoneNode();
+
   private final FakePairs pairs = new FakePairs();
-  private final FakeService service = new FakeService().with(pairs.feature());
+  private final FakeService service =
+      new FakeService()
+          .with(pairs.feature())
+          .with(JobsTest.feature(NODE))
+          .with(DrainTest.feature(NODE));
   private final Site site = new Site(service);
   private final JsonNode document = JSON.readTree(site.get("/api/v1/openapi.json").body());
+
+  @AfterAll
+  static void stop() {
+    NODE.close();
+  }
 
   @BeforeEach
   void fill() {
@@ -75,6 +90,7 @@ final class OpenApiTest {
         List.of(new RingStatus.Event(Views.NOW, "forgotten", "x", "forgotten by 192.0.2.1")));
     service.with(Views.ring("bare", 3, ""));
     service.with(zoned(), "b");
+    service.with(Views.ring("own", 3, "a:ACTIVE:10"));
     service.with(Views.partitions("parts", "0:ACTIVE:a 1:INACTIVE 2:PENDING:b,gone 9:-:x"), seen);
     service.with(Views.partitions("idle", "0:PENDING"), seen);
     service.predecessor = Optional.of(new Predecessor("b", 6, Views.NOW, true));
@@ -279,6 +295,39 @@ final class OpenApiTest {
     }
   }
 
+  private static void featureCalls(List<Call> calls) {
+    for (String call :
+        List.of(
+            "GET ",
+            "POST /begin",
+            "POST /begin?holder=h",
+            "POST /renew?holder=h",
+            "GET ",
+            "POST /end?holder=h&exit_code=1",
+            "POST /pause",
+            "POST /resume",
+            "GET ",
+            "DELETE ",
+            "POST /begin?every=1h")) {
+      calls.add(
+          new Call(
+              call.replace(" ", " /api/v1/jobs/{job}").replaceAll("\\?.*", ""),
+              call.replaceAll(".* ", "/api/v1/jobs/j")));
+    }
+    calls.add(new Call("POST /jobs", "/jobs", FORM, "job=j&action=pause"));
+    for (String call :
+        List.of(
+            "GET /jobs",
+            "GET /api/v1/jobs",
+            "PUT /api/v1/drain",
+            "GET /api/v1/drain",
+            "DELETE /api/v1/drain")) {
+      calls.add(new Call(call, call.replaceAll(".* ", "")));
+    }
+    calls.add(new Call("GET /owner", "/owner?key=k&ring=own"));
+    calls.add(new Call("GET /owner", "/owner?key=k&ring=bare"));
+  }
+
   private List<Call> calls() {
     String ring = "/api/v1/rings/default";
     Map<String, String> stream = Map.of("accept", "text/event-stream");
@@ -349,6 +398,7 @@ final class OpenApiTest {
     calls.add(new Call("DELETE " + lease, ring + "/leader/lease?holder=h"));
     calls.add(new Call("DELETE " + lease, ring + "/leader/lease?holder=nobody"));
     partitionCalls(calls);
+    featureCalls(calls);
     calls.add(new Call("GET /api/v1/members", "/api/v1/members"));
     String join = "POST /api/v1/members/join";
     calls.add(

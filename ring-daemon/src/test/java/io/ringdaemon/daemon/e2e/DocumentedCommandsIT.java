@@ -49,6 +49,9 @@ class DocumentedCommandsIT {
     except("^kubectl ", "needs Kubernetes; CI checks the manifests");
     except("^consul ", "needs Consul: LocksIT");
     except("ring-daemon migrate ", "needs etcd and Consul: MigrateIT");
+    except(
+        "ring-daemon jobs? ",
+        "needs celery, and jobs that have run: JobsIT, scripts/hosts/jobs.py");
     except("^who=", "a line of the log");
   }
 

@@ -27,6 +27,7 @@ class LeasedCommandTest {
     return LeasedCommand.start(
         List.of("sh", "-c", "exec >>" + out + "; " + script),
         Map.of("LEADER_EPOCH", "7"),
+        Duration.ZERO,
         Moment.now());
   }
 
@@ -256,7 +257,7 @@ class LeasedCommandTest {
   @Test
   void aCommandThatIsNotThereEndsLikeInAShell() throws Exception {
     try (LeasedCommand command =
-        LeasedCommand.start(List.of("/no/such/command"), Map.of(), Moment.now())) {
+        LeasedCommand.start(List.of("/no/such/command"), Map.of(), Duration.ZERO, Moment.now())) {
       assertThat(command.process().waitFor(20, TimeUnit.SECONDS)).isTrue();
       assertThat(command.process().exitValue()).isEqualTo(127);
     }

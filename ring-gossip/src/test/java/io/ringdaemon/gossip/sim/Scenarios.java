@@ -52,7 +52,8 @@ public final class Scenarios {
             Elections.ALL,
             RareFaults.ALL,
             ClockStories.ALL,
-            Votes.ALL)
+            Votes.ALL,
+            JobStories.ALL)
         .flatMap(List::stream)
         .toList();
   }

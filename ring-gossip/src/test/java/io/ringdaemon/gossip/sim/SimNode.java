@@ -8,6 +8,8 @@ import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.gossip.replica.Message;
 import io.ringdaemon.gossip.store.GossipKvStore;
 import io.ringdaemon.gossip.wire.MessageCodec;
+import io.ringdaemon.job.JobCodec;
+import io.ringdaemon.job.JobMember;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.lifecycle.Lifecycler;
 import io.ringdaemon.lifecycle.LifecyclerConfig;
@@ -74,6 +76,7 @@ public final class SimNode {
   private final long diedWithEpoch;
   private final Optional<Tokens> diedWithTokens;
   private RingMember member;
+  private JobMember jobs;
   private RingDesc seen = RingDesc.EMPTY;
   private boolean left;
   private boolean leaving;
@@ -98,7 +101,8 @@ public final class SimNode {
                 sim.codec(),
                 LeaderRecordCodec.INSTANCE,
                 PartitionRingCodec.INSTANCE,
-                LockTableCodec.INSTANCE),
+                LockTableCodec.INSTANCE,
+                JobCodec.INSTANCE),
             gauges);
   }
 
@@ -202,6 +206,17 @@ public final class SimNode {
         SavedLocks.NONE,
         gauges,
         changed -> {});
+  }
+
+  /** Takes part in the ring's jobs. */
+  JobMember jobs() {
+    if (jobs == null) {
+      loop.enter(
+          () ->
+              jobs =
+                  new JobMember(store.world(), store, mesh.self().id(), member, store.courier()));
+    }
+    return jobs;
   }
 
   public String name() {

@@ -10,9 +10,7 @@ import io.ringdaemon.web.http.EventStream;
 import io.ringdaemon.web.http.HttpProblem;
 import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Response;
-import io.ringdaemon.web.page.PageRoutes;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -195,17 +193,7 @@ final class LeaderApi {
 
   /** For load balancers: 200 if this node leads, 503 if not. */
   Response leading(Request request) {
-    Optional<String> name = request.query().first("ring");
-    RingStatus status =
-        name.isPresent()
-            ? service
-                .ring(name.get())
-                .orElseThrow(
-                    () ->
-                        request.mayRead()
-                            ? PageRoutes.unknownRing(service.snapshot(), name.get())
-                            : HttpProblem.notFound("There's no such ring.").ofType("unknown-ring"))
-            : PageRoutes.firstRing(service.snapshot());
+    RingStatus status = poll.namedOrFirst(request);
     Leadership leadership = leadership(status);
     return Json.response(
         status.selfLeads() ? 200 : 503,

@@ -7,6 +7,7 @@ import io.ringdaemon.ring.ReplicationSet;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.ring.TooFewHealthyInstancesException;
 import io.ringdaemon.token.KeyHash;
+import io.ringdaemon.web.RingStatus;
 import io.ringdaemon.web.http.HttpProblem;
 import io.ringdaemon.web.http.Params;
 import io.ringdaemon.web.http.Request;
@@ -41,6 +42,8 @@ final class OwnersApi {
 
   private record Many(@Nullable List<@Nullable String> keys, @Nullable String operation) {}
 
+  private record Owning(String ring, boolean isOwner) {}
+
   private record Results(List<Owners> results) {}
 
   private final RingPoll rings;
@@ -70,6 +73,22 @@ final class OwnersApi {
           .with("found", e.found())
           .with("unhealthy", e.unhealthy());
     }
+  }
+
+  /** For load balancers and scripts: 200 if this node's instance owns the key, 503 if not. */
+  Response owning(Request request) {
+    String key =
+        request
+            .query()
+            .first("key")
+            .orElseThrow(() -> HttpProblem.invalidParameter("key", "Give a \"key\"."));
+    RingStatus status = rings.namedOrFirst(request);
+    boolean owns =
+        status.phase().isPresent()
+            && status.ring().liveOwners(checked(key)).stream()
+                .limit(1)
+                .anyMatch(owner -> owner.id().equals(status.selfId()));
+    return Json.response(owns ? 200 : 503, new Owning(status.name(), owns));
   }
 
   Response many(Request request) {

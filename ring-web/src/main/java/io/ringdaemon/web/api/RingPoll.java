@@ -8,6 +8,7 @@ import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Response;
 import io.ringdaemon.web.page.PageRoutes;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -79,5 +80,19 @@ final class RingPoll {
 
   private static Response withIndex(RingStatus status, Function<RingStatus, Response> toResponse) {
     return toResponse.apply(status).with("X-Ring-Index", Long.toString(status.index()));
+  }
+
+  /** The ring of {@code ?ring=}, or the first. For routes that need no credentials. */
+  RingStatus namedOrFirst(Request request) {
+    Optional<String> name = request.query().first("ring");
+    return name.isEmpty()
+        ? PageRoutes.firstRing(state.snapshot())
+        : state
+            .ring(name.get())
+            .orElseThrow(
+                () ->
+                    request.mayRead()
+                        ? PageRoutes.unknownRing(state.snapshot(), name.get())
+                        : HttpProblem.notFound("There's no such ring.").ofType("unknown-ring"));
   }
 }

@@ -102,6 +102,7 @@ public final class WebRoutes {
         .post(ring + "/leader/resign", changes::resign)
         .on("POST", ring + "/leader/lease", Access.WORK, leaders::lease)
         .on("DELETE", ring + "/leader/lease", Access.WORK, leaders::release)
+        .on("GET", "/owner", Access.OPEN, now(owners::owning))
         .on("GET", "/leader", Access.OPEN, now(leaders::leading));
   }
 

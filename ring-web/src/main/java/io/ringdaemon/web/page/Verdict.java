@@ -314,6 +314,9 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
           "Work that only the leader does has stopped.",
           (!candidates
                   ? "No instance is ready to lead yet."
+                      + (with(Status.FAILING).isEmpty()
+                          ? ""
+                          : " If the health check tests a program that only the leader runs, use \"ring-daemon job --check\" instead.")
                   : "A new leader usually takes over within seconds."
                       + (electing ? "" : " Check the events below."))
               + obstacle);

@@ -1,0 +1,363 @@
+package io.ringdaemon.job;
+
+import io.ringdaemon.collect.BoundedMap;
+import io.ringdaemon.command.CommandForwarder;
+import io.ringdaemon.command.CommandProtocol;
+import io.ringdaemon.command.Request;
+import io.ringdaemon.command.Result;
+import io.ringdaemon.election.Election;
+import io.ringdaemon.election.WorkLease;
+import io.ringdaemon.job.JobCodec.LeaderRequest;
+import io.ringdaemon.kv.Key;
+import io.ringdaemon.kv.KvStore;
+import io.ringdaemon.member.RingMember;
+import io.ringdaemon.node.Courier;
+import io.ringdaemon.node.NodeLife;
+import io.ringdaemon.proto.Job;
+import io.ringdaemon.proto.JobRequest;
+import io.ringdaemon.proto.JobRequest.Verb;
+import io.ringdaemon.proto.JobResult;
+import io.ringdaemon.proto.JobResult.Decision;
+import io.ringdaemon.proto.JobRun;
+import io.ringdaemon.proto.JobRun.State;
+import io.ringdaemon.ring.Instance;
+import io.ringdaemon.table.LeaderTable;
+import io.ringdaemon.time.World;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies {@link JobRules}: in gossip on the ring's leader ({@link LeaderTable}), in etcd and
+ * Consul on any node, by compare-and-set. Prefers the owner of a job's name, and ends runs that are
+ * no longer renewed.
+ *
+ * <p><b>Guarantees:</b> with voters or a store, a service is given to another host only after
+ * {@link JobMember#HOLD}, the last lease and its stop time are over. Without them a host that is
+ * down loses it sooner, because a host that is cut off leads itself and keeps it anyway.
+ *
+ * <p><b>Threading:</b> confined to the loop. <b>Bounds:</b> {@link #MAX_JOBS} names; fewer runs of
+ * each if there are many.
+ */
+final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobResult> {
+  static final int MAX_JOBS = 10_000;
+
+  /** A cron job's daemon may be away this long, for example to restart. */
+  static final long CRON_TIMEOUT = 30_000;
+
+  private static final long SILENT = WorkLease.LEASE.toMillis() + 1_000;
+  private static final long PREFERENCE = 2_000;
+  private static final long NEXT_PREFERENCE = 300;
+  private static final int MAX_RUNS = 10;
+  private static final int MIN_RUNS = 2;
+
+  /** Since when, in elapsed milliseconds, something holds for this version of a job. */
+  private record Since(long index, long millis) {}
+
+  /** Hosts ask for a job that is free: since when, and when the first of them was due. */
+  private record Contest(Since since, long firstDue) {}
+
+  private final World world;
+  private final KvStore store;
+  private final Key<JobTable> key;
+  private final RingMember member;
+  private final @Nullable LeaderTable<JobTable> gossiped;
+  private final Map<String, Since> renewals = BoundedMap.lru(MAX_JOBS);
+  private final Map<String, Contest> contests = BoundedMap.fifo(MAX_JOBS);
+  private boolean awake;
+  private boolean sweeping;
+  private boolean stopped;
+
+  JobKeeper(
+      World world,
+      KvStore store,
+      Key<JobTable> key,
+      NodeLife self,
+      RingMember member,
+      @Nullable Courier courier) {
+    this.world = world;
+    this.store = store;
+    this.key = key;
+    this.member = member;
+    this.gossiped =
+        courier == null
+            ? null
+            : new LeaderTable<>(
+                new LeaderTable.Context(
+                    world,
+                    store,
+                    self,
+                    member::ring,
+                    member::leadership,
+                    courier,
+                    member.majority()),
+                "jobs",
+                key,
+                renewals::clear);
+  }
+
+  void stop() {
+    stopped = true;
+    if (gossiped != null) {
+      gossiped.stop();
+    }
+  }
+
+  @Override
+  public String version() {
+    return "";
+  }
+
+  @Override
+  public Optional<Instance> writer(LeaderRequest command, long epoch) {
+    return Optional.empty();
+  }
+
+  @Override
+  public CompletionStage<?> mergeResult(Request<LeaderRequest> request, Result<JobResult> result) {
+    JobTable entries =
+        JobTable.of(
+            result.effect().map(JobResult::getJob).filter(job -> job.getIndex() > 0).stream()
+                .toList());
+    return store.cas(key, held -> held.merge(entries).value());
+  }
+
+  @Override
+  public CompletionStage<Result<JobResult>> execute(Request<LeaderRequest> request) {
+    wake();
+    JobRequest asked = request.command().request();
+    long arrived = millis();
+    return change(
+        table ->
+            decide(
+                table,
+                asked.toBuilder().setWaited(asked.getWaited() + millis() - arrived).build()));
+  }
+
+  private JobResult decide(JobTable table, JobRequest request) {
+    Job job = table.job(request.getName());
+    JobResult result =
+        JobRules.apply(
+            job,
+            request,
+            world.now().toEpochMilli(),
+            JobRules.isRunning(job) && silence(job) > SILENT);
+    if (result.getJob().getRunsCount() > job.getRunsCount()) {
+      return job.getRemoved() && table.entries().size() - table.tombstones() >= MAX_JOBS
+          ? JobRules.result(
+              Decision.FULL,
+              job,
+              "There are 10,000 jobs already. Remove some with \"ring-daemon jobs NAME --remove\".")
+          : request.getNow() ? result : preferOwner(job, request, result);
+    }
+    if (result.getDecision() == Decision.GRANTED
+        && (request.getVerb() == Verb.RENEW || request.getVerb() == Verb.BEGIN)) {
+      renewals.put(job.getName(), new Since(job.getIndex(), millis()));
+      if (gossiped == null) { // other nodes see a renewal only as a change
+        return result.toBuilder()
+            .setJob(result.getJob().toBuilder().setIndex(job.getIndex() + 1))
+            .build();
+      }
+    }
+    return result;
+  }
+
+  /**
+   * The owner of the name begins at once, the next instance on the ring after 2 s, and others a
+   * little later.
+   */
+  private JobResult preferOwner(Job job, JobRequest request, JobResult begun) {
+    Contest contest =
+        contests.merge(
+            job.getName(),
+            new Contest(new Since(job.getIndex(), millis()), millis() - request.getWaited()),
+            (old, next) ->
+                old.since.index == job.getIndex() && millis() - old.since.millis < 5 * PREFERENCE
+                    ? old
+                    : next);
+    List<String> owners =
+        member.ring().liveOwners(job.getName()).stream().map(JobKeeper::nodeOf).toList();
+    int place = owners.indexOf(request.getRun().getNode());
+    if (place != 0
+        && millis() - contest.since.millis < PREFERENCE + (place == 1 ? 0 : NEXT_PREFERENCE)) {
+      return JobRules.result(Decision.WAIT, job, "Another host is preferred.");
+    }
+    JobResult.Builder result = begun.toBuilder();
+    if (begun.getJob().getTurn() != job.getTurn()) {
+      result
+          .getJobBuilder()
+          .setTurn(Math.max(0, world.now().toEpochMilli() - (millis() - contest.firstDue)));
+    }
+    return result.build();
+  }
+
+  private static String nodeOf(Instance instance) {
+    return instance.desc().origin().node().name();
+  }
+
+  private CompletionStage<Result<JobResult>> change(Function<JobTable, JobResult> rule) {
+    if (gossiped == null) {
+      List<JobResult> attempts = new ArrayList<>();
+      return store
+          .latest(key)
+          .thenCompose(
+              known ->
+                  store.cas(
+                      key,
+                      table -> {
+                        JobResult result = dated(table, rule.apply(table), 0);
+                        attempts.add(0, result);
+                        return changes(table, result)
+                            ? table.with(new JobEntry(result.getJob()))
+                            : table;
+                      }))
+          .thenApply(stored -> Result.done("", attempts.get(0)));
+    }
+    Result<JobResult> refusal = Result.refused("", CommandProtocol.NO_LEADER);
+    return gossiped
+        .whenLeading()
+        .thenCompose(
+            leading -> {
+              if (leading.isEmpty()) {
+                return CompletableFuture.completedFuture(refusal);
+              }
+              JobTable table = leading.get().table();
+              JobResult result =
+                  dated(
+                      table,
+                      rule.apply(table),
+                      member.majority().isPresent() ? leading.get().epoch() : 0);
+              if (changes(table, result)) {
+                leading
+                    .get()
+                    .commit(
+                        table.with(new JobEntry(result.getJob())),
+                        JobTable.of(List.of(result.getJob())),
+                        Map.of());
+              }
+              return leading
+                  .get()
+                  .stored()
+                  .thenApply(stored -> stored ? Result.done("", result) : refusal);
+            });
+  }
+
+  private static boolean changes(JobTable table, JobResult result) {
+    return !result.getJob().equals(table.job(result.getJob().getName()));
+  }
+
+  /**
+   * Makes a changed job win over its earlier versions. What a leader by vote grants is written
+   * again once, because too few may have stored it.
+   */
+  private JobResult dated(JobTable table, JobResult result, long term) {
+    Job before = table.job(result.getJob().getName());
+    if (!changes(table, result)
+        && (result.getDecision() != Decision.GRANTED || term <= before.getTerm())) {
+      return result;
+    }
+    int runs = table.entries().size() <= MAX_JOBS / MAX_RUNS ? MAX_RUNS : MIN_RUNS;
+    return result.toBuilder()
+        .setJob(
+            result.getJob().toBuilder()
+                .clearRuns()
+                .addAllRuns(result.getJob().getRunsList().stream().limit(runs).toList())
+                .setTerm(Math.max(term, before.getTerm()))
+                .setIndex(JobRules.nextIndex(before, world.now().toEpochMilli()))
+                .setTimestamp(Math.max(before.getTimestamp(), world.now().getEpochSecond())))
+        .build();
+  }
+
+  /** Starts the timer. A cluster without jobs has none, and sends no claims. */
+  void wake() {
+    if (!awake) {
+      awake = true;
+      world.loop().execute(this::tick);
+    }
+  }
+
+  private void tick() {
+    if (stopped) {
+      return;
+    }
+    boolean leads = member.election().filter(Election::leads).isPresent();
+    world.loop().after(Duration.ofMillis(leads ? 250 : 1_000), this::tick);
+    if (gossiped != null) {
+      gossiped.tick();
+      gossiped
+          .leading()
+          .ifPresent(
+              term -> {
+                term.limitTombstones();
+                sweep(term.table());
+              });
+    } else if (leads) {
+      sweep(store.get(key));
+    } else {
+      store.get(key).jobs().forEach(this::silence);
+    }
+  }
+
+  private void sweep(JobTable table) {
+    if (sweeping) {
+      return;
+    }
+    sweeping = true;
+    var ends =
+        table.jobs().stream()
+            .filter(this::isLost)
+            .map(job -> change(now -> endIfLost(now.job(job.getName()))).toCompletableFuture());
+    var unused =
+        CompletableFuture.allOf(ends.toArray(CompletableFuture<?>[]::new))
+            .whenComplete((done, failure) -> sweeping = false);
+  }
+
+  private JobResult endIfLost(Job job) {
+    return isLost(job)
+        ? JobRules.end(
+            job,
+            job.getRuns(0).toBuilder()
+                .setState(State.LOST)
+                .setReason("Its host stopped renewing it.")
+                .build(),
+            world.now().toEpochMilli())
+        : JobRules.result(Decision.WAIT, job, "");
+  }
+
+  private boolean isLost(Job job) {
+    if (!JobRules.isRunning(job)) {
+      return false;
+    }
+    JobRun run = job.getRuns(0);
+    long silence = silence(job) - run.getStopTime();
+    if (job.getEvery() > 0) {
+      return silence > CRON_TIMEOUT;
+    }
+    return silence > JobMember.HOLD + WorkLease.LEASE.toMillis()
+        || (silence > SILENT
+            && gossiped != null
+            && member.majority().isEmpty()
+            && member.ring().instances().stream()
+                .noneMatch(one -> nodeOf(one).equals(run.getNode()) && !one.health().down()));
+  }
+
+  /** Milliseconds since the run was renewed, or since this node first saw it. */
+  private long silence(Job job) {
+    return millis()
+        - renewals.merge(
+                job.getName(),
+                new Since(job.getIndex(), millis()),
+                (old, next) -> old.index == next.index ? old : next)
+            .millis;
+  }
+
+  private long millis() {
+    return world.nanoTime() / 1_000_000;
+  }
+}

@@ -1,0 +1,199 @@
+package io.ringdaemon.job;
+
+import io.ringdaemon.proto.Job;
+import io.ringdaemon.proto.JobRequest;
+import io.ringdaemon.proto.JobRequest.Verb;
+import io.ringdaemon.proto.JobResult;
+import io.ringdaemon.proto.JobResult.Decision;
+import io.ringdaemon.proto.JobRun;
+import io.ringdaemon.proto.JobRun.State;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * What a request does to a job. Pure; times are Unix milliseconds. Every request can be repeated.
+ *
+ * <p>A service may begin whenever it doesn't run. A cron job has had its turn if a run began less
+ * than five sixths of its period ago, or still runs. So clocks that differ, daylight saving and
+ * late hosts don't matter.
+ */
+public final class JobRules {
+  private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9._@:-]{0,127}");
+  private static final long MINUTE = 60_000;
+
+  /** A service that has run this long has recovered from earlier failures. */
+  public static final Duration RECOVERED = Duration.ofMinutes(10);
+
+  private JobRules() {}
+
+  public static boolean isName(String name) {
+    return NAME.matcher(name).matches();
+  }
+
+  static boolean isRunning(Job job) {
+    return !job.getRemoved() && job.getRuns(0).getState() == State.RUNNING;
+  }
+
+  /** Whether it should have begun by now. */
+  public static boolean isOverdue(Job job, long now) {
+    long limit = job.getOverdue() > 0 ? job.getOverdue() : job.getEvery() * 7 / 6 + MINUTE;
+    JobRun last = job.getRuns(0);
+    return !job.getPaused()
+        && (job.getEvery() == 0
+            ? !isRunning(job) && now - last.getEnded() > limit
+            : now - last.getBegan() > limit);
+  }
+
+  /** How many runs in a row have failed. */
+  public static int failures(Job job, long now) {
+    return job.getEvery() == 0
+            && isRunning(job)
+            && now - job.getRuns(0).getBegan() >= RECOVERED.toMillis()
+        ? 0
+        : job.getFailures();
+  }
+
+  /** {@code silent}: the host of the current run may have failed. */
+  static JobResult apply(Job job, JobRequest request, long now, boolean silent) {
+    if (job.getRemoved() && request.getVerb() != Verb.BEGIN) {
+      return result(Decision.NOT_FOUND, job, "There is no such job.");
+    }
+    return switch (request.getVerb()) {
+      case BEGIN -> withoutRun(job, request, now, silent).orElseGet(() -> begin(job, request, now));
+      case RENEW -> renew(job, request.getRun());
+      case END -> end(job, request.getRun(), now);
+      case PAUSE, RESUME -> granted(job.toBuilder().setPaused(request.getVerb() == Verb.PAUSE));
+      case REMOVE ->
+          isRunning(job)
+              ? result(Decision.REFUSED, job, runsOn(job) + " Stop or pause it first.")
+              : granted(new JobEntry(job).tombstone(job.getTimestamp()).job().toBuilder());
+      case UNRECOGNIZED ->
+          result(Decision.REFUSED, job, "The leader doesn't know this request. Upgrade it.");
+    };
+  }
+
+  /** The answer to a request to begin; empty if a new run may begin. */
+  private static Optional<JobResult> withoutRun(
+      Job job, JobRequest request, long now, boolean silent) {
+    if (job.getRemoved()) {
+      return Optional.empty();
+    }
+    JobRun last = job.getRuns(0);
+    boolean service = request.getEvery() == 0;
+    boolean own = isOf(last, request.getRun()); // its answer was lost
+    if (own && (isRunning(job) || last.getState() == State.BEGUN)) {
+      return Optional.of(granted(job.toBuilder()));
+    }
+    if (job.getPaused() && !request.getNow()) {
+      return Optional.of(
+          result(service ? Decision.WAIT : Decision.REFUSED, job, "The job is paused."));
+    }
+    boolean hadTurn = hadTurn(job, request, now);
+    boolean retries =
+        hadTurn
+            && request.getRetry()
+            && request.getWaited() < turnLength(request)
+            && !last.getNode().equals(request.getRun().getNode());
+    if (isRunning(job)) {
+      return Optional.of(
+          result(
+              service || retries || (silent && !hadTurn) ? Decision.WAIT : Decision.REFUSED,
+              job,
+              runsOn(job)));
+    }
+    boolean failed = last.getState() != State.SUCCEEDED && last.getState() != State.BEGUN;
+    return !hadTurn || (retries && failed) || (own && last.getState() == State.LOST)
+        ? Optional.empty()
+        : Optional.of(
+            result(Decision.REFUSED, job, "The job has had its turn on " + last.getNode() + "."));
+  }
+
+  /** A turn far in the future was dated by a wrong clock. */
+  private static boolean hadTurn(Job job, JobRequest request, long now) {
+    return request.getEvery() > 0
+        && !request.getNow()
+        && now - request.getWaited() - job.getTurn() < turnLength(request)
+        && job.getTurn() - now < Math.max(request.getEvery(), 10 * MINUTE);
+  }
+
+  private static long turnLength(JobRequest request) {
+    return request.getEvery() * 5 / 6;
+  }
+
+  private static JobResult begin(Job job, JobRequest request, long now) {
+    Job.Builder next = job.toBuilder().setRemoved(false);
+    if (!request.getNow() || job.getRemoved()) {
+      next.setEvery(request.getEvery()).setOverdue(request.getOverdue());
+    }
+    if (!request.getNow() && !hadTurn(job, request, now)) {
+      next.setTurn(Math.max(0, now - request.getWaited()));
+    }
+    return granted(
+        next.addRuns(0, request.getRun().toBuilder().setEpoch(nextIndex(job, now)).setBegan(now)));
+  }
+
+  static long nextIndex(Job job, long now) {
+    return Math.max(job.getIndex() + 1, now);
+  }
+
+  /** The command of a cron job goes on without its daemon, so a lost run can come back. */
+  private static JobResult renew(Job job, JobRun asking) {
+    JobRun last = job.getRuns(0);
+    if (!isOf(last, asking)) {
+      return result(Decision.REFUSED, job, "A later run began on " + last.getNode() + ".");
+    }
+    if (job.getEvery() > 0 && last.getState() == State.LOST) {
+      return granted(
+          job.toBuilder()
+              .setRuns(0, last.toBuilder().setState(State.RUNNING).clearEnded().clearReason()));
+    }
+    if (!isRunning(job)) {
+      return result(Decision.REFUSED, job, "The run has ended.");
+    }
+    return job.getPaused() && job.getEvery() == 0
+        ? result(Decision.REFUSED, job, "The job is paused.")
+        : granted(job.toBuilder());
+  }
+
+  /** Records how a run has ended. Its holder knows better than a leader that took it for lost. */
+  static JobResult end(Job job, JobRun told, long now) {
+    for (int i = 0; i < job.getRunsCount(); i++) {
+      JobRun run = job.getRuns(i);
+      if (isOf(run, told)) {
+        Job.Builder next = job.toBuilder();
+        if (run.getEnded() == 0 || run.getState() == State.LOST) {
+          next.setRuns(i, run.toBuilder().clearReason().mergeFrom(told).setEnded(now));
+          if (i == 0) {
+            next.setFailures(
+                told.getState() == State.SUCCEEDED
+                    ? 0
+                    : failures(job, now) + (told.getState() == State.FAILED ? 1 : 0));
+          }
+        }
+        return granted(next);
+      }
+    }
+    return result(Decision.NOT_FOUND, job, "The job has no such run on this host.");
+  }
+
+  private static boolean isOf(JobRun run, JobRun asking) {
+    return run.getNode().equals(asking.getNode())
+        && (asking.getEpoch() == 0 || asking.getEpoch() == run.getEpoch())
+        && (asking.getHolder().isEmpty()
+            ? run.getState() != State.RUNNING
+            : run.getHolder().equals(asking.getHolder()));
+  }
+
+  private static String runsOn(Job job) {
+    return "The job runs on " + job.getRuns(0).getNode() + ".";
+  }
+
+  private static JobResult granted(Job.Builder job) {
+    return result(Decision.GRANTED, job.build(), "");
+  }
+
+  static JobResult result(Decision decision, Job job, String reason) {
+    return JobResult.newBuilder().setDecision(decision).setJob(job).setReason(reason).build();
+  }
+}

@@ -1,0 +1,137 @@
+package io.ringdaemon.feature.drain;
+
+import io.ringdaemon.daemon.assembly.NodeContext;
+import io.ringdaemon.daemon.assembly.RingRuntime;
+import io.ringdaemon.member.RingMember;
+import io.ringdaemon.ring.Operation;
+import io.ringdaemon.ring.Ring;
+import io.ringdaemon.text.Failures;
+import io.ringdaemon.web.DaemonState;
+import io.ringdaemon.web.Feature;
+import io.ringdaemon.web.api.Json;
+import io.ringdaemon.web.http.Response;
+import io.ringdaemon.web.http.Router;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Hands over the lead, keys and other work of this host, and says what is left. A host stays
+ * drained when it restarts.
+ */
+public final class Drain implements Feature {
+  private static final String FILE = "drained";
+
+  private record Status(boolean drained, List<String> remaining, List<String> warnings) {}
+
+  private final Executor loop;
+  private final List<RingMember> members;
+  private final Supplier<Stream<String>> work;
+  private final Function<Boolean, CompletionStage<Void>> save;
+  private volatile boolean drained;
+
+  Drain(
+      Executor loop,
+      List<RingMember> members,
+      Supplier<Stream<String>> work,
+      Function<Boolean, CompletionStage<Void>> save) {
+    this.loop = loop;
+    this.members = members;
+    this.work = work;
+    this.save = save;
+  }
+
+  /** Reads a file, so it blocks. {@code features} may still grow. */
+  public static Feature start(
+      NodeContext node, Map<String, RingRuntime> rings, List<Feature> features) {
+    Path file = node.dataDir().resolve(FILE);
+    Drain drain =
+        new Drain(
+            node.world().loop(),
+            rings.values().stream().map(RingRuntime::member).toList(),
+            () ->
+                Stream.concat(
+                    rings.values().stream().flatMap(ring -> ring.work().stream()),
+                    features.stream().flatMap(feature -> feature.work().stream())),
+            on -> node.dataDir().write(file, () -> on ? "drained\n" : ""));
+    if (file.toFile().length() > 0) {
+      node.world().loop().execute(() -> drain.set(true));
+    }
+    return drain;
+  }
+
+  private void set(boolean on) {
+    drained = on;
+    members.forEach(member -> member.drain(on));
+  }
+
+  /** Each ring reports its drained instances. */
+  @Override
+  public Optional<Summary> summary() {
+    return Optional.empty();
+  }
+
+  @Override
+  public void routes(Router router, DaemonState state) {
+    router
+        .get(
+            "/api/v1/drain",
+            request -> CompletableFuture.supplyAsync(() -> status(List.of()), loop))
+        .on("PUT", "/api/v1/drain", request -> change(true))
+        .on("DELETE", "/api/v1/drain", request -> change(false));
+  }
+
+  /** A broken disk is a reason to drain a host, so it is only a warning. */
+  private CompletionStage<Response> change(boolean on) {
+    return CompletableFuture.runAsync(() -> set(on), loop)
+        .thenCompose(done -> save.apply(on))
+        .handleAsync(
+            (saved, failure) ->
+                status(
+                    failure == null
+                        ? List.of()
+                        : List.of(
+                            "A restart undoes this, because it can't be saved: "
+                                + Failures.message(failure))),
+            loop);
+  }
+
+  private Response status(List<String> more) {
+    List<String> warnings = new ArrayList<>(more);
+    for (RingMember member : drained ? members : List.<RingMember>of()) {
+      Ring ring = member.ring();
+      if (member.lifecycler().isPresent()
+          && ring.instances().stream()
+              .noneMatch(
+                  one ->
+                      one.serves(Operation.LIVE) && !one.id().equals(member.config().selfId()))) {
+        warnings.add("No other instance of the ring " + ring.name() + " can take over.");
+      }
+      member
+          .majority()
+          .ifPresent(
+              votes ->
+                  votes
+                      .problems()
+                      .forEach(
+                          problem ->
+                              warnings.add(
+                                  "The ring %s needs %d voters, and %s."
+                                      .formatted(ring.name(), votes.needed(), problem))));
+    }
+    return Json.response(200, new Status(drained, work.get().toList(), warnings));
+  }
+
+  @Override
+  public CompletionStage<Void> stop() {
+    return CompletableFuture.completedFuture(null);
+  }
+}

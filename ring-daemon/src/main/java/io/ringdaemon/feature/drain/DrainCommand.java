@@ -1,0 +1,76 @@
+package io.ringdaemon.feature.drain;
+
+import io.ringdaemon.daemon.cli.ClientCommand;
+import io.ringdaemon.daemon.cli.DaemonClient;
+import io.ringdaemon.daemon.cli.ExitCode;
+import io.ringdaemon.text.Printable;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
+
+/** {@code drain}: hands over the work of this host, and waits until it is gone. */
+@Command(
+    name = "drain",
+    description = {
+      "Hand over this host's work before maintenance",
+      "",
+      "Other hosts take the lead, keys, services and scrape targets. Cron jobs that have begun run to"
+          + " their end. Returns when the host may be turned off. It stays drained after a restart."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  ring-daemon drain",
+      "  ring-daemon drain --undo",
+      "",
+      "Exit codes: 0 success, 1 it isn't safe to turn the host off, 2 wrong usage, 3 can't reach the daemon"
+    })
+public final class DrainCommand extends ClientCommand {
+  private static final String PATH = "/api/v1/drain";
+
+  /** Also lets gossip spread the change. */
+  private static final Duration POLL = Duration.ofSeconds(1);
+
+  @Option(names = "--undo", description = "Take work again.")
+  private boolean undo;
+
+  @Override
+  protected int ask(DaemonClient daemon) {
+    Set<String> said = new HashSet<>();
+    JsonNode status = daemon.change(undo ? "DELETE" : "PUT", PATH, null).orFail().body();
+    say("", status.path("warnings"), said);
+    for (boolean waits = !undo; waits; ) {
+      LockSupport.parkNanos(POLL.toNanos());
+      status = daemon.get(PATH).orFail().body();
+      say("Waiting: ", status.path("remaining"), said);
+      say("", status.path("warnings"), said);
+      waits = status.path("drained").asBoolean(false) && !status.path("remaining").isEmpty();
+    }
+    boolean drained = status.path("drained").asBoolean(false);
+    boolean safe = drained && status.path("warnings").isEmpty();
+    if (json()) {
+      printJson(status);
+    } else {
+      out()
+          .println(
+              !drained
+                  ? "This host takes work again."
+                  : "This host is drained"
+                      + (safe ? " and may be turned off" : "")
+                      + ". To end that: ring-daemon drain --undo");
+    }
+    return undo || safe ? ExitCode.OK : ExitCode.NO;
+  }
+
+  private void say(String prefix, JsonNode lines, Set<String> said) {
+    lines
+        .valueStream()
+        .map(line -> Printable.text(line.asString("")))
+        .filter(said::add)
+        .forEach(line -> err().println("ring-daemon: " + prefix + line));
+  }
+}

@@ -1,0 +1,5 @@
+/** Hands over the work of a host before maintenance. */
+@NullMarked
+package io.ringdaemon.feature.drain;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,248 @@
+package io.ringdaemon.feature.jobs;
+
+import io.ringdaemon.election.WorkLease;
+import io.ringdaemon.job.JobMember;
+import io.ringdaemon.job.JobRules;
+import io.ringdaemon.proto.Job;
+import io.ringdaemon.proto.JobRequest;
+import io.ringdaemon.proto.JobRequest.Verb;
+import io.ringdaemon.proto.JobResult;
+import io.ringdaemon.proto.JobRun;
+import io.ringdaemon.proto.JobRun.State;
+import io.ringdaemon.text.Failures;
+import io.ringdaemon.text.Printable;
+import io.ringdaemon.time.GoDuration;
+import io.ringdaemon.time.World;
+import io.ringdaemon.web.api.Json;
+import io.ringdaemon.web.http.HttpProblem;
+import io.ringdaemon.web.http.Params;
+import io.ringdaemon.web.http.Request;
+import io.ringdaemon.web.http.Response;
+import io.ringdaemon.web.page.FeaturePage;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The routes of jobs. Only a host that may run the job gets a 2xx status, so {@code curl -f} is
+ * enough for a crontab.
+ *
+ * @param member empty if this node runs no jobs, for the reason {@code refusal}
+ */
+record JobApi(
+    World world, Optional<JobMember> member, String refusal, Supplier<List<JobStatus>> jobs) {
+  private static final Duration BEGIN_WAIT = Duration.ofMinutes(1);
+  private static final Duration CHANGE_WAIT = Duration.ofSeconds(3);
+  private static final Pattern DAYS = Pattern.compile("(\\d{1,3})d");
+  private static final Pattern HOLDER = Pattern.compile("[!-~]{1,64}");
+  private static final String YEAR = "8784h";
+  private static final int MAX_REASON = 120;
+
+  private record Granted(String job, long epoch, long leaseMillis) {}
+
+  private record RunJson(
+      long epoch,
+      String host,
+      String state,
+      String beganAt,
+      @Nullable String endedAt,
+      @Nullable Integer exitCode,
+      @Nullable String reason) {}
+
+  private record JobJson(
+      String job, @Nullable String every, String status, int failures, List<RunJson> runs) {}
+
+  Response list(Request request) {
+    return Json.response(
+        200, Map.of("jobs", jobs.get().stream().map(job -> json(job, 1)).toList()));
+  }
+
+  Response one(Request request) {
+    return jobs.get().stream()
+        .filter(job -> job.name().equals(request.pathParam("job")))
+        .findFirst()
+        .map(job -> Json.response(200, json(job, Integer.MAX_VALUE)))
+        .orElseThrow(() -> HttpProblem.notFound("There is no such job."));
+  }
+
+  private static JobJson json(JobStatus job, int runs) {
+    return new JobJson(
+        job.name(),
+        Json.orNull(job.every()),
+        job.status(),
+        job.failures(),
+        job.job().getRunsList().stream().limit(runs).map(JobApi::json).toList());
+  }
+
+  private static RunJson json(JobRun run) {
+    return new RunJson(
+        run.getEpoch(),
+        run.getNode(),
+        JobStatus.state(run),
+        Json.time(Instant.ofEpochMilli(run.getBegan())),
+        run.getEnded() == 0 ? null : Json.time(Instant.ofEpochMilli(run.getEnded())),
+        run.hasExitCode() ? run.getExitCode() : null,
+        Json.orNull(run.getReason()));
+  }
+
+  CompletionStage<Response> begin(Request request) {
+    Params query = request.query();
+    if (!query.has("every")
+        && (!query.has("holder") || flag(query, "now") || flag(query, "retry"))) {
+      throw HttpProblem.invalidParameter(
+          "every",
+          "A cron job needs \"every\", the period of its schedule, such as 24h. A service needs \"holder\".");
+    }
+    JobRequest.Builder begin =
+        of(request, Verb.BEGIN)
+            .setEvery(millis(query, "every", "1s", YEAR))
+            .setOverdue(millis(query, "overdue", "1s", YEAR))
+            .setWaited(millis(query, "waited", "0s", YEAR))
+            .setRetry(flag(query, "retry"))
+            .setNow(flag(query, "now"));
+    begin.getRunBuilder().setStopTime(millis(query, "stop_time", "0s", "1h"));
+    if (!query.has("holder")) {
+      begin.getRunBuilder().setState(State.BEGUN).setHolder(UUID.randomUUID().toString());
+    }
+    return submit(
+        begin,
+        query.has("wait") ? Duration.ofMillis(millis(query, "wait", "0s", "5m")) : BEGIN_WAIT);
+  }
+
+  CompletionStage<Response> renew(Request request) {
+    return submit(of(request, Verb.RENEW), Duration.ZERO);
+  }
+
+  CompletionStage<Response> end(Request request) {
+    JobRequest.Builder end = of(request, Verb.END);
+    JobRun.Builder run =
+        end.getRunBuilder()
+            .setReason(Printable.text(request.query().text("reason"), MAX_REASON, '?'));
+    request
+        .query()
+        .first("exit_code")
+        .ifPresent(
+            code -> {
+              if (!code.matches("\\d{1,3}")) {
+                throw HttpProblem.invalidParameter(
+                    "exit_code", "\"exit_code\" must be a number from 0 to 255.");
+              }
+              run.setExitCode(Integer.parseInt(code));
+            });
+    boolean failed = run.getExitCode() != 0 || !run.getReason().isEmpty();
+    run.setState(
+        flag(request.query(), "stopped") ? State.STOPPED : failed ? State.FAILED : State.SUCCEEDED);
+    return submit(end, CHANGE_WAIT);
+  }
+
+  CompletionStage<Response> change(String name, Verb verb) {
+    return submit(JobRequest.newBuilder().setVerb(verb).setName(name), CHANGE_WAIT);
+  }
+
+  CompletionStage<Response> fromPage(Request request) {
+    Verb verb =
+        Map.of("pause", Verb.PAUSE, "resume", Verb.RESUME, "remove", Verb.REMOVE)
+            .get(request.form().text("action"));
+    if (verb == null) {
+      throw HttpProblem.invalidParameter("action", "Use pause, resume or remove.");
+    }
+    return change(request.form().text("job"), verb).thenApply(done -> FeaturePage.again());
+  }
+
+  private static JobRequest.Builder of(Request request, Verb verb) {
+    String holder = request.query().text("holder");
+    if ((verb == Verb.RENEW || request.query().has("holder"))
+        && !HOLDER.matcher(holder).matches()) {
+      throw HttpProblem.invalidParameter(
+          "holder",
+          "The \"holder\" must be a unique name of 1 to 64 ASCII characters, without spaces.");
+    }
+    return JobRequest.newBuilder()
+        .setVerb(verb)
+        .setName(request.pathParam("job"))
+        .setRun(JobRun.newBuilder().setHolder(holder));
+  }
+
+  private static boolean flag(Params query, String name) {
+    return query.first(name).filter(value -> !value.matches("(?i)false|no|0")).isPresent();
+  }
+
+  /** 0 if it is missing. */
+  private static long millis(Params query, String name, String min, String max) {
+    return query
+        .first(name)
+        .map(
+            text ->
+                duration(text)
+                    .filter(
+                        it ->
+                            it.compareTo(duration(min).orElseThrow()) >= 0
+                                && it.compareTo(duration(max).orElseThrow()) <= 0)
+                    .orElseThrow(
+                        () ->
+                            HttpProblem.invalidParameter(
+                                name,
+                                "\"%s\" must be a duration from %s to %s."
+                                    .formatted(name, min, max)))
+                    .toMillis())
+        .orElse(0L);
+  }
+
+  /** Schedules are often written in days, which Go's durations lack. */
+  static Optional<Duration> duration(String text) {
+    Matcher days = DAYS.matcher(text);
+    return days.matches()
+        ? Optional.of(Duration.ofDays(Long.parseLong(days.group(1))))
+        : GoDuration.parse(text);
+  }
+
+  private CompletionStage<Response> submit(JobRequest.Builder request, Duration wait) {
+    if (!JobRules.isName(request.getName())) {
+      throw HttpProblem.invalidParameter(
+          "job",
+          "A job's name has up to 128 letters, digits and characters of ._@:- and begins with a letter or digit.");
+    }
+    JobMember asked = member.orElseThrow(() -> HttpProblem.notFound(refusal));
+    CompletableFuture<JobResult> result = new CompletableFuture<>();
+    CompletableFuture<Response> response =
+        result.handle(
+            (decided, failure) -> {
+              if (failure != null) {
+                throw new HttpProblem(
+                    503,
+                    "No leader has decided: %s. See \"ring-daemon status\"; the leader needs a version that knows jobs."
+                        .formatted(Failures.message(failure)));
+              }
+              return response(request.getVerb(), decided);
+            });
+    var unused = response.whenComplete((sent, clientGone) -> result.cancel(false));
+    world.loop().execute(() -> asked.submit(request.build(), wait, result));
+    return response;
+  }
+
+  private static Response response(Verb verb, JobResult result) {
+    Job job = result.getJob();
+    return switch (result.getDecision()) {
+      case GRANTED ->
+          verb == Verb.BEGIN || verb == Verb.RENEW
+              ? Json.response(
+                  200,
+                  new Granted(job.getName(), job.getRuns(0).getEpoch(), WorkLease.LEASE.toMillis()))
+              : Response.empty(204);
+      case WAIT -> throw new HttpProblem(409, result.getReason()).ofType("job-waiting");
+      case REFUSED, UNRECOGNIZED ->
+          throw new HttpProblem(409, result.getReason()).ofType("job-refused");
+      case NOT_FOUND -> throw HttpProblem.notFound(result.getReason());
+      case FULL -> throw new HttpProblem(422, result.getReason());
+    };
+  }
+}

@@ -1,0 +1,95 @@
+package io.ringdaemon.feature.jobs;
+
+import io.ringdaemon.daemon.cli.Answer;
+import io.ringdaemon.daemon.cli.CommandFailure;
+import io.ringdaemon.daemon.cli.DaemonClient;
+import io.ringdaemon.daemon.cli.LeasedWork;
+import io.ringdaemon.daemon.cli.Table;
+import io.ringdaemon.daemon.process.Moment;
+import io.ringdaemon.text.PercentEncoding;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Asks the daemon of this host about one run of a job. Requests fail with a temporary {@link
+ * CommandFailure} if no daemon or leader answers.
+ */
+final class JobClient {
+  private static final Duration PAUSE = Duration.ofMillis(500);
+
+  /** More than the daemon needs to give up on a leader. */
+  private static final Duration PATIENT = Duration.ofSeconds(10);
+
+  private final DaemonClient daemon;
+  private final String name;
+  private final String terms;
+  private final String holder = UUID.randomUUID().toString();
+
+  JobClient(DaemonClient daemon, String name, String terms) {
+    this.daemon = daemon;
+    this.name = name;
+    this.terms = terms;
+  }
+
+  /** Status 200 or 409. {@code waited}: since this host was due. */
+  Answer begin(Duration waited) {
+    return post("begin", terms + "&wait=5s&waited=" + waited.toMillis() + "ms", PATIENT);
+  }
+
+  Map<String, String> environment(Answer begun) {
+    return Map.of("JOB_NAME", name, "JOB_EPOCH", Table.field(begun.body(), "epoch"));
+  }
+
+  /** Why the run must stop; empty if it may go on. */
+  Optional<String> renew() {
+    return Optional.of(post("renew", "", LeasedWork.PROMPT))
+        .filter(answer -> !answer.ok())
+        .map(Answer::problem);
+  }
+
+  /** Tries for {@code limit}. After that the leader records the run as lost. */
+  void end(int exitCode, boolean stopped, String reason, Duration limit) {
+    Moment began = Moment.now();
+    while (true) {
+      try {
+        post(
+            "end",
+            "&exit_code="
+                + exitCode
+                + "&stopped="
+                + stopped
+                + "&reason="
+                + PercentEncoding.encode(reason),
+            PATIENT);
+        return;
+      } catch (CommandFailure failure) {
+        if (!failure.temporary() || began.age().compareTo(limit) >= 0) {
+          return;
+        }
+        pause();
+      }
+    }
+  }
+
+  static void pause() {
+    LockSupport.parkNanos(PAUSE.toNanos());
+  }
+
+  private Answer post(String verb, String query, Duration limit) {
+    Answer answer =
+        daemon.changeWithin(
+            "POST",
+            "/api/v1/jobs/"
+                + PercentEncoding.encode(name)
+                + "/"
+                + verb
+                + "?holder="
+                + holder
+                + query,
+            limit);
+    return answer.status() == 409 ? answer : answer.orFail();
+  }
+}

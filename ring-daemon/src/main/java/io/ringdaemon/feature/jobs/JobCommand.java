@@ -1,0 +1,133 @@
+package io.ringdaemon.feature.jobs;
+
+import io.ringdaemon.daemon.cli.CliCommand;
+import io.ringdaemon.daemon.cli.ClientCommand;
+import io.ringdaemon.daemon.cli.CommandFailure;
+import io.ringdaemon.daemon.cli.DaemonClient;
+import io.ringdaemon.daemon.cli.DaemonOptions;
+import io.ringdaemon.daemon.cli.ExitCode;
+import io.ringdaemon.daemon.cli.LeasedWork;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code job NAME -- COMMAND ARG…}: runs a cron job or a service on one host. */
+@Command(
+    name = "job",
+    customSynopsis = "ring-daemon job [OPTIONS] NAME -- COMMAND [ARG...]",
+    description = {
+      "Run a cron job or a service on one host",
+      "",
+      "Start this on every host. With --every, one host runs COMMAND, and the others exit with 0 and"
+          + " print nothing. Without it, COMMAND is a service: it runs on one host, and moves to another"
+          + " when it ends or its host fails. COMMAND gets JOB_NAME and JOB_EPOCH in its environment."
+          + " docs/jobs.md explains the guarantees."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  ring-daemon job backup --every=24h -- /usr/local/bin/backup",
+      "  ring-daemon job web --check=http://127.0.0.1:8000/ -- python3 -m http.server",
+      "",
+      "Exit codes: 0 to 255 from COMMAND. Or 0 another host's turn, 1 no leader for a minute, 2 wrong",
+      "            usage, 3 can't reach the daemon for a minute, 127 no such command"
+    })
+public final class JobCommand extends CliCommand {
+  @Mixin(name = ClientCommand.CONNECTION)
+  private DaemonOptions daemon;
+
+  @Option(
+      names = "--every",
+      paramLabel = "PERIOD",
+      description = "A cron job: the period of its schedule, such as 5m, 24h or 7d.")
+  private Optional<String> every;
+
+  @Option(names = "--retry", description = "Wait, and repeat a run that fails on another host.")
+  private boolean retry;
+
+  @Option(names = "--now", description = "Run the cron job here, outside its schedule.")
+  private boolean now;
+
+  @Option(
+      names = "--overdue",
+      paramLabel = "DURATION",
+      description =
+          "Report the job after this time without a run. Default: 7/6 of the period, plus 1m.")
+  private Optional<String> overdue;
+
+  @Option(
+      names = "--check",
+      paramLabel = "URL",
+      description = "Stop the service if URL fails three times in a row.")
+  private Optional<String> check;
+
+  @Option(
+      names = "--start-time",
+      paramLabel = "DURATION",
+      description = "Time for the service to pass its first check. Default: 1m.")
+  private Optional<String> startTime;
+
+  @Option(
+      names = "--stop-time",
+      paramLabel = "DURATION",
+      description = "Extra time for the service between SIGTERM and SIGKILL.")
+  private Optional<String> stopTime;
+
+  @Parameters(index = "0", paramLabel = "NAME", description = "Any name, the same on all hosts.")
+  private String name;
+
+  @Parameters(
+      index = "1..*",
+      arity = "1..*",
+      paramLabel = "COMMAND",
+      description = "The command and its arguments.")
+  private List<String> command;
+
+  @Override
+  public Integer call() {
+    if (every.isEmpty()
+        ? retry || now
+        : check.isPresent() || startTime.isPresent() || stopTime.isPresent()) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          every.isEmpty()
+              ? "--retry and --now are for cron jobs: add --every."
+              : "--check, --start-time and --stop-time are for services: leave out --every.");
+    }
+    LeasedWork.requireProgram(command.get(0));
+    String terms =
+        term("overdue", overdue)
+            + term("every", every)
+            + term("stop_time", stopTime)
+            + "&retry="
+            + retry
+            + "&now="
+            + now;
+    DaemonClient client = daemon.client();
+    if (every.isPresent()) {
+      return new CronRun(new JobClient(client, name, terms), command, now).run();
+    }
+    Duration start = duration("start_time", startTime.orElse("1m"));
+    Optional<ServiceCheck> checked = check.map(url -> new ServiceCheck(url, start));
+    var work = new LeasedWork(command, duration("stop_time", stopTime.orElse("0")), err());
+    return new ServiceLoop(() -> new JobClient(client, name, terms), work, checked).run();
+  }
+
+  private static String term(String name, Optional<String> text) {
+    return text.map(it -> "&" + name + "=" + duration(name, it).toMillis() + "ms").orElse("");
+  }
+
+  private static Duration duration(String name, String text) {
+    return JobApi.duration(text)
+        .orElseThrow(
+            () ->
+                new CommandFailure(
+                    ExitCode.USAGE,
+                    "Invalid --%s \"%s\": use a duration such as 90s, 24h or 7d."
+                        .formatted(name.replace('_', '-'), text)));
+  }
+}

@@ -1,0 +1,233 @@
+package io.ringdaemon.feature.jobs;
+
+import io.prometheus.metrics.model.registry.MultiCollector;
+import io.prometheus.metrics.model.snapshots.Labels;
+import io.ringdaemon.daemon.assembly.NodeContext;
+import io.ringdaemon.daemon.assembly.RingRuntime;
+import io.ringdaemon.daemon.assembly.RingStore;
+import io.ringdaemon.daemon.config.KvStoreConfig;
+import io.ringdaemon.daemon.local.ValueFile;
+import io.ringdaemon.gossip.store.GossipKvStore;
+import io.ringdaemon.job.JobCodec;
+import io.ringdaemon.job.JobMember;
+import io.ringdaemon.job.JobTable;
+import io.ringdaemon.kv.Key;
+import io.ringdaemon.proto.JobRequest;
+import io.ringdaemon.proto.JobRun;
+import io.ringdaemon.time.World;
+import io.ringdaemon.web.DaemonState;
+import io.ringdaemon.web.Feature;
+import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.api.Gauges;
+import io.ringdaemon.web.http.Access;
+import io.ringdaemon.web.http.HttpHandler;
+import io.ringdaemon.web.http.Router;
+import io.ringdaemon.web.page.Wording;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/**
+ * Jobs that run on one host. They belong to the ring {@code jobs} if there is one, otherwise to the
+ * first.
+ */
+public final class Jobs implements Feature {
+  private static final long MAX_FILE = 32 << 20;
+
+  /** A removed job that returns does less harm than a yearly one that is forgotten. */
+  private static final Duration MAX_FILE_AGE = Duration.ofDays(400);
+
+  private final World world;
+  private final Optional<JobMember> member;
+  private final Optional<ValueFile<JobTable>> file;
+  private final JobApi api;
+
+  /** {@code refusal}: why this node runs no jobs; empty if it does. */
+  Jobs(
+      World world, Optional<JobMember> member, Optional<ValueFile<JobTable>> file, String refusal) {
+    this.world = world;
+    this.member = member;
+    this.file = file;
+    this.api = new JobApi(world, member.filter(any -> refusal.isEmpty()), refusal, this::jobs);
+  }
+
+  /** Reads the saved jobs, so it blocks. */
+  public static Feature start(NodeContext node, Map<String, RingRuntime> rings) {
+    RingRuntime ring =
+        rings.containsKey("jobs")
+            ? rings.get("jobs")
+            : rings.values().stream().findFirst().orElse(null);
+    boolean runs =
+        ring != null
+            && ring.member().election().isPresent()
+            && ring.store().kvstore().store() != KvStoreConfig.Store.MULTI;
+    String refusal =
+        runs
+            ? ""
+            : "This node runs no jobs. They belong to the ring \"jobs\", or else the first, which needs register, leader_election.enabled and a single store.";
+    if (ring == null || (!runs && ring.member().majority().isEmpty())) {
+      return new Jobs(node.world(), Optional.empty(), Optional.empty(), refusal);
+    }
+    RingStore store = ring.store();
+    Optional<ValueFile<JobTable>> file =
+        store
+            .gossip()
+            .map(
+                any ->
+                    new ValueFile<>(
+                        node.world(), node.dataDir(), store.ring() + ".jobs", JobCodec.INSTANCE));
+    var saved = file.flatMap(it -> it.load(MAX_FILE_AGE, MAX_FILE));
+    return node.create(
+        () -> {
+          Key<JobTable> key = JobMember.key(ring.member());
+          saved.ifPresent(it -> store.store().cas(key, held -> held.merge(it.value()).value()));
+          file.ifPresent(
+              it ->
+                  store
+                      .store()
+                      .watch(
+                          key,
+                          table -> {
+                            if (!table.entries().isEmpty()) {
+                              it.save(() -> table);
+                            }
+                          }));
+          var member =
+              new JobMember(
+                  store.world(),
+                  store.store(),
+                  node.self(),
+                  ring.member(),
+                  store.gossip().map(GossipKvStore::courier).orElse(null));
+          return new Jobs(node.world(), Optional.of(member), file, refusal);
+        });
+  }
+
+  private List<JobStatus> jobs() {
+    long now = world.now().toEpochMilli();
+    return member.stream()
+        .flatMap(it -> it.table().jobs().stream())
+        .map(job -> new JobStatus(job, now))
+        .toList();
+  }
+
+  @Override
+  public Optional<Summary> summary() {
+    List<JobStatus> jobs = jobs();
+    return jobs.isEmpty() ? Optional.empty() : Optional.of(summary(jobs));
+  }
+
+  private Summary summary(List<JobStatus> jobs) {
+    List<Finding> problems = new ArrayList<>();
+    problem(
+            jobs.stream().filter(JobStatus::overdue),
+            "overdue",
+            "No host has begun them in time.",
+            "Check cron and the units on the hosts. If a job is no longer needed: ring-daemon jobs NAME --remove")
+        .ifPresent(problems::add);
+    problem(
+            jobs.stream().filter(JobStatus::failing),
+            "failing",
+            "At least their last two runs failed.",
+            "See where and why: ring-daemon jobs NAME")
+        .ifPresent(problems::add);
+    file.flatMap(ValueFile::failure)
+        .ifPresent(
+            why ->
+                problems.add(
+                    new Finding(
+                        Finding.Level.WARNING,
+                        "not saved",
+                        "Jobs can't be saved: " + why + ".",
+                        "They can run twice if all daemons restart.",
+                        "Fix data_dir.")));
+    return new Summary("Jobs", "/jobs", problems);
+  }
+
+  private static Optional<Finding> problem(
+      Stream<JobStatus> jobs, String word, String effect, String action) {
+    List<String> names = jobs.map(JobStatus::name).toList();
+    return names.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new Finding(
+                Finding.Level.WARNING,
+                names.size() + " " + word,
+                "Jobs that are %s: %s.".formatted(word, Wording.names(names)),
+                effect,
+                action));
+  }
+
+  @Override
+  public void routes(Router router, DaemonState state) {
+    String job = "/api/v1/jobs/{job}";
+    router
+        .get(
+            "/jobs",
+            request ->
+                JobsPage.of(summary(jobs()), jobs(), world.now()).render(state, request).now())
+        .post("/jobs", api::fromPage)
+        .get("/api/v1/jobs", HttpHandler.now(api::list))
+        .get(job, HttpHandler.now(api::one))
+        .on("DELETE", job, request -> api.change(request.pathParam("job"), JobRequest.Verb.REMOVE))
+        .post(
+            job + "/pause", request -> api.change(request.pathParam("job"), JobRequest.Verb.PAUSE))
+        .post(
+            job + "/resume",
+            request -> api.change(request.pathParam("job"), JobRequest.Verb.RESUME))
+        .on("POST", job + "/begin", Access.WORK, api::begin)
+        .on("POST", job + "/renew", Access.WORK, api::renew)
+        .on("POST", job + "/end", Access.WORK, api::end);
+  }
+
+  @Override
+  public Optional<MultiCollector> metrics() {
+    return Optional.of(
+        () ->
+            new Gauges<>(jobs(), job -> Labels.of("name", job.name()))
+                .add(
+                    "ring_daemon_job_running",
+                    "1 while a host runs the job.",
+                    job -> job.last().getState() == JobRun.State.RUNNING ? 1 : 0)
+                .add(
+                    "ring_daemon_job_overdue",
+                    "1 if the job should have begun by now.",
+                    job -> job.overdue() ? 1 : 0)
+                .add(
+                    "ring_daemon_job_failures",
+                    "Runs that failed in a row; 0 while the job is paused.",
+                    JobStatus::failures)
+                .add(
+                    "ring_daemon_job_last_begin_timestamp_seconds",
+                    "When the last run began.",
+                    job -> job.last().getBegan() / 1e3)
+                .add(
+                    "ring_daemon_job_last_end_timestamp_seconds",
+                    "When the last run ended; 0 if it hasn't.",
+                    job -> job.last().getEnded() / 1e3)
+                .build());
+  }
+
+  @Override
+  public List<String> work() {
+    return member.stream()
+        .flatMap(it -> it.running().stream())
+        .map(name -> "The job " + name + " still runs here.")
+        .toList();
+  }
+
+  @Override
+  public CompletionStage<Void> stop() {
+    return CompletableFuture.runAsync(
+        () -> {
+          member.ifPresent(JobMember::stop);
+          file.ifPresent(ValueFile::stop);
+        },
+        world.loop());
+  }
+}

@@ -1,0 +1,82 @@
+package io.ringdaemon.feature.jobs;
+
+import io.ringdaemon.daemon.cli.Ages;
+import io.ringdaemon.daemon.cli.ClientCommand;
+import io.ringdaemon.daemon.cli.CommandFailure;
+import io.ringdaemon.daemon.cli.DaemonClient;
+import io.ringdaemon.daemon.cli.ExitCode;
+import io.ringdaemon.daemon.cli.Table;
+import io.ringdaemon.text.PercentEncoding;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+
+/** {@code jobs [NAME]}: lists jobs or the runs of one, or changes one. */
+@Command(
+    name = "jobs",
+    description = {
+      "List, pause or remove jobs",
+      "",
+      "Shows the last run of each job, or the latest runs of one."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  ring-daemon jobs",
+      "  ring-daemon jobs backup --pause",
+      "",
+      "Exit codes: 0 success, 1 no such job or refused, 2 wrong usage, 3 can't reach the daemon"
+    })
+public final class JobsCommand extends ClientCommand {
+  @Parameters(paramLabel = "NAME", arity = "0..1", description = "The job. Default: all.")
+  private Optional<String> name = Optional.empty();
+
+  @Option(names = "--pause", description = "Begin no more runs, and stop a service.")
+  private boolean pause;
+
+  @Option(names = "--resume", description = "Undo --pause.")
+  private boolean resume;
+
+  @Option(names = "--remove", description = "Forget the job. It returns if a host asks for it.")
+  private boolean remove;
+
+  @Override
+  protected int ask(DaemonClient daemon) {
+    String path = "/api/v1/jobs" + name.map(it -> "/" + PercentEncoding.encode(it)).orElse("");
+    if (Stream.of(pause, resume, remove).filter(set -> set).count() > name.stream().count()) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "Name a job, and use only one of --pause, --resume and --remove.");
+    }
+    if (remove) {
+      daemon.change("DELETE", path, null).orFail();
+      err().println("Removed the job " + name.orElseThrow() + ".");
+      return ExitCode.OK;
+    }
+    if (pause || resume) {
+      daemon.change("POST", path + (pause ? "/pause" : "/resume"), null).orFail();
+    }
+    JsonNode body = daemon.get(path).orFail().body();
+    Table table =
+        new Table("JOB", "EVERY", "STATUS", "HOST", "BEGAN", "ENDED", "RESULT", "EXIT", "REASON");
+    for (JsonNode job : name.isPresent() ? List.of(body) : body.path("jobs")) {
+      for (JsonNode run : job.path("runs")) {
+        table.row(
+            Table.field(job, "job"),
+            Table.field(job, "every"),
+            run.equals(job.path("runs").get(0)) ? Table.field(job, "status") : "",
+            Table.field(run, "host"),
+            Ages.NOW.of(Table.field(run, "beganAt")),
+            Ages.NOW.of(Table.field(run, "endedAt")),
+            Table.field(run, "state"),
+            Table.field(run, "exitCode"),
+            Table.field(run, "reason"));
+      }
+    }
+    print(body, table);
+    return ExitCode.OK;
+  }
+}

@@ -1,0 +1,75 @@
+package io.ringdaemon.feature.jobs;
+
+import io.ringdaemon.daemon.cli.CommandFailure;
+import io.ringdaemon.daemon.cli.ExitCode;
+import io.ringdaemon.daemon.process.HttpCall;
+import io.ringdaemon.daemon.process.Moment;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks a service once a second while it runs on this host. Never blocks, because the same thread
+ * renews the lease.
+ */
+final class ServiceCheck {
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
+  private static final int MAX_FAILURES = 3;
+
+  private final HttpRequest request;
+  private final Duration startTime;
+  private Moment started = Moment.now();
+  private Moment sent = started;
+  private @Nullable CompletableFuture<HttpCall.Outcome> pending;
+  private boolean passedOnce;
+  private int failures;
+  private String reason = "";
+
+  /** Failures count once the check has passed, or after {@code startTime}. */
+  ServiceCheck(String url, Duration startTime) {
+    try {
+      this.request = HttpRequest.newBuilder(URI.create(url)).build();
+    } catch (IllegalArgumentException invalid) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "Invalid --check: use a URL such as http://127.0.0.1:8000/ready.");
+    }
+    this.startTime = startTime;
+  }
+
+  void restart() {
+    started = Moment.now();
+    pending = null;
+    passedOnce = false;
+    failures = 0;
+  }
+
+  /** Must be called several times a second. Returns {@link #failure}. */
+  Optional<String> poll() {
+    if (pending != null && pending.isDone()) {
+      reason = pending.join().failure();
+      pending = null;
+      passedOnce |= reason.isEmpty();
+      failures =
+          !reason.isEmpty() && (passedOnce || started.age().compareTo(startTime) >= 0)
+              ? failures + 1
+              : 0;
+    }
+    if (pending == null && sent.age().compareTo(INTERVAL) >= 0) {
+      sent = Moment.now();
+      pending =
+          CompletableFuture.completedFuture(request)
+              .thenComposeAsync(it -> HttpCall.send(it, INTERVAL));
+    }
+    return failure();
+  }
+
+  /** Why the service must stop; empty if it needn't. */
+  Optional<String> failure() {
+    return failures < MAX_FAILURES
+        ? Optional.empty()
+        : Optional.of("Its check failed three times: " + reason + ".");
+  }
+}

@@ -1,0 +1,37 @@
+package io.ringdaemon.feature.drain;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringdaemon.LoneNode;
+import io.ringdaemon.web.FakeService;
+import io.ringdaemon.web.Feature;
+import io.ringdaemon.web.Site;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+
+public class DrainTest {
+  public static Feature feature(LoneNode node) {
+    return new Drain(
+        node.world.loop(),
+        List.of(node.member),
+        Stream::empty,
+        on -> CompletableFuture.failedFuture(new IOException("disk full")));
+  }
+
+  @Test
+  void theLastHostIsDrainedWithWarnings() {
+    try (LoneNode node = new LoneNode()) {
+      Site site = new Site(new FakeService().with(feature(node)));
+      assertThat(site.ask("PUT", "/api/v1/drain", Map.of(), "").body())
+          .contains("disk full", "No other instance");
+      Awaitility.await().until(() -> node.member.ring().liveOwners("k").isEmpty());
+      site.delete("/api/v1/drain");
+      Awaitility.await().until(() -> !node.member.ring().liveOwners("k").isEmpty());
+    }
+  }
+}

@@ -1,0 +1,58 @@
+package io.ringdaemon.feature.jobs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringdaemon.LoneMember;
+import io.ringdaemon.LoneNode;
+import io.ringdaemon.job.JobMember;
+import io.ringdaemon.web.FakeService;
+import io.ringdaemon.web.Feature;
+import io.ringdaemon.web.Site;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+public class JobsTest {
+  private static final String JOB = "/api/v1/jobs/nightly";
+
+  public static Feature feature(LoneNode node) {
+    JobMember member =
+        node.create(
+            () -> new JobMember(node.world, node.store, LoneMember.NODE, node.member, null));
+    return new Jobs(node.world, Optional.of(member), Optional.empty(), "");
+  }
+
+  @Test
+  void failuresAppearOnThePageInTheHealthAndInMetrics() {
+    try (LoneNode node = new LoneNode()) {
+      Site site = new Site(new FakeService().with(feature(node)));
+      for (String more : List.of("", "&now")) {
+        assertThat(site.postJson(JOB + "/begin?every=1d" + more, "").status()).isEqualTo(200);
+        assertThat(site.postJson(JOB + "/begin?every=24h", "").status()).isEqualTo(409);
+        assertThat(site.postJson(JOB + "/end?exit_code=3&reason=%3Cb%3Efull", "").status())
+            .isEqualTo(204);
+      }
+      assertThat(site.page("/jobs").body()).contains("failed on node", "&lt;b&gt;full");
+      assertThat(site.get("/api/v1/health").body()).contains("Jobs that are failing: nightly.");
+      assertThat(site.get("/metrics").body())
+          .contains("ring_daemon_job_failures{name=\"nightly\"} 2");
+      site.form("/jobs", "job", "nightly", "action", "pause");
+      assertThat(site.get("/api/v1/health").body()).doesNotContain("nightly");
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void theNumberOfNamesIsLimited() {
+    try (LoneNode node = new LoneNode()) {
+      Site site = new Site(new FakeService().with(feature(node)));
+      for (int i = 0; i <= 10_000; i++) {
+        assertThat(site.postJson(JOB + i + "/begin?every=1h", "").status())
+            .isEqualTo(i < 10_000 ? 200 : 422);
+      }
+      site.delete(JOB + 0);
+      assertThat(site.postJson(JOB + "/begin?every=1h", "").status()).isEqualTo(200);
+    }
+  }
+}

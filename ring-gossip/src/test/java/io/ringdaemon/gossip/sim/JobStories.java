@@ -1,0 +1,162 @@
+package io.ringdaemon.gossip.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringdaemon.election.WorkLease;
+import io.ringdaemon.job.JobMember;
+import io.ringdaemon.proto.JobRequest;
+import io.ringdaemon.proto.JobRequest.Verb;
+import io.ringdaemon.proto.JobResult;
+import io.ringdaemon.proto.JobResult.Decision;
+import io.ringdaemon.proto.JobRun;
+import io.ringdaemon.proto.JobRun.State;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/** Every host asks for a service all the time, and for a cron job each minute, while hosts fail. */
+final class JobStories {
+  static final List<Scenario> ALL =
+      List.of(
+          new Scenario(
+              "jobs-with-voters", 5, (sim, count) -> new JobStories(sim).play(count, true)),
+          new Scenario(
+              "jobs-without-voters", 3, (sim, count) -> new JobStories(sim).play(count, false)));
+
+  private static final Duration MINUTE = Duration.ofMinutes(1);
+  private static final Duration STEP = Duration.ofMillis(250);
+
+  private final Simulation sim;
+  private long worksUntil;
+  private long epoch;
+  private SimNode worker;
+
+  private JobStories(Simulation sim) {
+    this.sim = sim;
+  }
+
+  private void play(int count, boolean voters) {
+    List<String> names = Simulation.names(count);
+    sim.voters = voters ? names.subList(0, Math.min(count, 5)) : List.of();
+    for (String name : names) {
+      sim.skew(name, Duration.ofMillis(sim.chance().nextInt(4_000)));
+      serve(sim.start(name));
+    }
+    sim.runFor(Duration.ofSeconds(20));
+    for (int minute = 0; minute < 5; minute++) {
+      long before = epoch;
+      SimNode host = worker;
+      List<String> victims =
+          Stream.concat(
+                  sim.leading().stream().filter(any -> sim.chance().nextBoolean()),
+                  Scenarios.shuffled(sim, names).stream())
+              .distinct()
+              .limit(voters ? (sim.voters.size() - 1) / 2 : 1)
+              .toList();
+      List<String> begun = new ArrayList<>();
+      for (String name : names) {
+        JobRequest cron =
+            JobRequest.newBuilder()
+                .setName("cron")
+                .setEvery(MINUTE.toMillis())
+                .setRun(JobRun.newBuilder().setHolder("h" + minute).setState(State.BEGUN))
+                .build();
+        sim.at(
+            Duration.ofMillis(sim.chance().nextInt(3_000)),
+            () ->
+                submit(sim.node(name), cron, MINUTE)
+                    .thenAccept(
+                        result -> {
+                          if (result.getDecision() == Decision.GRANTED) {
+                            begun.add(name);
+                          }
+                        }));
+      }
+      sim.at(
+          Duration.ofMillis(sim.chance().nextInt(3_000)),
+          () -> fail(victims, voters ? sim.chance().nextInt(3) : 0));
+      sim.runFor(Duration.ofSeconds(25));
+      assertThat(worksUntil).as("the service runs").isGreaterThan(sim.time().nanoTime());
+      long after = epoch;
+      sim.mesh().heal();
+      List<String> killed = victims.stream().filter(name -> !sim.node(name).running()).toList();
+      killed.forEach(name -> serve(sim.start(name)));
+      sim.runFor(Duration.ofSeconds(35));
+      assertThat(epoch)
+          .as("only its own host's failure moves the service")
+          .isEqualTo(victims.contains(host.name()) ? after : before);
+      JobRun last = worker.jobs().table().job("cron").getRuns(0);
+      assertThat(last.getHolder()).isEqualTo("h" + minute);
+      assertThat(begun)
+          .as("a host may die with the answer on its way")
+          .hasSizeBetween(killed.contains(last.getNode()) ? 0 : 1, 1);
+    }
+  }
+
+  private void fail(List<String> victims, int how) {
+    sim.tell("fault " + how + " at " + victims);
+    switch (how) {
+      case 0 -> victims.forEach(name -> sim.node(name).kill());
+      case 1 -> victims.forEach(name -> sim.node(name).freeze(Duration.ofSeconds(22)));
+      default ->
+          sim.mesh()
+              .cutBetween(
+                  victims,
+                  sim.running().stream()
+                      .map(SimNode::name)
+                      .filter(name -> !victims.contains(name))
+                      .toList());
+    }
+  }
+
+  private static CompletionStage<JobResult> submit(
+      SimNode node, JobRequest request, Duration wait) {
+    CompletableFuture<JobResult> answer = new CompletableFuture<>();
+    JobMember jobs = node.jobs();
+    node.loop().execute(() -> jobs.submit(request, wait, answer));
+    return answer;
+  }
+
+  private void serve(SimNode node) {
+    ask(
+        node,
+        JobRequest.newBuilder()
+            .setName("service")
+            .setRun(JobRun.newBuilder().setHolder("h" + sim.time().nanoTime()))
+            .build());
+  }
+
+  /** The service works for as long as any lease allows. */
+  private void ask(SimNode node, JobRequest request) {
+    long asked = sim.time().nanoTime();
+    var unused =
+        submit(node, request, MINUTE)
+            .whenComplete(
+                (result, failure) ->
+                    sim.at(
+                        Duration.ZERO,
+                        () -> {
+                          if (failure != null || result.getDecision() != Decision.GRANTED) {
+                            sim.at(STEP, () -> serve(node));
+                            return;
+                          }
+                          if (request.getVerb() == Verb.RENEW) {
+                            long its = result.getJob().getRuns(0).getEpoch();
+                            if (its != epoch
+                                && (its < epoch || worksUntil > sim.time().nanoTime())) {
+                              throw new AssertionError(
+                                  "the service runs on " + worker + " and " + node);
+                            }
+                            epoch = its;
+                            worker = node;
+                            worksUntil = asked + WorkLease.LEASE.toNanos();
+                          }
+                          sim.at(
+                              STEP,
+                              () -> ask(node, request.toBuilder().setVerb(Verb.RENEW).build()));
+                        }));
+  }
+}
