@@ -46,6 +46,7 @@ import reactor.core.publisher.Sinks;
  */
 final class PeerPings implements FailureDetector {
   private static final int HELPERS = 3;
+  private static final int MAX_AT_ONCE = 8;
 
   /** A node pings each peer itself at least once in so many rounds. */
   private static final int OWN_ROUNDS = 5;
@@ -207,6 +208,25 @@ final class PeerPings implements FailureDetector {
     new Ping(target.member).send();
   }
 
+  /**
+   * This node may be the one that is cut off, and a leader that has lost most others steps down. So
+   * in a small cluster they don't wait for their turns.
+   */
+  private void checkOthers() {
+    if (!stopped
+        && silent.size() == 1
+        && targets.size() >= HELPERS
+        && targets.size() <= MAX_AT_ONCE) {
+      targets.values().stream()
+          .filter(
+              target ->
+                  !silent.contains(target.member.id())
+                      && world.nanoTime() - target.pinged > timeout.toNanos())
+          .toList()
+          .forEach(this::ping);
+    }
+  }
+
   private void checkLateness(long nanos) {
     if (nanos > timeout.dividedBy(4).toNanos()) {
       health.add(1);
@@ -304,6 +324,9 @@ final class PeerPings implements FailureDetector {
           report(FailureAccess.dead(member));
         } else if (again || health.value() == 0) {
           report(FailureAccess.suspect(member));
+          if (!again) {
+            checkOthers();
+          }
         }
       }
     }
