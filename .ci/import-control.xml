@@ -310,6 +310,9 @@
     <subpackage name="jobs">
       <allow pkg="io.ringdaemon.(job|proto)" regex="true"/>
     </subpackage>
+    <subpackage name="targets">
+      <allow pkg="org.snakeyaml"/>
+    </subpackage>
     <subpackage name="pairs">
       <allow pkg="io.ringdaemon.(feature.pairs|hatracker)" regex="true"/>
       <allow pkg="io.netty"/>

@@ -198,6 +198,16 @@ groups:
           description: "The page /jobs of any daemon shows hosts and exit codes."
           runbook: "docs/runbooks.md#ringjobfailing"
 
+      - alert: RingTargetsUnscraped
+        expr: ring_daemon_targets_unscraped > 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "nobody scrapes {{ $value }} targets of {{ $labels.name }}"
+          description: "The page /targets of this daemon says which, and why."
+          runbook: "docs/runbooks.md#ringtargetsunscraped"
+
       - alert: RingDaemonBug
         expr: increase(ring_daemon_loop_failures_total[15m]) > 0 or increase(ring_daemon_mesh_failures_total[15m]) > 0
         labels:

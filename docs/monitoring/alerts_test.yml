@@ -367,3 +367,20 @@ tests:
               summary: "job backup failed 2 times in a row"
               description: "The page /jobs of any daemon shows hosts and exit codes."
               runbook: "docs/runbooks.md#ringjobfailing"
+
+  - name: nobody scrapes 2 targets of node
+    interval: 1m
+    input_series:
+      - series: 'ring_daemon_targets_unscraped{instance="a", name="node"}'
+        values: 0x4 2x20
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: RingTargetsUnscraped
+      - eval_time: 20m
+        alertname: RingTargetsUnscraped
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, name: node}
+            exp_annotations:
+              summary: "nobody scrapes 2 targets of node"
+              description: "The page /targets of this daemon says which, and why."
+              runbook: "docs/runbooks.md#ringtargetsunscraped"

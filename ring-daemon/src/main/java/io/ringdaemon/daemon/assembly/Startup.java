@@ -1,5 +1,6 @@
 package io.ringdaemon.daemon.assembly;
 
+import io.ringdaemon.daemon.config.ConfigCheck;
 import io.ringdaemon.daemon.config.DaemonConfig;
 import io.ringdaemon.daemon.config.HostName;
 import io.ringdaemon.daemon.config.HostPort;
@@ -13,6 +14,7 @@ import io.ringdaemon.feature.drain.Drain;
 import io.ringdaemon.feature.jobs.Jobs;
 import io.ringdaemon.feature.locks.Locks;
 import io.ringdaemon.feature.pairs.Pairs;
+import io.ringdaemon.feature.targets.Targets;
 import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.hatracker.ElectedReplicasCodec;
 import io.ringdaemon.job.JobCodec;
@@ -129,6 +131,7 @@ public final class Startup {
 
     ServerConfig server = first.server();
     warnOfPlainText(server);
+    ConfigCheck.warnings(first).forEach(warning -> LOG.log(Level.WARNING, warning));
     HttpCredentials credentials =
         parts.add(
             new HttpCredentials(
@@ -185,6 +188,7 @@ public final class Startup {
         node.create(() -> partitionRings(node, partitionPlaces, rings));
     Locks.start(node, rings).ifPresent(run);
     run.accept(Jobs.start(node, rings));
+    run.accept(Targets.start(node, rings));
 
     Daemon daemon =
         node.create(

@@ -65,7 +65,10 @@ final class ConfigCommand extends CliCommand {
     @Override
     public Integer call() {
       var sources = new ConfigSources(Optional.of(file), expandEnv, List.of(), ShorthandFlags.NONE);
-      ConfigCheck.refuseUnstartable(sources.resolve(System.getenv()));
+      DaemonConfig config = sources.resolve(System.getenv());
+      ConfigCheck.refuseUnstartable(config);
+      ConfigCheck.warnings(config)
+          .forEach(warning -> err().println("ring-daemon: warning: " + warning));
       out().println(file + ": OK");
       return ExitCode.OK;
     }

@@ -22,6 +22,15 @@ public final class ConfigCheck {
     }
   }
 
+  /** What works, but probably not as intended. */
+  public static List<String> warnings(DaemonConfig config) {
+    return config
+        .features()
+        .flatMap(feature -> feature.warning(config).stream())
+        .distinct()
+        .toList();
+  }
+
   /** Every reason why {@code config} must not be started. */
   static List<String> problems(DaemonConfig config) {
     var problems = new ArrayList<String>();

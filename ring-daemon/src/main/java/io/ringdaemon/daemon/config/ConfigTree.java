@@ -88,6 +88,9 @@ final class ConfigTree {
     if (inRing == null || inRing.matches()) {
       return Defaults.options().at(option);
     }
+    if (Defaults.namedSections().contains(option.getMatchingProperty())) {
+      return Defaults.elementOptions(option.getMatchingProperty()).at(inRing);
+    }
     JsonNode ofPartitionRing = Defaults.partitionRingOptions().at(inRing);
     if (option.matchesProperty(PARTITION_RINGS) && !ofPartitionRing.isMissingNode()) {
       return ofPartitionRing;
@@ -101,7 +104,8 @@ final class ConfigTree {
     ObjectNode whole = Defaults.options();
     if (written.get(RINGS) instanceof ObjectNode rings && !rings.isEmpty()) {
       ObjectNode complete = ConfigMapper.emptyNode();
-      rings.forEachEntry((name, options) -> complete.set(name, ring(options)));
+      rings.forEachEntry(
+          (name, options) -> complete.set(name, completed(options, Defaults.ringOptions())));
       whole.remove(RINGS);
       merge(whole, written);
       whole.set(RINGS, complete);
@@ -114,6 +118,15 @@ final class ConfigTree {
     if (whole.get(PARTITION_RINGS) instanceof ObjectNode partitionRings) {
       for (String name : List.copyOf(partitionRings.propertyNames())) {
         partitionRings.set(name, partitionRing(partitionRings.path(name), whole.path(RINGS)));
+      }
+    }
+    for (String section : Defaults.namedSections()) {
+      if (whole.get(section) instanceof ObjectNode entries) {
+        List.copyOf(entries.propertyNames())
+            .forEach(
+                name ->
+                    entries.set(
+                        name, completed(entries.path(name), Defaults.elementOptions(section))));
       }
     }
     return whole;
@@ -140,13 +153,12 @@ final class ConfigTree {
     return complete.path("ring").isString() ? complete.put("ring", ring) : complete;
   }
 
-  private static JsonNode ring(JsonNode options) {
+  private static JsonNode completed(JsonNode options, ObjectNode usual) {
     if (!(options instanceof ObjectNode named)) {
-      return options.isNull() ? Defaults.ringOptions() : options;
+      return options.isNull() ? usual : options;
     }
-    ObjectNode ring = Defaults.ringOptions();
-    merge(ring, named);
-    return ring;
+    merge(usual, named);
+    return usual;
   }
 
   private static void completeLists(Layer whole, List<BindFailure> failures) {

@@ -3,6 +3,7 @@ package io.ringdaemon.daemon.config;
 import io.ringdaemon.daemon.config.KvStoreConfig.Store;
 import io.ringdaemon.feature.locks.LocksConfig;
 import io.ringdaemon.feature.pairs.HaConfig;
+import io.ringdaemon.feature.targets.TargetsConfig;
 import io.ringdaemon.gossip.mesh.peers.MeshConfig;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -36,6 +37,7 @@ public record DaemonConfig(
     Map<String, PartitionRingConfig> partitionRings,
     HaConfig ha,
     LocksConfig locks,
+    Map<String, TargetsConfig> targets,
     boolean discoverRings,
     List<String> autoForgetDiscovered,
     boolean autoForgetDryRun) {
@@ -66,6 +68,7 @@ public record DaemonConfig(
           name,
           "names of rings, in which * stands for any text");
     }
+    targets = Collections.unmodifiableMap(new LinkedHashMap<>(targets));
     checkNames("rings", rings.keySet());
     checkNames("partition_rings", partitionRings.keySet());
     for (Map.Entry<String, PartitionRingConfig> partitions : partitionRings.entrySet()) {
@@ -173,7 +176,8 @@ public record DaemonConfig(
 
   /** The sections of the features that are enabled. */
   Stream<FeatureConfig> features() {
-    return Stream.<FeatureConfig>of(ha, locks).filter(FeatureConfig::enabled);
+    return Stream.concat(Stream.<FeatureConfig>of(ha, locks), targets.values().stream())
+        .filter(FeatureConfig::enabled);
   }
 
   DaemonConfig withNodeName(String name) {
@@ -186,6 +190,7 @@ public record DaemonConfig(
         partitionRings,
         ha,
         locks,
+        targets,
         discoverRings,
         autoForgetDiscovered,
         autoForgetDryRun);

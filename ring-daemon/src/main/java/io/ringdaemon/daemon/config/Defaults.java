@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -77,6 +78,17 @@ public final class Defaults {
     partitions.put("ring", ring).set("kvstore", ringOptions().path("kvstore"));
     partitions.withObjectProperty("kvstore").put("prefix", "");
     return ConfigMapper.YAML.treeToValue(partitions, PartitionRingConfig.class);
+  }
+
+  /** The sections of features that have entries by name, and none by default. */
+  static List<String> namedSections() {
+    return OPTIONS.propertyNames().stream()
+        .filter(
+            name ->
+                OPTIONS.path(name).isObject()
+                    && OPTIONS.path(name).isEmpty()
+                    && !name.equals("partition_rings"))
+        .toList();
   }
 
   /** Every option of an element of {@code list}, which is the name of an option. */

@@ -11,7 +11,7 @@ import tools.jackson.databind.node.StringNode;
  * Hides what may be secret in URLs and commands: the path of a webhook is often its password, and
  * tokens are passed as arguments. What stays visible is scheme, host and port, or the program.
  */
-final class Redaction {
+public final class Redaction {
   private static final Pattern URL =
       Pattern.compile("([A-Za-z][A-Za-z0-9+.-]*://)([^\\s\"/?#@\\\\]*)([^\\s\"]*)");
 
@@ -26,7 +26,7 @@ final class Redaction {
   }
 
   /** {@code text} with every URL in it reduced to scheme, host and port. */
-  static String urls(String text) {
+  public static String urls(String text) {
     return URL.matcher(text)
         .replaceAll(
             url -> {
@@ -43,6 +43,13 @@ final class Redaction {
 
   /** Hides in a whole configuration, or what differs from another, all that must not be shown. */
   static void hide(ObjectNode config) {
+    for (JsonNode found : config.findValues("urls")) {
+      if (found instanceof ArrayNode list) {
+        for (int i = 0; i < list.size(); i++) {
+          list.set(i, urls(list.path(i).asString("")));
+        }
+      }
+    }
     for (JsonNode ring : config.path("rings")) {
       hideAll(ring.path("leader_election").path("on_leader_start"));
       hideAll(ring.path("leader_election").path("on_leader_stop"));

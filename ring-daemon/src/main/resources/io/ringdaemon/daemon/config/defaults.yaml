@@ -422,6 +422,13 @@ locks:
   # The ring whose leader grants the locks. They are kept where the ring is stored. Empty: the first ring.
   ring: ""
 
+# Lists of scrape targets, by name, that the instances of a ring share. See docs/scrape-targets.md.
+#   ring: ""        # The ring of the servers that scrape. Empty: the first ring.
+#   files: []       # Files as in file_sd_configs, JSON or YAML, for example [/etc/prometheus/targets/node-*.json].
+#   urls: []        # Servers that answer in the format of http_sd_configs.
+#   key: address    # Targets with the same key have the same owner: address, host or label:NAME.
+targets: {}
+
 # Show every ring and partition ring that is found in gossip, also without configuration. This node only observes them. If no
 # ring is configured, it then has none of its own.
 discover_rings: false

@@ -10,12 +10,14 @@ import io.ringdaemon.LoneNode;
 import io.ringdaemon.feature.drain.DrainTest;
 import io.ringdaemon.feature.jobs.JobsTest;
 import io.ringdaemon.feature.pairs.FakePairs;
+import io.ringdaemon.feature.targets.TargetsTest;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.RingDesc;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.ring.RingOptions;
 import io.ringdaemon.web.FakeService;
+import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.GossipStatus;
 import io.ringdaemon.web.KeyStatus;
 import io.ringdaemon.web.MemberStatus;
@@ -25,6 +27,8 @@ import io.ringdaemon.web.RingStatus;
 import io.ringdaemon.web.Site;
 import io.ringdaemon.web.TextResponse;
 import io.ringdaemon.web.Views;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,8 +38,10 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -66,14 +72,22 @@ final class OpenApiTest {
 
   private static final LoneNode NODE = new LoneNode();
 
+  private static Feature targets;
+
   private final FakePairs pairs = new FakePairs();
   private final FakeService service =
       new FakeService()
           .with(pairs.feature())
           .with(JobsTest.feature(NODE))
-          .with(DrainTest.feature(NODE));
+          .with(DrainTest.feature(NODE))
+          .with(targets);
   private final Site site = new Site(service);
   private final JsonNode document = JSON.readTree(site.get("/api/v1/openapi.json").body());
+
+  @BeforeAll
+  static void start(@TempDir Path folder) throws IOException {
+    targets = TargetsTest.feature(folder);
+  }
 
   @AfterAll
   static void stop() {
@@ -314,10 +328,12 @@ final class OpenApiTest {
               call.replace(" ", " /api/v1/jobs/{job}").replaceAll("\\?.*", ""),
               call.replaceAll(".* ", "/api/v1/jobs/j")));
     }
+    calls.add(new Call("GET " + RING + "/targets/{list}", "/api/v1/rings/default/targets/node"));
     calls.add(new Call("POST /jobs", "/jobs", FORM, "job=j&action=pause"));
     for (String call :
         List.of(
             "GET /jobs",
+            "GET /targets",
             "GET /api/v1/jobs",
             "PUT /api/v1/drain",
             "GET /api/v1/drain",

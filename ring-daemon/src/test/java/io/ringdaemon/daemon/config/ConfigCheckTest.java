@@ -210,4 +210,17 @@ class ConfigCheckTest {
     assertThatThrownBy(() -> ConfigFiles.read(directory, "rings: {a: {" + ring + "}}"))
         .hasMessageContaining(problem);
   }
+
+  @Test
+  void targetsWithoutACheckGetAWarning() {
+    String targets = "targets: {node: {urls: ['http://h/secret']}}";
+    assertThat(ConfigCheck.warnings(ConfigFiles.read(directory, targets)))
+        .singleElement()
+        .asString()
+        .startsWith("rings.default.checks");
+    DaemonConfig checked =
+        ConfigFiles.read(directory, targets, "rings.default.checks=[{tcp: 'h:1'}]");
+    assertThat(ConfigCheck.warnings(checked)).isEmpty();
+    assertThat(ConfigText.whole(checked)).doesNotContain("h/secret");
+  }
 }

@@ -1,0 +1,235 @@
+package io.ringdaemon.feature.targets;
+
+import io.prometheus.metrics.model.registry.MultiCollector;
+import io.prometheus.metrics.model.snapshots.Labels;
+import io.ringdaemon.daemon.assembly.NodeContext;
+import io.ringdaemon.daemon.assembly.RingRuntime;
+import io.ringdaemon.member.RingMember;
+import io.ringdaemon.web.DaemonState;
+import io.ringdaemon.web.Feature;
+import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.api.Gauges;
+import io.ringdaemon.web.http.HttpHandler;
+import io.ringdaemon.web.http.HttpProblem;
+import io.ringdaemon.web.http.Request;
+import io.ringdaemon.web.http.Response;
+import io.ringdaemon.web.http.Router;
+import io.ringdaemon.web.page.FeaturePage;
+import io.ringdaemon.web.page.Table;
+import io.ringdaemon.web.page.Wording;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+
+/** Tells the Prometheus server on this host which targets are its share. */
+public final class Targets implements Feature {
+  private static final long INTERVAL_MILLIS = 1_000;
+
+  private static final int MAX_PROBLEMS = 5;
+
+  private record Row<T>(TargetList list, T item) {}
+
+  private final List<TargetList> lists;
+  private final Runnable stop;
+
+  Targets(List<TargetList> lists, Runnable stop) {
+    this.lists = lists;
+    this.stop = stop;
+  }
+
+  /**
+   * One thread reads all sources, so that only one is in memory twice. Another follows the rings,
+   * so that a slow source delays no failover.
+   */
+  public static Feature start(NodeContext node, Map<String, RingRuntime> rings) {
+    ScheduledExecutorService threads =
+        Executors.newScheduledThreadPool(
+            2,
+            task -> {
+              Thread thread = new Thread(task, "targets");
+              thread.setDaemon(true);
+              return thread;
+            });
+    AtomicLong memory = new AtomicLong(Runtime.getRuntime().maxMemory() / 4);
+    List<TargetList> lists = new ArrayList<>();
+    node.config()
+        .targets()
+        .forEach(
+            (name, config) -> {
+              RingMember member =
+                  Objects.requireNonNull(rings.get(config.ringIn(node.config()))).member();
+              TargetList list =
+                  new TargetList(
+                      name,
+                      new Sources(config, memory),
+                      node.world(),
+                      member.config().selfId(),
+                      member.ring());
+              lists.add(list);
+              repeat(threads, () -> list.update(member.ring()));
+            });
+    if (!lists.isEmpty()) {
+      repeat(threads, () -> lists.forEach(list -> list.sources.refresh(node.world().nanoTime())));
+    }
+    return new Targets(lists, threads::shutdownNow);
+  }
+
+  private static void repeat(ScheduledExecutorService threads, Runnable task) {
+    var unused = threads.scheduleWithFixedDelay(task, 0, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  @Override
+  public Optional<Summary> summary() {
+    List<Finding> problems = new ArrayList<>();
+    for (TargetList list : lists) {
+      if (!list.unscraped().isEmpty()) {
+        problems.add(
+            new Finding(
+                Finding.Level.ALARM,
+                "not scraped",
+                "Nobody scrapes %s of the list %s."
+                    .formatted(
+                        Wording.count(list.unscraped().size(), "target", "targets"), list.name),
+                list.owned() == 0
+                    ? "No instance of its ring is healthy."
+                    : "They belong to this host, but no server asks for them.",
+                list.owned() == 0
+                    ? "Start the servers."
+                    : "Add " + list.path() + " to its http_sd_configs."));
+      }
+      list.sources.content().problems().stream()
+          .limit(MAX_PROBLEMS)
+          .forEach(
+              problem ->
+                  problems.add(
+                      new Finding(
+                          Finding.Level.WARNING,
+                          "not read",
+                          "Targets of the list %s can't be read: %s.".formatted(list.name, problem),
+                          "The last good content is used, if there was one.",
+                          "Repair the source; it is read again by itself.")));
+    }
+    return lists.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new Summary("Targets", "/targets", problems));
+  }
+
+  @Override
+  public void routes(Router router, DaemonState state) {
+    router
+        .get("/api/v1/rings/{name}/targets/{list}", HttpHandler.now(this::share))
+        .get(
+            "/targets",
+            request -> page(state.snapshot().node().now()).render(state, request).now());
+  }
+
+  private Response share(Request request) {
+    TargetList list =
+        lists.stream()
+            .filter(
+                it ->
+                    it.name.equals(request.pathParam("list"))
+                        && it.shares().ring().name().equals(request.pathParam("name")))
+            .findFirst()
+            .orElseThrow(this::notFound);
+    return Response.streamed(200, "application/json", TargetFormat.write(list.answer()));
+  }
+
+  private HttpProblem notFound() {
+    return HttpProblem.notFound(
+        lists.isEmpty()
+            ? "No targets are configured. See docs/scrape-targets.md."
+            : "There is no such list. This daemon has "
+                + Wording.names(lists.stream().map(TargetList::path).toList())
+                + ".");
+  }
+
+  private FeaturePage page(Instant now) {
+    Summary summary = summary().orElseThrow(this::notFound);
+    List<Table<?>> tables =
+        List.of(
+            table("Shares", "The ring has no instances.", list -> list.shares().ring().instances())
+                .text("Server", it -> it.item.id())
+                .text("Status", it -> it.item.health().status())
+                .number("Targets", it -> it.list.shares().ownedBy(it.item.id()).size())
+                .warnIf(it -> !it.item.health().healthy()),
+            table("Not scraped", "Every target has a server.", TargetList::unscraped)
+                .text("Target", it -> it.item.address()),
+            table("Moves in the last hour", "No target has moved.", TargetList::moves)
+                .time("When", now, it -> it.item.at())
+                .text("From", it -> server(it.item.from()))
+                .text("To", it -> server(it.item.to()))
+                .number("Targets", it -> it.item.count()));
+    return new FeaturePage(
+        summary,
+        "Each scrape target belongs to one server. Only a server's own daemon knows whether it asks for its share.",
+        summary.problems(),
+        tables);
+  }
+
+  private static String server(String id) {
+    return id.equals(Shares.NOBODY) ? "nobody" : id;
+  }
+
+  private <T> Table<Row<T>> table(String title, String empty, Function<TargetList, List<T>> items) {
+    return new Table<>(
+            title,
+            empty,
+            lists.stream()
+                .flatMap(list -> items.apply(list).stream().map(item -> new Row<>(list, item)))
+                .toList())
+        .text("List", it -> it.list.name);
+  }
+
+  @Override
+  public Optional<MultiCollector> metrics() {
+    return Optional.of(
+        () ->
+            new Gauges<>(lists, list -> Labels.of("name", list.name))
+                .add(
+                    "ring_daemon_targets",
+                    "Targets in the list, as this node has read it.",
+                    list -> list.shares().targets().size())
+                .add(
+                    "ring_daemon_targets_owned",
+                    "Targets that belong to this host.",
+                    TargetList::owned)
+                .add(
+                    "ring_daemon_targets_unscraped",
+                    "Targets without an owner, or of this host while no server asks for them.",
+                    list -> list.unscraped().size())
+                .add(
+                    "ring_daemon_targets_moved",
+                    "Changes of a target's owner in the last hour.",
+                    list -> list.moves().stream().mapToInt(Shares.Move::count).sum())
+                .add(
+                    "ring_daemon_targets_unreadable_sources",
+                    "Files and URLs of the list that can't be read.",
+                    list -> list.sources.content().problems().size())
+                .build());
+  }
+
+  @Override
+  public List<String> work() {
+    return lists.stream()
+        .filter(TargetList::isScrapedHere)
+        .map(list -> "The server on this host still scrapes targets of the list " + list.name + ".")
+        .toList();
+  }
+
+  @Override
+  public CompletionStage<Void> stop() {
+    stop.run();
+    return CompletableFuture.completedFuture(null);
+  }
+}

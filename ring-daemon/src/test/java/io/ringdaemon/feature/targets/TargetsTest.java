@@ -1,0 +1,185 @@
+package io.ringdaemon.feature.targets;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import io.ringdaemon.SteppedLoop;
+import io.ringdaemon.web.FakeService;
+import io.ringdaemon.web.Feature;
+import io.ringdaemon.web.Site;
+import io.ringdaemon.web.TextResponse;
+import io.ringdaemon.web.Views;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.json.JsonMapper;
+
+public class TargetsTest {
+  private static final String PATH = "/api/v1/rings/default/targets/node";
+  private static final String ALONE = "a:ACTIVE:2000000000";
+  private static final String TWO = ALONE + " b:ACTIVE:4000000000";
+
+  @TempDir Path folder;
+  private final SteppedLoop loop = new SteppedLoop();
+  private TargetList list;
+  private Site site;
+
+  /** With a list "node" of one target. */
+  public static Feature feature(Path folder) throws IOException {
+    TargetsTest test = new TargetsTest();
+    test.folder = folder;
+    test.start("address");
+    test.write("a.yml", "- targets: [x]");
+    test.after(61, ALONE);
+    return new Targets(List.of(test.list), () -> {});
+  }
+
+  private void start(String key, String... urls) {
+    var config =
+        new TargetsConfig("", List.of(folder + "/*.json", folder + "/*.yml"), List.of(urls), key);
+    list =
+        new TargetList(
+            "node",
+            new Sources(config, new AtomicLong(30 << 20)),
+            loop.world(),
+            "a",
+            Views.ring("default", 3, ""));
+    site = new Site(new FakeService().with(new Targets(List.of(list), () -> {})));
+  }
+
+  private void write(String name, String text) throws IOException {
+    Files.writeString(folder.resolve(name), text);
+  }
+
+  private TextResponse after(int seconds, String ring) {
+    loop.standStill(Duration.ofSeconds(seconds));
+    list.sources.refresh(loop.nanoTime());
+    list.update(Views.ring("default", 3, ring));
+    return site.get(PATH);
+  }
+
+  @Test
+  void labelsAreKeptAsTheyAreWritten() throws IOException {
+    start("address");
+    write(
+        "a.yml",
+        "\uFEFF- targets: [x:1, 'y\"']\r\n  labels: &all {version: 1.10, rack: 010, on: true, city: Köln, none: }\r\n- labels: *all\r\n  targets: [z]\r\n- targets:\r\n");
+    write("empty.yml", "# none yet\n");
+    assertThat(after(61, ALONE).body().replace('"', '\''))
+        .isEqualTo(
+            "[{'labels':{'version':'1.10','rack':'010','on':'true','city':'Köln','none':'','__meta_filepath':'"
+                + folder
+                + "/a.yml'},'targets':['x:1','y\\'','z']}]\n");
+    assertThat(list.sources.content().problems()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "",
+        "[{\"targets\": [\"y\"",
+        "{}",
+        "[{\"target\": []}]",
+        "[{\"targets\": \"yy\"}]",
+        "[] []"
+      })
+  void aBrokenFileKeepsItsTargetsAndARemovedOneDoesNot(String broken) throws IOException {
+    start("address");
+    write("a.json", "[{\"targets\": [\"x:1\"]}]");
+    after(61, ALONE);
+    write("a.json", broken);
+    assertThat(after(1, ALONE).body()).contains("x:1");
+    assertThat(site.get("/api/v1/health").body()).contains("a.json: line 1");
+    Files.delete(folder.resolve("a.json"));
+    assertThat(after(1, ALONE).body()).isEqualTo("[]\n");
+  }
+
+  @Test
+  void aHostThatStartsWaitsForTheOthers() throws IOException {
+    start("address");
+    write("a.yml", "- targets: [x]");
+    assertThat(after(55, ALONE).status()).isEqualTo(503);
+    assertThat(after(1, TWO + " c:JOINING:5").status()).isEqualTo(503);
+    assertThat(after(1, TWO).status()).isEqualTo(200);
+    assertThat(after(1, TWO + ":z:dead").body()).contains("\"x\"");
+    loop.standStill(Duration.ofMinutes(3));
+    assertThat(site.page("/targets").body()).contains("Nobody scrapes 1 target");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "address, h:1, h:1",
+    "host, h:1, h",
+    "host, https://h/x, h",
+    "host, [::1]:80, [::1]",
+    "label:rack, h:1, r",
+    "label:none, h:1, h:1"
+  })
+  void keys(String option, String address, String key) {
+    assertThat(
+            new TargetsConfig("", List.of(), List.of(), option).keyOf(address, Map.of("rack", "r")))
+        .isEqualTo(key);
+  }
+
+  @Test
+  void aUrlThatFailsKeepsItsTargetsAndItsSecret() throws IOException {
+    HttpServer server =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.start();
+    try {
+      start("address", "http://127.0.0.1:" + server.getAddress().getPort() + "/?token=secret");
+      assertThat(after(61, ALONE).body()).contains("503", "status 404").doesNotContain("secret");
+      server.createContext(
+          "/",
+          call -> {
+            call.sendResponseHeaders(200, 0);
+            call.getResponseBody()
+                .write("[{\"targets\":[\"x:1\"]}]".getBytes(StandardCharsets.UTF_8));
+            call.close();
+          });
+      assertThat(after(10, ALONE).body()).contains("x:1");
+      server.removeContext("/");
+      assertThat(after(30, ALONE).body()).contains("x:1");
+      assertThat(list.sources.content().problems()).hasSize(1);
+    } finally {
+      server.stop(0);
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void manyTargetsAreSharedAndTooManyAreRefused() throws IOException {
+    start("address");
+    String many =
+        IntStream.range(0, 100_000)
+            .mapToObj(i -> "- {targets: [host-" + i + ":9100], labels: {id: " + i + "}}\n")
+            .collect(Collectors.joining());
+    write("a.yml", many);
+    int own = new JsonMapper().readTree(after(1, TWO).body()).size();
+    assertThat(own).isBetween(50_000, 57_000);
+    after(1, ALONE);
+    assertThat(list.moves())
+        .containsExactly(new Shares.Move(loop.world().now(), "b", "a", 100_000 - own));
+    write("b.yml", many);
+    after(1, ALONE);
+    assertThat(list.sources.content().problems())
+        .singleElement()
+        .asString()
+        .contains("b.yml", "-Xmx");
+  }
+}
