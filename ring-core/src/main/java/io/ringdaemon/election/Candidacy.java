@@ -212,8 +212,10 @@ final class Candidacy {
 
   /** Must be called four times a second, except where {@link #canSkipTick} says otherwise. */
   List<Directive> onTick(ElectionView view) {
+    // With voters, their answers tell whether this node is cut off; suspicions may be old news.
+
     detector
-        .tick(view.nanoTime(), view.wall(), eligibility.othersReachable(view))
+        .tick(view.nanoTime(), view.wall(), view.voted() ? 0 : eligibility.othersReachable(view))
         .ifPresent(disruption -> pause(disruption, view));
     evaluate(view);
     if (needsLock && !view.voted() && epochLoaded && !stopped && state instanceof State.Watching) {

@@ -21,7 +21,7 @@ final class Votes {
           new Scenario("vote-storm", 5, Votes::storm),
           new Scenario("votes-alone", 3, VotesAlone::run),
           new Scenario("vote-with-a-witness", 3, Votes::witness),
-          new Scenario("vote-after-a-cut", 3, Votes::cut),
+          new Scenario("vote-after-a-cut", 5, Votes::cut),
           new Scenario("vote-switched-on", 3, Votes::switchedOn),
           new Scenario("voters-exchanged", 4, Votes::exchanged));
 
@@ -161,6 +161,8 @@ final class Votes {
         .startsWith("needs 2 of 3 voters")
         .contains(others.get(0) + " doesn't answer");
     sim.mesh().heal();
+    // A node that returns brings its suspicions of everybody.
+    others.forEach(name -> sim.mesh().doubt(name, Duration.ofSeconds(1)));
     assertThat(steadyLeader(sim).leadership().epoch())
         .as("the node that returns deposes nobody")
         .isEqualTo(epoch);
