@@ -1,0 +1,3 @@
+module ring-daemon.local/ringdaemon
+
+go 1.22

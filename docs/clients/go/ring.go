@@ -1,0 +1,130 @@
+// Package ringdaemon follows a ring of ring-daemon and looks up the owners of keys in this process.
+// docs/clients.md describes the protocol and the rules.
+package ringdaemon
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"sort"
+)
+
+// ErrNoOwners means that the ring is empty or not known yet, or that too few owners of a key are healthy.
+var ErrNoOwners = errors.New("ringdaemon: too few owners can serve")
+
+// Instance is an entry of a ring.
+type Instance struct {
+	ID      string
+	Address string // of its application, as HOST:PORT
+	Zone    string
+	State   string // ACTIVE, JOINING, PENDING or LEAVING
+	Status  string // healthy, suspect, failing or down
+	Tokens  []uint32
+}
+
+// Healthy is also true for an instance that is only suspected.
+func (i Instance) Healthy() bool { return i.Status == "healthy" || i.Status == "suspect" }
+
+// Operation says what a lookup is for.
+type Operation struct {
+	serving   []string
+	extending []string // states that add another instance
+	live      bool
+}
+
+// Live is for routing and sharding: one healthy owner is enough. The others are for replicated data, and need a quorum.
+var (
+	Live          = Operation{serving: []string{"ACTIVE"}, live: true}
+	Read          = Operation{serving: []string{"ACTIVE", "LEAVING", "PENDING"}, extending: []string{"PENDING", "JOINING", "LEFT"}}
+	Write         = Operation{serving: []string{"ACTIVE"}, extending: []string{"LEAVING", "PENDING", "JOINING", "LEFT"}}
+	WriteNoExtend = Operation{serving: []string{"ACTIVE"}}
+	Reporting     = Operation{serving: []string{"ACTIVE", "LEAVING", "PENDING", "JOINING", "LEFT"}}
+)
+
+// Owners are the instances to ask about a key, and how many of them may fail.
+type Owners struct {
+	Instances []Instance
+	MaxErrors int
+}
+
+// Ring is a ring at one moment. Don't change it; then all goroutines can use it.
+type Ring struct {
+	Instances         []Instance // sorted by ID
+	ReplicationFactor int
+	ZoneAware         bool
+	SelfID            string // the instance of the first daemon, so of this host
+	LeaderID          string // empty if nobody leads
+	Epoch             int64
+	points            []point
+}
+
+type point struct {
+	token uint32
+	owner int32 // index in Instances
+}
+
+func (r *Ring) sortTokens() {
+	r.points = nil
+	for owner, instance := range r.Instances {
+		for _, token := range instance.Tokens {
+			r.points = append(r.points, point{token, int32(owner)})
+		}
+	}
+	slices.SortFunc(r.points, func(a, b point) int { return cmp.Compare(a.token, b.token) })
+}
+
+// Token is the place of a key on the circle: its 32-bit FNV-1a.
+func Token(key string) uint32 {
+	hash := uint32(2166136261)
+	for i := range len(key) {
+		hash = (hash ^ uint32(key[i])) * 16777619
+	}
+	return hash
+}
+
+func (r *Ring) successor(token uint32) int {
+	return sort.Search(len(r.points), func(i int) bool { return r.points[i].token > token })
+}
+
+// Owner returns the instance that handles a key now.
+func (r *Ring) Owner(key string) (Instance, error) {
+	first := r.successor(Token(key))
+	for step := range r.points {
+		if one := r.Instances[r.points[(first+step)%len(r.points)].owner]; one.State == "ACTIVE" && one.Healthy() {
+			return one, nil
+		}
+	}
+	return Instance{}, ErrNoOwners
+}
+
+// Owners returns the instances to ask about the [Token] of a key.
+func (r *Ring) Owners(token uint32, operation Operation) (Owners, error) {
+	var serving []Instance
+	var taken []int32
+	var zones []string // of the instances that count
+	first := r.successor(token)
+	for step := 0; step < len(r.points) && len(zones) < r.ReplicationFactor && len(taken) < len(r.Instances); step++ {
+		owner := r.points[(first+step)%len(r.points)].owner
+		one := r.Instances[owner]
+		if slices.Contains(taken, owner) || r.ZoneAware && one.Zone != "" && slices.Contains(zones, one.Zone) {
+			continue
+		}
+		taken = append(taken, owner)
+		serves := one.Healthy() && slices.Contains(operation.serving, one.State)
+		if serves {
+			serving = append(serving, one)
+		}
+		if (serves || !operation.live) && !slices.Contains(operation.extending, one.State) {
+			zones = append(zones, one.Zone)
+		}
+	}
+	needed := max(r.ReplicationFactor, len(taken))/2 + 1
+	if operation.live {
+		needed = 1
+	}
+	if len(serving) < needed {
+		return Owners{}, fmt.Errorf("%w: %d of %d", ErrNoOwners, len(serving), needed)
+	}
+	return Owners{serving, len(serving) - needed}, nil
+}
