@@ -38,6 +38,7 @@
     <reactor.version>3.8.8</reactor.version>
     <slf4j.version>2.0.20</slf4j.version>
     <picocli.version>4.7.7</picocli.version>
+    <jmustache.version>1.16</jmustache.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>3.2.4</jackson.version>
     <prometheus.version>1.8.0</prometheus.version>
@@ -249,6 +250,11 @@
         <groupId>org.slf4j</groupId>
         <artifactId>slf4j-jdk14</artifactId>
         <version>${slf4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.samskivert</groupId>
+        <artifactId>jmustache</artifactId>
+        <version>${jmustache.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

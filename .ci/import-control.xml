@@ -313,6 +313,9 @@
     <subpackage name="targets">
       <allow pkg="org.snakeyaml"/>
     </subpackage>
+    <subpackage name="dns">
+      <allow pkg="io.netty"/>
+    </subpackage>
     <subpackage name="pairs">
       <allow pkg="io.ringdaemon.(feature.pairs|hatracker)" regex="true"/>
       <allow pkg="io.netty"/>
@@ -333,6 +336,7 @@
     </subpackage>
     <subpackage name="cli">
       <allow pkg="picocli"/>
+      <allow pkg="com.samskivert.mustache"/>
       <allow pkg="tools.jackson"/>
       <allow pkg="javax.net.ssl"/>
       <file name="Main">

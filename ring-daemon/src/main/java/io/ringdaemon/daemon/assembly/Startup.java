@@ -10,6 +10,7 @@ import io.ringdaemon.daemon.local.DataDir;
 import io.ringdaemon.daemon.local.NettyLoop;
 import io.ringdaemon.daemon.local.Watchdog;
 import io.ringdaemon.election.LeaderRecordCodec;
+import io.ringdaemon.feature.dns.Dns;
 import io.ringdaemon.feature.drain.Drain;
 import io.ringdaemon.feature.jobs.Jobs;
 import io.ringdaemon.feature.locks.Locks;
@@ -179,6 +180,7 @@ public final class Startup {
         feature -> features.add(parts.add(feature, it -> awaitBriefly(it.stop())));
     // Features that need no ring come first: if one can't start, no instance has registered yet.
     run.accept(Pairs.start(node, stores));
+    Dns.start(first.dns(), metrics).ifPresent(run);
 
     Map<String, RingRuntime> rings = node.create(() -> rings(node, places));
     run.accept(

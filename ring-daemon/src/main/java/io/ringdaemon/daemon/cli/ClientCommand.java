@@ -4,8 +4,10 @@ import io.ringdaemon.daemon.config.ConfigText;
 import io.ringdaemon.text.PercentEncoding;
 import io.ringdaemon.text.Printable;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -28,8 +30,18 @@ public abstract class ClientCommand extends CliCommand {
       paramLabel = "FORMAT",
       defaultValue = "table",
       order = 90,
+      completionCandidates = Forms.class,
       description = "table, json or yaml (default: table).")
-  private Form form;
+  private String output;
+
+  private Form form = Form.TABLE;
+
+  static final class Forms implements Iterable<String> {
+    @Override
+    public Iterator<String> iterator() {
+      return Stream.of(Form.values()).map(Form::name).iterator();
+    }
+  }
 
   /** How answers are printed. */
   enum Form {
@@ -40,6 +52,20 @@ public abstract class ClientCommand extends CliCommand {
 
   @Override
   public final Integer call() {
+    if (!outputIsFile()) {
+      form =
+          Stream.of(Form.values())
+              .filter(it -> it.name().equalsIgnoreCase(output))
+              .findFirst()
+              .orElseThrow(
+                  () ->
+                      new ParameterException(
+                          commandLine(),
+                          Printable.text(
+                              "Invalid --output \""
+                                  + output
+                                  + "\". Choose from: table, json, yaml.")));
+    }
     int code = ask(daemon.client());
     out().flush();
     return code;
@@ -51,6 +77,11 @@ public abstract class ClientCommand extends CliCommand {
   /** Whether the output is for programs: JSON or YAML. */
   protected final boolean json() {
     return form != Form.TABLE;
+  }
+
+  /** Whether {@code --output} names a file instead of a format. */
+  boolean outputIsFile() {
+    return false;
   }
 
   final Form form() {

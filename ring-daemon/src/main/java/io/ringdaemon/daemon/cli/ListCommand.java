@@ -21,7 +21,7 @@ abstract class ListCommand extends ClientCommand {
   abstract Shown look(DaemonClient daemon);
 
   @Override
-  protected final int ask(DaemonClient daemon) {
+  protected int ask(DaemonClient daemon) {
     Shown shown = look(daemon);
     if (!watch) {
       print(shown.body(), shown.table());
@@ -57,7 +57,11 @@ abstract class ListCommand extends ClientCommand {
     }
   }
 
-  private void tell(String line) {
+  final boolean watches() {
+    return watch;
+  }
+
+  final void tell(String line) {
     err().println("ring-daemon: " + line);
   }
 

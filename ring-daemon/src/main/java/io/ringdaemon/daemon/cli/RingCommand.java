@@ -1,10 +1,12 @@
 package io.ringdaemon.daemon.cli;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 
@@ -23,6 +25,7 @@ import tools.jackson.databind.JsonNode;
       "Examples:",
       "  ring-daemon ring",
       "  ring-daemon ring default --watch",
+      "  ring-daemon ring default --watch --template=nginx --output=ring.conf --exec='nginx -s reload'",
       "",
       "Exit codes: 0 success, 1 no such ring, 2 wrong usage, 3 can't reach the daemon"
     })
@@ -34,6 +37,26 @@ final class RingCommand extends ListCommand {
       arity = "0..1",
       description = "The ring. Default: the first one.")
   private Optional<String> ring = Optional.empty();
+
+  @Mixin private RingFile file;
+
+  @Override
+  boolean outputIsFile() {
+    return file.isWanted();
+  }
+
+  @Override
+  protected int ask(DaemonClient daemon) {
+    if (!file.isWanted()) {
+      return super.ask(daemon);
+    }
+    Optional<Path> output =
+        Optional.of(commandLine().getParseResult().matchedOptionValue("--output", ""))
+            .filter(name -> !name.isEmpty())
+            .map(Path::of);
+    return file.write(
+        () -> daemon.get(ringPath(ring(daemon, ring))).orFail().body(), output, watches(), this);
+  }
 
   @Override
   Shown look(DaemonClient daemon) {

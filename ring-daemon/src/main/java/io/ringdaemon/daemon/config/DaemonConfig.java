@@ -1,6 +1,7 @@
 package io.ringdaemon.daemon.config;
 
 import io.ringdaemon.daemon.config.KvStoreConfig.Store;
+import io.ringdaemon.feature.dns.DnsConfig;
 import io.ringdaemon.feature.locks.LocksConfig;
 import io.ringdaemon.feature.pairs.HaConfig;
 import io.ringdaemon.feature.targets.TargetsConfig;
@@ -37,6 +38,7 @@ public record DaemonConfig(
     Map<String, PartitionRingConfig> partitionRings,
     HaConfig ha,
     LocksConfig locks,
+    DnsConfig dns,
     Map<String, TargetsConfig> targets,
     boolean discoverRings,
     List<String> autoForgetDiscovered,
@@ -176,7 +178,7 @@ public record DaemonConfig(
 
   /** The sections of the features that are enabled. */
   Stream<FeatureConfig> features() {
-    return Stream.concat(Stream.<FeatureConfig>of(ha, locks), targets.values().stream())
+    return Stream.concat(Stream.<FeatureConfig>of(ha, locks, dns), targets.values().stream())
         .filter(FeatureConfig::enabled);
   }
 
@@ -190,6 +192,7 @@ public record DaemonConfig(
         partitionRings,
         ha,
         locks,
+        dns,
         targets,
         discoverRings,
         autoForgetDiscovered,

@@ -17,7 +17,7 @@ public record HostPort(String host, int port) {
   /**
    * A host without what people copy along: spaces, {@code http://}, a slash at the end, brackets.
    */
-  static String host(String text) {
+  public static String host(String text) {
     String host = BRACKETS.matcher(bare(text)).replaceAll("$1");
     return isHost(host) ? host : text;
   }
@@ -55,7 +55,7 @@ public record HostPort(String host, int port) {
   }
 
   /** Whether {@code host} is a name or an address. */
-  static boolean isHost(String host) {
+  public static boolean isHost(String host) {
     if (isIpv6(host)) {
       return true;
     }

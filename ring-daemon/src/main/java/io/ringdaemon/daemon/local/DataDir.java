@@ -225,7 +225,7 @@ public final class DataDir implements AutoCloseable {
   }
 
   /** What went wrong with a file, in words: Java's own messages are often only the file's name. */
-  static String text(Exception failure) {
+  public static String text(Exception failure) {
     String kind =
         failure
             .getClass()

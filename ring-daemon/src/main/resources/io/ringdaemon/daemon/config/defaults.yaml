@@ -422,6 +422,17 @@ locks:
   # The ring whose leader grants the locks. They are kept where the ring is stored. Empty: the first ring.
   ring: ""
 
+# Names for the leader and the members of each ring, below ring.internal. See docs/routing.md.
+dns:
+  # Address to listen on. Any address but loopback requires allow_insecure.
+  listen_address: 127.0.0.1
+
+  # Port for UDP and TCP, 0 to 65535, for example 7953. 0 turns DNS off.
+  listen_port: 0
+
+  # Allow DNS on any address. Everyone who can reach the port can then list the addresses of instances.
+  allow_insecure: false
+
 # Lists of scrape targets, by name, that the instances of a ring share. See docs/scrape-targets.md.
 #   ring: ""        # The ring of the servers that scrape. Empty: the first ring.
 #   files: []       # Files as in file_sd_configs, JSON or YAML, for example [/etc/prometheus/targets/node-*.json].

@@ -143,6 +143,7 @@ class ConfigValuesTest {
             - exec: [/bin/true]
               threshold: 2
               successes: 2
+      dns: {listen_address: 10.0.0.9, listen_port: 8953, allow_insecure: true}
       discover_rings: true
       auto_forget_discovered: [distributor, 'loki-*']
       auto_forget_dry_run: true

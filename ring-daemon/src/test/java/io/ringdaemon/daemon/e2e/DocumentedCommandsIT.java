@@ -52,6 +52,7 @@ class DocumentedCommandsIT {
     except(
         "ring-daemon jobs? ",
         "needs celery, and jobs that have run: JobsIT, scripts/hosts/jobs.py");
+    except("nginx -s reload", "would signal this machine's nginx: RoutingIT");
     except("^who=", "a line of the log");
   }
 

@@ -11,6 +11,7 @@ import io.ringdaemon.web.http.HttpProblem;
 import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Response;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -70,7 +71,7 @@ final class LeaderApi {
       String lastId = request.header("last-event-id").orElse("");
       return Response.events(sink -> follow(now, lastId, sink)).now();
     }
-    return poll.answer(request, status -> Json.response(200, json(status)));
+    return poll.answer(request, status -> Json.response(200, json(status)).with(headers(status)));
   }
 
   /** Sends the leader now and at each change, but not what the client already has. */
@@ -196,16 +197,24 @@ final class LeaderApi {
     RingStatus status = poll.namedOrFirst(request);
     Leadership leadership = leadership(status);
     return Json.response(
-        status.selfLeads() ? 200 : 503,
-        new Leading(
-            status.name(),
-            status.leaderId().orElse(null),
-            status.selfLeads(),
-            leadership.epoch(),
-            leadership
-                .obstacle()
-                .filter(any -> status.leader().isEmpty() && request.mayRead())
-                .map(Obstacle::text)
-                .orElse(null)));
+            status.selfLeads() ? 200 : 503,
+            new Leading(
+                status.name(),
+                status.leaderId().orElse(null),
+                status.selfLeads(),
+                leadership.epoch(),
+                leadership
+                    .obstacle()
+                    .filter(any -> status.leader().isEmpty() && request.mayRead())
+                    .map(Obstacle::text)
+                    .orElse(null)))
+        .with(request.mayRead() ? headers(status) : Map.of());
+  }
+
+  private static Map<String, String> headers(RingStatus status) {
+    return status
+        .leader()
+        .map(leader -> OwnersApi.headers("X-Ring-Leader", leader.instanceId(), leader.addr()))
+        .orElse(Map.of());
   }
 }

@@ -6,14 +6,18 @@ import io.ringdaemon.ring.Operation;
 import io.ringdaemon.ring.ReplicationSet;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.ring.TooFewHealthyInstancesException;
+import io.ringdaemon.text.PercentEncoding;
 import io.ringdaemon.token.KeyHash;
 import io.ringdaemon.web.RingStatus;
 import io.ringdaemon.web.http.HttpProblem;
 import io.ringdaemon.web.http.Params;
 import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Response;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The owners of one key, or of many. */
@@ -55,15 +59,30 @@ final class OwnersApi {
   Response one(Request request) {
     Ring ring = rings.view(request);
     Params query = request.query();
-    if (query.has("key") == query.has("token")) {
+    // Proxies can't encode a key for a query. Their headers are bytes, which are read as UTF-8.
+    Optional<String> given =
+        query
+            .first("key")
+            .or(
+                () ->
+                    request
+                        .header("x-ring-key")
+                        .map(
+                            text ->
+                                new String(
+                                    text.getBytes(StandardCharsets.ISO_8859_1),
+                                    StandardCharsets.UTF_8)));
+    if (given.isPresent() == query.has("token")) {
       throw HttpProblem.invalidParameter(
           "key", "Give either \"key\" (text) or \"token\" (0 to 4294967295).");
     }
-    String key = query.first("key").orElse(null);
+    String key = given.orElse(null);
     int point = key == null ? Numbers.token(query.text("token")) : KeyHash.of(checked(key));
     Operation operation = query.first("operation").map(OwnersApi::operation).orElse(Operation.LIVE);
     try {
-      return Json.response(200, found(ring, key, point, operation));
+      Owners owners = found(ring, key, point, operation);
+      OwnerJson first = owners.instances().get(0);
+      return Json.response(200, owners).with(headers("X-Ring-Owner", first.id(), first.address()));
     } catch (EmptyRingException e) {
       throw new HttpProblem(503, String.valueOf(e.getMessage())).ofType("empty-ring");
     } catch (TooFewHealthyInstancesException e) {
@@ -89,6 +108,19 @@ final class OwnersApi {
                 .limit(1)
                 .anyMatch(owner -> owner.id().equals(status.selfId()));
     return Json.response(owns ? 200 : 503, new Owning(status.name(), owns));
+  }
+
+  /** Names an instance for proxies. Other programs may have registered any text. */
+  static Map<String, String> headers(String name, String id, String address) {
+    boolean plain =
+        address
+            .chars()
+            .allMatch(c -> c < 128 && (Character.isLetterOrDigit(c) || ".:-_[]%".indexOf(c) >= 0));
+    return Map.of(
+        name,
+        plain ? address : PercentEncoding.encode(address),
+        name + "-Id",
+        PercentEncoding.encode(id));
   }
 
   Response many(Request request) {

@@ -1,0 +1,113 @@
+package io.ringdaemon.daemon.cli;
+
+import com.samskivert.mustache.Mustache;
+import com.samskivert.mustache.MustacheException;
+import com.samskivert.mustache.Template;
+import io.ringdaemon.daemon.config.HostPort;
+import io.ringdaemon.daemon.local.DataDir;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * Fills a Mustache template with a ring's JSON and its {@code members}: the healthy ACTIVE
+ * instances. An instance joins or leaves them only after the hold time, so one that blinks changes
+ * nothing, and delays no other.
+ */
+final class RingTemplate {
+  private static final int MAX_TEMPLATE = 1 << 20;
+
+  /**
+   * Anybody in the ring chooses names, so they must not end a line or a string of a configuration.
+   */
+  private static final Pattern UNSAFE = Pattern.compile("[^A-Za-z0-9._:@%\\[\\]-]");
+
+  private final Template template;
+  private final Duration hold;
+  private final int minMembers;
+  private final Map<String, JsonNode> members = new TreeMap<>();
+  private final Map<String, Long> differsSince = new HashMap<>();
+  private boolean rendered;
+
+  RingTemplate(String name, Duration hold, int minMembers) {
+    this.hold = hold;
+    this.minMembers = minMembers;
+    InputStream builtIn =
+        name.matches("[a-z]+") ? RingTemplate.class.getResourceAsStream(name + ".mustache") : null;
+    try (InputStream in = builtIn == null ? Files.newInputStream(Path.of(name)) : builtIn) {
+      byte[] bytes = in.readNBytes(MAX_TEMPLATE);
+      if (in.read() >= 0) {
+        throw new IOException("it has more than 1 MiB");
+      }
+      template =
+          Mustache.compiler()
+              .withEscaper(text -> UNSAFE.matcher(text).replaceAll("_"))
+              .nullValue("")
+              .strictSections(true)
+              .emptyStringIsFalse(true)
+              .compile(new String(bytes, StandardCharsets.UTF_8).replace("\uFEFF", ""));
+    } catch (IOException | MustacheException failure) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "Can't use the template " + name + ": " + DataDir.text(failure) + ".");
+    }
+  }
+
+  String render(JsonNode ring, long nanoTime) {
+    follow(ring, nanoTime);
+    if (members.size() < minMembers) {
+      throw new CommandFailure(
+          ExitCode.NO,
+          "Nothing is written: the ring has %d healthy members, and --min-members is %d."
+              .formatted(members.size(), minMembers),
+          true);
+    }
+    rendered = true;
+    ObjectNode model = (ObjectNode) ring.deepCopy();
+    model.putArray("members").addAll(members.values());
+    try {
+      return template.execute(DaemonClient.JSON.treeToValue(model, Object.class));
+    } catch (MustacheException failure) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "Can't fill the template: " + failure.getMessage() + ".");
+    }
+  }
+
+  private void follow(JsonNode ring, long nanoTime) {
+    Map<String, JsonNode> live = new HashMap<>();
+    for (JsonNode instance : ring.path("instances")) {
+      if (Table.field(instance, "state").equals("ACTIVE")
+          && Table.field(instance, "status").matches("healthy|suspect")) {
+        HostPort.parse(Table.field(instance, "address"))
+            .ifPresent(
+                at ->
+                    live.put(
+                        Table.field(instance, "id"),
+                        ((ObjectNode) instance.deepCopy())
+                            .put("host", at.host())
+                            .put("port", at.port())));
+      }
+    }
+    Set<String> ids = new HashSet<>(live.keySet());
+    ids.addAll(members.keySet());
+    differsSince.keySet().retainAll(ids);
+    for (String id : ids) {
+      if (!rendered
+          || live.containsKey(id) == members.containsKey(id)
+          || nanoTime - differsSince.computeIfAbsent(id, any -> nanoTime) >= hold.toNanos()) {
+        differsSince.remove(id);
+        members.compute(id, (same, before) -> live.get(id));
+      }
+    }
+  }
+}

@@ -1,0 +1,5 @@
+/** Names for the leader and the members of each ring (docs/routing.md, "DNS"). */
+@NullMarked
+package io.ringdaemon.feature.dns;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,118 @@
+package io.ringdaemon.feature.dns;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ringdaemon.FreePorts;
+import io.ringdaemon.metrics.Metrics;
+import io.ringdaemon.model.InstanceDesc;
+import io.ringdaemon.model.InstanceState;
+import io.ringdaemon.ring.Health;
+import io.ringdaemon.ring.Instance;
+import io.ringdaemon.ring.Ring;
+import io.ringdaemon.ring.RingOptions;
+import io.ringdaemon.token.Tokens;
+import io.ringdaemon.web.FakeService;
+import io.ringdaemon.web.Feature;
+import io.ringdaemon.web.Site;
+import io.ringdaemon.web.Views;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.IntStream;
+import javax.naming.NameNotFoundException;
+import javax.naming.NamingException;
+import javax.naming.directory.Attribute;
+import javax.naming.directory.InitialDirContext;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** With the JDK's DNS client, which turns to TCP if an answer is truncated. */
+class DnsTest {
+  private final int port = FreePorts.one();
+  private final Feature dns =
+      Dns.start(new DnsConfig("127.0.0.1", port, false), Metrics.noop()).orElseThrow();
+  private final FakeService service = new Site(new FakeService().with(dns)).service;
+
+  @AfterEach
+  void stop() {
+    dns.stop().toCompletableFuture().join();
+  }
+
+  private void ring(String name, List<String> addresses) {
+    List<Instance> instances = new ArrayList<>();
+    for (String address : addresses) {
+      int number = 100 + instances.size();
+      InstanceDesc desc =
+          InstanceDesc.of("i" + number, address, "")
+              .withState(address.endsWith(":1") ? InstanceState.LEAVING : InstanceState.ACTIVE);
+      instances.add(
+          new Instance(
+              desc,
+              Tokens.of(number),
+              new Health(true, Optional.empty(), Views.NOW, ""),
+              Views.NOW,
+              false));
+    }
+    service.with(
+        Ring.of(new RingOptions(name, 1, false, Duration.ofMinutes(1)), "", Views.NOW, instances));
+  }
+
+  @SuppressWarnings("BanJNDI") // the JDK's DNS client asks our own server
+  private List<String> ask(String name, String type) throws NamingException {
+    Attribute found =
+        new InitialDirContext()
+            .getAttributes(
+                "dns://127.0.0.1:" + port + "/" + name + ".ring.internal", new String[] {type})
+            .get(type);
+    return found == null
+        ? List.of()
+        : Collections.list(found.getAll()).stream().map(Object::toString).toList();
+  }
+
+  @Test
+  void membersHaveAddressesAndPorts() throws Exception {
+    ring(
+        "EU.west",
+        List.of("10.0.0.5:80", "[fd00::6]:81", "localhost:82", "10.0.0.8:1", "no address"));
+    assertThat(ask("eu.WEST.members", "A")).containsExactlyInAnyOrder("10.0.0.5", "127.0.0.1");
+    assertThat(ask("eu.west.members", "AAAA")).contains("fd00::6");
+    assertThat(ask("_http._tcp.eu.west.members", "SRV"))
+        .hasSize(3)
+        .contains("1 1 80 0a000005.addr.ring.internal.", "1 1 82 localhost.");
+    assertThat(ask("0a000005.addr", "A")).containsExactly("10.0.0.5");
+    for (String empty : List.of("eu.west.leader", "west.members", "members")) {
+      assertThat(ask(empty, "A")).isEmpty();
+    }
+    assertThatThrownBy(() -> ask("east.members", "A")).isInstanceOf(NameNotFoundException.class);
+  }
+
+  @Test
+  void aLargeRingIsAnsweredWholeAlsoAfterGarbage() throws Exception {
+    ring("large", IntStream.range(1, 201).mapToObj(i -> "10.0.0." + i + ":80").toList());
+    try (DatagramSocket socket = new DatagramSocket()) {
+      Random random = new Random(1);
+      for (int size = 0; size < 100; size++) {
+        byte[] bytes = new byte[size];
+        random.nextBytes(bytes);
+        socket.send(
+            new DatagramPacket(
+                bytes, size, new InetSocketAddress(InetAddress.getLoopbackAddress(), port)));
+      }
+    }
+    assertThat(ask("large.members", "SRV")).hasSize(200);
+  }
+
+  @Test
+  void aTakenPortNamesTheOption() {
+    assertThatThrownBy(() -> Dns.start(new DnsConfig("127.0.0.1", port, false), Metrics.noop()))
+        .hasMessageContaining("dns.listen_port");
+  }
+}
