@@ -8,7 +8,7 @@ import io.ringdaemon.model.RingCodec;
 import io.ringdaemon.proto.ChangeRequest;
 import io.ringdaemon.proto.ChangeResult;
 
-/** Converts changes of a ring and their effects to protobuf and back (docs/formats.md). */
+/** Converts changes of a ring and their effects to protobuf and back (docs/dev/formats.md). */
 public final class ChangeCodec extends CommandCodec<Change, Effect> {
   public static final ChangeCodec INSTANCE = new ChangeCodec();
 

@@ -13,7 +13,7 @@ import java.util.Optional;
 
 /**
  * Converts changes of a partition ring, and the entries they changed, to protobuf and back
- * (docs/formats.md).
+ * (docs/dev/formats.md).
  */
 public final class PartitionChangeCodec extends CommandCodec<PartitionChange, PartitionRingDesc> {
   public static final PartitionChangeCodec INSTANCE = new PartitionChangeCodec();

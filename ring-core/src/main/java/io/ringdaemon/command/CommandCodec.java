@@ -11,7 +11,7 @@ import io.ringdaemon.proto.NotLeading;
 import java.util.Optional;
 
 /**
- * Encodes messages about commands as protobuf, and decodes them (docs/formats.md). Subclasses
+ * Encodes messages about commands as protobuf, and decodes them (docs/dev/formats.md). Subclasses
  * encode the commands themselves and their effects. Stateless, any thread.
  */
 public abstract class CommandCodec<C, T> {

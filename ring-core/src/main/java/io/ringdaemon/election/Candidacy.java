@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * One node's part in the election of a ring's leader. Each node decides from its own view who
  * should lead ({@link Eligibility}), and that node claims the lead with a higher epoch. Pure: it
  * takes events and the current view, and returns what to do. The rules are listed in
- * docs/reference/elections.md.
+ * docs/dev/reference/elections.md.
  *
  * <pre>
  *              chosen, nobody leads                lock held,           epoch          the record

@@ -9,7 +9,7 @@ import io.ringdaemon.kv.ProtobufLimit;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Converts a leader record to protobuf and back (docs/formats.md). */
+/** Converts a leader record to protobuf and back (docs/dev/formats.md). */
 public final class LeaderRecordCodec implements Codec<LeaderRecord> {
   public static final LeaderRecordCodec INSTANCE = new LeaderRecordCodec();
 

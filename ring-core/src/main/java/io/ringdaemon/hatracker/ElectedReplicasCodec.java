@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Converts elected replicas to protobuf and back (docs/formats.md, "Elected replicas"). */
+/** Converts elected replicas to protobuf and back (docs/dev/formats.md, "Elected replicas"). */
 public final class ElectedReplicasCodec implements Codec<ElectedReplicas> {
   public static final ElectedReplicasCodec INSTANCE = new ElectedReplicasCodec();
 

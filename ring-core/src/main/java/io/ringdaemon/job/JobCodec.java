@@ -15,7 +15,7 @@ import io.ringdaemon.proto.JobResult;
 import java.time.Instant;
 import java.util.stream.LongStream;
 
-/** Converts jobs and commands about them to protobuf and back (docs/formats.md, "Jobs"). */
+/** Converts jobs and commands about them to protobuf and back (docs/dev/formats.md, "Jobs"). */
 public final class JobCodec implements Codec<JobTable> {
   public static final JobCodec INSTANCE = new JobCodec();
 

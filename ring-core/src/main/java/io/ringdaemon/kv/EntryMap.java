@@ -199,8 +199,8 @@ public abstract class EntryMap<E extends EntryMap.Entry<E>, V extends EntryMap<E
 
   /**
    * Hash of all entries except tombstones, without the fields that heartbeats change. Nodes with
-   * the same entries have the same version. It is a sum (docs/formats.md), so that cached hashes of
-   * entries can be reused.
+   * the same entries have the same version. It is a sum (docs/dev/formats.md), so that cached
+   * hashes of entries can be reused.
    */
   public String version() {
     String known = version;

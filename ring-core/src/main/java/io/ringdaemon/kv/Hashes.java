@@ -1,6 +1,6 @@
 package io.ringdaemon.kv;
 
-/** Hash functions with which replicas compare their values (docs/formats.md). */
+/** Hash functions with which replicas compare their values (docs/dev/formats.md). */
 public final class Hashes {
   private static final long FNV64_BASIS = 0xcbf29ce484222325L;
   private static final long FNV64_PRIME = 0x100000001b3L;

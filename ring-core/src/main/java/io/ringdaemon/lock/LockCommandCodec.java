@@ -11,7 +11,7 @@ import io.ringdaemon.proto.LockTransaction;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Converts commands about locks to protobuf and back (docs/formats.md, "Locks"). */
+/** Converts commands about locks to protobuf and back (docs/dev/formats.md, "Locks"). */
 public final class LockCommandCodec extends CommandCodec<LockCommand, LockResult> {
   public static final LockCommandCodec INSTANCE = new LockCommandCodec();
 

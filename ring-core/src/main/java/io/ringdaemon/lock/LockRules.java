@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Applies commands to sessions and keys, with the rules of Consul (docs/reference/locks.md). Pure:
- * it takes a table and the time, and returns a new table.
+ * Applies commands to sessions and keys, with the rules of Consul (docs/dev/reference/locks.md).
+ * Pure: it takes a table and the time, and returns a new table.
  *
  * <ul>
  *   <li>A key is held by at most one session. Locks are advisory: anyone can write a held key.

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Converts sessions and keys to protobuf and back (docs/formats.md, "Locks"). */
+/** Converts sessions and keys to protobuf and back (docs/dev/formats.md, "Locks"). */
 public final class LockTableCodec implements Codec<LockTable> {
   public static final LockTableCodec INSTANCE = new LockTableCodec();
 

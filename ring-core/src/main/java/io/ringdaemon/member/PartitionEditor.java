@@ -193,7 +193,7 @@ final class PartitionEditor
     return ring.without(owner.id());
   }
 
-  /** Other programs register as owners only when they start (docs/reference/rings.md). */
+  /** Other programs register as owners only when they start (docs/dev/reference/rings.md). */
   private void checkIsGone(Instance instance, int partition) {
     boolean returns = instance.desc().ofRingDaemon();
     if (runs(instance)) {

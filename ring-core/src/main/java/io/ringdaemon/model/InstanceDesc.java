@@ -15,7 +15,7 @@ import java.util.Objects;
 
 /**
  * An instance's entry in a ring. Only the instance itself writes it, and whoever removes it. The
- * fields are described in docs/formats.md.
+ * fields are described in docs/dev/formats.md.
  *
  * <p>What each heartbeat changes ({@link #timestamp} and {@link #sequence}) is kept apart from the
  * rest ({@link EntryBody}), which all entries of an unchanged instance share.
@@ -79,8 +79,8 @@ public final class InstanceDesc implements EntryMap.Entry<InstanceDesc> {
    * idempotent, commutative and associative.
    *
    * <p><b>Differs</b> from dskit, which keeps its own entry if timestamps are equal, and removes
-   * tokens claimed twice while it merges (docs/reference/rings.md, "Merging"). Here entries keep
-   * the tokens they claim.
+   * tokens claimed twice while it merges (docs/dev/reference/rings.md, "Merging"). Here entries
+   * keep the tokens they claim.
    */
   private static final Comparator<InstanceDesc> MERGE_ORDER =
       Comparator.comparingLong(InstanceDesc::timestamp)
@@ -268,7 +268,7 @@ public final class InstanceDesc implements EntryMap.Entry<InstanceDesc> {
     return body.hash() ^ Hashes.mixed(timestamp ^ Hashes.mixed(sequence));
   }
 
-  /** FNV-1a 64 over the canonical bytes without timestamp and sequence (docs/formats.md). */
+  /** FNV-1a 64 over the canonical bytes without timestamp and sequence (docs/dev/formats.md). */
   @Override
   public long hashButForHeartbeat() {
     return body.hash();

@@ -27,7 +27,7 @@ import java.util.function.Predicate;
 
 /**
  * A partition ring at one moment: its partitions, their owners, and which partition a key belongs
- * to. Lookups give the same answers as dskit's (docs/reference/partition-rings.md).
+ * to. Lookups give the same answers as dskit's (docs/dev/reference/partition-rings.md).
  *
  * <p>Lookups use {@link Ring}: in it, an instance stands for each partition, with the partition's
  * number as its id and address.

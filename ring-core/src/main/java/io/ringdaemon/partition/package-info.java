@@ -1,6 +1,6 @@
 /**
  * Partition rings: which partitions of a log exist, their state, and which instances own them.
- * Facts: docs/reference/partition-rings.md.
+ * Facts: docs/dev/reference/partition-rings.md.
  */
 @NullMarked
 package io.ringdaemon.partition;

@@ -5,7 +5,7 @@ import java.util.Arrays;
 
 /**
  * Learns how often an instance of another program sends heartbeats, from those that arrive, because
- * its entry doesn't say so (docs/reference/rings.md, "Heartbeats").
+ * its entry doesn't say so (docs/dev/reference/rings.md, "Heartbeats").
  *
  * <p><b>Threading:</b> confined to the loop. <b>Bounds:</b> {@value #GAPS} gaps.
  */

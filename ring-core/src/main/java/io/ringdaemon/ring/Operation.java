@@ -16,8 +16,8 @@ import java.util.Set;
 
 /**
  * What a lookup is for. It decides which instances can serve, and which add another instance to the
- * replication set because they can't (docs/reference/rings.md, "Who owns a key"). Applications can
- * define their own.
+ * replication set because they can't (docs/dev/reference/rings.md, "Who owns a key"). Applications
+ * can define their own.
  *
  * <p>{@link #LIVE} is for routing and sharding. The others are dskit's, for replicated data, and
  * need a quorum. <b>Differs</b> from dskit: an instance in an unknown state serves nothing, not

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * A ring at one moment, as one node sees it: its instances, their health, and who owns which keys.
  *
  * <p>A key's owner is the instance with the first token strictly greater than the key. Lookups give
- * the same answers as dskit's (docs/reference/rings.md). {@link #ownersPacked} is the fastest: it
- * reads the answer from a table, and reports if the table doesn't cover the case.
+ * the same answers as dskit's (docs/dev/reference/rings.md). {@link #ownersPacked} is the fastest:
+ * it reads the answer from a table, and reports if the table doesn't cover the case.
  *
  * <p><b>Threading:</b> immutable; any thread. <b>Bounds:</b> 16 bytes per token in addition to the
  * tokens. Views with the same tokens share them; each such view needs less than 1 KB.

@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
  * Returns the same numbers as Go's {@code math/rand} for the same seed, so that shards are the same
  * as in programs written in Go.
  *
- * <p>The generator adds two of its 607 words for each draw (docs/reference/rings.md, "Go's random
- * numbers"). Computing all words takes microseconds. But each of the first 273 draws, {@code j},
- * needs only the words {@code 333 - j} and {@code 606 - j} as they were seeded, and a seeded word
- * follows directly from the seed. So these draws compute only the two words they need.
+ * <p>The generator adds two of its 607 words for each draw (docs/dev/reference/rings.md, "Go's
+ * random numbers"). Computing all words takes microseconds. But each of the first 273 draws, {@code
+ * j}, needs only the words {@code 333 - j} and {@code 606 - j} as they were seeded, and a seeded
+ * word follows directly from the seed. So these draws compute only the two words they need.
  *
  * <p>Each word is combined with a constant. The 607 constants are in a resource file that {@code
  * GoRandomConstants}, among the tests, writes; a test derives them again and compares.

@@ -9,7 +9,7 @@ import java.util.Optional;
 
 /**
  * Selects the instances of a ring that serve one tenant. The selection is the same on every node,
- * and the same as in programs that use dskit (docs/reference/rings.md, "Shuffle sharding").
+ * and the same as in programs that use dskit (docs/dev/reference/rings.md, "Shuffle sharding").
  *
  * <p>A random generator seeded with the tenant's identifier, and the zone, draws points on the
  * circle. From each point the search goes clockwise to the first instance that isn't in the shard

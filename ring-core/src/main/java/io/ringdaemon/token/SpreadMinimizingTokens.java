@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 
 /**
  * Tokens that give all instances of a zone nearly the same share, however many there are. They
- * equal dskit's (docs/reference/rings.md, "Spread-minimizing tokens") and depend only on the
+ * equal dskit's (docs/dev/reference/rings.md, "Spread-minimizing tokens") and depend only on the
  * instance's ordinal and its zone: each new instance splits the largest ranges of the earlier ones.
  * Zone {@code z} of the sorted zones has the tokens of the first zone plus {@code z}.
  *

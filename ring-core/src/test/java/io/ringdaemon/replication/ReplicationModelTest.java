@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Compares quorum calls and batches with a slow model, for random sets, answers and hedging. After
  * each answer the model computes the result from the whole history, by the rules in
- * docs/reference/rings.md, "Quorum calls".
+ * docs/dev/reference/rings.md, "Quorum calls".
  */
 class ReplicationModelTest {
   private static final Duration TICK = Duration.ofMillis(10);

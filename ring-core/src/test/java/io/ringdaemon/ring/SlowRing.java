@@ -8,8 +8,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The lookup rules of docs/reference/rings.md in their simplest form: a TreeMap of tokens and one
- * turn around it. The fast lookup is compared with it.
+ * The lookup rules of docs/dev/reference/rings.md in their simplest form: a TreeMap of tokens and
+ * one turn around it. The fast lookup is compared with it.
  */
 final class SlowRing {
   private final RingOptions options;

@@ -45,7 +45,7 @@ class CitedFilesTest {
               + "((\\.\\./)*([\\w.-]+/)*[\\w.-]+\\.md\\b"
               + "|(docs|scripts|\\.ci|(proto|ring-\\w+)/src)/[\\w./-]*\\w)");
 
-  /** For example: docs/formats.md, "Anti-entropy", "Beacons". */
+  /** For example: docs/dev/formats.md, "Anti-entropy", "Beacons". */
   private static final Pattern CITED_SECTIONS =
       Pattern.compile("(?<![\\w./-])([\\w./-]+\\.md)((, \"[^\"]+\")+)");
 

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A capability that lives in a folder of its own (docs/contributing.md, "Add a feature"). The rest
- * of the daemon knows it only by this interface.
+ * A capability that lives in a folder of its own (docs/dev/contributing.md, "Add a feature"). The
+ * rest of the daemon knows it only by this interface.
  *
  * <p><b>Threading:</b> any thread; nothing blocks.
  */

@@ -27,8 +27,8 @@ import java.util.function.Function;
 
 /**
  * Asks the other nodes over the mesh whether they still show instances that were forgotten, and
- * answers when they ask (docs/formats.md). A question is repeated until all say that none is left,
- * for at most {@link #LIMIT}; loss costs a repetition. Nothing is changed by it.
+ * answers when they ask (docs/dev/formats.md). A question is repeated until all say that none is
+ * left, for at most {@link #LIMIT}; loss costs a repetition. Nothing is changed by it.
  *
  * <p><b>Threading:</b> confined to the loop. <b>Bounds:</b> a question names as many instances as a
  * change may, and is dropped after {@link #LIMIT}.

@@ -19,8 +19,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * An instance's tokens and read-only flag in a file: dskit's form {@code {"tokens":[1,2,3]}}, with
- * fields that dskit ignores once the flag was ever set (docs/formats.md). A file that is something
- * else is put aside as {@code .corrupt}, never overwritten.
+ * fields that dskit ignores once the flag was ever set (docs/dev/formats.md). A file that is
+ * something else is put aside as {@code .corrupt}, never overwritten.
  */
 public final class TokensFile implements TokenStore {
   private static final JsonMapper JSON = JsonMapper.builder().build();

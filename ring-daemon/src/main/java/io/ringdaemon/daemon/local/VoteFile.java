@@ -11,7 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A voter's last grant, as one line of words (docs/formats.md, "Votes"). */
+/** A voter's last grant, as one line of words (docs/dev/formats.md, "Votes"). */
 public record VoteFile(DataDir dir, String name) implements VoteStore {
   private static final Pattern LINE =
       Pattern.compile("epoch=(\\d{1,18}) holder=(\\S*)@(\\d{1,18}) voters=(\\S+).*");

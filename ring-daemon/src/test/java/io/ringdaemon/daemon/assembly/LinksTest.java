@@ -44,7 +44,7 @@ final class LinksTest {
           "/config",
           "/api",
           "/README.md",
-          "/docs/reference/rings.md",
+          "/docs/dev/reference/rings.md",
           "/nope/ring",
           "/no/such/page");
 
@@ -86,5 +86,13 @@ final class LinksTest {
     String query = target.getRawQuery() == null ? "" : "?" + target.getRawQuery();
     return target.getRawPath().startsWith(PREFIX + "/")
         && site.page(target.getRawPath().substring(PREFIX.length()) + query).status() == 200;
+  }
+
+  @Test
+  void oldAddressesOfPagesForDevelopersLeadToTheNewOnes() {
+    String old = "/docs/reference/rings.md";
+    String location = new Site(new FakeService()).page(old).headers().get("Location");
+    assertThat(URI.create(SITE + PREFIX + old).resolve(location))
+        .hasPath(PREFIX + "/docs/dev/reference/rings.md");
   }
 }

@@ -5,24 +5,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /** Examples of the documents, so that they stay true. */
 final class Docs {
   private static final Path ROOT = Path.of(System.getProperty("project.root"));
-
-  /** Pages and folders for developers of ring-daemon, whose commands are for a checkout. */
-  private static final Set<String> FOR_DEVELOPERS =
-      Set.of(
-          "architecture.md",
-          "benchmarks.md",
-          "contributing.md",
-          "decisions",
-          "formats.md",
-          "interop.md",
-          "reference",
-          "simulation.md");
 
   /**
    * A command in a page.
@@ -38,7 +25,8 @@ final class Docs {
     List<Command> found = new ArrayList<>(commands(ROOT.resolve("README.md")));
     try (Stream<Path> files = Files.walk(ROOT.resolve("docs"))) {
       for (Path file : files.filter(it -> it.toString().endsWith(".md")).sorted().toList()) {
-        if (!FOR_DEVELOPERS.contains(ROOT.resolve("docs").relativize(file).getName(0).toString())) {
+        if (!file.startsWith(ROOT.resolve("docs/dev"))) { // their commands are for a checkout
+
           found.addAll(commands(file));
         }
       }

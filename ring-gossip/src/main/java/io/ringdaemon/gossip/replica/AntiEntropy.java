@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
 
 /**
  * Compares the digests of two replicas and transfers only the entries that differ
- * (docs/formats.md):
+ * (docs/dev/formats.md):
  *
  * <pre>
  *   Root ──differs──▶ Summary (asking) ──▶ Summary (the keys that differ), and for each key

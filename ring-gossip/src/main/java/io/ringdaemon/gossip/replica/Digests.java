@@ -5,8 +5,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * Digests that replicas compare (docs/formats.md). They are sums, so the order doesn't matter; each
- * term is mixed, so that similar differences don't cancel out.
+ * Digests that replicas compare (docs/dev/formats.md). They are sums, so the order doesn't matter;
+ * each term is mixed, so that similar differences don't cancel out.
  */
 final class Digests {
   private static final int ENTRIES_PER_BUCKET = 8;

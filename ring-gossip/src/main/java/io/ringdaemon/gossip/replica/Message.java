@@ -2,7 +2,7 @@ package io.ringdaemon.gossip.replica;
 
 import java.util.List;
 
-/** Gossip messages (docs/formats.md). Arrays in messages are never modified. */
+/** Gossip messages (docs/dev/formats.md). Arrays in messages are never modified. */
 public sealed interface Message {
   /** The value of the metric label {@code kind}. */
   String kind();

@@ -278,7 +278,7 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
 
   /**
    * Makes other programs drop removed entries with impossible timestamps, which would win over a
-   * usual tombstone (docs/reference/memberlist.md, "Rings").
+   * usual tombstone (docs/dev/reference/memberlist.md, "Rings").
    */
   private <V extends Mergeable<V>> void removeImpossible(Key<V> key, V before, List<String> ids) {
     List<String> impossible = RepeatedRemovals.impossible(before, ids, clocks.instant());

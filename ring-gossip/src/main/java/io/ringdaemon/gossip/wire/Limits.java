@@ -4,7 +4,7 @@ import io.ringdaemon.kv.DateLimit;
 import io.ringdaemon.kv.MalformedValueException;
 import java.util.List;
 
-/** What a message may hold at most (docs/formats.md). */
+/** What a message may hold at most (docs/dev/formats.md). */
 final class Limits {
   private static final int MAX = 10_000;
   private static final int MAX_NAME = 1_024;

@@ -36,8 +36,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Messages to bytes and back (docs/formats.md). Values are Snappy blocks, each decoded by the codec
- * its id names; a value of an unknown codec is left out, so that a newer peer may gossip more
+ * Messages to bytes and back (docs/dev/formats.md). Values are Snappy blocks, each decoded by the
+ * codec its id names; a value of an unknown codec is left out, so that a newer peer may gossip more
  * kinds. Stateless; any thread.
  */
 public final class MessageCodec {

@@ -16,9 +16,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Plays the transcripts in docs/transcripts on a simulated cluster. A line that begins with ">" is
- * a command, and the indented lines below it are what must happen. After a change of behavior, copy
- * the new transcript from this module's folder {@code target}.
+ * Plays the transcripts in docs/dev/transcripts on a simulated cluster. A line that begins with ">"
+ * is a command, and the indented lines below it are what must happen. After a change of behavior,
+ * copy the new transcript from this module's folder {@code target}.
  */
 class TranscriptTest {
   private static final Path ROOT = Path.of(System.getProperty("project.root"));
@@ -29,7 +29,7 @@ class TranscriptTest {
   @ParameterizedTest
   @ValueSource(strings = {"frozen-leader.txt", "lost-update.txt", "token-claimed-twice.txt"})
   void happensAsWritten(String name) throws IOException {
-    List<String> written = Files.readAllLines(ROOT.resolve("docs/transcripts").resolve(name));
+    List<String> written = Files.readAllLines(ROOT.resolve("docs/dev/transcripts").resolve(name));
     for (String line : written) {
       if (!line.startsWith(" ")) {
         played.add(line);

@@ -25,6 +25,11 @@ public record DocsPage(Frame frame, String html) {
 
   /** A page or another file of the documentation, such as an example. */
   static Response of(PageData data, String path) {
+    String moved = path.replaceFirst("^/docs/", "/docs/dev/"); // version 1 had no such folder
+    if (!exists(path) && exists(moved)) {
+      return Response.empty(301)
+          .with("Location", "../".repeat(path.split("/", -1).length - 2) + moved.substring(1));
+    }
     byte[] file = read(path);
     if (!path.endsWith(".md")) {
       return Response.of(200, type(path), new Body.Bytes(file));
@@ -38,6 +43,10 @@ public record DocsPage(Frame frame, String html) {
     String title = markdown.lines().findFirst().orElse(path).replace("# ", "");
     Frame frame = Frame.of(data, path, title, "").still();
     return Response.html(200, Templates.render(data, "docs", new DocsPage(frame, html)));
+  }
+
+  private static boolean exists(String path) {
+    return path.matches(FILE) && DocsPage.class.getResource("docs" + path) != null;
   }
 
   private static byte[] read(String path) {

@@ -19,7 +19,7 @@ import java.util.random.RandomGenerator;
 /**
  * One node's part in SWIM as hashicorp/memberlist does it: {@link Members} has the rules for news
  * about nodes, {@link FailureDetector} finds out who doesn't answer, and this class spreads the
- * news and compares all nodes with those of others (docs/reference/memberlist.md).
+ * news and compares all nodes with those of others (docs/dev/reference/memberlist.md).
  *
  * <p>Pure: each method takes an event and the time, and returns what the shell must do. Times are
  * in nanoseconds, as far as possible from the same origin on all nodes ({@link ProbeTurns}). Not

@@ -30,7 +30,7 @@ import reactor.core.scheduler.Schedulers;
 
 /**
  * Creates, starts and stops scalecube, and catches all its exceptions. Its own leave and gossip of
- * messages aren't used (docs/reference/gossip.md, "Leaving", "Cost of membership gossip").
+ * messages aren't used (docs/dev/reference/gossip.md, "Leaving", "Cost of membership gossip").
  *
  * <p><b>Threading:</b> {@link #start} loads hundreds of classes, so call it off the loop; events
  * arrive on scalecube's thread.

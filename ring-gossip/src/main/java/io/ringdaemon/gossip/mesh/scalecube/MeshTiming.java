@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * Timeouts that follow from how often a node pings. With the default of 500 ms, a crash is detected
  * within 4 s among 3 nodes and within 14 s among 200, but hosts must never pause for 250 ms
- * (docs/reference/gossip.md, "Pings and suspicion").
+ * (docs/dev/reference/gossip.md, "Pings and suspicion").
  */
 record MeshTiming(Duration pingInterval) {
   static final int SUSPICION_MULT = 3;

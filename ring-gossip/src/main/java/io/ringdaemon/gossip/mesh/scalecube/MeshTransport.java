@@ -40,7 +40,7 @@ import reactor.core.publisher.Sinks;
  * The network as scalecube sees it. Carries its five kinds of messages over {@link Links} and shows
  * each membership record to a watcher. LEAVING and DEAD records are never sent or accepted: a
  * LEAVING record can spread for ever, and each node decides alone who is dead
- * (docs/reference/gossip.md, "Leaving").
+ * (docs/dev/reference/gossip.md, "Leaving").
  *
  * <p><b>Threading:</b> methods of {@link Transport} may be called on any thread and hand over to
  * the loop; the others are confined to the loop. <b>Bounds:</b> 10,000 sends that wait for the

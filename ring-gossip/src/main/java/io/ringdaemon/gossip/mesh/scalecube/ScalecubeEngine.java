@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The engine based on scalecube-cluster, which decides who is a member and who has failed. It uses
  * our connections and codec. Updates bypass it and are sent directly to each peer.
- * docs/reference/gossip.md describes how scalecube behaves.
+ * docs/dev/reference/gossip.md describes how scalecube behaves.
  *
  * <pre>
  *   scalecube ◀──▶ MeshTransport ──┐                     ┌── NettyWire (TCP)

@@ -201,7 +201,9 @@ class SealedSessionTest {
         .isEqualTo("3cb25f25faacd57a90434f64d0362f2a2d2d0a90cf1a5a4c5db02d56ecc4c5bf");
   }
 
-  /** Computed by another implementation (Python's cryptography); the example of docs/formats.md. */
+  /**
+   * Computed by another implementation (Python's cryptography); the example of docs/dev/formats.md.
+   */
   @Test
   void theBytesAreThoseOfTheFormat() {
     KeyRing key = ring(java.util.Base64.getEncoder().encodeToString(repeated(0x11, 16)));
