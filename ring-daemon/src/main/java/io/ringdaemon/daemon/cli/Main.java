@@ -25,7 +25,11 @@ import picocli.CommandLine.ParameterException;
     description =
         "Shares keys among your hosts with a hash ring, and elects a leader. No quorum needed to"
             + " lead.",
-    footer = {"", "Run \"ring-daemon COMMAND --help\" for options and examples."})
+    footer = {
+      "",
+      "Run \"ring-daemon COMMAND --help\" for options and examples.",
+      "A running daemon serves the manual: http://127.0.0.1:7980/README.md"
+    })
 public final class Main extends CliCommand {
   /** All commands, in the order of the help. */
   private static final List<Class<? extends CliCommand>> COMMANDS =

@@ -3,6 +3,7 @@ package io.ringdaemon.daemon.assembly;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.FreePorts;
+import io.ringdaemon.Generated;
 import io.ringdaemon.Released;
 import io.ringdaemon.daemon.config.ConfigSources;
 import io.ringdaemon.daemon.config.ShorthandFlags;
@@ -13,7 +14,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
-import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,9 +25,11 @@ import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -136,20 +138,52 @@ final class ReleasedDaemonTest {
   /** The type of each, and its labels. */
   private static SortedSet<String> metrics() throws IOException {
     SortedSet<String> metrics = new TreeSet<>();
-    URL page = URI.create("http://" + upgraded.httpAddress() + "/metrics").toURL();
-    try (InputStream answer = page.openStream()) {
-      String text = new String(answer.readAllBytes(), StandardCharsets.UTF_8);
-      for (String line : text.lines().toList()) {
-        Matcher type = TYPE.matcher(line);
-        if (type.matches()) {
-          metrics.add(type.group(1) + ": " + type.group(2));
-        }
-        Matcher label = LABEL.matcher(line);
-        while (label.find()) {
-          metrics.add(line.substring(0, line.indexOf('{')) + " " + label.group(1));
-        }
+    for (String line : scrape().lines().toList()) {
+      Matcher type = TYPE.matcher(line);
+      if (type.matches()) {
+        metrics.add(type.group(1) + ": " + type.group(2));
+      }
+      Matcher label = LABEL.matcher(line);
+      while (label.find()) {
+        metrics.add(line.substring(0, line.indexOf('{')) + " " + label.group(1));
       }
     }
     return metrics;
+  }
+
+  private static String scrape() throws IOException {
+    try (InputStream answer =
+        URI.create("http://" + upgraded.httpAddress() + "/metrics").toURL().openStream()) {
+      return new String(answer.readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+
+  /** Some metrics appear only after an event, so the sources are read, too. */
+  @Test
+  void theManualListsTheMetrics() throws IOException {
+    everyReleasedMetricIsStillThere();
+    Map<String, String> help = new TreeMap<>();
+    Pattern registered =
+        Pattern.compile("\"(ring_daemon_\\w+)\"(?:,|\\)\\s*\\.help\\()\\s*\"([^\"]* [^\"]*)\"[,)]");
+    for (String module : List.of("core", "gossip", "web", "daemon")) {
+      try (Stream<Path> files = Files.walk(Path.of("../ring-" + module, "src/main/java"))) {
+        for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
+          registered
+              .matcher(Files.readString(file).replaceAll("\"\\s*\\+ \"", ""))
+              .results()
+              .forEach(found -> help.put(found.group(1), found.group(2)));
+        }
+      }
+    }
+    String released = Files.readString(Path.of("src/test/resources/released/metrics.txt"));
+    Pattern.compile("# HELP (ring_daemon_\\w+) (.*)")
+        .matcher(scrape())
+        .results()
+        .filter(found -> released.contains(found.group(1) + ":"))
+        .forEach(found -> help.putIfAbsent(found.group(1), found.group(2)));
+    Generated.assertTable(
+        "docs/monitoring/metrics.md",
+        help.entrySet().stream()
+            .map(it -> "`" + it.getKey() + "` | " + it.getValue().replaceFirst("\\.$", "")));
   }
 }

@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.Generated;
 import io.ringdaemon.daemon.config.ConfigException;
 import io.ringdaemon.daemon.config.ConfigSources;
 import io.ringdaemon.daemon.config.ShorthandFlags;
@@ -88,5 +89,16 @@ final class DocumentedCommandsTest {
     }
     assertThat(wrong).isEmpty();
     assertThat(count).isGreaterThan(10);
+  }
+
+  @Test
+  void theOverviewHasEveryCommand() throws IOException {
+    Generated.assertTable(
+        "docs/commands.md",
+        Main.newCommandLine().getSubcommands().values().stream()
+            .map(line -> line.getCommandSpec())
+            .map(
+                command ->
+                    "`" + command.name() + "` | " + command.usageMessage().description()[0]));
   }
 }
