@@ -37,6 +37,7 @@ class HooksTest {
   private final KvStore store = new InMemoryKvStore(loop.world());
   private RingMember member;
   private Hooks hooks;
+  private boolean mayStart = true;
 
   private HookConfig hook(String script) {
     return new HookConfig("", List.of("sh", "-c", script), "", LONG, 0);
@@ -69,7 +70,7 @@ class HooksTest {
     loop.execute(
         () -> {
           member = LoneMember.start(loop.world(), store);
-          hooks = new Hooks(loop.world(), config, member, epoch -> true, Metrics.noop());
+          hooks = new Hooks(loop.world(), config, member, epoch -> mayStart, Metrics.noop());
         });
     loop.until("it leads", () -> member != null && member.election().orElseThrow().leads());
   }
@@ -142,5 +143,16 @@ class HooksTest {
 
     loop.until("it is noticed and over", () -> notes().size() >= 3);
     assertThat(notes().get(2)).startsWith("start ");
+  }
+
+  @Test
+  void startHooksWaitUntilEarlierWorkHasEnded() {
+    mayStart = false;
+    start(note());
+    loop.runFor(Duration.ofSeconds(3));
+    assertThat(hooks.busy()).isFalse();
+    assertThat(notes()).isEmpty();
+    mayStart = true;
+    loop.until("the start hook has run", () -> notes().size() == 1);
   }
 }

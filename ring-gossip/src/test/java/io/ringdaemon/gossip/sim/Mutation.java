@@ -100,6 +100,12 @@ record Mutation(String name, String source, String text, String replacement, Str
               "released |= candidate.equals(state.holder());",
               "votes-alone"),
           new Mutation(
+              "4: a voter takes a clone for the holder",
+              CORE + "vote/Voter.java",
+              "candidate.equals(state.holder())",
+              "candidate.name().equals(state.holder().name())",
+              "votes-alone"),
+          new Mutation(
               "4: a voter that restarts forgets its grant",
               CORE + "vote/Voter.java",
               "this.renewed = now;",

@@ -8,21 +8,27 @@ import io.ringdaemon.time.VirtualTime;
 import io.ringdaemon.vote.Vote;
 import io.ringdaemon.vote.VoterList;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * The vote without an election, which would mostly let one node ask. Here all ask all the time, for
- * five minutes, and restart at random. Of ten messages one is lost and one is up to 6 s late; some
- * arrive twice.
+ * five minutes, and restart at random. One is a clone of a voter, with its name and disk but
+ * another address. Of ten messages one is lost and one is up to 6 s late; some arrive twice.
  */
 final class VotesAlone {
+  private static final String CLONE = "clone";
+
   private final Simulation sim;
   private final RandomGenerator chance;
   private final VoterList list;
   private final Map<String, Node> nodes = new TreeMap<>();
+  private final Map<NodeLife, String> addresses = new HashMap<>();
   private int wins;
 
   private VotesAlone(Simulation sim, int count) {
@@ -36,10 +42,11 @@ final class VotesAlone {
   }
 
   private void play() {
-    list.addresses().forEach(name -> nodes.put(name, new Node(name)));
+    Stream.concat(list.addresses().stream(), Stream.of(CLONE))
+        .forEach(name -> nodes.put(name, new Node(name)));
     for (int step = 0; step < 3_000; step++) {
       sim.runFor(Duration.ofMillis(100));
-      for (String name : list.addresses()) {
+      for (String name : List.copyOf(nodes.keySet())) {
         Node node = nodes.get(name);
         if (chance.nextInt(500) == 0) {
           node.loop.kill();
@@ -63,7 +70,10 @@ final class VotesAlone {
     private boolean asks;
 
     private Node(String name) {
-      id = new NodeLife(name, sim.time().now().toEpochMilli());
+      String original = name.equals(CLONE) ? list.addresses().get(0) : name;
+      sim.disk(original).copyTo(sim.disk(name));
+      id = new NodeLife(original, addresses.size() + 1);
+      addresses.put(id, name);
       vote =
           new Vote(
               loop.world(),
@@ -96,7 +106,7 @@ final class VotesAlone {
       sim.at(
           Duration.ofMillis(chance.nextInt(maxMillis)),
           () -> {
-            Node target = nodes.get(to.name());
+            Node target = nodes.get(addresses.get(to));
             target.loop.enter(() -> target.receiver.received(id, message));
             if (nodes.values().stream()
                     .filter(node -> node.vote.heldUntil() > node.loop.nanoTime())
