@@ -405,12 +405,7 @@ public final class RingMember {
   private void publishHealth() {
     if (lifecycler != null) {
       lifecycler.failingCheck(
-          liveness
-              .unreachable()
-              .orElse(
-                  drained
-                      ? "drained for maintenance, until \"ring-daemon drain --undo\""
-                      : failingCheck));
+          liveness.unreachable().orElse(drained ? InstanceDesc.Origin.DRAINED : failingCheck));
     }
   }
 

@@ -47,6 +47,9 @@ public final class InstanceDesc implements EntryMap.Entry<InstanceDesc> {
   public record Origin(NodeLife node, String failingCheck) {
     public static final Origin UNKNOWN = new Origin(NodeLife.UNKNOWN, "");
 
+    /** The failing check of a host that is drained. */
+    public static final String DRAINED = "drained for maintenance";
+
     public boolean known() {
       return node.known();
     }

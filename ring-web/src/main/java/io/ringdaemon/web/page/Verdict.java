@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
 
 import io.ringdaemon.election.Leadership;
+import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.ring.Health;
 import io.ringdaemon.ring.Instance;
@@ -402,7 +403,19 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
     }
 
     private void failing() {
-      List<Instance> failing = with(Status.FAILING);
+      List<Instance> failing = new ArrayList<>(with(Status.FAILING));
+      List<Instance> drained =
+          failing.stream()
+              .filter(one -> one.desc().origin().failingCheck().equals(InstanceDesc.Origin.DRAINED))
+              .toList();
+      if (failing.removeAll(drained)) {
+        add(
+            Level.WARNING,
+            drained.size() + " drained",
+            "Drained for maintenance: " + names(drained) + ".",
+            "Other instances do the work.",
+            "Afterwards, run \"ring-daemon drain --undo\" there.");
+      }
       if (!failing.isEmpty()) {
         boolean single = failing.size() == 1;
         add(
