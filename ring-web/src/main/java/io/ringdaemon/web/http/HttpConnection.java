@@ -63,6 +63,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
   private @Nullable ScheduledFuture<?> timer;
   private @Nullable ScheduledFuture<?> draining;
   private long deadline;
+  private long checkedAt; // when the timer runs
   private boolean waitingForClient;
   private boolean answered; // an earlier request
   private @Nullable EventConnection eventConnection;
@@ -515,7 +516,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     waitingForClient = true;
     boolean idle = answered && currentRequest == null;
     deadline = now(ctx) + (idle ? IDLE_TIMEOUT : shared.limits.requestTimeout()).toNanos();
-    if (timer == null) {
+    if (timer == null || deadline - checkedAt < 0) {
+      cancel(timer);
       scheduleCheck(ctx);
     }
   }
@@ -524,6 +526,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
    * Uses one timer for all requests of a connection, because most arrive long before the deadline.
    */
   private void scheduleCheck(ChannelHandlerContext ctx) {
+    checkedAt = deadline;
     timer =
         ctx.executor()
             .schedule(() -> checkDeadline(ctx), deadline - now(ctx), TimeUnit.NANOSECONDS);

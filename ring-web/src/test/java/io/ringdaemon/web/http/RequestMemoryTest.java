@@ -268,6 +268,21 @@ final class RequestMemoryTest {
   }
 
   @Test
+  void slowBodyIsAnsweredInTimeOnAConnectionThatWasIdle() {
+    EmbeddedChannel client = server.connect();
+    send(client, HEAD + "\r\n");
+    assertThat(received(client)).startsWith("HTTP/1.1 200 ");
+    client.advanceTimeBy(60, TimeUnit.SECONDS);
+    client.runScheduledPendingTasks();
+
+    send(client, POST + "5\r\n\r\nhell");
+    client.advanceTimeBy(31, TimeUnit.SECONDS);
+    client.runScheduledPendingTasks();
+
+    assertThat(received(client)).startsWith("HTTP/1.1 408 ");
+  }
+
+  @Test
   void slowBodyIsAnsweredInTime() {
     EmbeddedChannel client = server.connect();
     send(client, POST + "5\r\n\r\nhell");
