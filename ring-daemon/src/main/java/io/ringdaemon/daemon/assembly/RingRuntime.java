@@ -56,7 +56,7 @@ public final class RingRuntime {
   private final RingMember member;
   private final Optional<LeaseService> leases;
   private final Optional<Hooks> hooks;
-  private final LongPolls<RingStatus> polls;
+  private final LongPolls<String, RingStatus> polls;
 
   /**
    * {@code found}: the ring was found in gossip, so nobody has configured how often its instances
@@ -86,8 +86,8 @@ public final class RingRuntime {
     if (!options.checks().isEmpty() && options.register()) {
       new Checks(node.world(), options.checks(), member, node.metrics()).start();
     }
-    this.polls = new LongPolls<>(node.world().loop(), node.answers(), member::index, this::status);
-    member.listen(polls::wake);
+    this.polls = new LongPolls<>(node.world().loop(), node.answers(), this::status);
+    member.listen(() -> polls.wake(List.of(store.ring())));
   }
 
   /** Mimir, Loki and Tempo judge instances by their heartbeats, also in gossip. */
@@ -251,7 +251,7 @@ public final class RingRuntime {
    * Completes with the status once the index is not {@code index}, or after a while. Any thread.
    */
   CompletionStage<RingStatus> changed(long index, Duration wait) {
-    return polls.ask(index, wait);
+    return polls.ask(store.ring(), () -> member.index() != index, wait);
   }
 
   /** Any thread. */

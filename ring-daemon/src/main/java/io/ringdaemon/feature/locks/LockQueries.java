@@ -14,6 +14,7 @@ import io.ringdaemon.web.http.HttpProblem;
 import io.ringdaemon.web.http.Params;
 import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Response;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -41,6 +42,9 @@ final class LockQueries {
 
   private final DaemonState service;
   private final LockService locks;
+  private volatile WeakReference<@Nullable Rendered> last = new WeakReference<>(null);
+
+  private record Rendered(LockView view, String path, Params query, Response response) {}
 
   LockQueries(DaemonState service, LockService locks) {
     this.service = service;
@@ -81,7 +85,7 @@ final class LockQueries {
                     index == 0
                         ? CompletableFuture.completedFuture(locks.view())
                         : locks.changed(scope, index, wait)))
-        .thenApply(view -> answer(view, scope, answer))
+        .thenApply(view -> answer(view, scope, shared(request, answer)))
         .whenComplete(
             (done, failure) -> {
               if (failure == null) {
@@ -175,6 +179,22 @@ final class LockQueries {
       Optional.ofNullable(awaited).ifPresent(work -> work.cancel(false));
       return cancelled;
     }
+  }
+
+  /** Clients that wait for the same change get the same body, which is made and kept only once. */
+  private Function<LockView, Response> shared(
+      Request request, Function<LockView, Response> answer) {
+    return view -> {
+      Rendered known = last.get();
+      if (known == null
+          || !known.view.equals(view)
+          || !known.path.equals(request.path())
+          || !known.query.equals(request.query())) {
+        known = new Rendered(view, request.path(), request.query(), answer.apply(view));
+        last = new WeakReference<>(known);
+      }
+      return known.response;
+    };
   }
 
   private Response answer(

@@ -66,7 +66,8 @@ final class LockRuntime implements LockService {
     // Elsewhere the store itself puts changes in a row.
     @Nullable Courier courier =
         gossips(store) ? node.gossip().map(it -> it.store().courier()).orElse(null) : null;
-    this.polls = new LockPolls(node.answers(), node.world().chance().nextLong());
+    this.polls =
+        new LockPolls(node.world().loop(), node.answers(), node.world().chance().nextLong());
     this.member =
         new LockMember(
             store.world(),

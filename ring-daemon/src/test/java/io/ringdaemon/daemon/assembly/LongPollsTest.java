@@ -24,14 +24,18 @@ final class LongPollsTest {
       new ScheduledThreadPoolExecutor(1, task -> new Thread(task, "answers"));
   private final AtomicInteger index = new AtomicInteger(1);
   private final Set<String> threads = ConcurrentHashMap.newKeySet();
-  private final LongPolls<Status> polls =
-      new LongPolls<>(loop, answers, index::get, () -> status(index.get()));
+  private final LongPolls<String, Status> polls =
+      new LongPolls<>(loop, answers, () -> status(index.get()));
 
   private record Status(long index) {}
 
   private Status status(long at) {
     threads.add(Thread.currentThread().getName());
     return new Status(at);
+  }
+
+  private CompletableFuture<Status> ask(long known, Duration wait) {
+    return polls.ask("ring", () -> index.get() != known, wait);
   }
 
   @AfterEach
@@ -44,7 +48,7 @@ final class LongPollsTest {
   void thousandsWhoWaitAreAnsweredOffTheLoopWithOneStatus() throws Exception {
     List<CompletableFuture<Status>> waiting = new ArrayList<>();
     for (int i = 0; i < 4000; i++) {
-      CompletableFuture<Status> answer = polls.ask(1, Duration.ofMinutes(5));
+      CompletableFuture<Status> answer = ask(1, Duration.ofMinutes(5));
       waiting.add(
           answer.thenApply(
               status -> {
@@ -56,7 +60,7 @@ final class LongPollsTest {
     loop.execute(
         () -> {
           index.incrementAndGet();
-          polls.wake();
+          polls.wake(List.of("ring"));
         });
 
     Status first = waiting.get(0).get(20, TimeUnit.SECONDS);
@@ -69,7 +73,7 @@ final class LongPollsTest {
 
   @Test
   void whoWaitedLongEnoughIsAnsweredOffTheLoopToo() throws Exception {
-    CompletableFuture<Status> answer = polls.ask(1, Duration.ofMillis(10));
+    CompletableFuture<Status> answer = ask(1, Duration.ofMillis(10));
 
     assertThat(answer.get(20, TimeUnit.SECONDS).index()).isEqualTo(1);
     assertThat(threads).containsExactly("answers");
@@ -78,13 +82,13 @@ final class LongPollsTest {
   @Test
   void whoIsAnsweredOrGoesLeavesNoTimer() throws Exception {
     answers.setRemoveOnCancelPolicy(true);
-    CompletableFuture<Status> answered = polls.ask(1, Duration.ofMinutes(5));
-    CompletableFuture<Status> gone = polls.ask(1, Duration.ofMinutes(5));
+    CompletableFuture<Status> answered = ask(1, Duration.ofMinutes(5));
+    CompletableFuture<Status> gone = ask(1, Duration.ofMinutes(5));
     answers.submit(() -> {}).get(); // both wait now
     assertThat(answers.getQueue()).hasSize(2);
 
     gone.cancel(false);
-    polls.wake();
+    polls.wake(List.of("ring"));
 
     answered.get(20, TimeUnit.SECONDS);
     answers.submit(() -> {}).get();
@@ -93,12 +97,12 @@ final class LongPollsTest {
 
   @Test
   void nothingIsComputedForThoseWhoHaveGone() throws Exception {
-    CompletableFuture<Status> gone = polls.ask(1, Duration.ofMinutes(5));
+    CompletableFuture<Status> gone = ask(1, Duration.ofMinutes(5));
     answers.submit(() -> {}).get(); // it waits now
     gone.cancel(false);
     answers.submit(() -> {}).get();
 
-    polls.wake();
+    polls.wake(List.of("ring"));
     answers.submit(() -> {}).get();
 
     assertThat(threads).isEmpty();
@@ -106,6 +110,6 @@ final class LongPollsTest {
 
   @Test
   void whoKnowsAnotherIndexIsAnsweredAtOnce() throws Exception {
-    assertThat(polls.ask(7, Duration.ofMinutes(5)).get(20, TimeUnit.SECONDS).index()).isEqualTo(1);
+    assertThat(ask(7, Duration.ofMinutes(5)).get(20, TimeUnit.SECONDS).index()).isEqualTo(1);
   }
 }

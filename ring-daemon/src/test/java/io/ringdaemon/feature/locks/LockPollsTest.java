@@ -3,12 +3,14 @@ package io.ringdaemon.feature.locks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.ringdaemon.daemon.local.NettyLoop;
 import io.ringdaemon.lock.LockCommand;
 import io.ringdaemon.lock.LockRules;
 import io.ringdaemon.lock.LockTable;
 import io.ringdaemon.lock.LockView;
 import io.ringdaemon.lock.LockView.Scope;
 import io.ringdaemon.lock.Operation;
+import io.ringdaemon.metrics.Metrics;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -23,11 +25,13 @@ final class LockPollsTest {
   private static final Duration LONG = Duration.ofMinutes(5);
 
   private final ScheduledThreadPoolExecutor answers = new ScheduledThreadPoolExecutor(1);
-  private final LockPolls polls = new LockPolls(answers, 1);
+  private final NettyLoop loop = new NettyLoop(Metrics.noop());
+  private final LockPolls polls = new LockPolls(loop, answers, 1);
   private LockTable table = LockTable.EMPTY;
 
   @AfterEach
   void stop() {
+    loop.stop();
     answers.shutdownNow();
   }
 

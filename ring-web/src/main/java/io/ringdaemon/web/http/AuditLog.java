@@ -54,7 +54,8 @@ final class AuditLog {
         identity.credential(),
         request.caller().address(),
         sanitize(request.method()),
-        sanitize(request.path() + (request.query() == Params.NONE ? "" : " " + request.query())),
+        sanitize(
+            request.path() + (request.query().equals(Params.NONE) ? "" : " " + request.query())),
         sanitize(request.body().text().strip()),
         Integer.toString(status),
         sanitize(result));

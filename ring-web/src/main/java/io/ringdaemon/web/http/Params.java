@@ -83,6 +83,16 @@ public final class Params {
     return fields.containsKey(name);
   }
 
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof Params params && fields.equals(params.fields);
+  }
+
+  @Override
+  public int hashCode() {
+    return fields.hashCode();
+  }
+
   /** For logs: without tokens. */
   @Override
   public String toString() {
