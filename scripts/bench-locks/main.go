@@ -19,7 +19,7 @@ import (
 
 const (
 	clients  = 16
-	warmUp   = 12 * time.Second
+	warmUps  = 3
 	duration = 8 * time.Second
 	handOver = 200
 	waiting  = 10_000
@@ -176,7 +176,11 @@ func main() {
 	if os.Args[1] == "etcd" {
 		api = etcd{}
 	}
-	acquisitions(api, clients, warmUp)
+	fmt.Printf("  %d clients, acquisitions a second in each 10 s after the start:", clients)
+	for i := 0; i < warmUps; i++ {
+		fmt.Printf(" %d", len(acquisitions(api, clients, 10*time.Second))/10)
+	}
+	fmt.Println()
 	report("acquisition, 1 client", acquisitions(api, 1, duration/2))
 	all := acquisitions(api, clients, duration)
 	fmt.Printf("  %d clients: %.0f acquisitions and as many releases a second\n", clients, float64(len(all))/duration.Seconds())

@@ -223,8 +223,12 @@ public abstract class EntryMap<E extends EntryMap.Entry<E>, V extends EntryMap<E
   @Override
   public Checked<V> merge(V other, Instant now) {
     long latest = DateLimit.seconds(now);
-    List<String> refused =
-        other.entries.stream().filter(entry -> isWrong(entry, latest)).map(Entry::id).toList();
+    List<String> refused = new ArrayList<>(0);
+    for (E entry : other.entries) {
+      if (isWrong(entry, latest)) {
+        refused.add(entry.id());
+      }
+    }
     V accepted =
         refused.isEmpty()
             ? other
@@ -395,7 +399,11 @@ public abstract class EntryMap<E extends EntryMap.Entry<E>, V extends EntryMap<E
 
   @Override
   public int tombstones() {
-    return (int) entries.stream().filter(Entry::isTombstone).count();
+    int count = 0;
+    for (E entry : entries) {
+      count += entry.isTombstone() ? 1 : 0;
+    }
+    return count;
   }
 
   @Override

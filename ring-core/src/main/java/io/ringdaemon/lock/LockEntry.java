@@ -99,6 +99,21 @@ public record LockEntry(String id, long index, Content content)
     return Hashes.mixed(textHash(id) ^ Hashes.mixed(index ^ Hashes.mixed(content.hash())));
   }
 
+  /** Tables are compared after each change. Nearly always the identity or the index decides. */
+  @Override
+  public boolean equals(Object other) {
+    return this == other
+        || (other instanceof LockEntry entry
+            && index == entry.index
+            && id.equals(entry.id)
+            && content.equals(entry.content));
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * id.hashCode() + Long.hashCode(index);
+  }
+
   static long textHash(String text) {
     return Hashes.fnv64(text.getBytes(StandardCharsets.UTF_8));
   }

@@ -50,11 +50,19 @@ public record LockResult(
   }
 
   static long sizeOf(List<LockEntry> entries) {
-    return entries.stream().mapToLong(LockEntry::size).sum();
+    long size = 0;
+    for (LockEntry entry : entries) {
+      size += entry.size();
+    }
+    return size;
   }
 
   /** Approximate memory in bytes. */
   public long memory() {
-    return 100 + entries.memory() + results.stream().mapToLong(LockEntry::memory).sum();
+    long memory = 100 + entries.memory();
+    for (LockEntry result : results) {
+      memory += result.memory();
+    }
+    return memory;
   }
 }

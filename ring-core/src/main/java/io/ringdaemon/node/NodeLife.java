@@ -22,6 +22,17 @@ public record NodeLife(String name, long life) implements Comparable<NodeLife> {
     return ORDER.compare(this, other);
   }
 
+  /** Each message needs this several times, and the generated one is slow until it is optimized. */
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof NodeLife node && life == node.life && name.equals(node.name);
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * name.hashCode() + Long.hashCode(life);
+  }
+
   @Override
   public String toString() {
     return name + "@" + life;

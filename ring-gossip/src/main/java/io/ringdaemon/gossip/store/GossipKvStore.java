@@ -545,11 +545,13 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
   }
 
   private static List<String> changed(List<Directive> todo) {
-    return todo.stream()
-        .filter(NotifyWatchers.class::isInstance)
-        .map(directive -> ((NotifyWatchers) directive).key())
-        .distinct()
-        .toList();
+    Set<String> keys = new LinkedHashSet<>();
+    for (Directive directive : todo) {
+      if (directive instanceof NotifyWatchers notify) {
+        keys.add(notify.key());
+      }
+    }
+    return List.copyOf(keys);
   }
 
   /** Exchanges state with new peers, at most {@link #NEW_PEERS_PER_SECOND}. */

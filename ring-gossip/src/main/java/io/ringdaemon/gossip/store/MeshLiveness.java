@@ -73,8 +73,12 @@ final class MeshLiveness implements Liveness {
    * Whether the process is a reachable member of the mesh. Other processes may send messages, too.
    */
   boolean isMember(NodeLife peer) {
-    return processes(peer.name()).stream()
-        .anyMatch(known -> known.id().equals(peer) && known.state().reachable());
+    for (Peer known : processes(peer.name())) {
+      if (known.id().equals(peer) && known.state().reachable()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** All processes with this node name. The mesh sorts peers by name. */

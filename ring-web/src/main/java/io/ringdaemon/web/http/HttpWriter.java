@@ -3,15 +3,18 @@ package io.ringdaemon.web.http;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
-import io.netty.handler.codec.http.DefaultHttpHeaders;
+import io.netty.handler.codec.http.DefaultHttpHeadersFactory;
 import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.EmptyHttpHeaders;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpHeadersFactory;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.util.AsciiString;
 
 /**
  * Encodes responses. Adds the headers that all responses have: a mark of this program, and security
@@ -22,19 +25,33 @@ final class HttpWriter {
       "default-src 'none'; style-src 'self'; img-src 'self' data:; script-src 'self'; "
           + "connect-src 'self'; form-action 'self'; frame-ancestors 'none'; base-uri 'none'";
 
+  /** Names are constants, and {@link #printable} checks the values. */
+  private static final HttpHeadersFactory UNCHECKED =
+      DefaultHttpHeadersFactory.headersFactory().withValidation(false);
+
   private static final HttpHeaders COMMON_HEADERS =
-      new DefaultHttpHeaders()
-          .set("X-Content-Type-Options", "nosniff")
-          .set("Content-Security-Policy", POLICY)
-          .set("X-Ring-Daemon", "yes") // lets commands check that they reached a ring-daemon
-          .set("X-Frame-Options", "DENY")
-          .set("Referrer-Policy", "same-origin")
-          .set("Cross-Origin-Opener-Policy", "same-origin")
-          .set("Cross-Origin-Resource-Policy", "same-origin")
-          .set(HttpHeaderNames.VARY, "Accept, Accept-Encoding")
-          .set(HttpHeaderNames.CACHE_CONTROL, "no-store");
+      encoded(
+          "X-Content-Type-Options: nosniff",
+          "Content-Security-Policy: " + POLICY,
+          "X-Ring-Daemon: yes", // lets commands check that they reached a ring-daemon
+          "X-Frame-Options: DENY",
+          "Referrer-Policy: same-origin",
+          "Cross-Origin-Opener-Policy: same-origin",
+          "Cross-Origin-Resource-Policy: same-origin",
+          "vary: Accept, Accept-Encoding",
+          "cache-control: no-store");
 
   private HttpWriter() {}
+
+  /** Netty copies an {@link AsciiString} as a whole, and other text character by character. */
+  private static HttpHeaders encoded(String... lines) {
+    HttpHeaders headers = UNCHECKED.newHeaders();
+    for (String line : lines) {
+      String[] parts = line.split(": ", 2);
+      headers.add(AsciiString.of(parts[0]), AsciiString.of(parts[1]));
+    }
+    return headers;
+  }
 
   static FullHttpResponse continueResponse() {
     return new DefaultFullHttpResponse(
@@ -50,11 +67,15 @@ final class HttpWriter {
             : Unpooled.wrappedBuffer(content.array());
     FullHttpResponse message =
         new DefaultFullHttpResponse(
-            HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(response.status()), body);
+            HttpVersion.HTTP_1_1,
+            HttpResponseStatus.valueOf(response.status()),
+            body,
+            UNCHECKED.newHeaders(),
+            EmptyHttpHeaders.INSTANCE);
     HttpHeaders headers = message.headers();
     putAll(headers, response);
     if (response.status() != 204 && response.status() != 304 && content != null) {
-      headers.set(HttpHeaderNames.CONTENT_LENGTH, content.length());
+      headers.setInt(HttpHeaderNames.CONTENT_LENGTH, content.length());
     }
     if (!keepAlive) {
       headers.set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);

@@ -54,8 +54,17 @@ public final class Router implements HttpHandler {
 
   private record Route(
       List<String> pattern,
+      boolean hasRemainder,
       TreeMap<String, Action> byMethod,
       Map<Integer, RouteMetrics> metricsByStatus) {
+    Route(List<String> pattern) {
+      this(
+          pattern,
+          !pattern.isEmpty() && isRemainder(pattern.get(pattern.size() - 1)),
+          new TreeMap<>(),
+          new ConcurrentHashMap<>());
+    }
+
     boolean matches(List<String> segments) {
       int singleSegments = hasRemainder() ? pattern.size() - 1 : pattern.size();
       if (segments.size() < singleSegments
@@ -112,10 +121,6 @@ public final class Router implements HttpHandler {
       return params;
     }
 
-    private boolean hasRemainder() {
-      return !pattern.isEmpty() && isRemainder(pattern.get(pattern.size() - 1));
-    }
-
     private static boolean isRemainder(String segment) {
       return segment.endsWith(REMAINDER);
     }
@@ -135,7 +140,7 @@ public final class Router implements HttpHandler {
   private final Metrics metrics;
   private final AuditLog audit = new AuditLog();
   private final List<Route> routes = new ArrayList<>();
-  private final Route noRoute = new Route(List.of(), new TreeMap<>(), new ConcurrentHashMap<>());
+  private final Route noRoute = new Route(List.of());
 
   public Router(
       CsrfGuard guard, Gate gate, ErrorPage errors, Metrics metrics, LongSupplier nanoTime) {
@@ -171,7 +176,7 @@ public final class Router implements HttpHandler {
             .findFirst()
             .orElseGet(
                 () -> {
-                  Route added = new Route(segments, new TreeMap<>(), new ConcurrentHashMap<>());
+                  Route added = new Route(segments);
                   routes.add(added);
                   routes.sort(Comparator.comparing(Route::sortKey));
                   return added;

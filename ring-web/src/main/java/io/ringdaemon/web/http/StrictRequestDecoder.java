@@ -11,6 +11,7 @@ import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpHeadersFactory;
 import io.netty.handler.codec.http.HttpMessage;
 import io.netty.handler.codec.http.HttpRequestDecoder;
+import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.LastHttpContent;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -195,7 +196,11 @@ final class StrictRequestDecoder extends HttpRequestDecoder {
     scanned = 0;
     super.decode(context, in, out);
     inBody = !out.isEmpty() && !endsRequest(out);
-    hasLargeBuffer |= inBody; // chunk sizes are lines, too, and can be long
+    // Chunk sizes are lines, too, and can be long.
+    hasLargeBuffer |=
+        inBody
+            && out.get(0) instanceof HttpMessage head
+            && HttpUtil.isTransferEncodingChunked(head);
   }
 
   private static boolean endsRequest(List<Object> out) {

@@ -186,10 +186,12 @@ public final class PeerTable {
 
   /** The address of this peer, if it is reachable. */
   public Optional<String> reachableAddress(NodeLife id) {
-    return byMember.values().stream()
-        .filter(entry -> entry.id.equals(id) && entry.published.reachable())
-        .map(entry -> entry.member.address())
-        .findFirst();
+    for (Entry entry : byMember.values()) {
+      if (entry.id.equals(id) && entry.published.reachable()) {
+        return Optional.of(entry.member.address());
+      }
+    }
+    return Optional.empty();
   }
 
   /** The last known address of this peer. */

@@ -9,6 +9,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.ringdaemon.gossip.mesh.security.Credentials;
 import io.ringdaemon.gossip.mesh.security.Side;
@@ -36,6 +37,9 @@ import java.util.function.Function;
  */
 public final class NettyWire extends NettyNetwork implements Wire {
   private static final int HANDSHAKE_TASKS = 1_024;
+
+  /** Frames that are sent in a row share a system call and a packet. */
+  private static final int MAX_UNFLUSHED = 16;
 
   private final ExecutorService handshakes = pool("mesh-tls", 1, HANDSHAKE_TASKS);
   private final FrameReader.Memory unfinished = new FrameReader.Memory();
@@ -129,6 +133,7 @@ public final class NettyWire extends NettyNetwork implements Wire {
         FrameReader reader = new FrameReader(unfinished);
         channel
             .pipeline()
+            .addLast(new FlushConsolidationHandler(MAX_UNFLUSHED, true))
             .addLast(reader)
             .addLast(new NettyPipe(channel, used, reader, unsent, owner));
       }
