@@ -44,9 +44,10 @@ set_class_path() {
 }
 
 # Sets archive: the file in folder $1 for the classes that this JVM has parsed, which saves up to half of a start.
-# The JVM ignores one that doesn't fit.
+# The JVM ignores one that was made by another JVM or in another folder.
 set_archive() {
-  archive=$1/classes-$(readlink -f "$java" | cksum | cut -d ' ' -f 1).jsa
+  sum=$({ readlink -f "$java" && echo "$1"; } | cksum)
+  archive=$1/classes-${sum%% *}.jsa
 }
 
 # Options to use the archive. At the address that it was made for, its pages are shared by all processes and needn't be changed
@@ -59,10 +60,14 @@ archive_is_old() {
 }
 
 # Leaves an empty file if the archive can't be made, so that it is tried only once. $1: a folder that may be created and removed.
+# It takes two steps, because an archive that the JVM writes at its exit lacks picocli, which is compiled for Java 5.
 make_archive() {
-  # shellcheck disable=SC2086 # the options are to be split
-  "$java" $mapping -Xlog:disable -XX:+UseSerialGC -Xmx128m -XX:ArchiveClassesAtExit="$archive.new" -cp "$class_path" \
-    io.ringdaemon.daemon.cli.Warmup "$1" >/dev/null 2>&1 </dev/null || true
+  mkdir -p "$1"
+  {
+    "$java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx128m -XX:DumpLoadedClassList="$1/classes" -cp "$class_path" \
+      io.ringdaemon.daemon.cli.Warmup "$1" &&
+      "$java" -XX:+UseSerialGC -Xmx256m -Xshare:dump -XX:SharedClassListFile="$1/classes" -XX:SharedArchiveFile="$archive.new" -cp "$class_path"
+  } >/dev/null 2>&1 </dev/null || rm -f "$archive.new"
   rm -rf "$1"
   [ -e "$archive.new" ] || : >"$archive.new"
   touch "$archive.new"

@@ -27,7 +27,6 @@ import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.MissingNode;
 
 /**
@@ -37,7 +36,6 @@ import tools.jackson.databind.node.MissingNode;
  */
 public final class DaemonClient {
   static final String HEADER = "X-Ring-Daemon";
-  static final JsonMapper JSON = new JsonMapper();
 
   /** For an answer that needs nobody else; with the start of the JVM it stays below two seconds. */
   private static final Duration SHORT = Duration.ofMillis(1500);
@@ -216,7 +214,7 @@ public final class DaemonClient {
       if (!json || bytes.length > MAX) {
         throw foreign();
       }
-      return JSON.readTree(bytes);
+      return JsonTree.read(bytes);
     } catch (JacksonException notJson) {
       throw foreign();
     }

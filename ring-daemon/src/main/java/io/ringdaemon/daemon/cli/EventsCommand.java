@@ -35,7 +35,7 @@ final class EventsCommand extends ListCommand {
     List<String> rings = ring.map(List::of).orElseGet(() -> ringNames(daemon));
     for (String name : rings) {
       for (JsonNode event : daemon.get(ringPath(name) + "/events").orFail().body().path("events")) {
-        ObjectNode told = DaemonClient.JSON.createObjectNode().put("ring", name);
+        ObjectNode told = JsonTree.NODES.objectNode().put("ring", name);
         event.propertyStream().forEach(field -> told.set(field.getKey(), field.getValue()));
         events.add(told);
       }
@@ -49,7 +49,7 @@ final class EventsCommand extends ListCommand {
                 Table.field(event, "ring"),
                 Table.field(event, "instanceId"),
                 Table.field(event, "text")));
-    ObjectNode body = DaemonClient.JSON.createObjectNode();
+    ObjectNode body = JsonTree.NODES.objectNode();
     body.putArray("events").addAll(events);
     return new Shown(body, table);
   }

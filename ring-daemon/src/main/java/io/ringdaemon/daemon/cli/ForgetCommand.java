@@ -206,7 +206,7 @@ final class ForgetCommand extends ClientCommand {
 
   /** The forgotten instances, and how they are printed. */
   private final class Forgotten {
-    private final ObjectNode json = DaemonClient.JSON.createObjectNode();
+    private final ObjectNode json = JsonTree.NODES.objectNode();
     private final List<String> lines = new ArrayList<>();
 
     void add(String ring, String id) {

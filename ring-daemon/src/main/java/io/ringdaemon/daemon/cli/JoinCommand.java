@@ -28,7 +28,7 @@ final class JoinCommand extends ClientCommand {
 
   @Override
   protected int ask(DaemonClient daemon) {
-    ObjectNode body = DaemonClient.JSON.createObjectNode();
+    ObjectNode body = JsonTree.NODES.objectNode();
     addresses.forEach(body.putArray("addresses")::add);
     JsonNode answer = daemon.change("POST", "/api/v1/members/join", body).orFail().body();
     int connected = answer.path("connectedCount").asInt(0);

@@ -19,7 +19,7 @@ final class LeaveCommand extends ClientCommand {
   protected int ask(DaemonClient daemon) {
     daemon.change("POST", "/api/v1/leave", null).orFail();
     if (json()) {
-      printJson(DaemonClient.JSON.createObjectNode().put("leaving", true));
+      printJson(JsonTree.NODES.objectNode().put("leaving", true));
     } else {
       out().println("Leaving. The daemon will stop.");
     }

@@ -1,6 +1,7 @@
 package io.ringdaemon.daemon.cli;
 
 import io.ringdaemon.daemon.config.ConfigException;
+import io.ringdaemon.daemon.config.Defaults;
 import io.ringdaemon.feature.drain.DrainCommand;
 import io.ringdaemon.feature.jobs.JobCommand;
 import io.ringdaemon.feature.jobs.JobsCommand;
@@ -85,6 +86,12 @@ public final class Main extends CliCommand {
               + " Install C.UTF-8, or another one.");
       System.exit(ExitCode.USAGE);
     }
+    if (args.length > 0 && args[0].equals("run")) {
+      new Thread(Defaults::load, "defaults").start(); // takes as long as the command line
+    }
+    // Otherwise picocli opens every jar to look for Groovy, and prepares types that no option has.
+    System.setProperty("picocli.disable.closures", "true");
+    System.setProperty("picocli.converters.excludes", "java[.](sql|time)[.].*");
     int code = commandLineFor(args).execute(args);
     System.out.flush();
     System.exit(code);
@@ -100,12 +107,14 @@ public final class Main extends CliCommand {
    * of all others takes longer than most commands run.
    */
   private static CommandLine commandLineFor(String... args) {
-    List<Class<? extends CliCommand>> named =
-        COMMANDS.stream()
-            .filter(type -> args.length > 0)
-            .filter(type -> type.getAnnotation(Command.class).name().equals(args[0]))
-            .toList();
-    return newCommandLine(named.isEmpty() ? COMMANDS : named);
+    String name = args.length == 0 ? "" : args[0];
+    for (Class<? extends CliCommand> type : COMMANDS) {
+      if (type.getSimpleName().equalsIgnoreCase(name.replace("-", "") + "Command")
+          && type.getAnnotation(Command.class).name().equals(name)) {
+        return newCommandLine(List.of(type));
+      }
+    }
+    return newCommandLine();
   }
 
   private static CommandLine newCommandLine(List<Class<? extends CliCommand>> commands) {

@@ -54,7 +54,7 @@ final class OwnersCommand extends ClientCommand {
   protected int ask(DaemonClient daemon) {
     boolean named = words.size() > 1;
     String ring = ring(daemon, named ? Optional.of(words.get(0)) : Optional.empty());
-    ArrayNode all = DaemonClient.JSON.createArrayNode();
+    ArrayNode all = JsonTree.NODES.arrayNode();
     var table = new Table("KEY", "OWNERS", "CAN FAIL");
     List<String> failures = new ArrayList<>();
     for (String key : words.subList(named ? 1 : 0, words.size())) {

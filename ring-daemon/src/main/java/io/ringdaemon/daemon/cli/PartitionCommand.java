@@ -82,7 +82,7 @@ final class PartitionCommand extends ClientCommand {
         partitionRingToChange(daemon, words.length == 2 ? Optional.of(words[0]) : Optional.empty());
     removed.ifPresent(id -> daemon.change("DELETE", owner(ring, id), null).orFail());
     if (edits) {
-      ObjectNode change = DaemonClient.JSON.createObjectNode();
+      ObjectNode change = JsonTree.NODES.objectNode();
       state.ifPresent(word -> change.put("state", word.toLowerCase(Locale.ROOT)));
       if (lock.lock || lock.unlock) {
         change.put("locked", lock.lock);
@@ -95,7 +95,7 @@ final class PartitionCommand extends ClientCommand {
                 .change(
                     "PUT",
                     owner(ring, id),
-                    DaemonClient.JSON.createObjectNode().put("partition", Integer.parseInt(number)))
+                    JsonTree.NODES.objectNode().put("partition", Integer.parseInt(number)))
                 .orFail());
     if (remove) {
       daemon.change("DELETE", ring + "/partitions/" + number, null).orFail();

@@ -12,7 +12,7 @@ record RawAnswer(int status, byte[] bytes) {
   /** Why the daemon refused. */
   String problem() {
     try {
-      return new Answer(status, DaemonClient.JSON.readTree(bytes), "").problem();
+      return new Answer(status, JsonTree.read(bytes), "").problem();
     } catch (JacksonException notJson) {
       return "The daemon answered with status " + status + ".";
     }

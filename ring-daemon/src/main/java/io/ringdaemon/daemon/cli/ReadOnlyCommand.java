@@ -62,8 +62,7 @@ final class ReadOnlyCommand extends ClientCommand {
       warnIfNotSaved(daemon, ring);
     }
     if (json()) {
-      printJson(
-          DaemonClient.JSON.createObjectNode().put("ring", ring).put("id", id).put("readOnly", on));
+      printJson(JsonTree.NODES.objectNode().put("ring", ring).put("id", id).put("readOnly", on));
     } else {
       String now = on ? "now" : "no longer";
       out()

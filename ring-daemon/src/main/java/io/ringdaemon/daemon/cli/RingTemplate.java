@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -76,7 +77,7 @@ final class RingTemplate {
     ObjectNode model = (ObjectNode) ring.deepCopy();
     model.putArray("members").addAll(members.values());
     try {
-      return template.execute(DaemonClient.JSON.treeToValue(model, Object.class));
+      return template.execute(JsonMapper.shared().treeToValue(model, Object.class));
     } catch (MustacheException failure) {
       throw new CommandFailure(
           ExitCode.USAGE, "Can't fill the template: " + failure.getMessage() + ".");

@@ -6,6 +6,7 @@ import io.ringdaemon.daemon.config.ConfigCheck;
 import io.ringdaemon.daemon.config.ConfigException;
 import io.ringdaemon.daemon.config.ConfigSources;
 import io.ringdaemon.daemon.config.DaemonConfig;
+import io.ringdaemon.daemon.config.Defaults;
 import io.ringdaemon.daemon.config.NewAddress;
 import io.ringdaemon.daemon.local.LogFormat;
 import io.ringdaemon.daemon.local.LogLevel;
@@ -71,6 +72,7 @@ final class RunCommand extends CliCommand {
 
   @Override
   public Integer call() {
+    Defaults.load(); // two threads that initialize Jackson's classes could wait for each other
     return run(sources(), bootstrap, logFormat);
   }
 

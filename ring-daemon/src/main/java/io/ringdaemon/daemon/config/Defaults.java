@@ -35,6 +35,9 @@ public final class Defaults {
 
   private Defaults() {}
 
+  /** Returns once the defaults are read, by this thread or by one that called this earlier. */
+  public static void load() {}
+
   /** Elected replicas are stored with the options of a ring, at another prefix. */
   private static ObjectNode complete(ObjectNode options) {
     ObjectNode kvstore = (ObjectNode) options.at("/rings/default/kvstore").deepCopy();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.json.JsonMapper;
 
 class ClientCommandsTest {
   private static final String RING =
@@ -101,8 +102,8 @@ class ClientCommandsTest {
 
     Outcome outcome = ask("ring", "default", "-o", "json");
 
-    assertThat(DaemonClient.JSON.readTree(outcome.out()))
-        .isEqualTo(DaemonClient.JSON.readTree(RING.replace('\'', '"')));
+    assertThat(JsonMapper.shared().readTree(outcome.out()))
+        .isEqualTo(JsonMapper.shared().readTree(RING.replace('\'', '"')));
   }
 
   @Test

@@ -14,7 +14,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 class RingTemplateTest {
   private static String render(RingTemplate template, int second, String... ids) {
-    ObjectNode ring = DaemonClient.JSON.createObjectNode().put("ring", "r");
+    ObjectNode ring = JsonTree.NODES.objectNode().put("ring", "r");
     for (String id : ids) {
       ring.withArrayProperty("instances")
           .addObject()
