@@ -24,7 +24,7 @@ public final class LoneNode implements AutoCloseable {
   public LoneNode() {
     Awaitility.await()
         .atMost(Duration.ofMinutes(1))
-        .until(() -> !member.ring().liveOwners("").isEmpty());
+        .until(() -> !member.ring().liveOwners(0).isEmpty());
   }
 
   public <T> T create(Supplier<T> creation) {

@@ -8,6 +8,7 @@ import io.ringdaemon.command.Result;
 import io.ringdaemon.election.Election;
 import io.ringdaemon.election.WorkLease;
 import io.ringdaemon.job.JobCodec.LeaderRequest;
+import io.ringdaemon.kv.Hashes;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.KvStore;
 import io.ringdaemon.member.RingMember;
@@ -182,7 +183,9 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
                     ? old
                     : next);
     List<String> owners =
-        member.ring().liveOwners(job.getName()).stream().map(JobKeeper::nodeOf).toList();
+        member.ring().liveOwners(Hashes.scattered(job.getName())).stream()
+            .map(JobKeeper::nodeOf)
+            .toList();
     int place = owners.indexOf(request.getRun().getNode());
     if (place != 0
         && millis() - contest.since.millis < PREFERENCE + (place == 1 ? 0 : NEXT_PREFERENCE)) {

@@ -1,6 +1,8 @@
 package io.ringdaemon.kv;
 
-/** Hash functions with which replicas compare their values (docs/dev/formats.md). */
+import java.nio.charset.StandardCharsets;
+
+/** Hash functions whose results all nodes must agree on (docs/dev/formats.md). */
 public final class Hashes {
   private static final long FNV64_BASIS = 0xcbf29ce484222325L;
   private static final long FNV64_PRIME = 0x100000001b3L;
@@ -24,5 +26,13 @@ public final class Hashes {
     long bits = (hash ^ (hash >>> 33)) * 0xff51afd7ed558ccdL;
     bits = (bits ^ (bits >>> 33)) * 0xc4ceb9fe1a85ec53L;
     return bits ^ (bits >>> 33);
+  }
+
+  /**
+   * A point on a ring. Unlike with the hash of keys, names that differ only at the end, such as
+   * {@code job-1} and {@code job-2}, aren't close to each other.
+   */
+  public static int scattered(String name) {
+    return (int) mixed(fnv64(name.getBytes(StandardCharsets.UTF_8)));
   }
 }

@@ -3,7 +3,6 @@ package io.ringdaemon.ring;
 import io.ringdaemon.kv.SharedList;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.model.SortedTokens;
-import io.ringdaemon.token.KeyHash;
 import io.ringdaemon.token.TokenRanges;
 import io.ringdaemon.token.Tokens;
 import java.time.Instant;
@@ -289,9 +288,9 @@ public final class Ring {
    * The instances that handle {@code key} now, its owner first. None if no instance is ACTIVE and
    * healthy.
    */
-  public List<Instance> liveOwners(String key) {
+  public List<Instance> liveOwners(int key) {
     try {
-      return owners(KeyHash.of(key), Operation.LIVE).instances();
+      return owners(key, Operation.LIVE).instances();
     } catch (EmptyRingException | TooFewHealthyInstancesException nobody) {
       return List.of();
     }

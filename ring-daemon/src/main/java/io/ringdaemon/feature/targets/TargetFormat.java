@@ -1,6 +1,6 @@
 package io.ringdaemon.feature.targets;
 
-import io.ringdaemon.token.KeyHash;
+import io.ringdaemon.kv.Hashes;
 import io.ringdaemon.web.http.StreamedBody;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -83,7 +83,8 @@ final class TargetFormat {
             addresses.forEach(
                 address ->
                     targets.add(
-                        new Target(address, json, KeyHash.of(config.keyOf(address, labels)))));
+                        new Target(
+                            address, json, Hashes.scattered(config.keyOf(address, labels)))));
           });
       expect(parser.nextToken() == null, parser, "the end");
     }

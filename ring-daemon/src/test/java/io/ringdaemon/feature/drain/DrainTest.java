@@ -29,11 +29,11 @@ public class DrainTest {
       Site site = new Site(new FakeService().with(feature(node)));
       assertThat(site.ask("PUT", "/api/v1/drain", Map.of(), "").body())
           .contains("disk full", "No other instance");
-      Awaitility.await().until(() -> node.member.ring().liveOwners("k").isEmpty());
+      Awaitility.await().until(() -> node.member.ring().liveOwners(0).isEmpty());
       site.service.with(node.member.ring());
       assertThat(site.get("/api/v1/health").body()).contains("Drained for maintenance: self.");
       site.delete("/api/v1/drain");
-      Awaitility.await().until(() -> !node.member.ring().liveOwners("k").isEmpty());
+      Awaitility.await().until(() -> !node.member.ring().liveOwners(0).isEmpty());
     }
   }
 }

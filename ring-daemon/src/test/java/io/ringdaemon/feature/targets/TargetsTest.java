@@ -74,6 +74,18 @@ public class TargetsTest {
   }
 
   @Test
+  void portsThatFollowEachOtherAreSpreadOverTheServers() throws IOException {
+    start("address");
+    for (int port = 9100; port < 9110; port++) {
+      write(port + ".yml", "- targets: ['10.0.0.1:" + port + "']");
+    }
+
+    after(61, TWO);
+
+    assertThat(list.owned()).isBetween(2, 8);
+  }
+
+  @Test
   void labelsAreKeptAsTheyAreWritten() throws IOException {
     start("address");
     write(

@@ -104,7 +104,7 @@ final class OwnersApi {
     RingStatus status = rings.namedOrFirst(request);
     boolean owns =
         status.phase().isPresent()
-            && status.ring().liveOwners(checked(key)).stream()
+            && status.ring().liveOwners(KeyHash.of(checked(key))).stream()
                 .limit(1)
                 .anyMatch(owner -> owner.id().equals(status.selfId()));
     return Json.response(owns ? 200 : 503, new Owning(status.name(), owns));
