@@ -574,7 +574,7 @@
                     <exclude>io.netty:netty-transport-native-io_uring</exclude>
                     <exclude>io.netty:netty-transport-native-kqueue</exclude>
                   </excludes>
-                  <message>One Netty, on NIO: see docs/dev/decisions.</message>
+                  <message>One Netty, on NIO: see docs/dev/decisions.md.</message>
                 </bannedDependencies>
               </rules>
             </configuration>

@@ -12,7 +12,7 @@
     <!-- Time, chance and threads come through World; only ring-daemon (and its NettyLoop) makes the real ones. -->
     <module name="RegexpSinglelineJava">
       <property name="format" value="System\.currentTimeMillis|Instant\.now\(\)|new Random\(|Thread\.sleep|ThreadLocalRandom"/>
-      <property name="message" value="time and chance come through World (docs/dev/decisions/0001-one-loop.md)"/>
+      <property name="message" value="time and chance come through World (docs/dev/decisions.md)"/>
       <property name="ignoreComments" value="true"/>
     </module>
   </module>

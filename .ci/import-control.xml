@@ -1,6 +1,6 @@
 <?xml version="1.0"?>
 <!DOCTYPE import-control PUBLIC "-//Checkstyle//DTD ImportControl Configuration 1.4//EN" "https://checkstyle.org/dtds/import_control_1_4.dtd">
-<!-- Who may import whom. Editing this file is a design decision (docs/dev/decisions). -->
+<!-- Who may import whom. Editing this file is a design decision (docs/dev/decisions.md). -->
 <import-control pkg="io.(ringdaemon|scalecube)" regex="true" strategyOnMismatch="disallowed">
   <allow pkg="java.lang"/>
   <allow pkg="java.util"/>

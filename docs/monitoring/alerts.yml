@@ -1,4 +1,5 @@
 # Alert rules for ring-daemon; README.md beside this file says how to use them, alerts_test.yml tests them.
+# The annotation "runbook" is a path that every daemon serves, as in http://127.0.0.1:7980/docs/runbooks.md.
 # Jobs begin with "ring-daemon". If you monitor several clusters, each needs a job of its own.
 groups:
   - name: ring-daemon

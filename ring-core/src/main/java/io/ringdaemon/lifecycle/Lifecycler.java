@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threading:</b> confined to the loop, except for methods that say otherwise. <b>Time:</b>
  * injected. <b>Bounds:</b> three timers, one write at a time.
  *
- * <p><b>Differs</b> from dskit's lifecyclers: docs/dev/decisions/0006-lifecycle.md.
+ * <p><b>Differs</b> from dskit's lifecyclers: docs/dev/decisions.md, "One lifecycler".
  */
 public final class Lifecycler {
   private static final Duration RETRY = Duration.ofMillis(250);

@@ -7,7 +7,7 @@ package io.ringdaemon.ring;
  *
  * <p>A set follows from its token's instance and the set of the next token. So a single backward
  * pass computes all sets, and a changed token affects only a few sets before it
- * (docs/dev/reference/lookup.md, "Building the sets").
+ * (docs/dev/decisions.md, "Owners come from a table").
  */
 final class OwnerSets {
   static final int NOBODY = 0xFFFF;

@@ -17,8 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  *
  * <ul>
  *   <li>Entries keep the tokens they claim, and {@link TokenConflicts} decides who owns them
- *       (docs/dev/decisions/0004-claims-not-owners.md). So conflicts are resolved at once, whatever
- *       the order.
+ *       (docs/dev/decisions.md). So conflicts are resolved at once, whatever the order.
  *   <li>If timestamps are equal, the entries' bytes decide, not which entry was there first.
  *   <li>A removal is dated later than the entry it removes.
  * </ul>

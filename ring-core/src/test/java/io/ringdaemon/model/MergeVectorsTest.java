@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Compares merged rings with dskit's, as a reader sees them: dskit stores the tokens that an
- * instance owns, ring-daemon those it claims (docs/dev/decisions/0004-claims-not-owners.md).
+ * instance owns, ring-daemon those it claims (docs/dev/decisions.md).
  */
 class MergeVectorsTest {
   static Stream<Vectors.Case> cases() {

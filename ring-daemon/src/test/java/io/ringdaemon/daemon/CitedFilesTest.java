@@ -110,7 +110,7 @@ class CitedFilesTest {
           if (file.toString().endsWith(".md")) {
             matches(LINK, CODE.matcher(text).replaceAll(""))
                 .map(link -> link.group(1))
-                .filter(link -> !link.contains(":") && !works(file, link))
+                .filter(link -> !link.matches("https?://.*") && !works(file, link))
                 .forEach(link -> broken.add(ROOT.relativize(file) + ": " + link));
           }
         });

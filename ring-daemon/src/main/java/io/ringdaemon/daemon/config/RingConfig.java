@@ -110,7 +110,7 @@ public record RingConfig(
   }
 
   /**
-   * Whether this ring has a leader and who should be it (docs/election-policies.md).
+   * Whether this ring has a leader and who should be it (docs/elections.md).
    *
    * @param takeOverDelay how long after a leader fell silent another may claim
    * @param minVisible fewest instances, its own among them, a node must see to lead; 0: any

@@ -317,7 +317,7 @@ rings:
     # File for the instance's tokens. Empty: a file in data_dir.
     tokens_file_path: ""
 
-    # One instance of the ring leads. See docs/elections.md and docs/election-policies.md.
+    # One instance of the ring leads. See docs/elections.md.
     leader_election:
       # Whether the ring has a leader.
       enabled: true

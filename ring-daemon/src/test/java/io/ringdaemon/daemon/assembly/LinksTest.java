@@ -9,7 +9,10 @@ import io.ringdaemon.web.FakeService;
 import io.ringdaemon.web.GossipStatus;
 import io.ringdaemon.web.Site;
 import io.ringdaemon.web.Views;
+import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -89,10 +92,16 @@ final class LinksTest {
   }
 
   @Test
-  void oldAddressesOfPagesForDevelopersLeadToTheNewOnes() {
-    String old = "/docs/reference/rings.md";
-    String location = new Site(new FakeService()).page(old).headers().get("Location");
-    assertThat(URI.create(SITE + PREFIX + old).resolve(location))
-        .hasPath(PREFIX + "/docs/dev/reference/rings.md");
+  void everyPageOfTheReleasedManualLeadsSomewhere() throws IOException {
+    Site site = new Site(new FakeService());
+    List<String> pages = Files.readAllLines(Path.of("src/test/resources/released/pages.txt"));
+
+    assertThat(pages)
+        .hasSizeGreaterThan(50)
+        .allMatch(
+            page -> {
+              String moved = site.page(page).headers().getOrDefault("Location", PREFIX + page);
+              return leadsSomewhere(site, URI.create(SITE + PREFIX + page).resolve(moved));
+            });
   }
 }

@@ -6,6 +6,7 @@ import com.networknt.schema.Error;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
+import io.ringdaemon.Generated;
 import io.ringdaemon.LoneNode;
 import io.ringdaemon.feature.drain.DrainTest;
 import io.ringdaemon.feature.jobs.JobsTest;
@@ -148,6 +149,26 @@ final class OpenApiTest {
                         documented.add(method.toUpperCase(Locale.ROOT) + " " + path)));
 
     assertThat(documented).isEqualTo(site.router.routes());
+  }
+
+  @Test
+  void theManualListsEveryRouteForPrograms() throws IOException {
+    List<String> rows = new ArrayList<>();
+    for (var path : document.path("paths").properties()) {
+      for (var method : path.getValue().properties()) {
+        JsonNode operation = method.getValue();
+        if (!operation.at("/tags/0").asString().equals("Pages") && !operation.has("deprecated")) {
+          rows.add(
+              "`%s %s` | %s"
+                  .formatted(
+                      method.getKey().toUpperCase(Locale.ROOT),
+                      path.getKey(),
+                      operation.path("summary").asString()));
+        }
+      }
+    }
+
+    Generated.assertTable("docs/api.md", rows.stream());
   }
 
   @Test

@@ -56,7 +56,7 @@ public final class SimNode {
 
   /**
    * What an instance that comes or goes costs for each other one: a view of 1,000 x 512 tokens is
-   * built in 15 ms (docs/dev/benchmarks.md). So a store rests between the changes of a large ring.
+   * built in 15 ms (scripts/bench build). So a store rests between the changes of a large ring.
    */
   private static final Duration VIEW = Duration.ofNanos(15_000);
 

@@ -25,7 +25,7 @@ public record DocsPage(Frame frame, String html) {
 
   /** A page or another file of the documentation, such as an example. */
   static Response of(PageData data, String path) {
-    String moved = path.replaceFirst("^/docs/", "/docs/dev/"); // version 1 had no such folder
+    String moved = moved(path);
     if (!exists(path) && exists(moved)) {
       return Response.empty(301)
           .with("Location", "../".repeat(path.split("/", -1).length - 2) + moved.substring(1));
@@ -43,6 +43,18 @@ public record DocsPage(Frame frame, String html) {
     String title = markdown.lines().findFirst().orElse(path).replace("# ", "");
     Frame frame = Frame.of(data, path, title, "").still();
     return Response.html(200, Templates.render(data, "docs", new DocsPage(frame, html)));
+  }
+
+  /** Where a page of version 1 is now. */
+  private static String moved(String path) {
+    if (path.startsWith("/docs/decisions/") || path.equals("/docs/reference/lookup.md")) {
+      return "/docs/dev/decisions.md";
+    }
+    return switch (path) {
+      case "/docs/benchmarks.md" -> "/docs/performance.md";
+      case "/docs/election-policies.md" -> "/docs/elections.md";
+      default -> path.replaceFirst("^/docs/", "/docs/dev/");
+    };
   }
 
   private static boolean exists(String path) {

@@ -44,7 +44,7 @@ final class DocsPageTest {
         }
       }
     }
-    assertThat(pages).hasSizeGreaterThan(40);
+    assertThat(pages).hasSizeGreaterThan(30);
     assertThat(broken).isEmpty();
   }
 
