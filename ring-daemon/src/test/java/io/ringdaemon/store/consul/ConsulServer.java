@@ -1,5 +1,6 @@
 package io.ringdaemon.store.consul;
 
+import java.nio.charset.StandardCharsets;
 import io.ringdaemon.FreePorts;
 import io.ringdaemon.store.RealServer;
 import java.io.IOException;
@@ -122,9 +123,11 @@ public final class ConsulServer extends RealServer {
       return true;
     }
     // A write, because a new leader refuses them for a moment. A DELETE, because Consul may still
-    // carry out a request after this side has given up.
+    // carry out a request after this side has given up. Sessions also need the node to be known.
     try {
-      return call("DELETE", "kv/ready", new byte[0]).statusCode() == 200;
+      return call("DELETE", "kv/ready", new byte[0]).statusCode() == 200
+          && new String(call("GET", "catalog/nodes", new byte[0]).body(), StandardCharsets.UTF_8)
+              .contains("\"Node\"");
     } catch (IOException notYet) {
       return false;
     } catch (InterruptedException ended) {
