@@ -103,10 +103,21 @@ class MonitoringIT {
 
   @Test
   void prometheusFindsAllThatRulesAndDashboardAskFor() throws Exception {
-    try (Cluster cluster = Cluster.of(2, folder, "--set=partition_rings.orders={}")) {
+    String[] features = {
+      "--set=rings.voted.leader_election.voters=[127.0.0.1:1, 127.0.0.1:2, 127.0.0.1:3]",
+      "--set=partition_rings.orders={ring: default}",
+      "--set=targets.node={ring: default, files: ['" + folder + "/*.json']}"
+    };
+    try (Cluster cluster = Cluster.of(2, folder, features)) {
       cluster.settled(cluster.nodes, START);
       DaemonProcess node = cluster.nodes.get(0);
       node.page("/ring");
+      HttpRequest.Builder begin =
+          node.to("/api/v1/jobs/nightly/begin?every=24h").POST(HttpRequest.BodyPublishers.noBody());
+      cluster.until(
+          START,
+          "a job has begun",
+          () -> node.ask(begin).isPresent() && node.status("/api/v1/jobs/nightly") == 200);
       lint(node.page("/metrics"));
       int port = DaemonProcess.freePort();
       Process prometheus = prometheus(cluster, port);
@@ -118,7 +129,7 @@ class MonitoringIT {
             "Prometheus has all of " + wanted + " but " + missing(port, wanted),
             () -> missing(port, wanted).isEmpty());
         cluster.until(START, "both are up", () -> value(port, "sum(up{job=\"ring-daemon\"})") == 2);
-        assertThat(value(port, "max by (name) (ring_daemon_leader_known)")).isEqualTo(1);
+        assertThat(value(port, "max(ring_daemon_leader_known{name=\"default\"})")).isEqualTo(1);
         assertThat(value(port, "count(ring_daemon_gossip_delay_seconds_bucket)")).isPositive();
         for (String expression : expressions()) {
           assertThat(query(port, expression).path("status").asString(""))
