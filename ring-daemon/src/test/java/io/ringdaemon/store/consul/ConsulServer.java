@@ -1,6 +1,5 @@
 package io.ringdaemon.store.consul;
 
-import java.nio.charset.StandardCharsets;
 import io.ringdaemon.FreePorts;
 import io.ringdaemon.store.RealServer;
 import java.io.IOException;
@@ -9,6 +8,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
