@@ -24,7 +24,7 @@
   <subpackage name="node"/>
   <subpackage name="kv">
     <allow pkg="io.ringdaemon.kv"/>
-    <allow pkg="io.ringdaemon.(metrics|time)" regex="true"/>
+    <allow pkg="io.ringdaemon.(metrics|time|node)" regex="true"/>
     <file name="(ProtobufLimit|CanonicalProtobuf)" regex="true">
       <allow pkg="com.google.protobuf"/>
       <allow class="java.io.IOException"/>

@@ -1,5 +1,7 @@
 package io.ringdaemon.kv;
 
+import io.ringdaemon.node.NodeLife;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +33,17 @@ public interface KvStore {
    * cancelled before it was sent isn't written.
    */
   <V extends Mergeable<V>> CompletionStage<V> cas(Key<V> key, UnaryOperator<V> update);
+
+  /**
+   * Merges entries that another node has written. In gossip they aren't passed on if that node
+   * reaches all others by itself. Otherwise like {@link #cas}.
+   */
+  default <V extends Mergeable<V>> CompletionStage<V> accept(Key<V> key, V entries) {
+    return cas(key, held -> held.merge(entries).value());
+  }
+
+  /** Notes that these nodes were sent the entries as they are now, so that gossip skips them. */
+  default <V extends Mergeable<V>> void sentTo(Key<V> key, V entries, Collection<NodeLife> nodes) {}
 
   /**
    * Deletes the key and its value on all nodes. A node that still uses the key writes it again. The

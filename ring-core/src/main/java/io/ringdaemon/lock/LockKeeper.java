@@ -225,7 +225,7 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
   @Override
   public CompletionStage<LockTable> mergeResult(
       Request<LockCommand> request, Result<LockResult> result) {
-    return merge(result.effect().map(LockResult::entries).orElse(LockTable.EMPTY));
+    return store.accept(key, result.effect().map(LockResult::entries).orElse(LockTable.EMPTY));
   }
 
   private CompletionStage<LockTable> merge(LockTable entries) {

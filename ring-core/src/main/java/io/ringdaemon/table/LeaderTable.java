@@ -102,7 +102,7 @@ public final class LeaderTable<V extends EntryMap<?, V>> {
   private long lastId;
   private boolean writing;
 
-  /** Changes made in one iteration of the event loop. They are stored together. */
+  /** Changes made until the earlier ones are stored. They are copied together. */
   private final class Batch {
     private V changes = key.codec().empty();
     private final Map<Long, Long> transactions = new HashMap<>();
@@ -112,6 +112,7 @@ public final class LeaderTable<V extends EntryMap<?, V>> {
   /** A part of a batch that too few other nodes have stored yet. */
   private static final class Unconfirmed {
     private final byte[] copy;
+    private final Set<NodeLife> sentTo = new HashSet<>();
     private final Set<String> storedBy = new HashSet<>();
     private final CompletableFuture<Boolean> stored = new CompletableFuture<>();
     private long sentAt;
@@ -188,8 +189,8 @@ public final class LeaderTable<V extends EntryMap<?, V>> {
     private Batch beginBatch() {
       Batch begun = new Batch();
       batch = begun;
+      var unused = stored.thenRun(() -> world.loop().execute(() -> send(this, begun)));
       stored = stored.thenCombine(begun.stored, Boolean::logicalAnd);
-      world.loop().execute(() -> send(this, begun));
       return begun;
     }
   }
@@ -254,6 +255,7 @@ public final class LeaderTable<V extends EntryMap<?, V>> {
     List<Mergeable.Piece<V>> pieces = batch.changes.pieces(PIECE);
     // A node with only some of the pieces must not treat the transactions as executed.
     Map<Long, Long> transactions = pieces.size() == 1 ? batch.transactions : Map.of();
+    Set<NodeLife> receivers = new HashSet<>(current.confirmedNodes); // of all pieces
     for (Mergeable.Piece<V> piece : pieces) {
       long id = ++lastId;
       TableMessage.Builder copy = message(current.epoch, id).setCopy(encode(piece.value()));
@@ -261,11 +263,14 @@ public final class LeaderTable<V extends EntryMap<?, V>> {
           new Unconfirmed(copy.putAllTransactions(transactions).build().toByteArray());
       current.unconfirmed.put(id, change);
       send(current, id, change);
+      receivers.retainAll(change.sentTo);
       confirmed = confirmed.thenCombine(change.stored, Boolean::logicalAnd);
     }
     var unused =
         confirmed
-            .thenCompose(stored -> stored ? store(batch) : CompletableFuture.completedFuture(false))
+            .thenCompose(
+                stored ->
+                    stored ? store(batch, receivers) : CompletableFuture.completedFuture(false))
             .whenComplete((stored, failure) -> batch.stored.complete(failure == null && stored));
   }
 
@@ -273,12 +278,13 @@ public final class LeaderTable<V extends EntryMap<?, V>> {
     return UnsafeByteOperations.unsafeWrap(key.codec().encode(entries));
   }
 
-  private CompletionStage<Boolean> store(Batch batch) {
+  private CompletionStage<Boolean> store(Batch batch, Set<NodeLife> receivers) {
     writing = true;
     try {
       return merge(batch.changes)
           .thenApply(
               done -> {
+                context.store().sentTo(key, batch.changes, receivers);
                 batch.transactions.forEach(executed::add);
                 return true;
               });
@@ -296,7 +302,9 @@ public final class LeaderTable<V extends EntryMap<?, V>> {
     }
     change.sentAt = world.nanoTime();
     for (int i = 0; i < Math.min(COPIES * othersNeeded(), others.size()); i++) {
-      context.courier().send(others.get((change.attempts + i) % others.size()), topic, change.copy);
+      NodeLife to = others.get((change.attempts + i) % others.size());
+      change.sentTo.add(to);
+      context.courier().send(to, topic, change.copy);
     }
     change.attempts++;
   }
@@ -413,7 +421,9 @@ public final class LeaderTable<V extends EntryMap<?, V>> {
   private void onCopy(NodeLife from, TableMessage copy) {
     V entries = key.codec().decode(copy.getCopy().toByteArray());
     if (promise(from, copy)) {
-      merge(entries)
+      context
+          .store()
+          .accept(key, entries)
           .thenRun(
               () -> {
                 copy.getTransactionsMap().forEach(executed::add);

@@ -120,6 +120,27 @@ public final class Replica {
   /** Changes the value on this node. */
   public <V extends Mergeable<V>> List<Directive> onLocalUpdate(
       Key<V> key, V updated, Instant now) {
+    List<String> ids = write(key, updated, now);
+    return ids.isEmpty() ? List.of() : changed(key.name(), ids, true, now);
+  }
+
+  /** Merges entries that their writer broadcasts. If it fails first, anti-entropy spreads them. */
+  public <V extends Mergeable<V>> List<Directive> accept(Key<V> key, V entries, Instant now) {
+    List<String> ids = write(key, get(key).merge(entries).value(), now);
+    if (ids.isEmpty()) {
+      return List.of();
+    }
+    recentChanges.add(key.name(), ids, now);
+    return List.of(new NotifyWatchers(key.name()));
+  }
+
+  /** These peers were sent the current version of the entries, so broadcasts skip them. */
+  public void sentTo(String key, Collection<String> ids, Collection<NodeLife> peers) {
+    peers.forEach(peer -> changes.addHolder(key, ids, peer));
+  }
+
+  /** Returns the ids of the entries that changed. */
+  private <V extends Mergeable<V>> List<String> write(Key<V> key, V updated, Instant now) {
     slots.use(key);
     Slot<V> slot = slots.getOrCreate(key, now).orElseThrow();
     V before = slot.value();
@@ -130,7 +151,7 @@ public final class Replica {
       return List.of();
     }
     slot.set(merged.get().value(), now);
-    return changed(key.name(), change.get().content(), true, now);
+    return change.get().content();
   }
 
   /** Deletes the key on this node. */

@@ -276,6 +276,21 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
     return CompletableFuture.completedFuture(replica.get(key));
   }
 
+  @Override
+  public <V extends Mergeable<V>> CompletionStage<V> accept(Key<V> key, V entries) {
+    assert world.loop().inside() : "accept outside the loop";
+    if (!routing.oneRoundReachesAll()) {
+      return KvStore.super.accept(key, entries);
+    }
+    execute(replica.accept(key, entries, clocks.instant()));
+    return CompletableFuture.completedFuture(replica.get(key));
+  }
+
+  @Override
+  public <V extends Mergeable<V>> void sentTo(Key<V> key, V entries, Collection<NodeLife> nodes) {
+    replica.sentTo(key.name(), entries.content(), nodes);
+  }
+
   /**
    * Makes other programs drop removed entries with impossible timestamps, which would win over a
    * usual tombstone (docs/dev/reference/memberlist.md, "Rings").

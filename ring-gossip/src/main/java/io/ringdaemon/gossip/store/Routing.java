@@ -24,6 +24,9 @@ import java.util.TreeMap;
 final class Routing {
   private static final int BRIDGES = 2;
 
+  /** The limit of retransmissions lets a change go to at least this many peers. */
+  private static final int MIN_RECEIVERS = 3;
+
   private final World world;
   private final Mesh mesh;
   private final int fanout;
@@ -109,6 +112,11 @@ final class Routing {
   int peerCount() {
     refresh();
     return zonePeers.size() + remoteBridges.size();
+  }
+
+  /** Whether the cluster is so small that one gossip round of any node reaches all others. */
+  boolean oneRoundReachesAll() {
+    return !options.enabled() && reachable().size() <= Math.min(fanout, MIN_RECEIVERS);
   }
 
   /** Random peers for a gossip round. On a bridge, the first one is in another zone. */

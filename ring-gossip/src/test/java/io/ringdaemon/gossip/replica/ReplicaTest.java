@@ -94,6 +94,26 @@ class ReplicaTest {
   }
 
   @Test
+  void entriesThatTheirWriterSpreadsAreKeptButNotBroadcast() {
+    RingDesc entries = RingDesc.of(List.of(entry("a", 1)));
+    assertThat(replica.accept(KEY, entries, NOW)).containsExactly(new NotifyWatchers(KEY.name()));
+    assertThat(replica.accept(KEY, entries, NOW)).isEmpty();
+    assertThat(replica.get(KEY)).isEqualTo(entries);
+    assertThat(broadcast()).isEmpty();
+  }
+
+  @Test
+  void aBroadcastSkipsPeersThatWereSentTheEntryUntilItChangesAgain() {
+    local(entry("a", 1));
+    replica.sentTo(KEY.name(), List.of("a"), List.of(PEER));
+    assertThat(replica.broadcast(List.of(PEER, OTHER), 9, 0))
+        .extracting(directive -> ((Send) directive).to())
+        .containsExactly(OTHER);
+    local(entry("a", 2));
+    assertThat(broadcast()).hasSize(1);
+  }
+
+  @Test
   void aNewerChangeOfTheSameEntryReplacesTheOlder() {
     local(entry("a", 1));
     local(entry("a", 2).withState(InstanceState.LEAVING));

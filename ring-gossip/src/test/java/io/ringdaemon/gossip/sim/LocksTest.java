@@ -6,10 +6,12 @@ import io.ringdaemon.lock.LockClients;
 import io.ringdaemon.lock.LockCommand;
 import io.ringdaemon.lock.LockMember;
 import io.ringdaemon.lock.LockResult;
+import io.ringdaemon.lock.LockView;
 import io.ringdaemon.lock.Operation;
 import io.ringdaemon.lock.Operation.Verb;
 import io.ringdaemon.lock.Session;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +45,7 @@ class LocksTest {
   }
 
   private final Map<SimNode, LockMember> members = new HashMap<>();
+  private final Map<SimNode, LockView> views = new HashMap<>();
 
   @ParameterizedTest
   @MethodSource("seeds")
@@ -146,6 +149,32 @@ class LocksTest {
         () -> answer(sim, submit(others.get(0), one(Verb.LOCK, others.get(0).name()))).done());
   }
 
+  /**
+   * Only two nodes get a copy. They don't pass it on, but a third must not have to wait for
+   * anti-entropy.
+   */
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3, 4})
+  void allNodesKnowEachOfManyChangesAtOnce(int nodes) {
+    Simulation sim = Simulation.of(nodes);
+    sim.startAll(nodes).forEach(name -> takePart(sim.node(name)));
+    sim.runUntil(Duration.ofSeconds(20), "settled", sim::settled);
+    sim.runFor(Duration.ofMinutes(1));
+    List<CompletionStage<Result<LockResult>>> answers = new ArrayList<>();
+    for (int i = 0; i < 30; i++) {
+      Operation write = new Operation(Verb.SET, "key-" + i, ByteString.EMPTY, 0, 0, "");
+      answers.add(
+          submit(sim.running().get(i % nodes), new LockCommand.Transaction(List.of(write))));
+      sim.runFor(Duration.ofMillis(1));
+    }
+    answers.forEach(answer -> Assertions.assertThat(answer(sim, answer).done()).isTrue());
+    sim.runFor(Duration.ofMillis(100));
+    Assertions.assertThat(views.values())
+        .extracting(view -> view.table().keys("").size())
+        .hasSize(nodes)
+        .containsOnly(30);
+  }
+
   private static LockCommand one(Verb verb, String session) {
     Operation operation = new Operation(verb, "key", ByteString.EMPTY, 0, 0, session);
     return new LockCommand.Transaction(List.of(operation));
@@ -168,7 +197,7 @@ class LocksTest {
   }
 
   private void takePart(SimNode node) {
-    node.loop().enter(() -> members.put(node, node.locks()));
+    node.loop().enter(() -> members.put(node, node.locks(step -> views.put(node, step.view()))));
   }
 
   /** Returns whether the node was started. */

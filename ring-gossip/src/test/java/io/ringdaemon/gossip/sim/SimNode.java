@@ -16,6 +16,7 @@ import io.ringdaemon.lifecycle.LifecyclerConfig;
 import io.ringdaemon.lifecycle.Phase;
 import io.ringdaemon.lock.LockMember;
 import io.ringdaemon.lock.LockTableCodec;
+import io.ringdaemon.lock.LockView;
 import io.ringdaemon.lock.SavedLocks;
 import io.ringdaemon.member.PartitionMember;
 import io.ringdaemon.member.RingMember;
@@ -194,7 +195,7 @@ public final class SimNode {
   }
 
   /** Takes part in the ring's locks. On its loop. */
-  LockMember locks() {
+  LockMember locks(Consumer<LockView.Step> listener) {
     return new LockMember(
         store.world(),
         store,
@@ -205,7 +206,7 @@ public final class SimNode {
         16 << 20,
         SavedLocks.NONE,
         gauges,
-        changed -> {});
+        listener);
   }
 
   /** Takes part in the ring's jobs. */
