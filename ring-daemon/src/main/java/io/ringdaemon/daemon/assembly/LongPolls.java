@@ -3,6 +3,7 @@ package io.ringdaemon.daemon.assembly;
 import io.ringdaemon.time.Loop;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -49,6 +50,10 @@ public final class LongPolls<S, T> {
             answer.complete(state.get());
           } else {
             begin(subject, wait, answer);
+            if (changed.getAsBoolean()) { // meanwhile, and wake() may have seen nobody waiting
+              remove(subject, answer);
+              answer.complete(state.get());
+            }
           }
         });
     return answer;
@@ -81,12 +86,16 @@ public final class LongPolls<S, T> {
 
   /** Answers all who wait for one of these subjects. */
   public void wake(Collection<S> changed) {
-    answers.execute(() -> answerAll(changed));
+    if (!Collections.disjoint(waiting.keySet(), changed)) {
+      answers.execute(() -> answerAll(changed));
+    }
   }
 
   /** The same, in a time that grows with the number of subjects that are waited for. */
   public void wakeIf(Predicate<S> changed) {
-    answers.execute(() -> answerAll(waiting.keySet().stream().filter(changed).toList()));
+    if (!waiting.isEmpty()) {
+      answers.execute(() -> answerAll(waiting.keySet().stream().filter(changed).toList()));
+    }
   }
 
   private void answerAll(Collection<S> changed) {

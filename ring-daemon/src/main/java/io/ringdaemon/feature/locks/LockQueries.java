@@ -44,7 +44,8 @@ final class LockQueries {
   private final LockService locks;
   private volatile WeakReference<@Nullable Rendered> last = new WeakReference<>(null);
 
-  private record Rendered(LockView view, String path, Params query, Response response) {}
+  private record Rendered(
+      LockView view, long second, String path, Params query, Response response) {}
 
   LockQueries(DaemonState service, LockService locks) {
     this.service = service;
@@ -85,7 +86,7 @@ final class LockQueries {
                     index == 0
                         ? CompletableFuture.completedFuture(locks.view())
                         : locks.changed(scope, index, wait)))
-        .thenApply(view -> answer(view, scope, shared(request, answer)))
+        .thenApply(view -> shared(request, view, () -> answer(view, scope, answer)))
         .whenComplete(
             (done, failure) -> {
               if (failure == null) {
@@ -181,20 +182,22 @@ final class LockQueries {
     }
   }
 
-  /** Clients that wait for the same change get the same body, which is made and kept only once. */
-  private Function<LockView, Response> shared(
-      Request request, Function<LockView, Response> answer) {
-    return view -> {
-      Rendered known = last.get();
-      if (known == null
-          || !known.view.equals(view)
-          || !known.path.equals(request.path())
-          || !known.query.equals(request.query())) {
-        known = new Rendered(view, request.path(), request.query(), answer.apply(view));
-        last = new WeakReference<>(known);
-      }
-      return known.response;
-    };
+  /**
+   * Clients that wait for the same change get the same response, which is made and kept only once.
+   * It is made again after a second, because its headers say whether there is a leader.
+   */
+  private Response shared(Request request, LockView view, Supplier<Response> answer) {
+    long second = System.nanoTime() / 1_000_000_000;
+    Rendered known = last.get();
+    if (known == null
+        || !known.view.equals(view)
+        || known.second != second
+        || !known.path.equals(request.path())
+        || !known.query.equals(request.query())) {
+      known = new Rendered(view, second, request.path(), request.query(), answer.get());
+      last = new WeakReference<>(known);
+    }
+    return known.response;
   }
 
   private Response answer(

@@ -160,9 +160,17 @@ final class LockRuntime implements LockService {
 
   @Override
   public CompletionStage<Result<LockResult>> submit(LockCommand command, String actor) {
-    return node.offLoop(
+    CompletionStage<Result<LockResult>> done =
         CompletableFuture.supplyAsync(() -> member.submit(command, actor), node.world().loop())
-            .thenCompose(result -> result));
+            .thenCompose(result -> result);
+    return writesOneKey(command) ? done : node.offLoop(done);
+  }
+
+  /** Its response is made in less time than another thread takes to wake up. */
+  private static boolean writesOneKey(LockCommand command) {
+    return command instanceof LockCommand.Transaction transaction
+        && transaction.operations().size() == 1
+        && !transaction.operations().get(0).verb().reads();
   }
 
   @Override

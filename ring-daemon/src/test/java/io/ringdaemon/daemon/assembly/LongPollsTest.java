@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -69,6 +70,19 @@ final class LongPollsTest {
       assertThat(answer.get(20, TimeUnit.SECONDS)).isSameAs(first);
     }
     assertThat(threads).containsExactly("answers");
+  }
+
+  @Test
+  void aChangeJustBeforeARequestBeginsToWaitIsNotMissed() throws Exception {
+    BooleanSupplier changedRightAfterwards =
+        () -> {
+          boolean changed = index.getAndSet(2) != 1;
+          polls.wake(List.of("ring"));
+          return changed;
+        };
+    CompletableFuture<Status> answer =
+        polls.ask("ring", changedRightAfterwards, Duration.ofHours(1));
+    assertThat(answer.get(20, TimeUnit.SECONDS).index()).isEqualTo(2);
   }
 
   @Test

@@ -8,9 +8,11 @@ import io.ringdaemon.web.Site;
 import io.ringdaemon.web.TextResponse;
 import io.ringdaemon.web.Views;
 import io.ringdaemon.web.http.Response;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Lock clients that wait for a change. */
@@ -47,6 +49,22 @@ final class BlockingQueriesTest {
 
     assertThat(answer).isCompleted();
     assertThat(TextResponse.of(answer.join()).body()).isEqualTo("new");
+  }
+
+  @Test
+  void clientsShareAResponseOnlyIfTheyAskForTheSame() {
+    put("a", "old");
+    String index = site.get("/v1/kv/a").headers().get("X-Consul-Index");
+    List<CompletableFuture<Response>> raw = Stream.generate(() -> await("a")).limit(100).toList();
+    CompletableFuture<Response> json = site.begin("GET", "/v1/kv/a?index=" + index, Map.of(), "");
+    put("a", "new");
+    assertThat(raw).extracting(answer -> TextResponse.of(answer.join()).body()).containsOnly("new");
+    assertThat(raw.stream().map(answer -> answer.join().body()).distinct()).hasSizeLessThan(10);
+    assertThat(TextResponse.of(json.join()).body()).contains("\"Key\":\"a\"");
+
+    CompletableFuture<Response> next = await("a");
+    put("a", "newer");
+    assertThat(TextResponse.of(next.join()).body()).isEqualTo("newer");
   }
 
   @Test
