@@ -27,6 +27,7 @@ public final class CsrfGuard {
   private final boolean anyHost;
   private final Set<String> hosts = new HashSet<>();
   private final Set<String> logged = ConcurrentHashMap.newKeySet();
+  private volatile String lastAllowed = "localhost";
 
   private CsrfGuard(boolean anyHost, Set<String> hosts) {
     this.anyHost = anyHost;
@@ -52,8 +53,11 @@ public final class CsrfGuard {
   /** Why {@code request} is refused; empty if it is allowed. */
   public Optional<HttpProblem> check(Request request) {
     String host = request.header("host").orElse("");
-    if (!anyHost && !isAllowed(hostName(host))) {
-      return Optional.of(unknownHost(request, host));
+    if (!anyHost && !host.equals(lastAllowed)) {
+      if (!isAllowed(hostName(host))) {
+        return Optional.of(unknownHost(request, host));
+      }
+      lastAllowed = host;
     }
     if (request.isSafe()) {
       return Optional.empty();

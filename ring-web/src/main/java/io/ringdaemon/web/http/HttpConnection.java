@@ -1,17 +1,20 @@
 package io.ringdaemon.web.http;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.DecoderException;
-import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.util.ReferenceCountUtil;
+import io.netty.util.ReferenceCounted;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -388,6 +391,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
       ChannelHandlerContext ctx, IncomingRequest request, Response response, EventStream stream) {
     EventConnection opened = new EventConnection(ctx, shared);
     eventConnection = opened; // gives its place back when the channel is closed
+    ResponseCompressor.expect(ctx.pipeline(), request.acceptEncoding);
     ctx.writeAndFlush(HttpWriter.eventHead(response, request.http10))
         .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
     opened.open(stream);
@@ -399,8 +403,14 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     boolean last = request == null || isLast(request);
     boolean headOnly = request != null && request.headOnly;
     boolean http10 = request != null && request.http10;
-    FullHttpResponse message = HttpWriter.encode(response, headOnly, !last, http10);
-    int size = message.content().readableBytes();
+    Body.Bytes body =
+        !headOnly && response.body() instanceof Body.Bytes bytes ? bytes : Body.Bytes.NONE;
+    int size = body.length();
+    boolean compressible = request != null && size >= ResponseCompressor.MIN_BYTES;
+    ReferenceCounted message =
+        compressible
+            ? HttpWriter.compressible(response, body, !last, http10)
+            : HttpWriter.encode(ctx.alloc(), response, headOnly, !last, http10);
     if (size <= SMALL_RESPONSE) {
       shared.unsent.addAndGet(size); // short responses may exceed the limit
     } else if (!shared.reserve(size)) {
@@ -408,12 +418,28 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
       write(ctx, request, tooManySlowClients(request));
       return;
     }
-    ctx.writeAndFlush(message)
-        .addListener(
-            done -> {
-              shared.unsent.addAndGet(-size);
-              onWritten(ctx, done.isSuccess(), last);
-            });
+    if (request != null && compressible) {
+      ResponseCompressor.expect(ctx.pipeline(), request.acceptEncoding);
+    }
+    ChannelFuture written =
+        message instanceof ByteBuf bytes ? writeDirectly(ctx, bytes) : ctx.writeAndFlush(message);
+    written.addListener(
+        done -> {
+          shared.unsent.addAndGet(-size);
+          onWritten(ctx, done.isSuccess(), last);
+        });
+  }
+
+  /** Skips all handlers above TLS. A time limit is needed only if the socket's buffer is full. */
+  private ChannelFuture writeDirectly(ChannelHandlerContext ctx, ByteBuf response) {
+    ChannelFuture written =
+        ctx.pipeline().context(FlushConsolidationHandler.class).writeAndFlush(response);
+    if (!written.isDone()) {
+      long limit = shared.limits.writeTimeout().toNanos();
+      var timeout = ctx.executor().schedule(() -> ctx.close(), limit, TimeUnit.NANOSECONDS);
+      written.addListener(done -> timeout.cancel(false));
+    }
+    return written;
   }
 
   /**
@@ -445,6 +471,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                     }));
     chunkedResponse = started; // releases the chunks when the channel is closed
     shared.chunkedResponses.incrementAndGet();
+    ResponseCompressor.expect(ctx.pipeline(), request.acceptEncoding);
     ctx.write(HttpWriter.head(response, !last, request.http10));
     started.continueSending();
   }

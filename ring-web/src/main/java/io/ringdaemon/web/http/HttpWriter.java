@@ -1,20 +1,22 @@
 package io.ringdaemon.web.http;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
-import io.netty.handler.codec.http.DefaultHttpHeadersFactory;
 import io.netty.handler.codec.http.DefaultHttpResponse;
-import io.netty.handler.codec.http.EmptyHttpHeaders;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpHeaders;
-import io.netty.handler.codec.http.HttpHeadersFactory;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
-import io.netty.util.AsciiString;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * Encodes responses. Adds the headers that all responses have: a mark of this program, and security
@@ -25,12 +27,9 @@ final class HttpWriter {
       "default-src 'none'; style-src 'self'; img-src 'self' data:; script-src 'self'; "
           + "connect-src 'self'; form-action 'self'; frame-ancestors 'none'; base-uri 'none'";
 
-  /** Names are constants, and {@link #printable} checks the values. */
-  private static final HttpHeadersFactory UNCHECKED =
-      DefaultHttpHeadersFactory.headersFactory().withValidation(false);
-
-  private static final HttpHeaders COMMON_HEADERS =
-      encoded(
+  /** A response can replace each of these. */
+  private static final SortedMap<String, String> COMMON =
+      byName(
           "X-Content-Type-Options: nosniff",
           "Content-Security-Policy: " + POLICY,
           "X-Ring-Daemon: yes", // lets commands check that they reached a ring-daemon
@@ -41,14 +40,15 @@ final class HttpWriter {
           "vary: Accept, Accept-Encoding",
           "cache-control: no-store");
 
+  private static final byte[] COMMON_LINES = lines(COMMON);
+
   private HttpWriter() {}
 
-  /** Netty copies an {@link AsciiString} as a whole, and other text character by character. */
-  private static HttpHeaders encoded(String... lines) {
-    HttpHeaders headers = UNCHECKED.newHeaders();
+  private static SortedMap<String, String> byName(String... lines) {
+    SortedMap<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     for (String line : lines) {
       String[] parts = line.split(": ", 2);
-      headers.add(AsciiString.of(parts[0]), AsciiString.of(parts[1]));
+      headers.put(parts[0], parts[1]);
     }
     return headers;
   }
@@ -58,29 +58,79 @@ final class HttpWriter {
         HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE, Unpooled.EMPTY_BUFFER);
   }
 
-  static FullHttpResponse encode(
-      Response response, boolean headOnly, boolean keepAlive, boolean http10) {
-    Body.Bytes content = response.body() instanceof Body.Bytes bytes ? bytes : null;
-    ByteBuf body =
-        headOnly || content == null
-            ? Unpooled.EMPTY_BUFFER
-            : Unpooled.wrappedBuffer(content.array());
+  /**
+   * A whole response as it is sent. Netty's objects and handlers for it would take longer than a
+   * lookup of owners.
+   */
+  static ByteBuf encode(
+      ByteBufAllocator memory,
+      Response response,
+      boolean headOnly,
+      boolean keepAlive,
+      boolean http10) {
+    int status = response.status();
+    boolean hasBody = status != 204 && status != 304;
+    StringBuilder text = new StringBuilder(256);
+    text.append("HTTP/1.1 ")
+        .append(status)
+        .append(' ')
+        .append(Response.reason(status))
+        .append("\r\n");
+    boolean overrides = false;
+    for (Map.Entry<String, String> header : response.headers().entrySet()) {
+      append(text, header.getKey(), header.getValue());
+      overrides |= COMMON.containsKey(header.getKey());
+    }
+    byte[] body = Body.Bytes.NONE.array();
+    if (hasBody && response.body() instanceof Body.Bytes content) {
+      append(text, "content-length", Integer.toString(content.length()));
+      body = headOnly ? body : content.array();
+    }
+    if (!keepAlive || http10) {
+      append(text, "connection", keepAlive ? "keep-alive" : "close");
+    }
+    byte[] own = text.toString().getBytes(StandardCharsets.US_ASCII);
+    byte[] common = overrides ? commonLinesBesides(response) : COMMON_LINES;
+    return memory
+        .ioBuffer(own.length + common.length + body.length)
+        .writeBytes(own)
+        .writeBytes(common)
+        .writeBytes(body);
+  }
+
+  private static byte[] commonLinesBesides(Response response) {
+    Map<String, String> others = new TreeMap<>(COMMON);
+    response.headers().keySet().forEach(others::remove);
+    return lines(others);
+  }
+
+  /** The end of a head: these headers, and an empty line. */
+  private static byte[] lines(Map<String, String> headers) {
+    StringBuilder text = new StringBuilder();
+    headers.forEach((name, value) -> append(text, name, value));
+    return text.append("\r\n").toString().getBytes(StandardCharsets.US_ASCII);
+  }
+
+  private static void append(StringBuilder text, String name, String value) {
+    text.append(name).append(": ").append(printable(value)).append("\r\n");
+  }
+
+  /** A whole response for {@link ResponseCompressor}. */
+  static FullHttpResponse compressible(
+      Response response, Body.Bytes body, boolean keepAlive, boolean http10) {
     FullHttpResponse message =
         new DefaultFullHttpResponse(
             HttpVersion.HTTP_1_1,
             HttpResponseStatus.valueOf(response.status()),
-            body,
-            UNCHECKED.newHeaders(),
-            EmptyHttpHeaders.INSTANCE);
-    HttpHeaders headers = message.headers();
-    putAll(headers, response);
-    if (response.status() != 204 && response.status() != 304 && content != null) {
-      headers.setInt(HttpHeaderNames.CONTENT_LENGTH, content.length());
-    }
-    if (!keepAlive) {
-      headers.set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
-    } else if (http10) {
-      headers.set(HttpHeaderNames.CONNECTION, HttpHeaderValues.KEEP_ALIVE);
+            Unpooled.wrappedBuffer(body.array()));
+    putAll(message.headers(), response);
+    HttpUtil.setContentLength(message, body.length());
+    if (!keepAlive || http10) {
+      message
+          .headers()
+          .set(
+              HttpHeaderNames.CONNECTION,
+              keepAlive ? HttpHeaderValues.KEEP_ALIVE : HttpHeaderValues.CLOSE);
     }
     return message;
   }
@@ -111,7 +161,7 @@ final class HttpWriter {
   }
 
   private static void putAll(HttpHeaders headers, Response response) {
-    headers.set(COMMON_HEADERS);
+    COMMON.forEach(headers::set);
     response.headers().forEach((name, value) -> headers.set(name, printable(value)));
   }
 

@@ -5,7 +5,6 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.ssl.OptionalSslHandler;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
@@ -57,10 +56,10 @@ final class HttpsOnlyHandler extends OptionalSslHandler {
         ReferenceCountUtil.release(message);
         if (!answered) {
           answered = true;
-          handlerCtx.pipeline().addBefore(handlerCtx.name(), "encoder", new HttpResponseEncoder());
           handlerCtx
               .writeAndFlush(
                   HttpWriter.encode(
+                      handlerCtx.alloc(),
                       Response.problem(400, "This port uses TLS. Use https://.")
                           .with("Upgrade", "TLS/1.2"),
                       false,

@@ -37,6 +37,7 @@ final class IncomingRequest {
   final boolean http10;
 
   final boolean expectsContinue;
+  final String acceptEncoding;
   final CompletableFuture<Body.Bytes> wholeBody = new CompletableFuture<>();
   private final ByteArrayOutputStream body = new ByteArrayOutputStream(0);
   private final int headBytes;
@@ -48,6 +49,7 @@ final class IncomingRequest {
     keepAlive = HttpUtil.isKeepAlive(head);
     http10 = head.protocolVersion().equals(HttpVersion.HTTP_1_0);
     expectsContinue = HttpUtil.is100ContinueExpected(head);
+    acceptEncoding = String.join(",", head.headers().getAll(HttpHeaderNames.ACCEPT_ENCODING));
     headBytes = memory(head);
     if (!hasBody(head)) {
       wholeBody.complete(Body.Bytes.NONE);

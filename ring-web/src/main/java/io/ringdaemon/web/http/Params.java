@@ -37,7 +37,8 @@ public final class Params {
     } catch (IllegalArgumentException e) {
       throw malformedEscape();
     }
-    if (fields.values().stream().mapToInt(List::size).sum() > MAX_FIELDS) {
+    if (text.length() > MAX_FIELDS
+        && fields.values().stream().mapToInt(List::size).sum() > MAX_FIELDS) {
       throw HttpProblem.badRequest("A request can have up to " + MAX_FIELDS + " fields.");
     }
     return new Params(fields);

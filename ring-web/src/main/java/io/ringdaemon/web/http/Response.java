@@ -1,7 +1,7 @@
 package io.ringdaemon.web.http;
 
 import io.netty.handler.codec.http.HttpResponseStatus;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -74,7 +74,7 @@ public record Response(int status, Map<String, String> headers, Body body) {
   }
 
   public Response with(Map<String, String> more) {
-    Map<String, String> all = new LinkedHashMap<>(headers);
+    Map<String, String> all = new HashMap<>(headers);
     all.putAll(more);
     return new Response(status, all, body);
   }

@@ -44,6 +44,9 @@ public final class Router implements HttpHandler {
   /** Suffix of a segment that matches the remainder of the path. */
   private static final String REMAINDER = "...}";
 
+  /** A path, split, and its route. */
+  private record Match(String path, List<String> segments, Optional<Route> route) {}
+
   private record Action(Access access, HttpHandler handler) {}
 
   /**
@@ -71,7 +74,7 @@ public final class Router implements HttpHandler {
           || (segments.size() > singleSegments && !hasRemainder())) {
         return false;
       }
-      for (int i = 0; i < singleSegments; i++) {
+      for (int i = singleSegments - 1; i >= 0; i--) { // most paths begin in the same way
         boolean same =
             isParam(pattern.get(i))
                 ? !segments.get(i).isEmpty()
@@ -140,6 +143,7 @@ public final class Router implements HttpHandler {
   private final Metrics metrics;
   private final AuditLog audit = new AuditLog();
   private final List<Route> routes = new ArrayList<>();
+  private volatile Match last = new Match("?", List.of(), Optional.empty()); // no path has "?"
   private final Route noRoute = new Route(List.of());
 
   public Router(
@@ -195,8 +199,8 @@ public final class Router implements HttpHandler {
 
   @Override
   public CompletionStage<Response> handle(Request request) {
-    List<String> segments = split(request.path());
-    Exchange exchange = new Exchange(request, segments, find(segments));
+    Match match = match(request.path());
+    Exchange exchange = new Exchange(request, match.segments, match.route);
     CompletableFuture<Response> answer = new CompletableFuture<>();
     CompletionStage<Response> work = attempt(exchange::begin);
     work.whenComplete(
@@ -224,7 +228,7 @@ public final class Router implements HttpHandler {
   /** Changes, leases, and requests of supervisors and load balancers are urgent. */
   @Override
   public boolean isUrgent(Request request) {
-    Optional<Route> route = find(split(request.path()));
+    Optional<Route> route = match(request.path()).route;
     return access(route, method(request, route)) != Access.READ;
   }
 
@@ -359,6 +363,17 @@ public final class Router implements HttpHandler {
         audit.write(request, sent.status(), result);
       }
     }
+  }
+
+  /** Each request is matched twice, and under load most have the same path. */
+  private Match match(String path) {
+    Match known = last;
+    if (!known.path.equals(path)) {
+      List<String> segments = split(path);
+      known = new Match(path, segments, find(segments));
+      last = known;
+    }
+    return known;
   }
 
   private Optional<Route> find(List<String> segments) {

@@ -229,5 +229,10 @@ public final class HttpBench {
         var unused = ctx.writeAndFlush(answer, ctx.voidPromise());
       }
     }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable reset) {
+      var unused = ctx.close(); // wrk has ended
+    }
   }
 }

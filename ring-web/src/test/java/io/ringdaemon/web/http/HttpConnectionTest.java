@@ -45,6 +45,8 @@ final class HttpConnectionTest {
   private final Router router =
       PlainHttp.router(Metrics.noop())
           .get("/", request -> Response.text(200, "hello").now())
+          .get("/cached", request -> Response.empty(200).with("CACHE-CONTROL", "public").now())
+          .get("/page", request -> Response.text(200, "x".repeat(2 << 10)).now())
           .get("/late", request -> later())
           .on("GET", "/urgent", Access.OPEN, request -> later())
           .get("/long", request -> Response.text(200, "x".repeat(LENGTH)).now())
@@ -227,6 +229,46 @@ final class HttpConnectionTest {
               }
             });
     return held;
+  }
+
+  @Test
+  void aResponseReplacesACommonHeaderHoweverItSpellsItsName() {
+    assertThat(received(ask("/cached")))
+        .contains("CACHE-CONTROL: public\r\n", "X-Frame-Options: DENY\r\n")
+        .doesNotContain("no-store")
+        .endsWith("\r\n\r\n");
+  }
+
+  @Test
+  void eachResponseIsCompressedAsItsOwnRequestAllows() {
+    EmbeddedChannel client = server.connect();
+    String gzip = "GET %s HTTP/1.1\r\nHost: localhost\r\nAccept-Encoding: gzip\r\n\r\n";
+    send(client, gzip.formatted("/"));
+    assertThat(received(client)).endsWith("hello");
+    send(client, get("/page"));
+    assertThat(received(client)).doesNotContain("gzip").endsWith("xxx");
+    send(client, get("/"));
+    assertThat(received(client)).endsWith("hello");
+    send(client, gzip.formatted("/page"));
+    assertThat(received(client)).contains("content-encoding: gzip");
+  }
+
+  @Test
+  void aClientThatDoesNotReadAShortResponseIsDisconnected() {
+    EmbeddedChannel client = server.connect();
+    client
+        .pipeline()
+        .addFirst(
+            new ChannelOutboundHandlerAdapter() {
+              @Override
+              public void flush(ChannelHandlerContext ctx) {}
+            });
+    send(client, get("/"));
+    pass(client, (int) LIMITS.writeTimeout().toSeconds() - 1);
+    assertThat(client.isOpen()).isTrue();
+    pass(client, 2);
+    assertThat(client.isOpen()).isFalse();
+    assertNothingIsHeld();
   }
 
   @Test
