@@ -61,11 +61,13 @@ archive_is_old() {
 
 # Leaves an empty file if the archive can't be made, so that it is tried only once. $1: a folder that may be created and removed.
 # It takes two steps, because an archive that the JVM writes at its exit lacks picocli, which is compiled for Java 5.
+# A lambda that names one of picocli's classes would keep that class out, too.
 make_archive() {
   mkdir -p "$1"
   {
-    "$java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx128m -XX:DumpLoadedClassList="$1/classes" -cp "$class_path" \
+    "$java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx128m -XX:DumpLoadedClassList="$1/all" -cp "$class_path" \
       io.ringdaemon.daemon.cli.Warmup "$1" &&
+      grep -v '^@.*picocli' "$1/all" >"$1/classes" &&
       "$java" -XX:+UseSerialGC -Xmx256m -Xshare:dump -XX:SharedClassListFile="$1/classes" -XX:SharedArchiveFile="$archive.new" -cp "$class_path"
   } >/dev/null 2>&1 </dev/null || rm -f "$archive.new"
   rm -rf "$1"
@@ -73,6 +75,14 @@ make_archive() {
   touch "$archive.new"
   mv -f "$archive.new" "$archive"
 }
+
+# The optimizing compiler is for code that runs thousands of times a second. By default it would also compile, for an hour, what an
+# idle daemon does a few times a second: half of all its work.
+compiling="-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=20000 -XX:Tier4CompileThreshold=100000"
+compiling="$compiling -XX:Tier4BackEdgeThreshold=500000"
+# All other code would run at half its speed, to collect a profile for that compiler. The interpreter collects it instead.
+compiling="$compiling -XX:+UnlockDiagnosticVMOptions -XX:Tier0ProfilingStartPercentage=33 -XX:-C1ProfileBranches -XX:-C1ProfileCalls"
+compiling="$compiling -XX:-C1ProfileVirtualCalls -XX:-C1ProfileInlinedCalls -XX:-C1ProfileCheckcasts"
 
 # Becomes the daemon or command: same process id.
 start() {
@@ -84,14 +94,11 @@ start() {
     *) flags="$flags -XX:+UseSerialGC" ;;
   esac
   case ${1:-} in
-    # The optimizing compiler is for code that runs thousands of times a second. By default it would also compile, for
-    # an hour, what an idle daemon does a few times a second: half of all its work.
     run | attach)
-      flags="$flags -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=20000"
-      flags="$flags -XX:Tier4CompileThreshold=100000 -XX:Tier4BackEdgeThreshold=500000"
+      flags="$flags $compiling"
       # The virtual machine looks for unused locks every 10 s, not four times a second, and doesn't stop all threads every second
       # to tidy up (newer ones don't either).
-      flags="$flags -XX:+UnlockDiagnosticVMOptions -XX:AsyncDeflationInterval=10000 -XX:GuaranteedSafepointInterval=0"
+      flags="$flags -XX:AsyncDeflationInterval=10000 -XX:GuaranteedSafepointInterval=0"
       ;;
     *) flags="$flags -XX:TieredStopAtLevel=1" ;; # a command ends before optimizing pays
   esac

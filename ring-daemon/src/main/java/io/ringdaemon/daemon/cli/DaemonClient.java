@@ -3,6 +3,7 @@ package io.ringdaemon.daemon.cli;
 import io.ringdaemon.text.Failures;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.NoRouteToHostException;
@@ -65,6 +66,16 @@ public final class DaemonClient {
     this.url = url;
     this.authorization = authorization;
     this.sockets = sockets;
+  }
+
+  /** Loads what the first request needs. For that the JDK searches every jar for plug-ins. */
+  static void prepare() {
+    try {
+      URI.create("http://127.0.0.1").toURL().openConnection(Proxy.NO_PROXY); // doesn't connect
+      JsonTree.read("{}".getBytes(StandardCharsets.UTF_8));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   public Answer get(String path) {

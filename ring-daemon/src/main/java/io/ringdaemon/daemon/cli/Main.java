@@ -86,9 +86,11 @@ public final class Main extends CliCommand {
               + " Install C.UTF-8, or another one.");
       System.exit(ExitCode.USAGE);
     }
-    if (args.length > 0 && args[0].equals("run")) {
-      new Thread(Defaults::load, "defaults").start(); // takes as long as the command line
-    }
+    // Either takes about as long as reading the command line.
+    boolean runs = args.length > 0 && args[0].equals("run");
+    Thread preparing = new Thread(runs ? Defaults::load : DaemonClient::prepare, "prepare");
+    preparing.setDaemon(true);
+    preparing.start();
     // Otherwise picocli opens every jar to look for Groovy, and prepares types that no option has.
     System.setProperty("picocli.disable.closures", "true");
     System.setProperty("picocli.converters.excludes", "java[.](sql|time)[.].*");
