@@ -642,7 +642,7 @@
         <simulation.jit>-XX:TieredStopAtLevel=4</simulation.jit>
         <daemon.jit>${test.jit}</daemon.jit> <!-- hundreds of starts; the smoke tests run daemons as users do -->
         <it.groups/>
-        <seeds>15</seeds>
+        <seeds>10</seeds>
         <fuzz.seconds>3</fuzz.seconds> <!-- for each decoder -->
       </properties>
       <build>

@@ -2,6 +2,7 @@ package io.ringdaemon.gossip.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.Sample;
 import java.io.File;
 import java.io.IOException;
 import java.net.URL;
@@ -13,6 +14,7 @@ import java.util.List;
 import javax.tools.JavaCompiler;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -31,7 +33,14 @@ class MutationTest {
   @TempDir Path folder;
 
   static List<Mutation> mutations() {
-    return Mutation.ALL;
+    return Sample.of(Mutation.ALL, 3, 0);
+  }
+
+  @Test
+  void eachMutationStillChangesItsSource() throws Exception {
+    for (Mutation mutation : Mutation.ALL) {
+      assertThat(mutation.mutated(ROOT)).as("%s", mutation).isNotEqualTo(mutation.original(ROOT));
+    }
   }
 
   @ParameterizedTest

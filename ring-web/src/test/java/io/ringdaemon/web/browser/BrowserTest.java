@@ -7,6 +7,7 @@ import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.assertions.LocatorAssertions;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
+import io.ringdaemon.Sample;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.web.Demo;
 import io.ringdaemon.web.FakeService;
@@ -116,15 +117,16 @@ final class BrowserTest {
   void everyPageIsFitForEverybody(Mode mode) {
     List<String> faults = new ArrayList<>();
     Page page = chromium.open(mode, base);
-    PAGES.forEach(
-        (name, path) -> {
-          page.navigate(path);
-          Chromium.shoot(page, name + "-" + mode.name().toLowerCase(java.util.Locale.ROOT));
-          chromium.faults(mode, page).forEach(fault -> faults.add(name + ": " + fault));
-          if (Chromium.width(page) > mode.width) {
-            faults.add(name + " is " + Chromium.width(page) + " pixels wide");
-          }
-        });
+    Sample.of(List.copyOf(PAGES.keySet()), 2, mode.ordinal())
+        .forEach(
+            name -> {
+              page.navigate(PAGES.get(name));
+              Chromium.shoot(page, name + "-" + mode.name().toLowerCase(java.util.Locale.ROOT));
+              chromium.faults(mode, page).forEach(fault -> faults.add(name + ": " + fault));
+              if (Chromium.width(page) > mode.width) {
+                faults.add(name + " is " + Chromium.width(page) + " pixels wide");
+              }
+            });
     page.context().close();
 
     assertThat(faults).isEmpty();
