@@ -333,6 +333,9 @@
       <file name="DaemonConfig">
         <allow pkg="io.ringdaemon.feature"/>
       </file>
+      <file name="KvStoreConfig">
+        <allow class="javax.net.ssl.SSLSocketFactory"/>
+      </file>
     </subpackage>
     <subpackage name="cli">
       <allow pkg="picocli"/>

@@ -182,7 +182,7 @@ final class Joiner {
         .filter(other -> context.liveness().of(other).state() == Liveness.State.ALIVE)
         .map(
             other ->
-                "instance %s is already registered by node %s, which is alive; give one of them another instance_id"
+                "instance %s is already registered by node %s, which is alive; give one of them another node_name, or instance_id if that is set"
                     .formatted(context.config().instanceId(), other.name()));
   }
 }

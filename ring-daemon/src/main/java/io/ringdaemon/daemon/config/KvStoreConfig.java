@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLSocketFactory;
 
 /** Where a ring's value lives. */
 public record KvStoreConfig(Store store, String prefix, Etcd etcd, Consul consul, Multi multi) {
@@ -111,6 +112,17 @@ public record KvStoreConfig(Store store, String prefix, Etcd etcd, Consul consul
       InvalidSetting.unlessWithin("request_timeout", requestTimeout, "100ms", "1m");
       InvalidSetting.unlessWithin("max_retries", maxRetries, 1, 100);
       checkPair(tlsCertPath, tlsKeyPath);
+      if (tlsEnabled && !tlsCipherSuites.isEmpty()) {
+        var sockets = (SSLSocketFactory) SSLSocketFactory.getDefault();
+        List<String> known = List.of(sockets.getSupportedCipherSuites());
+        for (String suite : tlsCipherSuites.split(",", -1)) {
+          InvalidSetting.unless(
+              known.contains(suite),
+              "tls_cipher_suites",
+              suite,
+              "names such as TLS_AES_128_GCM_SHA256");
+        }
+      }
       InvalidSetting.unless(
           List.of("", "VersionTLS12", "VersionTLS13").contains(tlsMinVersion),
           "tls_min_version",

@@ -53,6 +53,10 @@ class ConfigRefusalTest {
             "rings:\n  a:\n    checks:\n      - {tcp: 'a:1', interval: 1}",
             "4:22: rings.a.checks.0.interval: expected a duration such as 1m30s, 200ms or 48h, got"
                 + " 1"),
+        wrong(
+            "rings: {a: {kvstore: {etcd: {tls_enabled: true, tls_cipher_suites: AES}}}}",
+            "1:49: rings.a.kvstore.etcd.tls_cipher_suites: expected names such as"
+                + " TLS_AES_128_GCM_SHA256, got \"AES\""),
         wrong("node_name: [a]", "1:1: node_name: expected text, got a list"),
         wrong(
             "node_name: a b",

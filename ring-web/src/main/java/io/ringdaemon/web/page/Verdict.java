@@ -318,8 +318,9 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
                       + (with(Status.FAILING).isEmpty()
                           ? ""
                           : " If the health check tests a program that only the leader runs, use \"ring-daemon job --check\" instead.")
-                  : "A new leader usually takes over within seconds."
-                      + (electing ? "" : " Check the events below."))
+                  : electing
+                      ? "A new leader usually takes over within seconds."
+                      : "Check the ring's events.")
               + obstacle);
     }
 

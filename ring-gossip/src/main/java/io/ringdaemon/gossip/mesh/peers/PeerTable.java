@@ -302,7 +302,7 @@ public final class PeerTable {
         + address
         + ", one at "
         + otherAddress
-        + "; give one of them another name";
+        + "; give one of them another node_name";
   }
 
   /** The reachable process to show for this name: the preferred one, or the newest. */

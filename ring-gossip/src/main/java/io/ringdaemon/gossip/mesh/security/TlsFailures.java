@@ -58,8 +58,8 @@ public final class TlsFailures {
     return message.contains("fatal alert")
         ? "refuses our certificate or our TLS ("
             + why
-            + "): memberlist.tls_cert_path here must be signed by a CA of tls_ca_path there, and both"
-            + " clocks must be right"
+            + "): memberlist.tls_cert_path here must be signed by a CA of tls_ca_path there and allow"
+            + " both serverAuth and clientAuth, and both clocks must be right"
         : "TLS failed ("
             + why
             + "): its certificate must be signed by a CA of memberlist.tls_ca_path here and name the"
