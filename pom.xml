@@ -65,6 +65,7 @@
     <it.groups>smoke</it.groups>
     <it.excluded>release</it.excluded>
     <seeds>2</seeds> <!-- for each scenario -->
+    <sample>0</sample> <!-- which part of long lists of cases runs; empty: all (Sample.java) -->
     <main.errorprone>-Xdiags:compact</main.errorprone> <!-- off: only the profile "full" runs ErrorProne, which doubles the time -->
     <test.errorprone>-Xdiags:compact</test.errorprone>
     <!-- What tests print is in target/surefire-reports. -->
@@ -469,6 +470,7 @@
             <argLine>-Dfile.encoding=UTF-8 -Duser.language=en -Duser.timezone=UTC -Xmx${test.heap} -XX:+UseSerialGC ${test.jit}</argLine>
             <systemPropertyVariables>
               <seeds>${seeds}</seeds>
+              <sample>${sample}</sample>
               <io.netty.leakDetection.level>paranoid</io.netty.leakDetection.level>
               <project.root>${maven.multiModuleProjectDirectory}</project.root>
             </systemPropertyVariables>
@@ -642,7 +644,8 @@
         <simulation.jit>-XX:TieredStopAtLevel=4</simulation.jit>
         <daemon.jit>${test.jit}</daemon.jit> <!-- hundreds of starts; the smoke tests run daemons as users do -->
         <it.groups/>
-        <seeds>10</seeds>
+        <seeds>15</seeds>
+        <sample/>
         <fuzz.seconds>3</fuzz.seconds> <!-- for each decoder -->
       </properties>
       <build>

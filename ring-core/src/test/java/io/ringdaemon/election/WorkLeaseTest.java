@@ -2,6 +2,7 @@ package io.ringdaemon.election;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.Sample;
 import io.ringdaemon.election.LeaderRecord.Claim;
 import io.ringdaemon.election.LeaderRecord.Ended;
 import io.ringdaemon.election.Leadership.Leader;
@@ -186,7 +187,7 @@ class WorkLeaseTest {
   }
 
   static LongStream seeds() {
-    return LongStream.range(0, 500);
+    return Sample.seeds(0, 500);
   }
 
   /**

@@ -3,6 +3,7 @@ package io.ringdaemon.hatracker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringdaemon.Sample;
 import io.ringdaemon.kv.MalformedValueException;
 import io.ringdaemon.kv.MergeLaws;
 import io.ringdaemon.time.PeerClocks;
@@ -21,7 +22,7 @@ class ElectedReplicasTest {
   private static final long MILLIS = NOW.toEpochMilli();
 
   static LongStream seeds() {
-    return LongStream.range(0, 2_000);
+    return Sample.seeds(0, 2_000);
   }
 
   /** Few names and dates, so that there are many ties; some dates are too late. */

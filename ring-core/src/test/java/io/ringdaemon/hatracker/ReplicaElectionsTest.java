@@ -2,6 +2,7 @@ package io.ringdaemon.hatracker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.Sample;
 import io.ringdaemon.hatracker.HaTracker.Verdict;
 import io.ringdaemon.hatracker.TestNodes.Node;
 import java.time.Duration;
@@ -28,7 +29,7 @@ class ReplicaElectionsTest {
   private record Accepted(String replica, long nanos) {}
 
   static LongStream seeds() {
-    return LongStream.range(0, 100);
+    return Sample.seeds(0, 100);
   }
 
   /**

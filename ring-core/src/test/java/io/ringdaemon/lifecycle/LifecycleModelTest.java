@@ -7,6 +7,7 @@ import static io.ringdaemon.model.InstanceState.LEFT;
 import static io.ringdaemon.model.InstanceState.PENDING;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.Sample;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.model.RingDesc;
@@ -53,7 +54,7 @@ class LifecycleModelTest {
 
   static LongStream seeds() {
     String replay = System.getProperty("seed");
-    return replay == null ? LongStream.range(0, 100) : LongStream.of(Long.parseLong(replay));
+    return replay == null ? Sample.seeds(0, 100) : LongStream.of(Long.parseLong(replay));
   }
 
   private Liveness liveness() {

@@ -3,6 +3,7 @@ package io.ringdaemon.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.ringdaemon.Sample;
 import io.ringdaemon.kv.MergeLaws;
 import io.ringdaemon.lock.LockView.Scope;
 import io.ringdaemon.time.PeerClocks;
@@ -21,7 +22,7 @@ class LockTableTest {
   private static final long INDEX = NOW.getEpochSecond() * LockEntry.PER_SECOND;
 
   static LongStream seeds() {
-    return LongStream.range(0, 2_000);
+    return Sample.seeds(0, 2_000);
   }
 
   /** Few names and indexes, so that there are many ties; some dates are too late. */

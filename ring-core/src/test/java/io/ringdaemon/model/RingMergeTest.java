@@ -3,6 +3,7 @@ package io.ringdaemon.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.ringdaemon.Sample;
 import io.ringdaemon.kv.DateLimit;
 import io.ringdaemon.kv.MergeLaws;
 import io.ringdaemon.kv.Mergeable.Purged;
@@ -25,7 +26,7 @@ class RingMergeTest {
   private static final Instant NOW = Instant.ofEpochSecond(120);
 
   static LongStream seeds() {
-    return LongStream.range(0, 2_000);
+    return Sample.seeds(0, 2_000);
   }
 
   private static InstanceDesc entry(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.ringdaemon.Sample;
 import io.ringdaemon.kv.MalformedValueException;
 import io.ringdaemon.kv.MergeLaws;
 import io.ringdaemon.partition.PartitionDesc.Content;
@@ -36,7 +37,7 @@ class PartitionRingTest {
   }
 
   static LongStream seeds() {
-    return LongStream.range(0, 1_000);
+    return Sample.seeds(0, 1_000);
   }
 
   private static PartitionRingDesc desc(Vectors.Case given, String about) {

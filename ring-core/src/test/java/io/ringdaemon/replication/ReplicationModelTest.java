@@ -2,6 +2,7 @@ package io.ringdaemon.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.Sample;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.ReplicationSet;
 import io.ringdaemon.ring.Ring;
@@ -34,7 +35,7 @@ class ReplicationModelTest {
 
   static LongStream seeds() {
     String replay = System.getProperty("seed");
-    return replay == null ? LongStream.range(0, 2_000) : LongStream.of(Long.parseLong(replay));
+    return replay == null ? Sample.seeds(0, 2_000) : LongStream.of(Long.parseLong(replay));
   }
 
   private enum Kind {

@@ -2,6 +2,7 @@ package io.ringdaemon.ring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.Sample;
 import java.time.Instant;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -16,7 +17,7 @@ class LookupModelTest {
   private static final int KEYS_A_RING = 20;
 
   static LongStream seeds() {
-    return LongStream.range(0, 50); // 50 x 100 rings x 20 keys = 100,000 cases
+    return Sample.seeds(0, 50); // 100 rings x 20 keys each
   }
 
   @ParameterizedTest

@@ -2,6 +2,7 @@ package io.ringdaemon.ring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.Sample;
 import io.ringdaemon.kv.InMemoryKvStore;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.model.InstanceDesc;
@@ -31,7 +32,7 @@ class RingWatcherTest {
   private static final InstanceState[] STATES = InstanceState.values();
 
   static LongStream seeds() {
-    return LongStream.range(0, 60);
+    return Sample.seeds(0, 60);
   }
 
   @ParameterizedTest

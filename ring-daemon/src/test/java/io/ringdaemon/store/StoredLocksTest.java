@@ -2,6 +2,7 @@ package io.ringdaemon.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.Sample;
 import io.ringdaemon.command.Request;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.lock.LockClients;
@@ -37,7 +38,7 @@ class StoredLocksTest {
 
   static LongStream seeds() {
     String replay = System.getProperty("seed");
-    return replay == null ? LongStream.range(0, 4) : LongStream.of(Long.parseLong(replay));
+    return replay == null ? Sample.seeds(0, 4) : LongStream.of(Long.parseLong(replay));
   }
 
   @ParameterizedTest

@@ -2,6 +2,7 @@ package io.ringdaemon.gossip.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.Sample;
 import io.ringdaemon.election.LeaderRecord;
 import io.ringdaemon.election.LeaderRecordCodec;
 import io.ringdaemon.gossip.replica.Directive.Contacted;
@@ -46,7 +47,7 @@ class AntiEntropyTest {
 
   static LongStream seeds() {
     String replay = System.getProperty("seed");
-    return replay == null ? LongStream.range(0, 100) : LongStream.of(Long.parseLong(replay));
+    return replay == null ? Sample.seeds(0, 100) : LongStream.of(Long.parseLong(replay));
   }
 
   /** Replicas and what is on its way between them. */

@@ -2,6 +2,7 @@ package io.ringdaemon.gossip.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.Sample;
 import io.ringdaemon.gossip.replica.Message;
 import io.ringdaemon.gossip.wire.MessageCodec;
 import io.ringdaemon.model.InstanceState;
@@ -12,9 +13,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Gossip stores over a simulated mesh. */
 class GossipKvStoreTest {
@@ -47,8 +49,12 @@ class GossipKvStoreTest {
     return new long[] {net.mesh.bytes, net.mesh.bytesAbroad};
   }
 
+  static LongStream seeds() {
+    return Sample.seeds(1, 5);
+  }
+
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3})
+  @MethodSource("seeds")
   void zoneAwareGossipReachesAllNodesWithLessCrossZoneTraffic(long seed) {
     long[] everywhere = cost(started(seed, false, zoned(10)));
     long[] byZones = cost(started(seed, true, zoned(10)));
@@ -93,7 +99,7 @@ class GossipKvStoreTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5})
+  @MethodSource("seeds")
   void replicasConvergeSoonAfterALongPartition(long seed) {
     GossipNet net = started(seed, false, zoned(4));
     net.mesh.linked = (a, b) -> (a.compareTo("b-2") < 0) == (b.compareTo("b-2") < 0);
@@ -122,7 +128,7 @@ class GossipKvStoreTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5})
+  @MethodSource("seeds")
   void lostUpdatesAreRepairedWithinSeconds(long seed) {
     GossipNet net = started(seed, false, zoned(7));
     net.mesh.loss = 0.4;

@@ -3,6 +3,7 @@ package io.ringdaemon.gossip.store;
 import static io.ringdaemon.gossip.store.GossipNet.RING;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.Sample;
 import io.ringdaemon.change.Change;
 import io.ringdaemon.change.Effect;
 import io.ringdaemon.command.Result;
@@ -24,9 +25,10 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Instances of other programs that are forgotten here stay forgotten there. */
 class OtherProgramsTest {
@@ -39,8 +41,12 @@ class OtherProgramsTest {
         });
   }
 
+  static LongStream seeds() {
+    return Sample.seeds(1, 5);
+  }
+
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5})
+  @MethodSource("seeds")
   void whatAStalePeerBringsBackIsRemovedAgain(long seed) {
     GossipNet net = new GossipNet(seed, false);
     GossipNet.Node node = net.new Node("observer");
@@ -116,7 +122,7 @@ class OtherProgramsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5})
+  @MethodSource("seeds")
   void anInstanceWithAnImpossibleTimestampCanBeRemovedForGood(long seed) {
     GossipNet net = new GossipNet(seed, false);
     GossipNet.Node node = net.new Node("observer");
@@ -202,7 +208,7 @@ class OtherProgramsTest {
 
   /** Three observers of a ring with 5 living and 30 dead instances. */
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5})
+  @MethodSource("seeds")
   void oneObserverForgetsDeadInstancesStepByStep(long seed) {
     GossipNet net = new GossipNet(seed, false);
     Set<String> forgetters = new TreeSet<>();

@@ -117,7 +117,9 @@ final class BrowserTest {
   void everyPageIsFitForEverybody(Mode mode) {
     List<String> faults = new ArrayList<>();
     Page page = chromium.open(mode, base);
-    Sample.of(List.copyOf(PAGES.keySet()), 2, mode.ordinal())
+    // In a sample, each page is still seen light and dark, wide and narrow.
+    int shift = mode == Mode.DARK || mode == Mode.PHONE ? 1 : 0;
+    Sample.of(List.copyOf(PAGES.keySet()), 2, shift)
         .forEach(
             name -> {
               page.navigate(PAGES.get(name));

@@ -2,10 +2,12 @@ package io.ringdaemon.gossip.mesh.memberlist;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.Sample;
 import io.ringdaemon.gossip.mesh.memberlist.SimulatedCluster.Node;
 import io.ringdaemon.gossip.mesh.memberlist.StreamMessage.NodeState;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -54,7 +56,7 @@ class SwimSimulationTest {
 
   @Test
   void manyThatStartAtOnceFindEachOtherWithinSeconds() {
-    for (int seed = 0; seed < 10; seed++) {
+    for (int seed : Sample.of(IntStream.range(0, 10).boxed().toList(), 10, 0)) {
       SimulatedCluster cluster = new SimulatedCluster(seed, FAST);
       cluster.gather(55);
       assertThat(Duration.ofNanos(cluster.time.nanoTime())).isLessThan(Duration.ofSeconds(5));
