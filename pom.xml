@@ -62,6 +62,7 @@
          The profile "full" also runs tests tagged "slow" (real sockets, clocks and processes, large clusters), "mutations"
          (bugs planted in the code, which the simulation must find) and, for a short time each, "fuzz" (damaged input). -->
     <excludedGroups>slow,mutations,fuzz</excludedGroups>
+    <rules.groups/> <!-- the tags of the tests that run in ring-core and ring-gossip; empty: any -->
     <it.groups>smoke</it.groups>
     <it.excluded>release</it.excluded>
     <seeds>2</seeds> <!-- for each scenario -->
@@ -534,6 +535,7 @@
             <failOnWarnings>true</failOnWarnings>
             <detectJavaApiLink>false</detectJavaApiLink>
             <quiet>true</quiet>
+            <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
           </configuration>
           <executions>
             <execution>

@@ -94,6 +94,7 @@
           <execution>
             <id>default-test</id>
             <configuration>
+              <groups>${rules.groups}</groups>
               <excludedGroups>${excludedGroups},simulation</excludedGroups>
             </configuration>
           </execution>

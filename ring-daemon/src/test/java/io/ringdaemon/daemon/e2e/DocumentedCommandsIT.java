@@ -46,7 +46,6 @@ class DocumentedCommandsIT {
     except("^apt-get |/etc/ring-daemon/", "changes this machine: CI installs the package");
     except("^systemctl ", "needs systemd");
     except("^(docker|podman|skopeo) ", "needs a container runtime");
-    except("^kubectl ", "needs Kubernetes; CI checks the manifests");
     except("^consul ", "needs Consul: LocksIT");
     except("ring-daemon migrate ", "needs etcd and Consul: MigrateIT");
     except(

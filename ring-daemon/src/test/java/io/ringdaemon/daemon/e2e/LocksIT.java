@@ -87,7 +87,7 @@ class LocksIT {
         new ProcessBuilder(
                 "sh",
                 "-ec",
-                "python3 -m venv python; python/bin/pip install -q python-consul2==0.1.5")
+                "python3 -m venv --without-pip python; pip3 --python python/bin/python install -q python-consul2==0.1.5")
             .directory(folder.toFile())
             .inheritIO()
             .start();

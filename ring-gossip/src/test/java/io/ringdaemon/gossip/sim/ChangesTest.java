@@ -79,6 +79,7 @@ class ChangesTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("slow")
   void aThousandAtOnceThroughThreeNodesAreAllDoneAlsoWhenTheLeaderIsKilledInTheMiddle(long seed) {
     Simulation sim = settled(seed, "a", "b", "c");
     addForeign(sim, 1_000);
@@ -125,6 +126,7 @@ class ChangesTest {
   /** Each task of its loop takes a third of a millisecond, as in a process that just started. */
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("slow")
   void aLeaderKeepsItsLeadWhileManyFlagsAreChangedAtOnce(long seed) {
     Simulation sim = settled(seed, "a", "b", "c");
     SimNode leader = sim.node(sim.agreedLeader().orElseThrow());

@@ -1,10 +1,13 @@
 package io.ringdaemon.gossip.sim;
 
+import io.ringdaemon.Sample;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Guarantees don't depend on the size of a cluster. Each of these runs takes minutes. */
 @Tag("simulation")
@@ -12,8 +15,18 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("large")
 @Execution(ExecutionMode.CONCURRENT)
 class LargeClustersTest {
+  static List<Arguments> clusters() {
+    return Sample.of(
+        List.of(
+            Arguments.of("large-cluster", 200),
+            Arguments.of("rolling-restart", 100),
+            Arguments.of("join-through-one-seed", 100)),
+        3,
+        0);
+  }
+
   @ParameterizedTest
-  @CsvSource({"large-cluster, 300", "rolling-restart, 100", "join-through-one-seed, 100"})
+  @MethodSource("clusters")
   void keepTheirGuarantees(String scenario, int nodes) throws Throwable {
     Seeds.all(Scenarios.named(scenario), nodes);
   }

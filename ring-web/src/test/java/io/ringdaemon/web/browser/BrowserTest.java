@@ -117,9 +117,8 @@ final class BrowserTest {
   void everyPageIsFitForEverybody(Mode mode) {
     List<String> faults = new ArrayList<>();
     Page page = chromium.open(mode, base);
-    // In a sample, each page is still seen light and dark, wide and narrow.
-    int shift = mode == Mode.DARK || mode == Mode.PHONE ? 1 : 0;
-    Sample.of(List.copyOf(PAGES.keySet()), 2, shift)
+    int shift = List.of(Mode.values()).indexOf(mode); // so that a sample has every page
+    Sample.of(List.copyOf(PAGES.keySet()), 5, shift)
         .forEach(
             name -> {
               page.navigate(PAGES.get(name));

@@ -8,6 +8,7 @@ import io.ringdaemon.gossip.mesh.memberlist.StreamMessage.NodeState;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,6 +21,7 @@ class SwimSimulationTest {
 
   @ParameterizedTest
   @ValueSource(ints = {3, 10, 50})
+  @Tag("slow")
   void allSeeACrashAndNobodyElseIsLost(int size) {
     SimulatedCluster cluster = new SimulatedCluster(size, FAST);
     cluster.gather(size);
@@ -42,6 +44,7 @@ class SwimSimulationTest {
   }
 
   @Test
+  @Tag("slow")
   void lossAloneKillsNobody() {
     for (SwimSettings settings : List.of(SwimSettings.LAN, FAST)) {
       SimulatedCluster cluster = new SimulatedCluster(2, settings);
@@ -55,6 +58,7 @@ class SwimSimulationTest {
   }
 
   @Test
+  @Tag("slow")
   void manyThatStartAtOnceFindEachOtherWithinSeconds() {
     for (int seed : Sample.of(IntStream.range(0, 10).boxed().toList(), 10, 0)) {
       SimulatedCluster cluster = new SimulatedCluster(seed, FAST);

@@ -157,6 +157,7 @@ class NetworkFaultsTest {
     "0.05, 0.1, 20, 60",
     "0, 0, 300, 400" // above the ping timeout
   })
+  @Tag("slow")
   void aBadNetworkCausesNoStormOfSuspicion(double loss, double twice, long least, long most) {
     int size = 6;
     cluster.gather(size);

@@ -18,6 +18,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -105,6 +106,7 @@ class ScalecubeMeshTest {
 
   @ParameterizedTest
   @ValueSource(ints = {3, 10, 50})
+  @Tag("slow")
   void aCrashIsSeenByAllAtOnceAndNobodyElseIsLost(int size) {
     gathered(size);
     NodeLife victim = cluster.nodes.get("n" + size).id();
@@ -184,6 +186,7 @@ class ScalecubeMeshTest {
 
   @ParameterizedTest
   @ValueSource(ints = {3, 40})
+  @Tag("slow")
   void atRestANodeSendsLittleHoweverManyThereAre(int nodes) {
     gathered(nodes);
     cluster.time.runFor(Duration.ofMinutes(1));
