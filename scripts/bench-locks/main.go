@@ -85,11 +85,12 @@ func acquisitions(api server, clients int, duration time.Duration) []time.Durati
 			var own []time.Duration
 			for began := time.Now(); time.Since(began) < duration; {
 				start := time.Now()
-				if !api.acquire(i, key, id) {
+				at := i + len(own) // otherwise a single client's times depend on whether its server leads
+				if !api.acquire(at, key, id) {
 					check(fmt.Errorf("%s was not acquired", key))
 				}
 				own = append(own, time.Since(start))
-				api.release(i, key, id)
+				api.release(at, key, id)
 			}
 			lock.Lock()
 			all = append(all, own...)

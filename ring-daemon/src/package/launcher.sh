@@ -80,9 +80,10 @@ make_archive() {
 # idle daemon does a few times a second: half of all its work.
 compiling="-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=20000 -XX:Tier4CompileThreshold=100000"
 compiling="$compiling -XX:Tier4BackEdgeThreshold=500000"
-# All other code would run at half its speed, to collect a profile for that compiler. The interpreter collects it instead.
-compiling="$compiling -XX:+UnlockDiagnosticVMOptions -XX:Tier0ProfilingStartPercentage=33 -XX:-C1ProfileBranches -XX:-C1ProfileCalls"
-compiling="$compiling -XX:-C1ProfileVirtualCalls -XX:-C1ProfileInlinedCalls -XX:-C1ProfileCheckcasts"
+# All other code would run much more slowly, to collect a profile for that compiler. The interpreter collects it instead. Calls are
+# still counted: otherwise they seem rare and aren't inlined, which halves the samples that the proxy forwards.
+compiling="$compiling -XX:+UnlockDiagnosticVMOptions -XX:Tier0ProfilingStartPercentage=33"
+compiling="$compiling -XX:-C1ProfileBranches -XX:-C1ProfileVirtualCalls -XX:-C1ProfileCheckcasts"
 
 # Becomes the daemon or command: same process id.
 start() {
