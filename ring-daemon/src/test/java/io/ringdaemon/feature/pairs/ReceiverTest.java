@@ -256,7 +256,8 @@ class ReceiverTest {
     assertThat(second.requests).hasValue(2);
 
     second.close();
-    assertThat(delivered(client)).isTrue();
+    // A request that meets the server while it closes fails, and Prometheus repeats it.
+    Awaitility.await().atMost(LONG).until(() -> delivered(client));
     assertThat(first.requests).hasValue(1);
   }
 }
