@@ -86,7 +86,7 @@ public final class Main extends CliCommand {
               + " Install C.UTF-8, or another one.");
       System.exit(ExitCode.USAGE);
     }
-    // Either takes about as long as reading the command line.
+    // Loading these takes about as long as reading the command line.
     boolean runs = args.length > 0 && args[0].equals("run");
     Thread preparing = new Thread(runs ? Defaults::load : DaemonClient::prepare, "prepare");
     preparing.setDaemon(true);

@@ -18,7 +18,7 @@ class LargeClustersTest {
   static List<Arguments> clusters() {
     return Sample.of(
         List.of(
-            Arguments.of("large-cluster", 200),
+            Arguments.of("large-cluster", 300),
             Arguments.of("rolling-restart", 100),
             Arguments.of("join-through-one-seed", 100)),
         3,
