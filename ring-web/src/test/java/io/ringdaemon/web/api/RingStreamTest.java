@@ -110,6 +110,16 @@ final class RingStreamTest {
   }
 
   @Test
+  void aNewLeaderOfAnUnchangedRingIsSent() {
+    Client client = follow("");
+    client.read();
+
+    service.with(service.view("default").orElseThrow(), "b");
+
+    assertThat(client.read()).startsWith("change {").contains("\"leaderId\":\"b\"");
+  }
+
+  @Test
   void aRingThatIsNotLoadedYetIsNotSent() {
     service.loading = true;
 

@@ -56,6 +56,16 @@ final class SharedAnswersTest {
   }
 
   @Test
+  void anAnswerIsMadeAnewWhenOnlyTheLeaderChanges() {
+    SharedAnswers<Object> answers = new SharedAnswers<>(RingStatus::ring);
+    Object first = answers.of(after(Duration.ZERO), "", status -> new Object());
+
+    service.with(service.view("default").orElseThrow(), "");
+
+    assertThat(answers.of(after(Duration.ZERO), "", status -> new Object())).isNotSameAs(first);
+  }
+
+  @Test
   void anAnswerIsMadeAnewAfterSomeSeconds() {
     SharedAnswers<Object> answers = new SharedAnswers<>(RingStatus::ring);
     Object first = answers.of(after(Duration.ZERO), "", status -> new Object());

@@ -48,6 +48,7 @@ final class HttpConnectionTest {
           .get("/cached", request -> Response.empty(200).with("CACHE-CONTROL", "public").now())
           .get("/page", request -> Response.text(200, "x".repeat(2 << 10)).now())
           .get("/late", request -> later())
+          .post("/late", request -> later())
           .on("GET", "/urgent", Access.OPEN, request -> later())
           .get("/long", request -> Response.text(200, "x".repeat(LENGTH)).now())
           .get("/streamed", request -> streamed(LENGTH).now())
@@ -126,6 +127,13 @@ final class HttpConnectionTest {
   private static void pass(EmbeddedChannel client, int seconds) {
     client.advanceTimeBy(seconds, TimeUnit.SECONDS);
     client.runScheduledPendingTasks();
+  }
+
+  private static String receivedInTurns(EmbeddedChannel client) {
+    for (int turn = 0; turn < 1_000; turn++) {
+      client.runPendingTasks();
+    }
+    return received(client);
   }
 
   private void assertNothingIsHeld() {
@@ -272,6 +280,35 @@ final class HttpConnectionTest {
   }
 
   @Test
+  void aClientThatReadsAShortResponseLateStaysConnected() {
+    EmbeddedChannel client = server.connect();
+    Queue<Runnable> held = holdWrites(client);
+    send(client, get("/"));
+
+    held.remove().run();
+    pass(client, 2 * (int) LIMITS.writeTimeout().toSeconds());
+
+    assertThat(client.isOpen()).isTrue();
+  }
+
+  @Test
+  void aLongResponseGoesOnWhileASlowClientHoldsAllTheRoom() {
+    EmbeddedServer small = new EmbeddedServer(router, PlainHttp.unsent(ChunkedResponse.CHUNK));
+    EmbeddedChannel fast = small.connect();
+    EmbeddedChannel slow = small.connect();
+    read(fast, false);
+    read(slow, false);
+    send(fast, get("/streamed"));
+    send(slow, get("/long"));
+
+    read(fast, true);
+
+    assertThat(receivedInTurns(fast).length()).isGreaterThan(LENGTH);
+    assertThat(small.shared.unsent).hasValue(LENGTH);
+    small.close();
+  }
+
+  @Test
   void aLongResponseGoesOnWhenThereIsRoomAgain() {
     EmbeddedServer small = new EmbeddedServer(router, PlainHttp.unsent(ChunkedResponse.CHUNK));
     EmbeddedChannel client = small.connect();
@@ -387,6 +424,40 @@ final class HttpConnectionTest {
   }
 
   @Test
+  void aClientThatGoesDuringALongEventLeavesNothingBehind() {
+    EmbeddedChannel client = ask("/events");
+    opened.get(0).sendLatest(() -> event("x".repeat(LENGTH)));
+    read(client, false);
+    assertThat(server.shared.unsent).hasValueGreaterThan(LENGTH);
+
+    close(client);
+
+    assertNothingIsHeld();
+  }
+
+  @Test
+  void aStreamGoesOnAfterALongEventAndHoldsNothingOfIt() {
+    EmbeddedChannel client = ask("/events");
+    opened.get(0).sendLatest(() -> event("x".repeat(LENGTH)));
+    opened.get(0).sendLatest(() -> event("next"));
+
+    assertThat(receivedInTurns(client).substring(LENGTH)).contains("data: next\n");
+    assertThat(server.shared.unsent).hasValue(0);
+  }
+
+  /** It gets the whole state when it reconnects. Otherwise it would miss a change. */
+  @Test
+  void aClientIsDroppedIfThereIsNoRoomForItsEvent() {
+    EmbeddedChannel client = ask("/events");
+    assertThat(server.shared.reserve((int) LIMITS.unsent())).isTrue();
+
+    opened.get(0).sendLatest(() -> event("x".repeat(LENGTH)));
+
+    assertThat(closes(client)).isTrue();
+    assertThat(closed).isEqualTo(1);
+  }
+
+  @Test
   void aClientThatReadsNothingBetweenTwoHeartbeatsIsDropped() {
     EmbeddedChannel client = ask("/events");
     for (int i = 0; i < 3; i++) { // slow, but it reads
@@ -438,6 +509,36 @@ final class HttpConnectionTest {
     assertThat(client.isOpen()).as("the idle time begins with the response").isTrue();
     pass(client, 200);
     assertThat(client.isOpen()).isFalse();
+  }
+
+  @Test
+  void theTimeLimitOfABodyBeginsWithItsHeadAndEndsWhenItHasArrived() {
+    EmbeddedChannel client = server.connect();
+    pass(client, 20);
+    send(client, "POST /late HTTP/1.1\r\nHost: localhost\r\nContent-Length: 2\r\n\r\na");
+    pass(client, 20);
+    send(client, "b");
+    pass(client, 300);
+    assertThat(late).hasSize(1);
+    late.get(0).complete(Response.text(200, "at last"));
+    assertThat(received(client)).endsWith("at last");
+
+    send(client, get("/"));
+
+    assertThat(received(client)).endsWith("hello");
+  }
+
+  /** A long line makes the connection replace its decoder. */
+  @Test
+  void requestsAfterOneWithALongHeaderAreAnswered() {
+    EmbeddedChannel client = server.connect();
+    String first = get("/page", "Cookie: " + "c".repeat(2 << 10) + "\r\n");
+
+    send(client, first + get("/"));
+    assertThat(receivedInTurns(client)).contains("xxx").endsWith("hello");
+    send(client, first);
+    send(client, get("/"));
+    assertThat(receivedInTurns(client)).contains("xxx").endsWith("hello");
   }
 
   @Test

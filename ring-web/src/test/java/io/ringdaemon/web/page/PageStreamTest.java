@@ -24,9 +24,13 @@ final class PageStreamTest {
   private final List<EventStream.Event> heard = new CopyOnWriteArrayList<>();
 
   private Runnable listen(String target) {
+    return listen(target, heard::add);
+  }
+
+  private Runnable listen(String target, EventStream.Sink page) {
     Response response = site.begin("GET", target, Map.of(), "").join();
     assertThat(response.headers()).containsEntry("Content-Type", "text/event-stream");
-    return ((EventStream) response.body()).open(heard::add);
+    return ((EventStream) response.body()).open(page);
   }
 
   private static String mark(String page) {
@@ -70,6 +74,19 @@ final class PageStreamTest {
     stop.run();
 
     assertThat(service.waiting()).isZero();
+  }
+
+  @Test
+  void pageGoesOnHearingWhenAnotherHasGoneAndEachRingIsAwaitedOnce() {
+    Runnable stop = listen("/watch", event -> {});
+    listen("/watch");
+    stop.run();
+    heard.clear();
+
+    service.with(Views.ring("default", 3, "a:ACTIVE:1 b:JOINING:2"), "a");
+
+    assertThat(heard).hasSize(1);
+    assertThat(service.waiting()).isEqualTo(2);
   }
 
   @Test
