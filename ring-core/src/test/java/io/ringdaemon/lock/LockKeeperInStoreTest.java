@@ -170,6 +170,9 @@ class LockKeeperInStoreTest {
     b.done(new LockCommand.RenewSession("s"));
     runFor(10);
     assertThat(lives()).isTrue();
+
+    runFor(20);
+    assertThat(lives()).as("without further renewals").isFalse();
   }
 
   @Test

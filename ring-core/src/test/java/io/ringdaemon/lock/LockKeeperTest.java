@@ -5,6 +5,7 @@ import static io.ringdaemon.lock.LockNodes.createSession;
 import static io.ringdaemon.lock.LockNodes.operation;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.ringdaemon.command.Result;
 import io.ringdaemon.lock.Operation.Verb;
 import io.ringdaemon.proto.LockMessage;
@@ -30,6 +31,18 @@ class LockKeeperTest {
 
   private boolean lives(LockNodes.Node node, String session) {
     return node.table().session(session).isPresent();
+  }
+
+  private void health(Optional<Health.Reason> reason, String... nodes) {
+    List.of(nodes).forEach(node -> all.health(node, reason));
+  }
+
+  /** A table with the session "elsewhere", created that many seconds after the test began. */
+  private static LockTable sessionOfAnotherLeader(int seconds) {
+    LockNodes others = new LockNodes("x");
+    others.time.runFor(Duration.ofSeconds(seconds));
+    others.node("x").done(createSession("elsewhere", TTL));
+    return others.node("x").table();
   }
 
   private String holder(LockNodes.Node node) {
@@ -67,6 +80,66 @@ class LockKeeperTest {
     runFor(1.5);
     assertThat(answer).isDone();
     assertThat(holder(all.node("d"))).isEqualTo("s");
+  }
+
+  @Test
+  void changesThatWaitBehindALostConfirmationAreStoredAfterIt() {
+    runFor(1);
+    all.arrives = message -> !message.is(LockMessage.KindCase.STORED);
+    CompletableFuture<Result<LockResult>> first = a.execute(createSession("s", TTL));
+    runFor(2);
+    CompletableFuture<Result<LockResult>> second = a.execute(operation(Verb.LOCK, "s"));
+
+    all.arrives = message -> true;
+    runFor(0.5);
+
+    assertThat(List.of(first, second)).allMatch(CompletableFuture::isDone);
+    assertThat(holder(a)).isEqualTo("s");
+  }
+
+  @Test
+  void aChangeNoLongerWaitsWhenAllOtherNodesHaveDied() {
+    a.done(createSession("s", TTL));
+    all.arrives = message -> false;
+    CompletableFuture<Result<LockResult>> answer = a.execute(operation(Verb.LOCK, "s"));
+    runFor(1);
+
+    health(DEAD, "b", "c", "d");
+    runFor(0.5);
+
+    assertThat(answer).isDone();
+    assertThat(holder(a)).isEqualTo("s");
+  }
+
+  @Test
+  void aNewLeaderAsksAgainIfAPartOfATableGetsLost() {
+    runFor(1);
+    LockedKey large = new LockedKey(ByteString.copyFrom(new byte[200 << 10]), 0, "", 0, 1, 0);
+    for (String key : List.of("x", "y", "z")) {
+      long index = all.time.now().toEpochMilli() * 1_000;
+      a.merge(LockTable.of(List.of(new LockEntry(LockEntry.key(key), index, large))));
+    }
+    all.arrives = message -> message.message().getState().getPart() != 1;
+    all.lead("b");
+    runFor(0.5);
+
+    all.arrives = message -> true;
+    runFor(0.5);
+
+    assertThat(b.table().keys("").size()).isEqualTo(3);
+  }
+
+  @Test
+  void aNodeThatComesBackIsAskedForItsTableAgain() {
+    runFor(1);
+    all.health("b", DEAD);
+    runFor(1);
+    b.merge(sessionOfAnotherLeader(0));
+
+    all.health("b", Optional.empty());
+    runFor(1);
+
+    assertThat(lives(a, "elsewhere")).isTrue();
   }
 
   @Test
@@ -156,11 +229,35 @@ class LockKeeperTest {
 
   @Test
   void theLeaderKnowsSessionsThatArriveByGossip() {
-    runFor(1);
-    LockNodes others = new LockNodes("x");
-    others.node("x").done(createSession("elsewhere", TTL));
-    a.merge(others.node("x").table());
+    a.done(createSession("own", TTL));
+
+    a.merge(sessionOfAnotherLeader(0));
     assertThat(a.done(operation(Verb.LOCK, "elsewhere")).failures()).isEmpty();
+  }
+
+  @Test
+  void aSessionFromALeaderWhoseClockIsAheadCanBeEnded() {
+    runFor(1);
+    a.merge(sessionOfAnotherLeader(30));
+
+    a.done(new LockCommand.DestroySession("elsewhere"));
+
+    assertThat(lives(a, "elsewhere")).isFalse();
+  }
+
+  @Test
+  void aCommandThatWaitsBehindAnotherEndsWhenTheLeadIsLost() {
+    runFor(1);
+    all.arrives = message -> !message.is(LockMessage.KindCase.COPY);
+    var unused = a.execute(createSession("s", TTL));
+    runFor(0.1);
+    CompletableFuture<Result<LockResult>> answer = a.execute(operation(Verb.LOCK, "s"));
+
+    all.lead("b");
+    runFor(0.2);
+
+    assertThat(answer)
+        .isCompletedWithValueMatching(it -> it.why().equals(LockKeeper.LEADERSHIP_LOST));
   }
 
   @Test
@@ -278,6 +375,40 @@ class LockKeeperTest {
     }
     runFor(60);
     assertThat(lives(a, "s")).isTrue();
+  }
+
+  @Test
+  void aNodeHasItsWholeTimeToComeBackAfterTheLeaderWasCutOff() {
+    a.done(createAt("s", "c"));
+    all.health("c", DEAD);
+    runFor(5);
+    health(DEAD, "b", "d");
+    runFor(30);
+
+    health(Optional.empty(), "b", "d");
+
+    runFor(9);
+    assertThat(lives(a, "s")).isTrue();
+    runFor(2);
+    assertThat(lives(a, "s")).isFalse();
+  }
+
+  @Test
+  void aLeaderThatIsCutOffFromNodesThatOnceDiedEndsOnlyItsOwnSessions() {
+    health(DEAD, "b", "c");
+    runFor(15);
+    health(Optional.empty(), "b", "c");
+    runFor(1);
+    a.done(createAt("s", "d"));
+    a.done(
+        new LockCommand.CreateSession(
+            "own", new Session("", "a", Duration.ZERO, false, TTL, false, 0, 0)));
+
+    health(DEAD, "b", "c", "d");
+    runFor(60);
+
+    assertThat(lives(a, "s")).isTrue();
+    assertThat(lives(a, "own")).isFalse();
   }
 
   @Test

@@ -172,6 +172,15 @@ class LockRulesTest {
     assertThat(run(new Operation(Verb.SET, "3", value, 0, 0, "")).done()).isTrue();
   }
 
+  /** Two tables that are merged after a partition can exceed the limit. */
+  @Test
+  void aKeyCanBeReleasedWhileTheTableIsOverItsLimit() {
+    assertThat(lock("a")).isTrue();
+    LockCommand release = new LockCommand.Transaction(List.of(of(Verb.UNLOCK, "k", "a")));
+
+    assertThat(new LockRules(1).apply(table, release, ++index, now).result().done()).isTrue();
+  }
+
   @Test
   void aSessionExpiresAfterTwiceItsTtl() {
     Duration ttl = Duration.ofSeconds(10);

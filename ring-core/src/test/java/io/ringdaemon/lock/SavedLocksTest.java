@@ -53,6 +53,18 @@ class SavedLocksTest {
   }
 
   @Test
+  void savedSessionsExpireAsUsualOnceAPeerIsMet() {
+    LockNodes.Node a = all.restart("a", held(createSession("s", Duration.ofSeconds(10))));
+    all.time.runFor(Duration.ofSeconds(1));
+    assertThat(a.loaded()).as("it leads").isTrue();
+
+    a.meetPeer();
+    all.time.runFor(Duration.ofSeconds(21));
+
+    assertThat(holder(a)).isEmpty();
+  }
+
+  @Test
   void theSessionsOfANodeThatWasOffForLongEndWithoutHarmToTheNextHolder() {
     SavedLocks saved = held(createAt("s", "b"));
     all.time.runFor(Duration.ofMinutes(2));
