@@ -127,7 +127,7 @@ public final class FakeService implements Service {
     RingStatus status =
         new RingStatus(
             view,
-            Views.NOW,
+            now,
             leadership,
             leadership.flatMap(it -> it.leaderAt(0)),
             predecessor,
@@ -277,6 +277,9 @@ public final class FakeService implements Service {
 
   /** Of rings that are put from now on. */
   public Optional<Predecessor> predecessor = Optional.empty();
+
+  /** Of rings that are put from now on. */
+  public Instant now = Views.NOW;
 
   public WorkLease.Response lease = new WorkLease.Response(true, 7, Duration.ZERO, "");
   public final List<String> holders = new ArrayList<>();

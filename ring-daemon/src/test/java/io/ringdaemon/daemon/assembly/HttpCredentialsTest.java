@@ -95,6 +95,22 @@ class HttpCredentialsTest {
   }
 
   @Test
+  void theAlertAboutAReadableSecretFollowsItsPermissions() throws Exception {
+    Path file = Files.writeString(folder.resolve("gossip.keys"), "secret");
+    HttpCredentials credentials =
+        new HttpCredentials(Defaults.CONFIG.server().files(), () -> Set.of(file), Metrics.noop());
+    try {
+      for (String mode : List.of("rw-r--r--", "rw-------", "rw-r--r--")) {
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(mode));
+        credentials.check();
+        assertThat(credentials.alerts(Instant.EPOCH)).hasSize(mode.endsWith("r--") ? 1 : 0);
+      }
+    } finally {
+      credentials.stop();
+    }
+  }
+
+  @Test
   void aSecretThatEveryUserCanReadIsAnAlert() throws Exception {
     assertThat(alerts("rw-r--r--")).singleElement().asString().contains("gossip.keys", "chmod o-r");
     assertThat(alerts("rw-r-----")).isEmpty();

@@ -121,6 +121,18 @@ class CheckTest {
   }
 
   @Test
+  void anApplicationThatStartsLatePassesAfterItsFirstSuccesses() {
+    says = "connection refused";
+    start(3, 2);
+    ask(5);
+
+    says = "";
+    ask(2);
+
+    assertThat(changes).containsExactly("connection refused", "");
+  }
+
+  @Test
   void intervalsAreJittered() {
     start(3, 1);
     ask(50);
@@ -142,5 +154,9 @@ class CheckTest {
     asked.get(1).completeExceptionally(new IllegalStateException("broken"));
     time.runFor(Duration.ofMillis(1));
     assertThat(check.failing()).isEqualTo("broken");
+
+    silent = false;
+    ask(1);
+    assertThat(check.failing()).isEmpty();
   }
 }

@@ -38,6 +38,7 @@ class HooksTest {
   private RingMember member;
   private Hooks hooks;
   private boolean mayStart = true;
+  private String afterStopNote = "";
 
   private HookConfig hook(String script) {
     return new HookConfig("", List.of("sh", "-c", script), "", LONG, 0);
@@ -66,7 +67,7 @@ class HooksTest {
             usual.minVisible(),
             List.of(),
             List.of(onStart),
-            List.of(note()));
+            List.of(hook(NOTE + folder.resolve("notes") + afterStopNote)));
     loop.execute(
         () -> {
           member = LoneMember.start(loop.world(), store);
@@ -127,6 +128,21 @@ class HooksTest {
     loop.until("it has left", left::isDone);
 
     assertThat(notes()).hasSize(2);
+  }
+
+  @Test
+  void aStopHookThatHangsDoesNotKeepANodeFromLeaving() {
+    afterStopNote = "; sleep 60";
+    start(note());
+    loop.until("the start hook has run", () -> notes().size() == 1);
+    mayStart = false;
+    resign();
+    loop.until("the stop hook runs", () -> notes().size() == 2);
+    CompletableFuture<Void> left = new CompletableFuture<>();
+
+    loop.execute(() -> hooks.part(Duration.ofSeconds(3)).thenAccept(left::complete));
+
+    loop.until("it has left", left::isDone);
   }
 
   /** The process stood still, and a change of the ring arrives before the lead is confirmed. */

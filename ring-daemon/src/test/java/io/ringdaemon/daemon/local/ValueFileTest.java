@@ -6,6 +6,7 @@ import io.ringdaemon.lock.LockEntry;
 import io.ringdaemon.lock.LockTable;
 import io.ringdaemon.lock.LockTableCodec;
 import io.ringdaemon.metrics.Metrics;
+import io.ringdaemon.time.VirtualTime;
 import io.ringdaemon.time.World;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,6 +32,7 @@ class ValueFileTest {
 
   @TempDir Path folder;
   private final NettyLoop loop = new NettyLoop(Metrics.noop());
+  private final VirtualTime time = new VirtualTime(1);
   private DataDir dir;
   private ValueFile<LockTable> file;
   private Path path;
@@ -92,6 +94,48 @@ class ValueFileTest {
     Files.delete(path);
     loop.execute(() -> file.save(() -> table(2)));
     Awaitility.await().until(() -> file.failure().isEmpty());
+  }
+
+  @Test
+  void aFailedWriteIsRepeatedWithoutAnotherChange() throws IOException {
+    Files.createDirectory(path);
+    saveInVirtualTime(table(1));
+    pass(11);
+    assertThat(file.failure()).isPresent();
+
+    Files.delete(path);
+    pass(11);
+
+    assertThat(file.failure()).isEmpty();
+    assertThat(path).hasBinaryContent(LockTableCodec.INSTANCE.encode(table(1)));
+  }
+
+  @Test
+  void aFileIsKeptCurrentWhileTheNodeRuns() throws IOException {
+    saveInVirtualTime(table(1));
+    pass(30);
+    assertThat(Files.getLastModifiedTime(path).toInstant()).isEqualTo(time.now());
+
+    Files.delete(path);
+    pass(21);
+    assertThat(path).hasBinaryContent(LockTableCodec.INSTANCE.encode(table(1)));
+
+    loop.execute(() -> file.save(() -> table(2)));
+    pass(1);
+    assertThat(path).hasBinaryContent(LockTableCodec.INSTANCE.encode(table(2)));
+  }
+
+  private void saveInVirtualTime(LockTable table) {
+    file = new ValueFile<>(time.node().world(), dir, "ring.locks", LockTableCodec.INSTANCE);
+    loop.execute(() -> file.save(() -> table));
+  }
+
+  /** Virtual time passes on the loop, and waits for the disk after each second. */
+  private void pass(int seconds) {
+    for (int i = 0; i < seconds; i++) {
+      CompletableFuture.runAsync(() -> time.runFor(Duration.ofSeconds(1)), loop).join();
+      dir.read(folder.resolve("none")).toCompletableFuture().join();
+    }
   }
 
   @ParameterizedTest

@@ -114,4 +114,29 @@ final class BlockingQueriesTest {
 
     assertThat(locks.waiting()).isZero();
   }
+
+  @Test
+  void aClientThatGoesBeforeTheLocksAreKnownDoesNotBeginToWait() {
+    locks.loaded = new CompletableFuture<>();
+    site.begin("GET", "/v1/kv/a?index=1", Map.of(), "").cancel(false);
+
+    assertThat(locks.loaded.complete(null)).as("others still wait for it").isTrue();
+
+    assertThat(locks.waiting()).isZero();
+  }
+
+  @Test
+  void changesOfTheRingDoNotExtendTheWaitForTheMembers() {
+    String index = site.get("/v1/catalog/nodes").headers().get("X-Consul-Index");
+    CompletableFuture<Response> answer =
+        site.begin("GET", "/v1/catalog/nodes?wait=60s&index=" + index, Map.of(), "");
+
+    for (int seconds : List.of(30, 60)) {
+      assertThat(answer).isNotDone();
+      service.now = Views.NOW.plusSeconds(seconds);
+      service.with(Views.ring("default", 3, "a:ACTIVE:" + seconds), "a");
+    }
+
+    assertThat(answer).isCompleted();
+  }
 }
