@@ -85,4 +85,18 @@ class HaTrackerTest {
     tracker.update(List.of(election("x", "r", 0).tombstone(1)), 0, 0);
     assertThat(samples("r", 1)).isEqualTo(Verdict.UNDECIDED);
   }
+
+  @Test
+  void losingANodeHelpsOnlyAReplicaThatMayHaveSentToIt() {
+    elected("a", 0);
+    samples("a", 10);
+    tracker.seenElsewhere("t/c", "a", nanos(5), 0);
+    tracker.lostNode(nanos(35));
+    assertThat(samples("b", 39)).isEqualTo(Verdict.DROP);
+    assertThat(samples("b", 40)).isEqualTo(Verdict.UNDECIDED);
+
+    elected("b", 40);
+    tracker.lostNode(nanos(60));
+    assertThat(samples("a", 89)).isEqualTo(Verdict.DROP);
+  }
 }

@@ -348,4 +348,61 @@ class ReplicaElectionsTest {
       assertThat(node.elected("c")).isEqualTo("b");
     }
   }
+
+  /** The verdicts that samples get within {@code wait}. */
+  private static List<Verdict> verdicts(
+      TestNodes all, String cluster, String replica, Duration wait) {
+    List<Verdict> verdicts = new ArrayList<>();
+    all.nodes.get(0).samples(cluster, replica, verdicts::add);
+    all.time.runFor(wait);
+    return verdicts;
+  }
+
+  @Test
+  void aPeerIsWaitedForOnlyOnceItHasAnsweredAndNotForever() {
+    TestNodes all = new TestNodes(2, 1, TestNodes.settings());
+    all.time.runFor(Duration.ofSeconds(3));
+    all.loss = 1;
+    assertThat(verdicts(all, "unanswered", "a", ROUND)).containsExactly(Verdict.ACCEPT);
+    all.loss = 0;
+    all.nodes.get(1).samples("answered", "a", verdict -> {});
+    all.time.runFor(ROUND);
+
+    all.loss = 1;
+    List<Verdict> waiting = verdicts(all, "c", "a", SCRAPE);
+    assertThat(waiting).isEmpty();
+    all.time.runFor(SCRAPE);
+    assertThat(waiting).containsExactly(Verdict.ACCEPT);
+  }
+
+  @Test
+  void aNodeThatComesAndGoesDelaysAFailoverOnlyOnce() {
+    TestNodes all = two();
+    all.nodes.get(1).samples("c", "a", verdict -> {});
+    for (int i = 0; i < 8; i++) {
+      all.time.runFor(SCRAPE);
+      all.cutOff(all.nodes.get(1));
+      all.cutOff.clear();
+    }
+    assertThat(verdicts(all, "c", "b", ROUND)).containsExactly(Verdict.ACCEPT);
+  }
+
+  @Test
+  void anElectionWhoseGossipWasLostIsLearnedFromTheAnswer() {
+    TestNodes all = two();
+    all.loss = 1;
+    all.nodes.get(1).samples("c", "b", verdict -> {});
+    all.time.runFor(Duration.ofSeconds(10));
+    all.loss = 0;
+    assertThat(verdicts(all, "c", "a", ROUND)).containsExactly(Verdict.DROP);
+  }
+
+  @Test
+  void memoryThatTheStoreNoLongerNeedsCanBeUsedAgain() {
+    TestNodes all = two();
+    all.nodes.get(0).tracker.memory(TestNodes.settings().memory());
+    assertThat(verdicts(all, "c", "a", Duration.ofMinutes(10)))
+        .containsExactly(Verdict.TOO_MANY_CLUSTERS);
+    assertThat(verdicts(all, "c", "a", ROUND)).containsExactly(Verdict.ACCEPT);
+  }
 }

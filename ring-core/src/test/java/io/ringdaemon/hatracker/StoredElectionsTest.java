@@ -324,4 +324,50 @@ class StoredElectionsTest {
     assertThat(one.loop.waiting()).isZero();
     assertThat(one.tracker.clusters(0)).isEmpty();
   }
+
+  @Test
+  void electionsThatFailedLeaveRoomForTheirClusters() {
+    Node one = new Node();
+    down = true;
+    for (int i = 0; i < 100; i++) { // as many as a tenant may have
+      assertThat(samples(one, "a")).isEqualTo(Verdict.UNDECIDED);
+    }
+    down = false;
+    assertThat(samples(one, "a")).isEqualTo(Verdict.ACCEPT);
+  }
+
+  @Test
+  void theMemoryOfRemovedClustersCanBeUsedAgain() {
+    Node one = new Node();
+    samples(one, "a");
+    one.tracker.memory(1 << 20);
+    assertThat(one.check("other", "a")).isEqualTo(Verdict.TOO_MANY_CLUSTERS);
+    time.runFor(Duration.ofMinutes(80));
+    assertThat(one.check("other", "a")).isEqualTo(Verdict.UNDECIDED);
+  }
+
+  @Test
+  void aClusterThatWasUpdatedElsewhereIsNotMarkedByANodeThatMissedIt() {
+    samples(new Node(), "a");
+    time.runFor(Duration.ofMinutes(29));
+    long now = time.now().toEpochMilli();
+    ReplicaDesc updated = new ReplicaDesc("a", now, 0, stored.get("t/c").electedAt(), 0);
+    stored.put("t/c", updated);
+    time.runFor(Duration.ofMinutes(15));
+    assertThat(stored).containsEntry("t/c", updated);
+  }
+
+  @Test
+  void anArrivalThatIsWrittenLateKeepsItsTime() {
+    Node one = new Node();
+    samples(one, "a");
+    down = true;
+    time.runFor(Duration.ofSeconds(25));
+    long arrived = time.now().toEpochMilli();
+    samples(one, "a");
+    time.runFor(Duration.ofMinutes(1));
+    down = false;
+    time.runFor(SCRAPE);
+    assertThat(stored.get("t/c").receivedAt()).isBetween(arrived - 1, arrived + 1);
+  }
 }
