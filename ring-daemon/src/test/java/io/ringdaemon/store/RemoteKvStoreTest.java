@@ -15,6 +15,7 @@ import io.ringdaemon.token.Tokens;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -361,5 +362,114 @@ class RemoteKvStoreTest extends RemoteStoreContract {
     assertThat(ring.instance("a").orElseThrow().tokens()).isEqualTo(Tokens.of(1, 2));
     assertThat(ring.instance("b").orElseThrow().tokens()).isEqualTo(Tokens.of(3));
     assertThat(seen(one).entry("c")).as("remembered here").isPresent();
+  }
+
+  @Test
+  void aRefusedWriteToAMapIsReportedUntilOneIsTaken() {
+    Follower one = new Follower("one");
+    backend.refusesWrites = true;
+    until("it is refused", one.add("a", 1)::isCompletedExceptionally);
+    time.runFor(Duration.ofMinutes(1));
+    assertThat(one.map.trouble().orElseThrow().text()).contains("not permitted");
+    backend.refusesWrites = false;
+    done(one.add("a", 1));
+    assertThat(one.map.trouble()).isEmpty();
+  }
+
+  @Test
+  void theWatchOfAMapIsReplacedWhenItMissedAnAdditionAChangeOrARemoval() {
+    Follower one = new Follower("one");
+    Follower two = new Follower("two");
+    done(one.add("probe", 1));
+    List<Supplier<CompletableFuture<?>>> changes =
+        List.of(
+            () -> one.add("a", 1),
+            () -> one.add("a", 1),
+            () -> on(one.client, () -> one.map.remove("a").toCompletableFuture()));
+    for (Supplier<CompletableFuture<?>> missed : changes) {
+      backend.loseWatches();
+      done(missed.get());
+      until("it is seen all the same", () -> two.seen().equals(one.seen()));
+
+      done(one.add("probe", 1));
+      time.runUntil(Duration.ofSeconds(1), () -> two.seen().equals(one.seen()));
+    }
+  }
+
+  @Test
+  void changesThatArriveWhileANodeIsBusyAreAllApplied() {
+    Follower one = new Follower("one");
+    Follower two = new Follower("two");
+    time.runFor(Duration.ofMillis(100));
+    ((VirtualTime.Node) two.client.world().loop()).freeze(Duration.ofSeconds(1));
+    for (String name : List.of("a", "b", "a")) {
+      done(one.add(name, 1));
+      written(put(one.client, name + backend.writes));
+    }
+    time.runFor(Duration.ofSeconds(1));
+
+    assertThat(two.seen()).isEqualTo(Map.of("a", 2, "b", 1));
+    assertThat(seen(two.client).instances()).hasSize(3);
+  }
+
+  @Test
+  void aStoreThatCountsFromTheStartAgainIsBelieved() {
+    Follower one = new Follower("one");
+    for (String name : List.of("a", "b", "c")) {
+      done(one.add(name, 1));
+      written(put(one.client, name));
+    }
+    backend.replaceByAnEmptyOne();
+    backend.revision = 1;
+    done(new Follower("two").add("c", 7));
+
+    until("the map is replaced", () -> one.seen().equals(Map.of("c", 7)));
+    until("the ring is empty", () -> seen(one.client).instances().isEmpty());
+  }
+
+  @Test
+  void aChangeMadeBeforeTheStoreFirstAnswersIsWrittenThen() {
+    Key<RingDesc> unread = new Key<>("unread", RingCodec.INSTANCE);
+    Client one = client("one");
+    backend.down = true;
+    CompletableFuture<RingDesc> write =
+        on(
+            one,
+            () ->
+                one.store()
+                    .cas(
+                        unread,
+                        ring -> ring.with(InstanceDesc.of("a", "a:1", "").withTimestamp(1, 1)))
+                    .toCompletableFuture());
+    time.runFor(Duration.ofSeconds(1));
+    backend.down = false;
+
+    assertThat(written(write).instance("a")).isPresent();
+  }
+
+  @Test
+  void aChangeMadeLateInAnOutageHasAllItsAttempts() {
+    Client one = client("one");
+    backend.down = true;
+    CompletableFuture<RingDesc> early = put(one, "early");
+    time.runFor(Duration.ofSeconds(3));
+    CompletableFuture<RingDesc> late = put(one, "late");
+    until("the first is given up", early::isCompletedExceptionally);
+    backend.down = false;
+
+    assertThat(written(late).content()).containsExactly("late");
+  }
+
+  @Test
+  void aKeyCanBeWrittenAgainWhenAForeignValueIsGone() {
+    Client one = client("one");
+    done(backend.write(KEY.name(), new byte[] {-1}, 0).toCompletableFuture());
+    until("it is reported", () -> one.store().trouble(KEY.name()).isPresent());
+    until("a change is refused", put(one, "a")::isCompletedExceptionally);
+
+    done(backend.delete(KEY.name()).toCompletableFuture());
+
+    until("it is over", () -> one.store().trouble(KEY.name()).isEmpty());
+    written(put(one, "a"));
   }
 }

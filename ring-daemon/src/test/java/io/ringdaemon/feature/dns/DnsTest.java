@@ -20,6 +20,7 @@ import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -105,6 +106,19 @@ class DnsTest {
         socket.send(
             new DatagramPacket(
                 bytes, size, new InetSocketAddress(InetAddress.getLoopbackAddress(), port)));
+      }
+    }
+    assertThat(ask("large.members", "SRV")).hasSize(200);
+  }
+
+  @Test
+  void connectionsThatSendGarbageAreClosedAndMakeRoomForOthers() throws Exception {
+    ring("large", IntStream.range(1, 201).mapToObj(i -> "10.0.0." + i + ":80").toList());
+    for (int i = 0; i < 100; i++) { // as many as may be open
+      try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+        socket.setSoTimeout(30_000);
+        socket.getOutputStream().write(new byte[] {-1, -1}); // the length of too long a query
+        assertThat(socket.getInputStream().read()).isEqualTo(-1);
       }
     }
     assertThat(ask("large.members", "SRV")).hasSize(200);

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -34,6 +35,29 @@ public class DrainTest {
       assertThat(site.get("/api/v1/health").body()).contains("Drained for maintenance: self.");
       site.delete("/api/v1/drain");
       Awaitility.await().until(() -> !node.member.ring().liveOwners(0).isEmpty());
+    }
+  }
+
+  @Test
+  void bothDrainingAndItsEndAreSavedAlsoAfterAFailure() {
+    try (LoneNode node = new LoneNode()) {
+      List<Boolean> saved = new CopyOnWriteArrayList<>();
+      Drain drain =
+          new Drain(
+              node.world.loop(),
+              List.of(node.member),
+              Stream::empty,
+              on -> {
+                saved.add(on);
+                return saved.size() == 1
+                    ? CompletableFuture.failedFuture(new IOException("disk full"))
+                    : CompletableFuture.completedFuture(null);
+              });
+      Site site = new Site(new FakeService().with(drain));
+      site.ask("PUT", "/api/v1/drain", Map.of(), "");
+      assertThat(site.ask("PUT", "/api/v1/drain", Map.of(), "").body()).doesNotContain("disk full");
+      site.delete("/api/v1/drain");
+      assertThat(saved).containsExactly(true, true, false);
     }
   }
 }

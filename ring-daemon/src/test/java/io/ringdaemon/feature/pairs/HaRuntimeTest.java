@@ -33,6 +33,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ForkJoinPool;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -219,6 +220,25 @@ class HaRuntimeTest {
     held.countDown();
     assertThat(response.statusCode()).isEqualTo(503);
     assertThat(response.body()).contains("didn't answer in time");
+  }
+
+  private Duration silence() {
+    return proxy.status().orElseThrow().clusters().get(0).lastSeen();
+  }
+
+  /** Otherwise wrong credentials, or an outage after them, would decide who is elected. */
+  @Test
+  void aReplicaIsSilentOnlyWhileTheReceiverRefusesIt() throws Exception {
+    status = 401;
+    post(WriteFormat.V1, series("prod", "a"));
+    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> silence().toMillis() > 200);
+    post(WriteFormat.V1, series("prod", "a"));
+    assertThat(silence().toMillis()).isGreaterThan(200);
+
+    receiver.stop(0);
+    long began = System.nanoTime();
+    post(WriteFormat.V1, series("prod", "a"));
+    assertThat(silence()).isLessThanOrEqualTo(Duration.ofNanos(System.nanoTime() - began));
   }
 
   @Test

@@ -36,6 +36,7 @@ public class TargetsTest {
 
   @TempDir Path folder;
   private final SteppedLoop loop = new SteppedLoop();
+  private final AtomicLong freeMemory = new AtomicLong(30 << 20);
   private TargetList list;
   private Site site;
 
@@ -55,7 +56,7 @@ public class TargetsTest {
     list =
         new TargetList(
             "node",
-            new Sources(config, new AtomicLong(30 << 20)),
+            new Sources(config, freeMemory),
             loop.world(),
             "a",
             Views.ring("default", 3, ""));
@@ -119,6 +120,58 @@ public class TargetsTest {
     assertThat(site.get("/api/v1/health").body()).contains("a.json: line 1");
     Files.delete(folder.resolve("a.json"));
     assertThat(after(1, ALONE).body()).isEqualTo("[]\n");
+  }
+
+  @Test
+  void targetsThatAreReplacedRefusedOrRemovedGiveTheirMemoryBack() throws IOException {
+    start("address");
+    long all = freeMemory.get();
+    write("a.yml", "- targets: [x, y, z]");
+    after(61, ALONE);
+    long others = freeMemory.getAndSet(0);
+
+    write("a.yml", "- targets: [a, b, c, d, e, f]");
+    assertThat(after(1, ALONE).body()).as("no room").contains("\"x\"");
+    write("a.yml", "- targets: [smaller]");
+    assertThat(after(1, ALONE).body()).contains("smaller");
+    assertThat(list.sources.content().problems()).isEmpty();
+    Files.delete(folder.resolve("a.yml"));
+    after(1, ALONE);
+
+    assertThat(freeMemory).hasValue(all - others);
+  }
+
+  @Test
+  void aFolderThatIsGoneForAWhileKeepsItsTargets(@TempDir Path elsewhere) throws IOException {
+    start("address");
+    write("a.yml", "- targets: [x]");
+    after(1, TWO);
+
+    Files.move(folder, elsewhere.resolve("moved"));
+    assertThat(after(1, ALONE).body()).as("also just after the start").contains("\"x\"");
+    Files.move(elsewhere.resolve("moved"), folder);
+    after(1, ALONE);
+
+    assertThat(list.sources.content().problems()).isEmpty();
+  }
+
+  @Test
+  void aServerScrapesWhileItAsksAndGetsTargets() throws IOException {
+    start("address");
+    write("a.yml", "- targets: [x]");
+    after(61, ALONE);
+    loop.standStill(Duration.ofMinutes(3));
+    assertThat(list.isScrapedHere()).as("it stopped asking").isFalse();
+
+    after(1, ALONE);
+    assertThat(list.isScrapedHere()).isTrue();
+    assertThat(list.unscraped()).isEmpty();
+
+    after(1, "b:ACTIVE:4000000000");
+    assertThat(list.isScrapedHere()).as("it handed over").isFalse();
+    assertThat(list.moves()).hasSize(1);
+    loop.standStill(Duration.ofHours(1));
+    assertThat(list.moves()).isEmpty();
   }
 
   @Test

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -30,6 +31,7 @@ final class FakeConsul implements AutoCloseable {
   private int created;
   private int failing;
   private boolean faster;
+  private Consumer<String> listener = url -> {};
 
   FakeConsul() {
     server = new HttpServer(this::handle, Metrics.noop(), HttpLimits.DEFAULTS, Optional::empty);
@@ -43,6 +45,11 @@ final class FakeConsul implements AutoCloseable {
   /** The next {@code count} requests fail with status 500. */
   synchronized void fail(int count) {
     failing = count;
+  }
+
+  /** Tells {@code listener} the URL of each request before it is answered. */
+  synchronized void beforeAnswer(Consumer<String> listener) {
+    this.listener = listener;
   }
 
   /** Gives the key to {@code session}, whoever had it. */
@@ -103,6 +110,7 @@ final class FakeConsul implements AutoCloseable {
   /** Empty: status 404. */
   private synchronized String answer(String method, String url, byte[] sent) {
     requests.add(method + " " + url);
+    listener.accept(url);
     if (failing > 0) {
       failing--;
       return "failed";

@@ -229,4 +229,43 @@ class LockInVirtualTimeTest {
     loop.standStill(ConsulLock.RENEWAL_TIMEOUT.plusMillis(1));
     assertThat(done(on(lock::vacant))).isTrue();
   }
+
+  @Test
+  void aSlowAnswerDoesNotProlongTheLock() {
+    consul.beforeAnswer(
+        url -> loop.standStill(Duration.ofSeconds(url.contains("?acquire=") ? 2 : 0)));
+    long began = loop.nanoTime();
+
+    done(acquire());
+
+    assertThat(Duration.ofNanos(lock.heldUntil() - began)).isLessThan(ConsulLock.RENEWAL_TIMEOUT);
+  }
+
+  @Test
+  void aFailedRemovalOfASilentHolderIsRepeated() {
+    consul.give("another");
+    consul.beforeAnswer(
+        url -> consul.fail(url.contains("?cas=") && consul.count("?cas=") == 1 ? 1 : 0));
+
+    done(acquire());
+
+    assertThat(consul.count("?cas=")).isGreaterThan(1);
+  }
+
+  @Test
+  void aCandidateWithoutASessionIsRefusedAndCanAskAgain() {
+    consul.fail(1);
+    loop.until("no session is created", acquire()::isCompletedExceptionally);
+
+    consul.give("another");
+    consul.beforeAnswer(url -> consul.renewKey());
+    CompletableFuture<Void> waiting = acquire();
+    loop.until("it waits", () -> consul.count("GET") > 0);
+    consul.endSessions();
+    consul.give("another");
+    loop.until("its session has ended", waiting::isCompletedExceptionally);
+
+    consul.give("");
+    done(acquire());
+  }
 }
