@@ -7,7 +7,9 @@ import io.ringdaemon.gossip.mesh.peers.TestMeshConfig;
 import io.ringdaemon.gossip.mesh.wire.Address;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -210,6 +212,21 @@ public abstract class MeshContract {
           "it says why it is alone",
           SOON,
           () -> a.mesh.problems().toString().contains("127.0.0.1:1 (connection refused)"));
+    }
+  }
+
+  @Test
+  void aSeedThatStartsLaterIsFound() throws IOException {
+    Socket notListening = new Socket();
+    notListening.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+    int port = notListening.getLocalPort();
+    try (RealNode a = node("a", "127.0.0.1:" + port)) {
+      try (notListening) {
+        RealNode.await("it has tried", SOON, () -> !a.mesh.problems().isEmpty());
+      }
+      try (RealNode seed = withOptions(TestMeshConfig.of("seed", 2, "127.0.0.1", port)).start()) {
+        meet(a, seed);
+      }
     }
   }
 

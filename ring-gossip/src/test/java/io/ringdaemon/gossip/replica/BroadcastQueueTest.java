@@ -50,7 +50,7 @@ class BroadcastQueueTest {
     Pick first = queue.next(2, 4, 10).get(0);
     assertThat(first.goesTo(0, one)).isFalse();
     assertThat(first.goesTo(1, other)).isTrue();
-    Pick second = queue.next(2, 4, 10).get(0);
+    Pick second = queue.next(2, 9, 10).get(0); // it stays in the queue
     assertThat(second.goesTo(0, other)).isFalse();
     queue.add("k", List.of("a"), false);
     queue.add("k", List.of("a"), false);

@@ -12,10 +12,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Gossip stores over a simulated mesh. */
@@ -141,6 +144,83 @@ class GossipKvStoreTest {
               () -> net.nodes.stream().allMatch(other -> leaving(net, other.name, node.name))));
     }
     assertThat(took).allSatisfy(one -> assertThat(one).isLessThan(Duration.ofSeconds(15)));
+  }
+
+  @Test
+  void afterEachQuietTimeAChangeIsSentAtOnceAndThenRepeated() {
+    GossipNet net = started(1, false, zoned(5));
+    GossipNet.Node node = node(net, "a-0");
+    for (int i = 0; i < 3; i++) {
+      net.runFor(Duration.ofMinutes(1));
+      node.beat(16, InstanceState.ACTIVE);
+      net.runFor(Duration.ofMillis(35));
+      assertThat(net.nodes).filteredOn(one -> one.ring().equals(node.ring())).hasSizeGreaterThan(3);
+      assertThat(node.store.queued()).isPositive();
+      net.runFor(Duration.ofSeconds(2));
+      assertThat(node.store.queued()).isZero();
+    }
+  }
+
+  /** Nodes compare often for half a minute after a change, and then every half minute. */
+  @ParameterizedTest
+  @CsvSource({"5, 2", "60, 40"})
+  void aChangeWhoseBroadcastsWereAllLostArrivesLater(int lossSeconds, int repairSeconds) {
+    GossipNet net = started(1, false, List.of("a-0", "a-1"));
+    for (int i = 0; i < 5; i++) {
+      net.runFor(Duration.ofMinutes(1));
+      net.mesh.loss = 1;
+      node(net, "a-0").beat(16, InstanceState.ACTIVE);
+      net.runFor(Duration.ofSeconds(lossSeconds));
+      assertThat(net.equal()).isFalse();
+      net.mesh.loss = 0;
+      net.time.runUntil(Duration.ofSeconds(repairSeconds), net::equal);
+    }
+  }
+
+  @Test
+  void theFirstExchangeIsRepeatedUntilItSucceeds() {
+    GossipNet net = new GossipNet(1, false);
+    net.mesh.loss = 1;
+    List<GossipNet.Node> nodes = List.of(net.new Node("a"), net.new Node("b"));
+    CompletableFuture<Void> contact = nodes.get(0).store.firstContact().toCompletableFuture();
+    net.runFor(Duration.ofSeconds(40));
+    assertThat(contact).isNotDone();
+    net.mesh.loss = 0;
+    net.time.runUntil(Duration.ofSeconds(2), contact::isDone);
+  }
+
+  @Test
+  void aSlowWatcherSkipsChangesButAlwaysGetsTheLast() {
+    GossipNet net = started(1, false, List.of("a-0", "a-1"));
+    GossipNet.Node slow = node(net, "a-1");
+    List<RingDesc> seen = new ArrayList<>();
+    Consumer<RingDesc> watcher =
+        ring -> {
+          seen.add(ring);
+          slow.loop.work(Duration.ofMillis(200));
+        };
+    slow.loop.enter(() -> slow.store.watch(GossipNet.RING, watcher));
+    for (int burst = 0; burst < 3; burst++) {
+      seen.clear();
+      for (int i = 0; i < 5; i++) {
+        node(net, "a-0").beat(16, InstanceState.ACTIVE);
+        net.runFor(Duration.ofMillis(150));
+      }
+      net.runFor(Duration.ofSeconds(5));
+      assertThat(seen).hasSizeLessThan(5).endsWith(node(net, "a-0").ring());
+    }
+  }
+
+  @Test
+  void tombstonesArePurgedAfterTheirRetentionPeriod() {
+    GossipNet net = started(1, false, List.of("a-0"));
+    GossipNet.Node node = node(net, "a-0");
+    forget(net, "a-0", "a-0");
+    net.runFor(Duration.ofMinutes(5));
+    assertThat(node.ring().tombstones()).isOne();
+    node.loop.freeze(GossipConfig.DEFAULTS.tombstoneRetention());
+    net.runFor(GossipConfig.DEFAULTS.tombstoneRetention().plusMinutes(2));
+    assertThat(node.store.keyValues()).isEmpty();
   }
 
   @Test

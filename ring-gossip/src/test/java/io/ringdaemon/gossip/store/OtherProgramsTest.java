@@ -146,6 +146,43 @@ class OtherProgramsTest {
     net.time.runUntil(SOON, () -> node.ring().instance("ghost").isPresent());
   }
 
+  @Test
+  void anInstanceThatRegisteredAgainAndWasForgottenAgainStaysRemoved() {
+    GossipNet net = new GossipNet(1, false);
+    GossipNet.Node node = net.new Node("observer");
+    OtherProgram loki = new OtherProgram(net, "loki");
+    for (int i = 0; i < 2; i++) {
+      long registered = now(net);
+      loki.write("dead", registered);
+      net.time.runUntil(SOON, () -> node.ring().instance("dead").isPresent());
+      forget(node, "dead");
+      net.runFor(Duration.ofMinutes(20));
+      bringBackUntilRemoved(net, loki, "dead", registered);
+    }
+  }
+
+  @Test
+  void anImpossibleTimestampIsRemovedEachTimeItComesBack() {
+    GossipNet net = new GossipNet(1, false);
+    GossipNet.Node node = net.new Node("observer");
+    OtherProgram loki = new OtherProgram(net, "loki");
+    long impossible = now(net) + Duration.ofDays(3000).toSeconds();
+    loki.write("ghost", impossible);
+    net.time.runUntil(SOON, () -> node.ring().instance("ghost").isPresent());
+    forget(node, "ghost");
+    for (int i = 0; i < 3; i++) {
+      net.runFor(Duration.ofMinutes(10));
+      bringBackUntilRemoved(net, loki, "ghost", impossible);
+    }
+  }
+
+  private static void bringBackUntilRemoved(
+      GossipNet net, OtherProgram program, String id, long timestamp) {
+    program.write(id, timestamp);
+    net.time.runUntil(SOON, () -> program.sees(id));
+    net.time.runUntil(SOON, () -> !program.sees(id));
+  }
+
   private static RingMember observer(GossipNet.Node node, boolean learns, List<Event> log) {
     return observer(node, learns, false, log);
   }
@@ -204,6 +241,27 @@ class OtherProgramsTest {
         .singleElement()
         .satisfies(event -> assertThat(event.instance()).isEqualTo("dead"));
     assertThat(node.ring().instance("dead")).isPresent();
+  }
+
+  @Test
+  void anObserverForgetsDeadInstancesIfTheNodeBeforeItDoesNot() {
+    GossipNet net = new GossipNet(1, false);
+    GossipNet.Node first = net.new Node("a");
+    GossipNet.Node second = net.new Node("b");
+    second.loop.execute(() -> observer(second, false, new ArrayList<>()));
+    OtherProgram loki = new OtherProgram(net, "loki-0");
+    loki.write("dead", now(net));
+    beatOften(net, loki, Duration.ofMinutes(10));
+    assertThat(first.ring().instance("dead")).isPresent();
+    beatOften(net, loki, Duration.ofMinutes(5));
+    assertThat(first.ring().instance("dead")).isEmpty();
+  }
+
+  private static void beatOften(GossipNet net, OtherProgram program, Duration duration) {
+    for (int second = 0; second < duration.toSeconds(); second += 15) {
+      program.write(program.end.self().id().name(), now(net));
+      net.runFor(Duration.ofSeconds(15));
+    }
   }
 
   /** Three observers of a ring with 5 living and 30 dead instances. */

@@ -14,6 +14,7 @@ import io.ringdaemon.gossip.mesh.wire.MeshMetrics;
 import io.ringdaemon.gossip.mesh.wire.Wire;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.node.NodeLife;
+import io.ringdaemon.proto.DialedBack;
 import io.ringdaemon.proto.Frame;
 import io.ringdaemon.proto.Hello;
 import io.ringdaemon.proto.Refusal;
@@ -140,6 +141,23 @@ class CallsThatEndTest {
       settle();
     }
     assertThat(wire.dialed).hasSize(400);
+  }
+
+  @Test
+  void aReportThatThisNodeIsUnreachableEndsWithTheNextCallOrAfterAWhile() {
+    Hello peer = TestWire.hello("n-1", address(1)).getHello();
+    peers.onContact(new Member("n-1", new NodeLife("n-1", 1), address(1)));
+    dialBack.onDialedBack(peer, DialedBack.getDefaultInstance());
+    assertThat(dialBack.unreachable("10.0.0.1:1")).isPresent();
+    call(1);
+    assertThat(dialBack.unreachable("10.0.0.1:1")).isEmpty();
+    for (int i = 0; i < 3; i++) {
+      dialBack.onDialedBack(peer, DialedBack.getDefaultInstance());
+      time.runFor(Duration.ofMinutes(2));
+      assertThat(dialBack.unreachable("10.0.0.1:1")).isPresent();
+    }
+    time.runFor(Duration.ofMinutes(1));
+    assertThat(dialBack.unreachable("10.0.0.1:1")).isEmpty();
   }
 
   private Map<String, String> join(JoinRequests joins, String seed, Duration wait) {

@@ -177,6 +177,29 @@ class RepeatedAttemptsTest {
   }
 
   @Test
+  void anAddressToJoinIsTriedUntilItAnswers() {
+    Rejoin rejoin = rejoin();
+    rejoin.joined(List.of("10.0.0.2:1"));
+    node.enter(() -> rejoin.start(PeerMemory.Saved.NOTHING));
+    for (int i = 0; i < 3; i++) {
+      assertThat(contactedIn(MINUTE)).contains("10.0.0.2:1");
+    }
+    node.enter(() -> rejoin.onSettled("10.0.0.2:1"));
+    assertThat(contactedIn(MINUTE.multipliedBy(3))).isEmpty();
+  }
+
+  @Test
+  void peersAreContactedAfterPausesAtMostEveryFiveSeconds() {
+    Rejoin rejoin = rejoin();
+    peers.onContact(new Member("id", new NodeLife("peer", 1), "10.0.0.3:1"));
+    for (int second = 0; second < 15; second++) {
+      node.enter(rejoin::onPause);
+      time.runFor(Duration.ofSeconds(1));
+    }
+    assertThat(contacted).hasSize(3).containsOnly("10.0.0.3:1 peer");
+  }
+
+  @Test
   void savedPeersAreTriedAgainAndAgain() {
     Rejoin rejoin = rejoin();
     List<String> addresses = List.of("10.0.0.4:1", "10.0.0.5:1");

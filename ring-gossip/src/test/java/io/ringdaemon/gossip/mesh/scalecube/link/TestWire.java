@@ -54,6 +54,13 @@ public final class TestWire implements Wire {
       return sent.size();
     }
 
+    /** Removes and returns the frames that were sent. */
+    public List<byte[]> takeSent() {
+      List<byte[]> taken = List.copyOf(sent);
+      sent.clear();
+      return taken;
+    }
+
     @Override
     public void send(byte[] frame, Delivery delivery) {
       sent.add(frame);
