@@ -510,6 +510,48 @@ class LifecyclerTest {
   }
 
   @Test
+  void itBecomesActiveAlthoughTheStoreFailsWhenTheObservePeriodEnds() {
+    Life life = start();
+    life.runUntil(JOINING);
+    ring.failing = true;
+    life.runFor(Duration.ofSeconds(10));
+    assertThat(life.state()).isEqualTo(JOINING);
+    ring.failing = false;
+    life.runUntil(ACTIVE);
+  }
+
+  @Test
+  void itBecomesActiveAlthoughAWriteIsInProgressWhenTheObservePeriodEnds() {
+    Life life = start();
+    life.runUntil(JOINING);
+    ring.slow = SECOND;
+    life.run(lifecycler -> lifecycler.failingCheck("warming up"));
+    life.runUntil(ACTIVE);
+  }
+
+  @Test
+  void itIsRemovedAlthoughItCouldNotBeShownAsLeaving() {
+    Life life = active();
+    ring.failing = true;
+    var left = life.on(Lifecycler::leave);
+    life.runFor(Duration.ofMillis(100));
+    ring.failing = false;
+    life.runFor(SECOND);
+    assertThat(left).isCompleted();
+    assertThat(life.entry()).isEmpty();
+  }
+
+  @Test
+  void leavingEndsAlthoughTheStoreIsDown() {
+    Life life = active();
+    ring.failing = true;
+    var left = life.on(Lifecycler::leave);
+    life.runFor(SECOND);
+    assertThat(left).isCompletedExceptionally();
+    assertThat(life.state()).isEqualTo(LEFT);
+  }
+
+  @Test
   void writesToAFailingStoreArePaused() {
     Life life = active();
     ring.change(all -> all.without("a"));

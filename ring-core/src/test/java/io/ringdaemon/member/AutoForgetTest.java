@@ -182,6 +182,16 @@ class AutoForgetTest {
     countsAgainAfter(ring -> unhealthy.update(ring, alone, minutes(10)));
   }
 
+  /** The mesh knows which ring-daemons are dead, whether or not other programs are heard. */
+  @Test
+  void theTimeOfARingDaemonGoesOnWhileOtherProgramsAreSilent() {
+    Instance daemon = instance("daemon", new Origin(new NodeLife("daemon", 1), ""), false);
+    Ring ring = ring(Stream.of(daemon, instance("foreign", Origin.UNKNOWN, false)));
+    updateUntil(ring, 0, 11);
+    assertThat(RULE.due(ring, "i-0", true, ALL_DEAD, unhealthy, minutes(11)))
+        .containsExactly("daemon");
+  }
+
   @Test
   void atMostATenthIsForgottenAtATimeTheLongestUnhealthyFirst() {
     unhealthy.update(ring(Set.of("i-5")), ALL_DEAD, 0);
