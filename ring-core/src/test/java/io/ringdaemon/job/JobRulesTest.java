@@ -116,6 +116,17 @@ class JobRulesTest {
     assertThat(ask(daily("a1").setVerb(Verb.RENEW))).isEqualTo(expected);
   }
 
+  @ParameterizedTest
+  @CsvSource({"9, FAILED, 2", "10, FAILED, 1", "0, SUCCEEDED, 0"})
+  void aSuccessOrTenMinutesOfServiceResetTheFailures(int minutes, State result, int failures) {
+    ask(daily("a1").setEvery(0));
+    end("a1", State.FAILED);
+    ask(daily("a2").setEvery(0));
+    now += minutes * 60_000L;
+    end("a2", result);
+    assertThat(job.getFailures()).isEqualTo(failures);
+  }
+
   @Test
   void aPausedServiceStopsAndIsNotOverdue() {
     ask(daily("a1").setEvery(0));

@@ -1,0 +1,187 @@
+package io.ringdaemon.member;
+
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringdaemon.job.JobMember;
+import io.ringdaemon.kv.FailingStore;
+import io.ringdaemon.kv.SharedStore;
+import io.ringdaemon.member.TestMembers.Node;
+import io.ringdaemon.node.NodeLife;
+import io.ringdaemon.proto.JobRequest;
+import io.ringdaemon.proto.JobRequest.Verb;
+import io.ringdaemon.proto.JobResult;
+import io.ringdaemon.proto.JobResult.Decision;
+import io.ringdaemon.proto.JobRun;
+import io.ringdaemon.proto.JobRun.State;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** Runs go on while they are renewed and end when they aren't, in gossip and in a store. */
+class JobMemberTest {
+  private final TestMembers all = new TestMembers("a", "b");
+  private final Node leader = all.leader();
+  private final Node host = all.nodes.get(leader.name.equals("a") ? "b" : "a");
+  private final Map<Node, JobMember> jobs = new HashMap<>();
+  private final JobRequest.Builder request =
+      JobRequest.newBuilder().setName("j").setRun(JobRun.newBuilder().setHolder("h"));
+
+  private void inGossip() {
+    for (Node node : all.nodes.values()) {
+      Node other = node == leader ? host : leader;
+      var key = JobMember.key(node.member);
+      node.loop.enter(
+          () -> {
+            var self = new NodeLife(node.name, 1);
+            jobs.put(node, new JobMember(node.loop.world(), node.store, self, node.member, node));
+            node.store.watch(
+                key,
+                table ->
+                    other.loop.execute(() -> other.store.cas(key, it -> it.merge(table).value())));
+          });
+    }
+  }
+
+  private FailingStore inStore(SharedStore shared, Node node) {
+    var store = new FailingStore(shared.from(node.loop));
+    var self = new NodeLife(node.name, 1);
+    node.loop.enter(
+        () -> jobs.put(node, new JobMember(node.loop.world(), store, self, node.member, null)));
+    return store;
+  }
+
+  private CompletableFuture<JobResult> submit(Node node, Verb verb) {
+    var answer = new CompletableFuture<JobResult>();
+    request.setVerb(verb);
+    node.loop.enter(() -> jobs.get(node).submit(request.build(), ofSeconds(60), answer));
+    return answer;
+  }
+
+  private Decision ask(Node node, Verb verb) {
+    CompletableFuture<JobResult> answer = submit(node, verb);
+    all.time.runUntil(ofSeconds(10), answer::isDone);
+    return answer.join().getDecision();
+  }
+
+  private void renewFor(int seconds) {
+    for (int i = 0; i < seconds; i++) {
+      assertThat(ask(host, Verb.RENEW)).isEqualTo(Decision.GRANTED);
+      assertThat(stateAfter(1)).isEqualTo(State.RUNNING);
+    }
+  }
+
+  private State stateAfter(int seconds) {
+    all.time.runFor(ofSeconds(seconds));
+    return jobs.get(leader).table().job("j").getRuns(0).getState();
+  }
+
+  private void loseRequests(boolean lost) {
+    all.arrives = (from, topic) -> !lost || !topic.startsWith("change/");
+  }
+
+  @Test
+  void aLeaderThatReturnsKeepsARunThatWasRenewedMeanwhile() {
+    inGossip();
+    request.setEvery(3_600_000);
+    ask(host, Verb.BEGIN);
+    renewFor(2);
+    leader.loop.enter(() -> leader.member.drain(true));
+    renewFor(40);
+    assertThat(host.leads()).isTrue();
+    leader.loop.enter(() -> leader.member.drain(false));
+    assertThat(stateAfter(25)).isEqualTo(State.RUNNING);
+    assertThat(leader.leads()).isTrue();
+    assertThat(stateAfter(15)).isEqualTo(State.LOST);
+    assertThat(jobs.get(host).running()).isEmpty();
+  }
+
+  @Test
+  void aServiceWhoseHolderVanishesEndsAfterItsLeaseAndStopTime() {
+    inGossip();
+    request.getRunBuilder().setStopTime(15_000);
+    ask(host, Verb.BEGIN);
+    renewFor(30);
+    assertThat(stateAfter(15)).isEqualTo(State.RUNNING);
+    assertThat(stateAfter(3)).isEqualTo(State.LOST);
+    assertThat(jobs.get(host).running()).isEmpty();
+  }
+
+  @Test
+  void aServiceGoesOnForTenSecondsAfterTheLastConfirmedRequest() {
+    inGossip();
+    ask(host, Verb.BEGIN);
+    loseRequests(true);
+    renewFor(6);
+    loseRequests(false);
+    renewFor(6);
+    leader.loop.freeze(Duration.ofMillis(900));
+    assertThat(ask(host, Verb.RENEW)).isEqualTo(Decision.GRANTED);
+    stateAfter(1);
+    loseRequests(true);
+    renewFor(9);
+    assertThat(ask(host, Verb.RENEW)).isEqualTo(Decision.REFUSED);
+  }
+
+  @Test
+  void aPauseReachesTheServiceAndItsEndIsRepeatedUntilItIsRecorded() {
+    inGossip();
+    ask(host, Verb.BEGIN);
+    ask(leader, Verb.PAUSE);
+    stateAfter(1);
+    renewFor(1);
+    assertThat(ask(host, Verb.RENEW)).isEqualTo(Decision.REFUSED);
+    loseRequests(true);
+    request.getRunBuilder().setState(State.STOPPED);
+    var unused = submit(host, Verb.END);
+    assertThat(stateAfter(7)).isEqualTo(State.RUNNING);
+    loseRequests(false);
+    assertThat(stateAfter(4)).isEqualTo(State.STOPPED);
+  }
+
+  @Test
+  void neitherAnEndedRunNorAClientThatHasGoneKeepsAJob() {
+    inGossip();
+    request.setEvery(3_600_000).setRetry(true);
+    ask(host, Verb.BEGIN);
+    submit(leader, Verb.BEGIN).cancel(false);
+    request.getRunBuilder().setState(State.FAILED);
+    ask(host, Verb.END);
+    assertThat(stateAfter(5)).isEqualTo(State.FAILED);
+    assertThat(jobs.get(host).running()).isEmpty();
+  }
+
+  @Test
+  void theOwnerIsPreferredInEachTurnAndTheTurnCountsFromTheFirstRequest() {
+    inGossip();
+    request.setEvery(6_000).getRunBuilder().setState(State.BEGUN);
+    Map<Node, Duration> waits = new HashMap<>();
+    for (Node node : List.of(host, leader, host, leader)) {
+      long due = all.time.now().toEpochMilli();
+      request.getRunBuilder().setHolder("h" + due);
+      CompletableFuture<JobResult> answer = submit(node, Verb.BEGIN);
+      waits.put(node, all.time.runUntil(ofSeconds(3), answer::isDone));
+      assertThat(answer.join().getJob().getTurn()).isBetween(due, due + 100);
+      all.time.runFor(ofSeconds(6));
+    }
+    assertThat(waits.values()).map(Duration::toSeconds).containsExactlyInAnyOrder(0L, 2L);
+  }
+
+  @Test
+  void inAStoreTheLeaderSeesRenewalsAndEndsALostRunOnceItCanWrite() {
+    var shared = new SharedStore(all.time);
+    FailingStore store = inStore(shared, leader);
+    inStore(shared, host);
+    ask(host, Verb.BEGIN);
+    renewFor(30);
+    host.kill();
+    assertThat(stateAfter(8)).isEqualTo(State.RUNNING);
+    store.fails = true;
+    assertThat(stateAfter(10)).isEqualTo(State.RUNNING);
+    store.fails = false;
+    assertThat(stateAfter(1)).isEqualTo(State.LOST);
+  }
+}
