@@ -2,10 +2,18 @@ package io.ringdaemon.daemon.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.daemon.process.LeasedCommand;
+import io.ringdaemon.daemon.process.Moment;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -103,5 +111,32 @@ class LeadCommandTest {
     daemon.answer(ASK, 200, granted(7));
 
     assertThat(lead("sleep 1.5; exit 4").code()).isEqualTo(4);
+  }
+
+  @Test
+  void aLostRenewalIsRepeatedUnlessTheLeaseHasExpiredSinceItWasRequested() {
+    var work =
+        new LeasedWork(List.of("sleep", "60"), Duration.ZERO, new PrintWriter(new StringWriter()));
+    AtomicInteger renewals = new AtomicInteger();
+    Supplier<Optional<String>> renewal =
+        () -> {
+          if (renewals.incrementAndGet() != 2) {
+            throw new CommandFailure(ExitCode.UNREACHABLE, "lost");
+          }
+          Moment asked = Moment.now();
+          Awaitility.await().until(() -> asked.age().compareTo(LeasedCommand.TERM) >= 0);
+          return Optional.empty();
+        };
+    // The first lease lasts a minute, so it doesn't expire on a busy machine.
+    Moment now = Moment.now();
+    var first =
+        new Moment(
+            now.nanos() + Duration.ofMinutes(1).toNanos(),
+            now.uptime() < 0 ? -1 : now.uptime() + 6_000);
+    Optional<LeasedWork.Ended> ended = Optional.empty();
+    while (ended.isEmpty()) {
+      ended = work.run(Map.of(), first, renewal);
+    }
+    assertThat(renewals.get()).isBetween(2, 3);
   }
 }

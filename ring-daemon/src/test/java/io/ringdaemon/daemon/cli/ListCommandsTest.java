@@ -32,6 +32,16 @@ class ListCommandsTest {
   }
 
   @Test
+  void watchingGoesOnWhileTheDaemonIsAway() {
+    daemon
+        .answer("GET /api/v1/rings", 200, "{'rings':[]}")
+        .answer("GET /api/v1/rings", 503, "{'detail':'starting'}")
+        .answer("GET /api/v1/rings", 404, "{'detail':'the end'}");
+
+    assertThat(ask("rings", "--watch").err()).containsSubsequence("trying again", "the end");
+  }
+
+  @Test
   void eventsOfAllRingsAreListedNewestFirst() {
     daemon.answer("GET /api/v1/rings", 200, "{'rings':[{'ring':'a'},{'ring':'b'}]}");
     daemon.answer(

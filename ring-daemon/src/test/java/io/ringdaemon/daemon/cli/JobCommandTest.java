@@ -1,0 +1,77 @@
+package io.ringdaemon.daemon.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Real commands, and a daemon that is away at times. */
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class JobCommandTest {
+  private static final String JOB = "POST /api/v1/jobs/j/";
+  private static final String AWAY = "{'detail':'No leader.'}";
+  private static final String GRANTED = "{'epoch':7}";
+
+  private final FakeDaemon daemon = new FakeDaemon().answer(JOB + "begin", 503, AWAY);
+
+  @AfterEach
+  void close() {
+    daemon.close();
+  }
+
+  private Outcome job(String option, String script) {
+    return Outcome.of("job", "--url=" + daemon.url(), option, "j", "--", "sh", "-c", script);
+  }
+
+  private List<String> requests(String verb) {
+    return daemon.requests().stream().filter(request -> request.startsWith(JOB + verb)).toList();
+  }
+
+  @Test
+  void aCronJobRepeatsEachRequestThatFails(@TempDir Path folder) {
+    Path renewed = folder.resolve("renewed");
+    daemon
+        .answer(JOB + "begin", 409, "{'type':'/job-waiting'}")
+        .answer(JOB + "begin", 200, GRANTED)
+        .answer(JOB + "renew", 503, AWAY)
+        .answer(JOB + "renew", 200, () -> renewed.toFile().mkdir() ? GRANTED : "{}")
+        .answer(JOB + "end", 503, AWAY)
+        .answer(JOB + "end", 204, "");
+
+    String script = "until test -d '%s' || ! test -d '%s'; do sleep 0.1; done; exit 4";
+    assertThat(job("--every=1h", script.formatted(renewed, folder)).code()).isEqualTo(4);
+
+    assertThat(requests("begin").get(2)).as("since it was due").containsPattern("waited=\\d{3,}ms");
+    assertThat(requests("end")).hasSize(2).allMatch(end -> end.contains("exit_code=4"));
+  }
+
+  @Test
+  void aServiceThatIsRefusedIsGivenBackAndRequestedAgain() {
+    daemon
+        .answer(JOB + "begin", 200, GRANTED)
+        .answer(JOB + "renew", 409, "{'detail':'Paused.'}")
+        .answer(JOB + "renew", 200, GRANTED)
+        .answer(JOB + "renew", 409, "{'detail':'Drained.'}")
+        .answer(JOB + "end", 204, "")
+        .answer(
+            JOB + "end",
+            204,
+            () -> {
+              daemon.answer(JOB + "begin", 404, "{'detail':'No jobs here.'}"); // after one more run
+              return "";
+            });
+
+    Outcome outcome = job("--stop-time=0s", "exec sleep 60");
+
+    assertThat(outcome.err()).contains("No jobs here.");
+    assertThat(requests("end")).allMatch(end -> end.contains("stopped=true"));
+    assertThat(requests("end").stream().map(end -> end.replaceAll("&.*", "")))
+        .as("each run has its own holder")
+        .hasSize(3)
+        .doesNotHaveDuplicates();
+  }
+}
