@@ -2,7 +2,11 @@ package io.ringdaemon.daemon.cli;
 
 import io.ringdaemon.daemon.config.NearMiss;
 import io.ringdaemon.daemon.config.Version;
+import io.ringdaemon.daemon.local.DataDir;
 import io.ringdaemon.text.Printable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -13,6 +17,7 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code man [COMMAND]}: the manual page of a command, made of what its help says. */
@@ -23,20 +28,43 @@ import picocli.CommandLine.Parameters;
       "",
       "Examples:",
       "  ring-daemon man forget | man -l -",
-      "  ring-daemon man > /usr/local/share/man/man1/ring-daemon.1",
+      "  ring-daemon man --all /usr/local/share/man/man1",
       "",
-      "Exit codes: 0 success, 2 no such command"
+      "Exit codes: 0 success, 1 the directory can't be written, 2 no such command"
     })
 final class ManCommand extends CliCommand {
   @Parameters(paramLabel = "COMMAND", arity = "0..1", description = "Default: the program itself.")
   private Optional<String> command = Optional.empty();
 
+  @Option(
+      names = "--all",
+      paramLabel = "DIR",
+      description = "Write the pages of all commands into this directory instead.")
+  private Optional<Path> directory = Optional.empty();
+
   @Override
   public Integer call() {
     CommandLine all = Main.newCommandLine();
-    out().print(page(find(all, command)));
-    out().flush();
+    if (directory.isEmpty()) {
+      out().print(page(find(all, command)));
+      out().flush();
+    } else if (command.isEmpty()) {
+      write(all, directory.get());
+      all.getSubcommands().values().forEach(line -> write(line, directory.get()));
+    } else {
+      throw new CommandFailure(ExitCode.USAGE, "Give either a command or --all, not both.");
+    }
     return ExitCode.OK;
+  }
+
+  private static void write(CommandLine line, Path directory) {
+    Path file = directory.resolve(line.getCommandSpec().qualifiedName("-") + ".1");
+    try {
+      Files.createDirectories(directory);
+      Files.writeString(file, page(line));
+    } catch (IOException e) {
+      throw new CommandFailure(ExitCode.NO, "Can't write " + file + ": " + DataDir.text(e) + ".");
+    }
   }
 
   /** The named command of {@code all}, or {@code all} itself. */

@@ -69,6 +69,17 @@ class ShellHelpTest {
   }
 
   @Test
+  void allPagesAreWrittenIntoADirectory(@TempDir Path folder) {
+    Path pages = folder.resolve("man1");
+    assertThat(Outcome.of("man", "--all", pages.toString())).isEqualTo(new Outcome(0, "", ""));
+
+    assertThat(pages.toFile().list()).hasSize((int) commands().count() + 1);
+    Path forget = pages.resolve("ring-daemon-forget.1");
+    assertThat(forget).hasContent(Outcome.of("man", "forget").out());
+    assertThat(Outcome.of("man", "--all", forget.toString()).err()).contains("Can't write");
+  }
+
+  @Test
   void anUnknownPageIsTwoWithASuggestion() {
     assertThat(Outcome.of("man", "frget"))
         .isEqualTo(
