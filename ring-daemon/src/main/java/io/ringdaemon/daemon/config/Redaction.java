@@ -12,8 +12,9 @@ import tools.jackson.databind.node.StringNode;
  * tokens are passed as arguments. What stays visible is scheme, host and port, or the program.
  */
 public final class Redaction {
+  /** Begins at the end of the scheme, so that a long word isn't read again from each letter. */
   private static final Pattern URL =
-      Pattern.compile("([A-Za-z][A-Za-z0-9+.-]*://)([^\\s\"/?#@\\\\]*)([^\\s\"]*)");
+      Pattern.compile("([A-Za-z0-9+.-]://)([^\\s\"/?#@\\\\]*)([^\\s\"]*)");
 
   private static final Pattern SECRET_OPTION =
       Pattern.compile(".*\\.(password|acl_token|((command|exec)(\\.\\d+)?))");
