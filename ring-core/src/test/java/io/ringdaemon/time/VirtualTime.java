@@ -82,6 +82,18 @@ public final class VirtualTime {
     return Duration.ofNanos(now - began);
   }
 
+  /** The same for a condition that takes long to check: it is checked after each {@code pause}. */
+  public Duration runUntil(Duration limit, Duration pause, BooleanSupplier condition) {
+    long began = now;
+    while (!condition.getAsBoolean()) {
+      if (now - began >= limit.toNanos()) {
+        throw new AssertionError("condition does not hold after " + limit);
+      }
+      runFor(pause);
+    }
+    return Duration.ofNanos(now - began);
+  }
+
   private void step() {
     Task task = queue.poll();
     Node node = task.node;

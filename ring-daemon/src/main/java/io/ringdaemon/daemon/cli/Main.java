@@ -108,7 +108,7 @@ public final class Main extends CliCommand {
    * With only the command that {@code args} name, if there is such a command: reading the options
    * of all others takes longer than most commands run.
    */
-  private static CommandLine commandLineFor(String... args) {
+  static CommandLine commandLineFor(String... args) {
     String name = args.length == 0 ? "" : args[0];
     for (Class<? extends CliCommand> type : COMMANDS) {
       if (type.getSimpleName().equalsIgnoreCase(name.replace("-", "") + "Command")

@@ -7,7 +7,7 @@ import picocli.CommandLine;
 /** What a command printed and how it ended. */
 record Outcome(int code, String out, String err) {
   static Outcome of(String... args) {
-    return of(Main.newCommandLine(), args);
+    return of(Main.commandLineFor(args), args);
   }
 
   static Outcome of(CommandLine line, String... args) {

@@ -167,12 +167,17 @@ final class Cluster implements AutoCloseable {
           .ignoreExceptionsInstanceOf(NoSuchElementException.class) // a daemon answered too late
           .atMost(limit)
           .pollDelay(Duration.ZERO)
-          .pollInterval(Duration.ofMillis(20))
+          .pollInterval(Cluster::pause)
           .until(condition);
     } catch (ConditionTimeoutException late) {
       throw new AssertionError("not within " + limit + ": " + what + "\n" + logs(), late);
     }
     return Duration.ofNanos(System.nanoTime() - began);
+  }
+
+  /** Short waits end promptly, and long ones leave the processors to the daemons. */
+  private static Duration pause(int polls, Duration last) {
+    return Duration.ofMillis(Math.min(20L * polls, 100));
   }
 
   /**

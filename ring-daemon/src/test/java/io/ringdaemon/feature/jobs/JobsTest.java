@@ -4,13 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.LoneMember;
 import io.ringdaemon.LoneNode;
+import io.ringdaemon.job.JobEntry;
 import io.ringdaemon.job.JobMember;
+import io.ringdaemon.job.JobTable;
+import io.ringdaemon.proto.Job;
 import io.ringdaemon.web.FakeService;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Site;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 public class JobsTest {
@@ -43,16 +45,27 @@ public class JobsTest {
   }
 
   @Test
-  @Tag("slow")
   void theNumberOfNamesIsLimited() {
     try (LoneNode node = new LoneNode()) {
       Site site = new Site(new FakeService().with(feature(node)));
-      for (int i = 0; i <= 10_000; i++) {
-        assertThat(site.postJson(JOB + i + "/begin?every=1h", "").status())
-            .isEqualTo(i < 10_000 ? 200 : 422);
-      }
+      site.postJson(JOB + 0 + "/begin?every=1h", "");
+      node.create(() -> node.store.cas(JobMember.key(node.member), JobsTest::filled))
+          .toCompletableFuture()
+          .join();
+      assertThat(site.postJson(JOB + 9_999 + "/begin?every=1h", "").status()).isEqualTo(200);
+      assertThat(site.postJson(JOB + "/begin?every=1h", "").status()).isEqualTo(422);
       site.delete(JOB + 0);
       assertThat(site.postJson(JOB + "/begin?every=1h", "").status()).isEqualTo(200);
     }
+  }
+
+  /** Copies its only job until one name is left. */
+  private static JobTable filled(JobTable table) {
+    Job first = table.jobs().get(0);
+    JobTable filled = table;
+    for (int i = 1; i < 9_999; i++) {
+      filled = filled.with(new JobEntry(first.toBuilder().setName("nightly" + i).build()));
+    }
+    return filled;
   }
 }

@@ -190,6 +190,6 @@ final class SimulatedCluster {
   }
 
   Duration untilConverged(Duration limit) {
-    return time.runUntil(limit, this::converged);
+    return time.runUntil(limit, Duration.ofMillis(20), this::converged);
   }
 }

@@ -174,7 +174,7 @@ final class VirtualCluster implements AutoCloseable {
   }
 
   Duration untilConverged(Duration limit) {
-    return time.runUntil(limit, this::converged);
+    return time.runUntil(limit, Duration.ofMillis(20), this::converged);
   }
 
   /** No snapshot shows two reachable lives of a name or at an address. */
