@@ -5,19 +5,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpServer;
 import io.ringdaemon.daemon.process.Moment;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ServiceCheckTest {
   /** Takes ten seconds, because the check runs once a second. */
   @Test
   void eachRunHasItsStartTimeAndAPassedCheckResetsTheFailures() throws IOException {
     AtomicInteger passes = new AtomicInteger(1);
-    HttpServer service = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    HttpServer service =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     service.createContext(
         "/",
         exchange -> {
