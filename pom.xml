@@ -52,7 +52,6 @@
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
-    <archunit.version>1.5.0</archunit.version>
     <consulapi.version>1.4.5</consulapi.version>
     <jsonschema.version>3.0.8</jsonschema.version>
     <errorprone.version>2.42.0</errorprone.version>
@@ -65,12 +64,13 @@
     <rules.groups/> <!-- the tags of the tests that run in ring-core and ring-gossip; empty: any -->
     <it.groups>smoke</it.groups>
     <it.excluded>release</it.excluded>
-    <seeds>2</seeds> <!-- for each scenario -->
+    <seeds>1</seeds> <!-- for each scenario -->
     <sample>0</sample> <!-- which part of long lists of cases runs; empty: all (Sample.java) -->
     <main.errorprone>-Xdiags:compact</main.errorprone> <!-- off: only the profile "full" runs ErrorProne, which doubles the time -->
     <test.errorprone>-Xdiags:compact</test.errorprone>
     <!-- What tests print is in target/surefire-reports. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+    <daemon.forks>2</daemon.forks>
     <test.heap>768m</test.heap>
     <test.jit>-XX:TieredStopAtLevel=1</test.jit> <!-- short runs end sooner without the second compiler -->
     <simulation.jit>${test.jit}</simulation.jit>
@@ -355,11 +355,6 @@
         <version>${awaitility.version}</version>
       </dependency>
       <dependency>
-        <groupId>com.tngtech.archunit</groupId>
-        <artifactId>archunit</artifactId>
-        <version>${archunit.version}</version>
-      </dependency>
-      <dependency>
         <groupId>com.ecwid.consul</groupId>
         <artifactId>consul-api</artifactId>
         <version>${consulapi.version}</version>
@@ -546,6 +541,55 @@
             </execution>
           </executions>
         </plugin>
+        <!-- These two run in the profile "full". -->
+        <plugin>
+          <groupId>com.diffplug.spotless</groupId>
+          <artifactId>spotless-maven-plugin</artifactId>
+          <version>3.11.0</version>
+          <configuration>
+            <java>
+              <includes>
+                <include>src/*/java/**/*.java</include>
+              </includes>
+              <googleJavaFormat>
+                <version>${googlejavaformat.version}</version>
+              </googleJavaFormat>
+              <formatAnnotations/>
+            </java>
+          </configuration>
+          <executions>
+            <execution>
+              <id>format</id>
+              <phase>process-sources</phase>
+              <goals>
+                <goal>check</goal>
+              </goals>
+            </execution>
+          </executions>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-checkstyle-plugin</artifactId>
+          <version>3.6.0</version>
+          <configuration>
+            <configLocation>${maven.multiModuleProjectDirectory}/.ci/checkstyle.xml</configLocation>
+            <propertyExpansion>config.dir=${maven.multiModuleProjectDirectory}/.ci</propertyExpansion>
+            <sourceDirectories>
+              <sourceDirectory>src/main/java</sourceDirectory>
+            </sourceDirectories>
+            <consoleOutput>true</consoleOutput>
+            <violationSeverity>warning</violationSeverity>
+          </configuration>
+          <executions>
+            <execution>
+              <id>direction</id>
+              <phase>process-sources</phase>
+              <goals>
+                <goal>check</goal>
+              </goals>
+            </execution>
+          </executions>
+        </plugin>
       </plugins>
     </pluginManagement>
     <plugins>
@@ -585,54 +629,6 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
-        <configuration>
-          <java>
-            <includes>
-              <include>src/*/java/**/*.java</include>
-            </includes>
-            <googleJavaFormat>
-              <version>${googlejavaformat.version}</version>
-            </googleJavaFormat>
-            <formatAnnotations/>
-          </java>
-        </configuration>
-        <executions>
-          <execution>
-            <id>format</id>
-            <phase>process-sources</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-checkstyle-plugin</artifactId>
-        <version>3.6.0</version>
-        <configuration>
-          <configLocation>${maven.multiModuleProjectDirectory}/.ci/checkstyle.xml</configLocation>
-          <propertyExpansion>config.dir=${maven.multiModuleProjectDirectory}/.ci</propertyExpansion>
-          <sourceDirectories>
-            <sourceDirectory>src/main/java</sourceDirectory>
-          </sourceDirectories>
-          <consoleOutput>true</consoleOutput>
-          <violationSeverity>warning</violationSeverity>
-        </configuration>
-        <executions>
-          <execution>
-            <id>direction</id>
-            <phase>process-sources</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 
@@ -644,7 +640,9 @@
         <main.errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated.* -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.ringdaemon -XepOpt:NullAway:UnannotatedSubPackages=io.ringdaemon.proto -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand,picocli.CommandLine.Spec</main.errorprone>
         <test.errorprone>-Xplugin:ErrorProne -Xep:NullAway:OFF</test.errorprone>
         <simulation.jit>-XX:TieredStopAtLevel=4</simulation.jit>
-        <daemon.jit>${test.jit}</daemon.jit> <!-- hundreds of starts; the smoke tests run daemons as users do -->
+        <!-- Hundreds of short lives, in which compiling would take 40 % of the time. The smoke tests run daemons as users do. -->
+        <daemon.jit>${test.jit} -XX:CompileThresholdScaling=5</daemon.jit>
+        <daemon.forks>4</daemon.forks> <!-- tests with a real etcd or Consul wait for leases to end -->
         <it.groups/>
         <seeds>15</seeds>
         <sample/>
@@ -652,6 +650,14 @@
       </properties>
       <build>
         <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-checkstyle-plugin</artifactId>
+          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-surefire-plugin</artifactId>

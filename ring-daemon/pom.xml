@@ -82,11 +82,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>com.ecwid.consul</groupId>
       <artifactId>consul-api</artifactId>
       <scope>test</scope>
@@ -128,8 +123,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- tests with a real etcd or Consul wait for leases to end -->
-          <forkCount>4</forkCount>
+          <forkCount>${daemon.forks}</forkCount>
         </configuration>
       </plugin>
       <plugin>

@@ -143,7 +143,7 @@
   </build>
 
   <profiles>
-    <!-- Every page and action in a real Chromium (Debian package chromium): mvn verify -Pbrowser.
+    <!-- Every page and action in a real Chromium (Debian package chromium-headless-shell): mvn verify -Pbrowser.
          Only a profile, since Playwright's driver is 193 MiB. -->
     <profile>
       <id>browser</id>

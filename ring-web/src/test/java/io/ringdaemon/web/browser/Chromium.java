@@ -77,12 +77,13 @@ final class Chromium implements AutoCloseable {
   }
 
   private static Path installed() {
-    return Stream.of(System.getenv("PATH").split(":", -1))
-        .map(dir -> Path.of(dir, "chromium"))
+    return Stream.of("chromium-headless-shell", "chromium") // the first needs less processor time
+        .flatMap(
+            name -> Stream.of(System.getenv("PATH").split(":", -1)).map(dir -> Path.of(dir, name)))
         .filter(Files::isExecutable)
         .findFirst()
         .orElseThrow(
-            () -> new IllegalStateException("Chromium (Debian package chromium) is not installed"));
+            () -> new IllegalStateException("Install the Debian package chromium-headless-shell"));
   }
 
   private static String read(String resource) {

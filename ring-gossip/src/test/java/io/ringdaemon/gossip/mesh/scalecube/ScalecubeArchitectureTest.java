@@ -1,73 +1,39 @@
 package io.ringdaemon.gossip.mesh.scalecube;
 
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static org.assertj.core.api.Assertions.assertThat;
 
-import com.tngtech.archunit.core.domain.JavaCall;
-import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.domain.properties.HasName;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
-import io.scalecube.cluster.fdetector.FailureAccess;
-import io.scalecube.cluster.gossip.GossipAccess;
-import io.scalecube.cluster.membership.MembershipAccess;
-import io.scalecube.cluster.metadata.MetadataAccess;
-import java.io.ObjectInputStream;
-import org.junit.jupiter.api.Tag;
+import io.ringdaemon.SourceFiles;
+import java.io.IOException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Only the mesh's own package uses scalecube, and nothing uses its dangerous parts. */
-@Tag("slow")
 class ScalecubeArchitectureTest {
-  private static final JavaClasses OURS =
-      new ClassFileImporter()
-          .withImportOption(new ImportOption.DoNotIncludeTests())
-          .importPackages("io.ringdaemon");
-  private static final JavaClasses DOORS =
-      new ClassFileImporter()
-          .importClasses(
-              MembershipAccess.class,
-              FailureAccess.class,
-              GossipAccess.class,
-              MetadataAccess.class);
+  private static final String MAIN = "ring-gossip/src/main/java";
 
   @Test
-  void onlyThisPackageSeesScalecubeAndReactor() {
-    noClasses()
-        .that()
-        .resideOutsideOfPackage("io.ringdaemon.gossip.mesh.scalecube")
-        .should()
-        .dependOnClassesThat()
-        .resideInAnyPackage("io.scalecube..", "reactor..", "org.reactivestreams..")
-        .check(OURS);
+  void onlyThisPackageSeesScalecubeAndReactor() throws IOException {
+    assertThat(SourceFiles.containing(MAIN, "(io\\.scalecube|reactor|org\\.reactivestreams)\\."))
+        .isNotEmpty()
+        .allMatch(file -> file.matches("io/scalecube/.*|.*/gossip/mesh/scalecube/[^/]+"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {MAIN, "ring-core/src/main/java"})
+  void nothingDeserializesObjects(String folder) throws IOException {
+    assertThat(SourceFiles.containing(folder, "ObjectInput|\\bJdk[A-Z]")).isEmpty();
   }
 
   @Test
-  void nothingDeserializesObjects() {
-    for (JavaClasses classes : new JavaClasses[] {OURS, DOORS}) {
-      noClasses()
-          .should()
-          .dependOnClassesThat()
-          .areAssignableTo(ObjectInputStream.class)
-          .check(classes);
-      noClasses().should().dependOnClassesThat().haveSimpleNameStartingWith("Jdk").check(classes);
-    }
+  void nothingIsSpreadByScalecubesGossip() throws IOException {
+    assertThat(SourceFiles.containing(MAIN, "spreadGossip")).isEmpty();
   }
 
   @Test
-  void nothingIsSpreadByScalecubesGossip() {
-    noClasses()
-        .should()
-        .callMethodWhere(JavaCall.Predicates.target(HasName.Predicates.name("spreadGossip")))
-        .check(OURS);
-  }
-
-  @Test
-  void doorsSeeOnlyProtoAndScalecube() {
-    noClasses()
-        .should()
-        .dependOnClassesThat()
-        .resideOutsideOfPackages(
-            "io.scalecube.cluster..", "io.ringdaemon.proto", "com.google.protobuf", "java..")
-        .check(DOORS);
+  void doorsSeeOnlyProtoAndScalecube() throws IOException {
+    assertThat(
+            SourceFiles.containing(MAIN + "/io/scalecube", "io\\.(netty|ringdaemon\\.(?!proto))"))
+        .isEmpty();
   }
 }
