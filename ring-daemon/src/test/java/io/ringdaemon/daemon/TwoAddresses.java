@@ -15,7 +15,7 @@ public final class TwoAddresses {
 
   private TwoAddresses() {}
 
-  /** Runs the main method of {@code program}, which calls {@link #begin} first; its output. */
+  /** Runs the main method of {@code program}, which may call {@link #begin} first; its output. */
   public static String run(Class<?> program, Path folder, String argument) throws IOException {
     Path hosts = folder.resolve("hosts");
     Files.writeString(hosts, "127.0.0.2 %s\n127.0.0.1 %s localhost\n".formatted(HOST, HOST));
@@ -23,11 +23,19 @@ public final class TwoAddresses {
         List.of(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-Djdk.net.hosts.file=" + hosts,
+            "-XX:TieredStopAtLevel=1",
+            "-Dsun.net.inetaddr.ttl=0",
             "-cp",
             System.getProperty("java.class.path"),
             program.getName(),
             argument);
     return BoundedRun.run(command, Map.of(), Duration.ofMinutes(1)).output();
+  }
+
+  /** In that process: {@link #HOST} has only {@code address} from now on; none if it is empty. */
+  public static void moveTo(String address) throws IOException {
+    Path hosts = Path.of(System.getProperty("jdk.net.hosts.file"));
+    Files.writeString(hosts, address.isEmpty() ? "" : address + " " + HOST + "\n");
   }
 
   /** Sets what the program itself sets when it starts. */

@@ -158,6 +158,18 @@ class RemoteKvStoreTest extends RemoteStoreContract {
   }
 
   @Test
+  void aKeyIsHealthyAgainSoonAfterAFailedWriteThatIsNotRepeated() {
+    Client one = client("one");
+    backend.down = true; // its watch notices nothing
+    CompletableFuture<RingDesc> write = put(one, "a");
+    until("it is reported", () -> one.store().trouble(KEY.name()).isPresent());
+    write.cancel(true);
+    backend.down = false;
+    time.runFor(Duration.ofSeconds(1));
+    assertThat(one.store().trouble(KEY.name())).isEmpty();
+  }
+
+  @Test
   void ofTooManyChangesTheLastAreRefusedAtOnce() {
     Client one = client("one");
     List<CompletableFuture<RingDesc>> changes = new ArrayList<>();
@@ -373,6 +385,18 @@ class RemoteKvStoreTest extends RemoteStoreContract {
     assertThat(one.map.trouble().orElseThrow().text()).contains("not permitted");
     backend.refusesWrites = false;
     done(one.add("a", 1));
+    assertThat(one.map.trouble()).isEmpty();
+  }
+
+  @Test
+  void aMapIsHealthyAgainSoonAfterAFailedWrite() {
+    Follower one = new Follower("one");
+    done(one.add("a", 1));
+    backend.down = true; // its watch notices nothing
+    until("it has failed", one.add("b", 1)::isCompletedExceptionally);
+    assertThat(one.map.trouble()).isPresent();
+    backend.down = false;
+    time.runFor(Duration.ofSeconds(1));
     assertThat(one.map.trouble()).isEmpty();
   }
 

@@ -3,6 +3,7 @@ package io.ringdaemon.daemon.assembly;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.LoneMember;
+import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.gossip.mesh.PeerState;
 import io.ringdaemon.kv.InMemoryKvStore;
 import io.ringdaemon.kv.Key;
@@ -50,6 +51,21 @@ class ForgottenPeersTest {
                 InstanceDesc.of(owner.name(), owner.name() + ":80", "")
                     .withOrigin(new InstanceDesc.Origin(owner, ""))
                     .withTimestamp(ring.timestampFor(owner.name(), time.now()), 1)));
+  }
+
+  @Test
+  void anEarlierRunOfANodeIsForgottenOnceTheNewRunOwnsItsInstance() {
+    NodeLife earlier = new NodeLife("a", 1);
+    NodeLife later = new NodeLife("a", 2);
+    register(earlier);
+    mesh.put(earlier, PeerState.LEFT);
+    mesh.put(later, PeerState.ALIVE);
+    register(new NodeLife("other", 1));
+    assertThat(mesh.peers()).as("the earlier run still owns it").hasSize(2);
+
+    register(later);
+
+    assertThat(mesh.peers()).extracting(Peer::id).containsExactly(later);
   }
 
   @Test

@@ -64,6 +64,19 @@ class LeadCommandTest {
   }
 
   @Test
+  void aLeaseThatIsGrantedLateIsRequestedAgainBeforeTheCommandStarts() {
+    Supplier<String> late =
+        () -> {
+          Moment asked = Moment.now();
+          Awaitility.await().until(() -> asked.age().compareTo(LeasedWork.PROMPT) >= 0);
+          return granted(7);
+        };
+    daemon.answer(ASK, 200, late).answer(ASK, 200, granted(8));
+
+    assertThat(lead("true").err()).contains("epoch 8").doesNotContain("epoch 7");
+  }
+
+  @Test
   void aDaemonThatRefusesOrIsAwayIsAskedAgain() {
     daemon
         .answer("GET " + LEADER, 200, "{'leaderId':'a','isLeader':true}")

@@ -56,7 +56,7 @@ class MultiKvStoreTest extends KvStoreContract {
 
         @Override
         public CompletionStage<Void> delete(Key<?> key) {
-          return right.delete(key);
+          return fault.isPresent() ? fault.get().copy() : right.delete(key);
         }
 
         @Override
@@ -176,6 +176,18 @@ class MultiKvStoreTest extends KvStoreContract {
     put(both, "c");
 
     assertThat(ids(right)).containsExactly("a", "b", "c");
+  }
+
+  @Test
+  void aDeletionSucceedsThoughTheSecondaryDoesNotAnswer() {
+    put(both, "a");
+    fault = Optional.of(new CompletableFuture<>());
+
+    CompletionStage<Void> deletion = client.on(() -> both.delete(KEY));
+    time.runFor(LIMIT.multipliedBy(2));
+
+    assertThat(deletion).isCompleted();
+    assertThat(ids(both)).isEmpty();
   }
 
   @Test
