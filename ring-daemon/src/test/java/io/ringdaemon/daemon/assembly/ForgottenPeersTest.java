@@ -62,9 +62,7 @@ class ForgottenPeersTest {
     mesh.put(later, PeerState.ALIVE);
     register(new NodeLife("other", 1));
     assertThat(mesh.peers()).as("the earlier run still owns it").hasSize(2);
-
     register(later);
-
     assertThat(mesh.peers()).extracting(Peer::id).containsExactly(later);
   }
 

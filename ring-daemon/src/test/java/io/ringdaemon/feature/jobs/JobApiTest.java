@@ -44,10 +44,8 @@ class JobApiTest {
     time.runFor(Duration.ofSeconds(30));
     assertThat(post("begin?holder=first")).isCompletedWithValueMatching(it -> it.status() == 200);
     assertThat(post("begin?holder=vanished").cancel(false)).as("it was waiting").isTrue();
-
     assertThat(post("end?holder=first&stopped"))
         .isCompletedWithValueMatching(it -> it.status() == 204);
-
     assertThat(post("begin?holder=next")).isCompletedWithValueMatching(it -> it.status() == 200);
   }
 }

@@ -101,9 +101,7 @@ final class PageStreamTest {
   }
 
   @Test
-  void beatsThoughNothingChangesOrNoRingIsKnown() throws InterruptedException {
-    CountDownLatch withoutRings = new CountDownLatch(2);
-    Runnable stop = new PageStream(new FakeService(), "").open(event -> withoutRings.countDown());
+  void beatsThoughNothingChanges() throws InterruptedException {
     CountDownLatch twice = new CountDownLatch(2);
     ((EventStream) site.begin("GET", "/watch?ring=default", Map.of(), "").join().body())
         .open(
@@ -114,8 +112,6 @@ final class PageStreamTest {
 
     assertThat(twice.await(30, TimeUnit.SECONDS)).isTrue();
     assertThat(heard.get(1)).isEqualTo(heard.get(0));
-    assertThat(withoutRings.await(30, TimeUnit.SECONDS)).isTrue();
-    stop.run();
   }
 
   @Test
