@@ -51,6 +51,7 @@ class CommandForwarderTest {
     private final Map<String, Receiver> receivers = new HashMap<>();
     private RingWatcher watcher;
     private CommandForwarder<Change, Effect> forwarder;
+    private CompletableFuture<Result<Effect>> outcome = CompletableFuture.completedFuture(DONE);
     private int executed;
     private boolean storeFails;
 
@@ -123,7 +124,7 @@ class CommandForwarderTest {
     @Override
     public CompletionStage<Result<Effect>> execute(Request<Change> request) {
       executed++;
-      return CompletableFuture.completedFuture(DONE);
+      return outcome;
     }
 
     @Override
@@ -184,6 +185,15 @@ class CommandForwarderTest {
     time.runFor(RecentResults.RETENTION);
     assertThat(leader.submit("1", FORGET)).isCompleted();
     assertThat(leader.executed).isEqualTo(2);
+  }
+
+  @Test
+  void aCommandThatTimedOutCanBeSentAgain() {
+    leader.outcome = new CompletableFuture<>();
+    assertThat(leader.submit("1", FORGET)).isNotDone();
+    time.runFor(Duration.ofSeconds(5));
+    leader.loop.enter(() -> leader.outcome.complete(DONE));
+    assertThat(leader.submit("1", FORGET)).isCompletedWithValue(DONE);
   }
 
   @Test

@@ -97,13 +97,17 @@ class ElectionTest {
 
   /** Starts the election, in a ring that has only this node's instance. */
   private void register() {
+    node.execute(this::start);
+    heartbeat();
+  }
+
+  private void heartbeat() {
     InstanceDesc own =
         InstanceDesc.of("me", "me:80", "")
             .withState(InstanceState.ACTIVE)
             .withTokens(Tokens.of(1))
             .withVersions(Map.of(InstanceDesc.RING_DAEMON, 1L))
             .withTimestamp(time.now().getEpochSecond(), 1);
-    node.execute(this::start);
     node.execute(() -> store.cas(RING, ring -> ring.with(own)));
   }
 
@@ -152,6 +156,19 @@ class ElectionTest {
     assertThat(election.leads()).isFalse();
     diskFails = false;
     time.runUntil(Duration.ofSeconds(11), election::leads);
+  }
+
+  @Test
+  void aLeaderReportsAFailingDiskAndKeepsLeading() {
+    register();
+    time.runUntil(Duration.ofSeconds(10), () -> election != null && election.leads());
+    diskFails = true;
+    time.runFor(Duration.ofSeconds(30));
+    heartbeat();
+    time.runUntil(Duration.ofSeconds(32), () -> election.leadership().obstacle().isPresent());
+    assertThat(election.leads()).isTrue();
+    diskFails = false;
+    time.runUntil(Duration.ofSeconds(12), () -> election.leadership().obstacle().isEmpty());
   }
 
   @Test

@@ -405,4 +405,13 @@ class ReplicaElectionsTest {
         .containsExactly(Verdict.TOO_MANY_CLUSTERS);
     assertThat(verdicts(all, "c", "a", ROUND)).containsExactly(Verdict.ACCEPT);
   }
+
+  @Test
+  void aNodeThatFindsNoPeerElectsAloneAfterAWhile() {
+    TestNodes all = new TestNodes(1, 1, TestNodes.settings());
+    Node node = all.nodes.get(0);
+    node.samples("c", "a", verdict -> {});
+    assertThat(all.time.runUntil(SCRAPE, () -> node.elected("c").equals("a")))
+        .isBetween(TestNodes.ALONE_AFTER, TestNodes.ALONE_AFTER.plus(ROUND));
+  }
 }

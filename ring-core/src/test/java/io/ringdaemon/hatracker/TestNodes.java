@@ -37,7 +37,7 @@ final class TestNodes {
     time = new VirtualTime(seed);
     chance = new SplittableRandom(seed);
     for (int i = 0; i < count; i++) {
-      nodes.add(new Node("node-" + i, settings));
+      nodes.add(new Node("node-" + i, settings, count == 1));
     }
   }
 
@@ -73,7 +73,8 @@ final class TestNodes {
     private ReplicaElections elections;
     int messages;
 
-    private Node(String name, HaTracker.Settings settings) {
+    private Node(String name, HaTracker.Settings settings, boolean alone) {
+      store.alone = alone;
       life = new NodeLife(name, 1);
       tracker = new HaTracker(settings);
       loop.enter(

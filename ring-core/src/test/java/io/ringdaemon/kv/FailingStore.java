@@ -15,6 +15,9 @@ public final class FailingStore implements KvStore {
   /** How many watches aren't cancelled. */
   public int watches;
 
+  /** Whether it never hears from another node. */
+  public boolean alone;
+
   public FailingStore(KvStore store) {
     this.store = store;
   }
@@ -43,6 +46,6 @@ public final class FailingStore implements KvStore {
 
   @Override
   public CompletionStage<Void> firstContact() {
-    return store.firstContact();
+    return alone ? new CompletableFuture<>() : store.firstContact();
   }
 }

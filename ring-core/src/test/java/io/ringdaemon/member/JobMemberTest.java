@@ -184,4 +184,20 @@ class JobMemberTest {
     store.fails = false;
     assertThat(stateAfter(1)).isEqualTo(State.LOST);
   }
+
+  @Test
+  void inAStoreANewLeaderCountsFromTheLastRenewal() {
+    var shared = new SharedStore(all.time);
+    FailingStore store = inStore(shared, leader);
+    inStore(shared, host);
+    request.setEvery(3_600_000);
+    ask(leader, Verb.BEGIN);
+    store.fails = true;
+    all.time.runFor(ofSeconds(20));
+    leader.kill();
+    for (State state : List.of(State.RUNNING, State.LOST)) { // after 27 s and 34 s
+      all.time.runFor(ofSeconds(7));
+      assertThat(jobs.get(host).table().job("j").getRuns(0).getState()).isEqualTo(state);
+    }
+  }
 }

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.ring.Health;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** What the parts of a member tell each other. */
@@ -35,6 +37,18 @@ class RingMemberTest {
     leader.unreachable = Optional.empty();
     all.time.runFor(Duration.ofSeconds(7));
     assertThat(health(leader, leader).detail()).contains("the disk is slow");
+  }
+
+  @Test
+  void aDryRunReportsAnInstanceOnceForEachOutage() {
+    TestMembers.Node leader = all.leader();
+    String other = leader.name.equals("a") ? "b" : "a";
+    for (boolean down : List.of(true, false, true)) {
+      leader.lost = down ? Set.of(other) : Set.of();
+      leader.loop.enter(() -> leader.member.refresh(other));
+      all.time.runFor(Duration.ofSeconds(90));
+    }
+    assertThat(leader.member.events()).map(Event::kind).filteredOn("dry-run"::equals).hasSize(2);
   }
 
   private static Health health(TestMembers.Node seenBy, TestMembers.Node node) {

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -63,6 +64,7 @@ final class TestMembers {
     /** Why others can't reach it. */
     Optional<String> unreachable = Optional.empty();
 
+    Set<String> lost = Set.of(); // nodes that it takes for dead although they run
     final VirtualTime.Node loop = time.node();
     final Map<String, Receiver> receivers = new HashMap<>();
     RingMember member;
@@ -76,7 +78,8 @@ final class TestMembers {
           @Override
           public Report of(NodeLife node) {
             boolean dead = nodes.containsKey(node.name()) && nodes.get(node.name()).loop.dead();
-            return new Report(dead ? State.DEAD : State.ALIVE, Instant.EPOCH);
+            return new Report(
+                dead || lost.contains(node.name()) ? State.DEAD : State.ALIVE, Instant.EPOCH);
           }
 
           @Override
@@ -111,7 +114,7 @@ final class TestMembers {
                   name,
                   Optional.of(lifecycle),
                   Optional.of(RingMember.ElectionRules.DEFAULTS),
-                  new AutoForget(false, Duration.ofMinutes(1), false, false)),
+                  new AutoForget(true, Duration.ofMinutes(1), false, /* dryRun= */ true)),
               new RingMember.Context(
                   loop.world(),
                   store,

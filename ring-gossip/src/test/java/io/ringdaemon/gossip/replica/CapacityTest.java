@@ -95,6 +95,16 @@ class CapacityTest {
   }
 
   @Test
+  void aReplacedEntryGivesItsMemoryBack() {
+    Slot<RingDesc> slot = new Slot<>(RING, NOW);
+    slot.set(RingDesc.of(List.of(instance("held", 5))), NOW);
+    long before = slot.memory();
+    RingDesc renewed = RingDesc.of(List.of(instance("held", 9)));
+    slot.merged(renewed, renewed, NOW);
+    assertThat(slot.memory()).isEqualTo(before);
+  }
+
+  @Test
   void valuesOfAnotherTypeThanThisNodeUsesAreDropped() {
     Key<LeaderRecord> other = new Key<>("ring", LeaderRecordCodec.INSTANCE);
     LeaderRecord record =

@@ -3,8 +3,10 @@ package io.ringdaemon.gossip.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.Sample;
+import io.ringdaemon.gossip.mesh.PeerState;
 import io.ringdaemon.gossip.replica.Message;
 import io.ringdaemon.gossip.wire.MessageCodec;
+import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.model.RingDesc;
 import io.ringdaemon.node.NodeLife;
@@ -87,6 +89,24 @@ class GossipKvStoreTest {
     stopped.loop.execute(stopped.store::stop);
     net.runFor(Duration.ofMinutes(5));
     assertThat(stopped.loop.waiting()).isZero();
+  }
+
+  @Test
+  void drainingWaitsForChangesThatNeedSeveralRounds() {
+    GossipNet net = started(5, false, List.of("a", "b"));
+    GossipNet.Node leaving = node(net, "a");
+    long now = net.time.now().getEpochSecond();
+    var entries = IntStream.range(0, 500).mapToObj(i -> InstanceDesc.of("i" + i, "i:80", ""));
+    RingDesc many = RingDesc.of(entries.map(entry -> entry.withTimestamp(now, 1)).toList());
+    leaving.loop.execute(
+        () ->
+            leaving
+                .store
+                .cas(GossipNet.RING, ring -> ring.merge(many).value())
+                .thenCompose(done -> leaving.store.drained())
+                .thenRun(leaving.end::stop));
+    net.time.runUntil(SOON, () -> node(net, "b").end.peers().get(0).state() == PeerState.DEAD);
+    assertThat(net.equal()).isTrue();
   }
 
   private static GossipNet.Node node(GossipNet net, String name) {

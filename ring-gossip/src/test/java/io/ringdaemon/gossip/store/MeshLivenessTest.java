@@ -99,4 +99,19 @@ class MeshLivenessTest {
     liveness.removeReport(new NodeLife("dead", 7));
     assertThat(liveness.gone().at(loop.world().nanoTime())).isEmpty();
   }
+
+  @Test
+  void peersThatWereLostADayAgoNoLongerCount() {
+    VirtualTime.Node loop = time.node();
+    TestMesh.End self = net.join("self", loop);
+    List.of("a", "b", "c").forEach(name -> net.join(name, new VirtualTime(0).node()).start(DEAF));
+    self.start(DEAF);
+    time.runFor(Duration.ofSeconds(1));
+    MeshLiveness liveness = new MeshLiveness(loop.world(), self, new PeerClocks(loop.world()));
+    net.linked = (from, to) -> to.equals("a");
+    time.runFor(Duration.ofHours(23));
+    assertThat(liveness.reachesMost()).isFalse();
+    time.runFor(Duration.ofHours(2));
+    assertThat(liveness.reachesMost()).isTrue();
+  }
 }

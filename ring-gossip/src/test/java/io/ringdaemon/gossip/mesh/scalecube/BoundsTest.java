@@ -128,6 +128,16 @@ class BoundsTest {
   }
 
   @Test
+  void aMemberThatReturnsIsNoLongerSuspected() {
+    PeerTable peers = new PeerTable(time.node().world(), new NodeLife("me", 1), change -> {});
+    RecordWatch watch = new RecordWatch(peers, "my-id");
+    watch.onRecord(Samples.record("n1", SwimRecord.Status.SUSPECT, 2));
+    assertThat(watch.suspects("id-of-n1")).isTrue();
+    watch.contacted("id-of-n1");
+    assertThat(watch.suspects("id-of-n1")).isFalse();
+  }
+
+  @Test
   void incredibleIncarnationsAreNotLetIn() {
     PeerTable peers = new PeerTable(time.node().world(), new NodeLife("me", 1), change -> {});
     RecordWatch watch = new RecordWatch(peers, "id-of-n1");

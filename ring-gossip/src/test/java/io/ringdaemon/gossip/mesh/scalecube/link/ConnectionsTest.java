@@ -155,4 +155,15 @@ class ConnectionsTest {
     }
     assertThat(used.open).isTrue();
   }
+
+  @Test
+  void aConnectionThatOnlySendsIsNotIdle() {
+    send();
+    wire.dialed.get(0).receive(TestWire.hello("peer", PEER));
+    for (int minute = 0; minute < 30; minute++) {
+      assertThat(send()).containsExactly("written");
+      time.runFor(Duration.ofMinutes(1));
+      node.enter(links::sweep);
+    }
+  }
 }
