@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -65,6 +66,20 @@ class RingClientTest {
     call.event("ring", TestDaemon.ring("v3", "a", "a"));
     client.awaitChange(before, LIMIT);
     assertThat(client.problem()).isEmpty();
+  }
+
+  /** Pauses grow up to three seconds. On a busy machine some take longer. */
+  @Test
+  @Tag("slow")
+  void aClientAsksEveryFewSecondsHoweverLongItsDaemonsFail() throws Exception {
+    Duration pause = LIMIT;
+    for (int round = 0; round < 8 || pause.toSeconds() >= 5; round++) {
+      long began = System.nanoTime();
+      daemon.next("GET").hangUp();
+      pause = Duration.ofNanos(System.nanoTime() - began);
+      second.next("GET").hangUp();
+    }
+    follow(daemon, "v1", "a");
   }
 
   @Test

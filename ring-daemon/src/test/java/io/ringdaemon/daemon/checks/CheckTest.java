@@ -133,6 +133,21 @@ class CheckTest {
   }
 
   @Test
+  void theIntervalCountsFromTheEndOfASlowProbe() {
+    silent = true;
+    start(3, 1);
+    ask(1);
+    time.runFor(TIMEOUT.minusMillis(100));
+    asked.get(0).complete("");
+    long ended = time.nanoTime();
+
+    ask(1);
+
+    assertThat(Duration.ofNanos(askedAt.get(1) - ended))
+        .isCloseTo(INTERVAL, INTERVAL.dividedBy(10));
+  }
+
+  @Test
   void intervalsAreJittered() {
     start(3, 1);
     ask(50);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpRequest;
@@ -17,7 +18,8 @@ import org.junit.jupiter.api.Timeout;
 class HttpCallTest {
   @Test
   void aCallThatTimesOutClosesItsConnection() throws IOException {
-    try (var silent = ServerSocketChannel.open().bind(new InetSocketAddress("127.0.0.1", 0))) {
+    var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    try (var silent = ServerSocketChannel.open().bind(address)) {
       silent.configureBlocking(false);
       URI uri = URI.create("http://127.0.0.1:" + silent.socket().getLocalPort());
       SocketChannel accepted = null;

@@ -101,7 +101,9 @@ final class PageStreamTest {
   }
 
   @Test
-  void beatsThoughNothingChanges() throws InterruptedException {
+  void beatsThoughNothingChangesOrNoRingIsKnown() throws InterruptedException {
+    CountDownLatch withoutRings = new CountDownLatch(2);
+    Runnable stop = new PageStream(new FakeService(), "").open(event -> withoutRings.countDown());
     CountDownLatch twice = new CountDownLatch(2);
     ((EventStream) site.begin("GET", "/watch?ring=default", Map.of(), "").join().body())
         .open(
@@ -112,6 +114,8 @@ final class PageStreamTest {
 
     assertThat(twice.await(30, TimeUnit.SECONDS)).isTrue();
     assertThat(heard.get(1)).isEqualTo(heard.get(0));
+    assertThat(withoutRings.await(30, TimeUnit.SECONDS)).isTrue();
+    stop.run();
   }
 
   @Test
