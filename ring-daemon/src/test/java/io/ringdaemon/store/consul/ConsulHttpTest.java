@@ -22,7 +22,7 @@ class ConsulHttpTest {
 
   /** Only with a server name does the client look the host up itself. Neither server answers. */
   public static void main(String[] args) throws IOException {
-    try (var moved = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
+    try (var moved = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         var old = new ServerSocket(moved.getLocalPort(), 1, InetAddress.getByName("127.0.0.2"));
         var http = new ConsulHttp(config(TwoAddresses.HOST + ":" + old.getLocalPort()))) {
       TwoAddresses.moveTo("127.0.0.1");
