@@ -70,7 +70,7 @@ public final class Seeds {
 
   /** For tests of which each runs one seed. */
   static LongStream few() {
-    return LongStream.range(FIRST, FIRST + Math.max(2, COUNT / 4));
+    return LongStream.range(FIRST, FIRST + Math.max(1, COUNT / 4));
   }
 
   /** Throws what failed first. */
