@@ -313,12 +313,13 @@ class AttackIT {
   void manyPollsOnOneChange() throws Exception {
     asMember(
         cluster,
-        (member, one) ->
-            member.update(one, "collectors/default", "ringDesc", instances(0, 500, 128)));
-    cluster.until(
-        RECOVERY,
-        "the instances are there",
-        () -> attacked.status("/api/v1/rings/default/instances/flood-0-0") == 200);
+        (member, one) -> {
+          member.update(one, "collectors/default", "ringDesc", instances(0, 500, 128));
+          cluster.until( // a member that leaves earlier may not have sent them all
+              RECOVERY,
+              "the instances are there",
+              () -> one.status("/api/v1/rings/default/instances/flood-0-0") == 200);
+        });
     String poll =
         " /api/v1/rings/default?tokens=true&index=%s HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n"
             .formatted(index(attacked, "default"));

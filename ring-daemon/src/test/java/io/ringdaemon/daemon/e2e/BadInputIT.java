@@ -225,7 +225,7 @@ class BadInputIT {
           "the other leads",
           () -> daemon.leader().equals("shared") && broken.leader().equals("shared"));
       assertThat(broken.saysItLeads()).isFalse();
-      assertThat(broken.page("/ring")).contains("data_dir");
+      cluster.until(START, "its page says why", () -> broken.page("/ring").contains("data_dir"));
       broken.terminate(); // leaves the ring to the other tests
       assertThat(broken.end()).isZero();
     }
@@ -257,7 +257,7 @@ class BadInputIT {
             "the page of " + each.httpPort + " names both",
             () -> names(each.page("/"), "two nodes call themselves", one, other));
       }
-      twins.always(
+      twins.lasting(
           WHILE,
           "the first one serves and is registered, the later one isn't",
           () ->

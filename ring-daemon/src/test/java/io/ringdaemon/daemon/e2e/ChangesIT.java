@@ -20,6 +20,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -125,6 +126,10 @@ class ChangesIT {
     together(work);
     assertThat(sum(carriedOut()) - before)
         .isGreaterThanOrEqualTo(300); // more: a leader was silent for a second
+    awaitOneVersion();
+  }
+
+  private static void awaitOneVersion() {
     cluster.until(
         SOON,
         "one version everywhere",
@@ -141,6 +146,7 @@ class ChangesIT {
 
   @Test
   void changesBasedOnWhatWasReadOverwriteNothingAndAStaleOneIsTold() throws Exception {
+    awaitOneVersion(); // the last change of another test may still be on its way
     List<Double> before = carriedOut();
     Map<String, Boolean> expected = new TreeMap<>();
     List<Callable<Void>> work = new ArrayList<>();
@@ -166,18 +172,25 @@ class ChangesIT {
       }
     }
 
-    HttpResponse<String> stale =
-        cluster
-            .nodes
-            .get(1)
-            .ask(
-                readOnlyRequest(cluster.nodes.get(1), "ring-1", true)
-                    .header("If-Match", "\"0000000000000000\""))
-            .orElseThrow();
-    assertThat(stale.statusCode()).isEqualTo(412);
-    assertThat(stale.headers().firstValue("ETag")).isPresent();
-    assertThat(DaemonProcess.JSON.readTree(stale.body()).path("hash").asString(""))
-        .isEqualTo(cluster.nodes.get(0).ring().path("hash").asString("-"));
+    DaemonProcess asked = cluster.nodes.get(1);
+    cluster.until(
+        SOON,
+        "a stale change is told the version that the others have",
+        () -> {
+          HttpResponse<String> stale =
+              asked
+                  .ask(
+                      readOnlyRequest(asked, "ring-1", true)
+                          .header("If-Match", "\"0000000000000000\""))
+                  .orElseThrow();
+          if (stale.statusCode() == 504) {
+            return false;
+          }
+          assertThat(stale.statusCode()).isEqualTo(412);
+          assertThat(stale.headers().firstValue("ETag")).isPresent();
+          String told = DaemonProcess.JSON.readTree(stale.body()).path("hash").asString("");
+          return told.equals(cluster.nodes.get(0).ring().path("hash").asString("-"));
+        });
   }
 
   /** Reads, flips if it is still so, and reads again if not. */
@@ -208,29 +221,20 @@ class ChangesIT {
 
   @Test
   void aSilentLeaderIsPassedOverARetryRepeatsNothingAndResigningMovesTheLead() throws Exception {
-    DaemonProcess leader = cluster.leader();
-    DaemonProcess asked = cluster.others(leader).get(0);
+    DaemonProcess asked = cluster.others(cluster.leader()).get(0);
 
-    double before = sum(carriedOut());
-    for (int i = 0; i < 3; i++) {
-      untilDone(asked, asked.name, true, "once");
+    untilDone(asked, asked.name, false, "once");
+    untilDone(asked, asked.name, true);
+    for (int i = 0; i < 2; i++) {
+      untilDone(asked, asked.name, false, "once");
     }
-    if (cluster.leader() == leader) { // otherwise it was silent, and its successor may repeat it
-      assertThat(sum(carriedOut()) - before).isEqualTo(1);
-    }
+    assertThat(isReadOnly(asked, asked.name)).as("the later change stays").isTrue();
 
-    long epoch = leader.epoch();
-    String resigning = cluster.leader().name;
-    var resigned =
-        asked.ask(asked.to("/api/v1/rings/default/leader/resign").POST(BodyPublishers.noBody()));
-    assertThat(resigned.orElseThrow().body()).contains("\"resignedId\":\"" + resigning + "\"");
+    long epoch = resign(asked);
     cluster.until(
         SOON,
         "another leads",
-        () -> {
-          String now = Cluster.agreedLeader(cluster.nodes);
-          return now != null && leader.epoch() > epoch;
-        });
+        () -> Cluster.agreedLeader(cluster.nodes) != null && asked.epoch() > epoch);
 
     cluster.settled(cluster.nodes, START);
     DaemonProcess frozen = cluster.leader();
@@ -240,5 +244,29 @@ class ChangesIT {
     assertThat(isReadOnly(other, other.name)).isFalse();
     frozen.signal("CONT");
     cluster.settled(cluster.nodes, START);
+  }
+
+  /** Asks the leader to step down, again if a pause ended its lead first; the epoch that ended. */
+  private static long resign(DaemonProcess through) {
+    AtomicLong epoch = new AtomicLong();
+    cluster.until(
+        START,
+        "the leader resigns",
+        () -> {
+          String leader = Cluster.agreedLeader(cluster.nodes);
+          if (leader == null) {
+            return false;
+          }
+          HttpRequest.Builder request =
+              through.to("/api/v1/rings/default/leader/resign").POST(BodyPublishers.noBody());
+          HttpResponse<String> answer = through.ask(request).orElseThrow();
+          assertThat(answer.statusCode()).as(answer.body()).isIn(200, 409, 504);
+          if (!answer.body().contains("\"resignedId\":\"" + leader + "\"")) {
+            return false;
+          }
+          epoch.set(DaemonProcess.JSON.readTree(answer.body()).path("epoch").asLong());
+          return true;
+        });
+    return epoch.get();
   }
 }

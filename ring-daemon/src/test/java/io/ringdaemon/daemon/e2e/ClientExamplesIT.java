@@ -2,6 +2,8 @@ package io.ringdaemon.daemon.e2e;
 
 import io.ringdaemon.client.RingClient;
 import java.io.IOException;
+import java.net.BindException;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -40,6 +42,19 @@ class ClientExamplesIT {
     program.environment().put("PYTHONDONTWRITEBYTECODE", "1");
     programs.add(program.redirectOutput(log.toFile()).start());
     return log;
+  }
+
+  /** A port for a daemon whose cache can listen 1000 higher, where other tests have ports too. */
+  private static int httpPort() throws IOException {
+    while (true) {
+      int port = DaemonProcess.freePort();
+      try {
+        new ServerSocket(port + 1000).close();
+        return port;
+      } catch (BindException taken) {
+        // try the next one
+      }
+    }
   }
 
   /** The value of a key from the cache beside a daemon; empty if that doesn't answer. */
@@ -93,7 +108,13 @@ class ClientExamplesIT {
             "-cp",
             System.getProperty("java.class.path"),
             "docs/examples/ShardedCache.java");
-    try (Cluster cluster = Cluster.of(3, folder)) {
+    try (Cluster cluster = new Cluster(folder)) {
+      List<Integer> gossip = Stream.generate(DaemonProcess::freePort).limit(3).toList();
+      List<String> join = gossip.stream().map(port -> "--join=127.0.0.1:" + port).toList();
+      for (int i = 0; i < gossip.size(); i++) {
+        cluster.nodes.add(
+            new DaemonProcess("ring-" + (i + 1), httpPort(), gossip.get(i), folder, join));
+      }
       DaemonProcess one = cluster.nodes.get(0);
       DaemonProcess two = cluster.nodes.get(1);
       DaemonProcess three = cluster.nodes.get(2);

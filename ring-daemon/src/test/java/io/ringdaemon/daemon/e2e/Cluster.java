@@ -152,11 +152,15 @@ final class Cluster implements AutoCloseable {
 
   /** Waits until the owner of the lowest token leads. It stays the leader while it is healthy. */
   DaemonProcess lastingLeader(Duration limit) {
+    AtomicReference<String> owner = new AtomicReference<>("");
     until(
         limit,
         "the owner of the lowest token leads",
-        () -> lowestTokenOwner(nodes.get(0).ring()).equals(agreedLeader(nodes)));
-    return leader();
+        () -> {
+          owner.set(lowestTokenOwner(nodes.get(0).ring()));
+          return owner.get().equals(agreedLeader(nodes));
+        });
+    return node(owner.get());
   }
 
   /** Waits for a condition; how long it took. A failure shows the end of every log. */

@@ -30,14 +30,14 @@ class ConsulConformanceIT {
   /**
    * Method, path and body. {@code NAME=} before it keeps the session's id or the key's ModifyIndex
    * of the answer, for {@code {NAME}} in later requests. {@code UNTIL} repeats it until the answer
-   * is true.
+   * is true. Lock-delays that a request must meet are long; those that are waited for are short.
    */
   private static final String REQUESTS =
       """
       PUT /v1/session/create
       PUT /v1/session/create {"name":"lower","ttl":"15s","lockdelay":2,"behavior":"delete"}
-      s=PUT /v1/session/create {"Name":"s","TTL":"15s","LockDelay":"5s"}
-      d=PUT /v1/session/create {"TTL":"15s","LockDelay":"5s","Behavior":"delete"}
+      s=PUT /v1/session/create {"Name":"s","TTL":"50s","LockDelay":"2s"}
+      d=PUT /v1/session/create {"TTL":"50s","LockDelay":"2s","Behavior":"delete"}
       n=PUT /v1/session/create {"NodeChecks":[],"LockDelay":"0s"}
       GET /v1/session/info/{s}
       GET /v1/session/info/{n}
@@ -132,11 +132,17 @@ class ConsulConformanceIT {
       PUT /v1/kv/c?acquire={s} x
       PUT /v1/session/destroy/{d}
       GET /v1/kv/a
-      PUT /v1/kv/a?acquire={s} x
       PUT /v1/session/destroy/{s}
       GET /v1/kv/c
-      PUT /v1/kv/c?acquire={n} x
-      PUT /v1/kv/c?acquire={s} x
+      r=PUT /v1/session/create {"LockDelay":"50s"}
+      e=PUT /v1/session/create {"LockDelay":"50s","Behavior":"delete"}
+      PUT /v1/kv/released?acquire={r} x
+      PUT /v1/kv/deleted?acquire={e} x
+      PUT /v1/session/destroy/{e}
+      PUT /v1/kv/deleted?acquire={r} x
+      PUT /v1/session/destroy/{r}
+      PUT /v1/kv/released?acquire={n} x
+      PUT /v1/kv/released?acquire={r} x
       UNTIL PUT /v1/kv/c?acquire={n} x
       UNTIL PUT /v1/kv/a?acquire={n} x
       GET /v1/kv/c

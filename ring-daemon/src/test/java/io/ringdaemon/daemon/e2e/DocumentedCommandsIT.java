@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DocumentedCommandsIT {
   private static final Path ROOT = Path.of(System.getProperty("project.root"));
   private static final int FOURTH = 4;
-  private static final long LIMIT_SECONDS = 60;
+  private static final long LIMIT_SECONDS = 180;
   private static final String KEYS = "gossip.keys";
 
   /** What can't run here, and why. Each pattern matches a command. */

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -72,7 +73,7 @@ class DutiesIT {
         Application one = new Application();
         Application two = new Application()) {
       int seed = DaemonProcess.freePort();
-      String check = "checks=[{http: '%s', interval: 200ms, timeout: 1s, threshold: 2}]";
+      String check = "checks=[{http: '%s', interval: 200ms, timeout: 1m, threshold: 2}]";
       daemon(cluster, "one", seed, seed, check.formatted(one.url()));
       daemon(cluster, "two", DaemonProcess.freePort(), seed, check.formatted(two.url()));
       cluster.settled(cluster.nodes, START);
@@ -85,10 +86,17 @@ class DutiesIT {
           SOON,
           "the other leads",
           () -> other.name.equals(Cluster.agreedLeader(cluster.nodes)) && !old.saysItLeads());
-      String seen =
-          other.ask(other.to("/api/v1/rings/default/instances/" + old.name)).orElseThrow().body();
-      assertThat(seen).contains("\"status\":\"failing\"").contains("status 503");
-      assertThat(other.page("/ring")).contains("its check fails").contains("status 503");
+      cluster.until( // a pause can move the lead before the check fails
+          SOON,
+          "the other says why",
+          () -> {
+            String seen = other.json("/api/v1/rings/default/instances/" + old.name).toString();
+            String page = other.page("/ring");
+            return seen.contains("\"status\":\"failing\"")
+                && seen.contains("status 503")
+                && page.contains("its check fails")
+                && page.contains("status 503");
+          });
       assertThat(old.metric("ring_daemon_check_passing")).isZero();
 
       sick.ill.set(false);
@@ -127,11 +135,17 @@ class DutiesIT {
                   + "'}]",
               "leader_election.on_leader_stop=[{command: [sh, -c, '" + say + "']}]");
       cluster.settled(cluster.nodes, START);
-      long epoch = node.epoch();
-      cluster.until(SOON, "the webhook was posted", () -> !listener.posted.isEmpty());
-      assertThat(listener.posted.get(0))
-          .contains("\"event\":\"leader_start\"")
-          .contains("\"epoch\":" + epoch);
+      AtomicLong epoch = new AtomicLong();
+      cluster.until( // a pause ends the leadership and its start hooks
+          START,
+          "the webhook was posted with the present epoch",
+          () -> {
+            epoch.set(node.epoch());
+            return listener.posted.stream()
+                .map(DaemonProcess.JSON::readTree)
+                .anyMatch(body -> body.path("epoch").asLong(-1) == epoch.get());
+          });
+      assertThat(listener.posted.get(0)).contains("\"event\":\"leader_start\"");
       cluster.until(
           SOON,
           "told in the events",
@@ -139,9 +153,12 @@ class DutiesIT {
       node.signal("TERM");
       assertThat(node.end()).isZero();
       List<String> lines = Files.readAllLines(out);
-      assertThat(lines).startsWith("start one default " + epoch, "stop one default " + epoch);
-      for (int i = 0; i < lines.size(); i += 2) { // more than two if it stood still for a second
-        assertThat(lines.get(i + 1)).isEqualTo(lines.get(i).replace("start", "stop"));
+      assertThat(lines)
+          .containsSequence("start one default " + epoch.get(), "stop one default " + epoch.get());
+      for (int i = 0; i < lines.size(); i++) { // more than two if it stood still for a second
+        if (lines.get(i).startsWith("start")) {
+          assertThat(lines).element(i + 1).isEqualTo(lines.get(i).replace("start", "stop"));
+        }
       }
     }
   }

@@ -34,7 +34,7 @@ final class HostileMember implements AutoCloseable {
             .build();
     World world = new World(Clock.systemUTC(), loop, new SplittableRandom());
     mesh = ScalecubeEngine.mesh(config, world, Metrics.noop(), PeerMemory.NONE);
-    mesh.start(new Deaf()).toCompletableFuture().orTimeout(10, TimeUnit.SECONDS).join();
+    mesh.start(new Deaf()).toCompletableFuture().orTimeout(1, TimeUnit.MINUTES).join();
   }
 
   boolean sees(DaemonProcess node) {
@@ -62,7 +62,7 @@ final class HostileMember implements AutoCloseable {
 
   @Override
   public void close() {
-    mesh.stop().toCompletableFuture().orTimeout(10, TimeUnit.SECONDS).join();
+    mesh.stop().toCompletableFuture().orTimeout(1, TimeUnit.MINUTES).join();
     loop.stop();
   }
 

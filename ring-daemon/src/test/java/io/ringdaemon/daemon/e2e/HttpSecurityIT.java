@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class HttpSecurityIT {
   private static final Duration START = Duration.ofMinutes(3);
+  private static final int UNREACHABLE = 3;
   private static final Path LAUNCHER =
       Path.of(System.getProperty("project.root")).resolve("scripts/ring-daemon");
 
@@ -38,6 +39,20 @@ class HttpSecurityIT {
     String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
     return new Ran(process.exitValue(), said);
+  }
+
+  /** Runs a command, again if it gave up on a daemon that stood still for 1.5 s. */
+  private Ran answered(Cluster cluster, String... words) {
+    List<Ran> runs = new ArrayList<>();
+    cluster.until(
+        START,
+        "the daemon answers " + List.of(words),
+        () -> {
+          Ran ran = run(words);
+          runs.add(ran);
+          return ran.code != UNREACHABLE;
+        });
+    return runs.get(runs.size() - 1);
   }
 
   @Test
@@ -76,12 +91,12 @@ class HttpSecurityIT {
         client.await(START);
         assertThat(client.owner("user-17").id()).isEqualTo("one");
       }
-      run("rings", url, ca).expect(1);
-      Ran refused = run("read-only", "default", "on", url, ca, asLooker);
+      answered(cluster, "rings", url, ca).expect(1);
+      Ran refused = answered(cluster, "read-only", "default", "on", url, ca, asLooker);
       refused.expect(1);
       assertThat(refused.said).contains("looker has the role reader").contains("operator");
-      run("read-only", "default", "on", url, ca, asBoss).expect(0);
-      run("forget", "default", "one", "--yes", url, ca, asBoss).expect(0);
+      answered(cluster, "read-only", "default", "on", url, ca, asBoss).expect(0);
+      answered(cluster, "forget", "default", "one", "--yes", url, ca, asBoss).expect(0);
       cluster.until(
           START,
           "the last change is in the log",
@@ -92,12 +107,12 @@ class HttpSecurityIT {
           .contains(
               "who=\"boss\" role=operator by=token from=127.0.0.1 what=\"DELETE /api/v1/rings/")
           .doesNotContain("boss-0123456789ab");
-      run("ring", "default", url, ca, asLooker).expect(0);
+      answered(cluster, "ring", "default", url, ca, asLooker).expect(0);
 
       Files.writeString(accounts, "operator token boss boss-0123456789ab\n");
       node.signal("HUP");
       cluster.until(START, "the reader is out", () -> run("rings", url, ca, asLooker).code == 1);
-      run("rings", url, ca, asBoss).expect(0);
+      answered(cluster, "rings", url, ca, asBoss).expect(0);
     }
   }
 }

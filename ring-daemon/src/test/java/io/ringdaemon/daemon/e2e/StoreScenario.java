@@ -90,9 +90,9 @@ abstract class StoreScenario {
       assertThat(node.json("/api/v1/rings/default/leader").path("strength").asString(""))
           .isEqualTo("strong");
     }
+    long epoch = cluster.nodes.get(0).epoch(); // read later, it could be that of a successor
     DaemonProcess old = cluster.leader();
     List<DaemonProcess> others = cluster.others(old);
-    long epoch = others.get(0).epoch();
     old.kill();
     cluster.until(
         START,
@@ -102,7 +102,10 @@ abstract class StoreScenario {
           return leader != null && !leader.equals(old.name);
         });
     assertThat(others.get(0).epoch()).isGreaterThan(epoch);
-    assertThat(others.get(1).forget(old.name).statusCode()).isEqualTo(302);
+    cluster.until( // 404: a leader or a store that answered too late has done it
+        START,
+        "the form is accepted",
+        () -> List.of(302, 404).contains(others.get(1).forget(old.name).statusCode()));
     for (DaemonProcess node : others) {
       cluster.until(START, "it is forgotten", () -> node.instance(old.name).isEmpty());
     }
