@@ -3,6 +3,7 @@ package io.ringdaemon.daemon.checks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.ringdaemon.FreePorts;
 import io.ringdaemon.daemon.TwoAddresses;
 import io.ringdaemon.daemon.config.CheckConfig;
 import java.net.InetAddress;
@@ -55,7 +56,8 @@ class ProbesTest {
     } finally {
       server.stop(0);
     }
-    assertThat(ask(url, "", List.of(), LONG)).isEqualTo("connection refused");
+    String nowhere = "http://127.0.0.1:" + FreePorts.one() + "/ready";
+    assertThat(ask(nowhere, "", List.of(), LONG)).isEqualTo("connection refused");
   }
 
   /** An application that listens on one of two addresses. */
@@ -99,12 +101,12 @@ class ProbesTest {
 
   @Test
   void tcpIsWellWhenItCanBeConnectedTo() throws Exception {
-    int port;
     try (ServerSocket listening = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
-      port = listening.getLocalPort();
+      int port = listening.getLocalPort();
       assertThat(ask("", "127.0.0.1:" + port, List.of(), LONG)).isEmpty();
     }
-    assertThat(ask("", "127.0.0.1:" + port, List.of(), LONG)).isEqualTo("connection refused");
+    assertThat(ask("", "127.0.0.1:" + FreePorts.one(), List.of(), LONG))
+        .isEqualTo("connection refused");
   }
 
   @Test

@@ -7,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -14,11 +15,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /** Answers as a daemon does, with what a test told it; everything else is not found. */
 final class FakeDaemon implements AutoCloseable {
   private record Canned(int status, Supplier<String> body) {}
+
+  private static final AtomicBoolean COLD = new AtomicBoolean(true);
 
   private final HttpServer server;
   private final Map<String, Queue<Canned>> answers = new HashMap<>();
@@ -36,6 +40,11 @@ final class FakeDaemon implements AutoCloseable {
     server.createContext("/", this::handle);
     server.start();
     answer("GET /version", 200, "{\"version\":\"0.1.0\"}");
+    if (COLD.getAndSet(false)) {
+      // On a busy machine, loading the classes of both sides takes longer than a command waits.
+      new DaemonClient(new DaemonUrl(url())).get("/version", Duration.ofMinutes(1));
+      requests.clear();
+    }
   }
 
   /**
@@ -51,6 +60,12 @@ final class FakeDaemon implements AutoCloseable {
     answers
         .computeIfAbsent(request, key -> new ArrayDeque<>())
         .add(new Canned(status, () -> body.get().replace('\'', '"')));
+    return this;
+  }
+
+  /** Drops the answers to {@code request} that were told so far. */
+  FakeDaemon forget(String request) {
+    answers.remove(request);
     return this;
   }
 

@@ -22,11 +22,13 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -95,7 +97,15 @@ class HttpsCommandTest {
   private Outcome run(String command, String... options) {
     List<String> words = new ArrayList<>(List.of(command, "--url=" + url));
     words.addAll(List.of(options));
-    return Outcome.of(words.toArray(String[]::new));
+    return answered(words.toArray(String[]::new));
+  }
+
+  /** A command waits 1.5 s for each step of a handshake, and a busy machine can take longer. */
+  private static Outcome answered(String... words) {
+    return Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .pollDelay(Duration.ZERO)
+        .until(() -> Outcome.of(words), outcome -> !outcome.err().contains("No answer from"));
   }
 
   private String ca() {
@@ -170,8 +180,8 @@ class HttpsCommandTest {
     loaded = new HttpFiles(Optional.of(tls), Optional.of(folder.resolve("accounts"))).load();
     String http = "--url=" + url.replace("https:", "http:");
 
-    assertThat(Outcome.of("rings", http, token(TOKEN)).err()).isEmpty();
-    assertThat(Outcome.of("rings", http, token(TOKEN), ca()).code()).isZero();
+    assertThat(answered("rings", http, token(TOKEN)).err()).isEmpty();
+    assertThat(answered("rings", http, token(TOKEN), ca()).code()).isZero();
     assertThat(run("rings", ca(), token(TOKEN)).code()).isZero();
     assertThat(run("rings", token(TOKEN)).code()).as("https without its CA").isEqualTo(3);
   }

@@ -59,11 +59,12 @@ class JobCommandTest {
         .answer(JOB + "renew", 200, GRANTED)
         .answer(JOB + "renew", 409, "{'detail':'Drained.'}")
         .answer(JOB + "end", 204, "")
+        .answer(JOB + "end", 204, "")
         .answer(
             JOB + "end",
             204,
             () -> {
-              daemon.answer(JOB + "begin", 404, "{'detail':'No jobs here.'}"); // after one more run
+              daemon.forget(JOB + "begin").answer(JOB + "begin", 404, "{'detail':'No jobs here.'}");
               return "";
             });
 

@@ -30,6 +30,7 @@ class LeadCommandTest {
   private static final String REFUSED = "{'granted':false,'waitMillis':10,'reason':'Not yet.'}";
 
   private final FakeDaemon daemon = new FakeDaemon().answer(RELEASE, 204, "");
+  private final StringWriter err = new StringWriter();
 
   @AfterEach
   void close() {
@@ -37,13 +38,14 @@ class LeadCommandTest {
   }
 
   private Outcome lead(String script, String... options) {
-    return Outcome.of(
+    String[] args =
         Stream.of(
                 Stream.of("lead", "--url=" + daemon.url()),
                 Stream.of(options),
                 Stream.of("default", "--", "sh", "-c", script))
             .flatMap(words -> words)
-            .toArray(String[]::new));
+            .toArray(String[]::new);
+    return Outcome.of(Main.commandLineFor(args), err, args);
   }
 
   private static String granted(int epoch) {
@@ -81,7 +83,7 @@ class LeadCommandTest {
     daemon
         .answer("GET " + LEADER, 200, "{'leaderId':'a','isLeader':true}")
         .answer(ASK, 503, "{'detail':'starting'}")
-        .answer(ASK, 200, () -> requests("GET " + LEADER).isEmpty() ? REFUSED : granted(7));
+        .answer(ASK, 200, () -> err.toString().contains("Not yet.") ? granted(7) : REFUSED);
 
     Outcome outcome = lead("exit 3");
 

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class LeaseClientTest {
   private static final String LEADER = "/api/v1/rings/default/leader";
+  private static final Duration LONG = Duration.ofMinutes(1);
 
   private final FakeDaemon daemon = new FakeDaemon();
   private final LeaseClient leases =
@@ -24,7 +25,7 @@ class LeaseClientTest {
   void aLeaseBeginsWhenItIsRequestedHoweverLateTheAnswerComes() {
     daemon.answer("POST " + LEADER + "/lease", 200, "{'granted':true,'epoch':7}");
 
-    LeaseClient.Lease lease = leases.ask(LeaseClient.PATIENT);
+    LeaseClient.Lease lease = leases.ask(LONG);
 
     assertThat(lease.epoch()).isEqualTo(7);
     assertThat(lease.asked().nanos()).isLessThanOrEqualTo(daemon.lastRequestAt());
@@ -34,7 +35,7 @@ class LeaseClientTest {
   void aDaemonThatIsStartingCountsAsUnreachable() {
     daemon.answer("POST " + LEADER + "/lease", 503, "{'detail':'starting'}");
 
-    assertThatThrownBy(() -> leases.ask(LeaseClient.PATIENT))
+    assertThatThrownBy(() -> leases.ask(LONG))
         .isInstanceOfSatisfying(
             CommandFailure.class,
             failure -> assertThat(failure.exitCode()).isEqualTo(ExitCode.UNREACHABLE));

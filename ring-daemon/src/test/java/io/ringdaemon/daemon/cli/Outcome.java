@@ -11,8 +11,12 @@ record Outcome(int code, String out, String err) {
   }
 
   static Outcome of(CommandLine line, String... args) {
+    return of(line, new StringWriter(), args);
+  }
+
+  /** Other threads can read {@code err} while the command runs. */
+  static Outcome of(CommandLine line, StringWriter err, String... args) {
     var out = new StringWriter();
-    var err = new StringWriter();
     line.setOut(new PrintWriter(out, true));
     line.setErr(new PrintWriter(err, true));
     int code = line.execute(args);

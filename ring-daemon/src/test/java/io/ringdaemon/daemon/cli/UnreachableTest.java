@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -42,15 +43,10 @@ class UnreachableTest {
 
   @ParameterizedTest
   @MethodSource("commands")
-  void aClosedPortIsToldWithTheNextStep(List<String> command) throws IOException {
-    int port;
-    try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = socket.getLocalPort();
-    }
-
+  void aClosedPortIsToldWithTheNextStep(List<String> command) {
     expect(
         command,
-        "http://127.0.0.1:" + port,
+        "http://127.0.0.1:" + FreePorts.one(),
         "Can't reach URL: connection refused. Start the daemon with \"ring-daemon run\", or use"
             + " --url=URL.");
   }

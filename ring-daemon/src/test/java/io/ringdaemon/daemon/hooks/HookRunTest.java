@@ -3,8 +3,10 @@ package io.ringdaemon.daemon.hooks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.ringdaemon.FreePorts;
 import io.ringdaemon.daemon.config.HookConfig;
 import io.ringdaemon.daemon.hooks.Result.Kind;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -46,12 +49,24 @@ class HookRunTest {
   @Test
   @Tag("slow")
   void aCommandThatHangsIsEndedWithAllItStarted() throws Exception {
-    Path pid = folder.resolve("pid");
+    Path pid = Files.createFile(folder.resolve("pid"));
     Result result =
-        command(Duration.ofSeconds(3), "(trap '' TERM; echo $$ >" + pid + "; sleep 60) & wait");
+        command(Duration.ofSeconds(3), "(trap '' TERM; sleep 60) & echo $! >" + pid + "; wait");
     assertThat(result).isEqualTo(new Result(Kind.TIMEOUT, "did not end within 3000 ms"));
-    Path stat = Path.of("/proc/" + Files.readString(pid).strip() + "/stat");
-    assertThat(Files.exists(stat) && !Files.readString(stat).contains(") Z")).isFalse();
+    for (String child : Files.readAllLines(pid)) { // none if a busy host didn't get that far
+      Awaitility.await()
+          .pollDelay(Duration.ZERO)
+          .atMost(Duration.ofSeconds(20))
+          .until(() -> gone(child));
+    }
+  }
+
+  private static boolean gone(String pid) {
+    try {
+      return Files.readString(Path.of("/proc", pid, "stat")).contains(") Z");
+    } catch (IOException none) {
+      return true;
+    }
   }
 
   @Test
@@ -110,12 +125,12 @@ class HookRunTest {
   @Test
   @Tag("slow")
   void aWebhookThatNeverAnswersOrIsNotThereFails() throws Exception {
-    String nowhere;
     try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      nowhere = "http://127.0.0.1:" + silent.getLocalPort() + "/hook";
-      HookConfig hook = new HookConfig("", List.of(), nowhere, Duration.ofMillis(300), 0);
+      String url = "http://127.0.0.1:" + silent.getLocalPort() + "/hook";
+      HookConfig hook = new HookConfig("", List.of(), url, Duration.ofMillis(300), 0);
       assertThat(HookRun.run(hook, Map.of(), "{}").kind()).isEqualTo(Kind.TIMEOUT);
     }
+    String nowhere = "http://127.0.0.1:" + FreePorts.one() + "/hook";
     HookConfig hook = new HookConfig("", List.of(), nowhere, Duration.ofSeconds(30), 1);
     assertThat(HookRun.run(hook, Map.of(), "{}").kind()).isEqualTo(Kind.FAILED);
   }

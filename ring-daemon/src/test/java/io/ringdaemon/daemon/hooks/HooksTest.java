@@ -124,10 +124,18 @@ class HooksTest {
         () -> {
           member.leave();
           hooks.part(Duration.ofDays(1)).thenAccept(left::complete);
+          holdTimeUntil(left);
         });
     loop.until("it has left", left::isDone);
 
     assertThat(notes()).hasSize(2);
+  }
+
+  /** Otherwise any limit in virtual time can be over before a real command has run. */
+  private void holdTimeUntil(CompletableFuture<?> end) {
+    if (!end.isDone()) {
+      loop.execute(() -> holdTimeUntil(end));
+    }
   }
 
   @Test

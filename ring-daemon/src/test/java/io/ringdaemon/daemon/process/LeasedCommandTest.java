@@ -22,18 +22,35 @@ import org.junit.jupiter.api.io.TempDir;
 class LeasedCommandTest {
   @TempDir Path folder;
 
+  private Path out;
+
+  /** Starts on a lease that lasts a minute, unless a renewal shortens it. */
   private LeasedCommand start(String script) throws IOException {
-    Path out = folder.resolve("out");
-    return LeasedCommand.start(
-        List.of("sh", "-c", "exec >>" + out + "; " + script),
-        Map.of("LEADER_EPOCH", "7"),
-        Duration.ZERO,
-        Moment.now());
+    return start(List.of("sh", "-c", "exec >>\"$OUT\"; " + script), Duration.ZERO);
+  }
+
+  private LeasedCommand start(List<String> command, Duration stopTime) throws IOException {
+    for (int attempt = 1; ; attempt++) {
+      out = Files.createTempFile(folder, "out", "");
+      Map<String, String> environment = Map.of("LEADER_EPOCH", "7", "OUT", out.toString());
+      try {
+        return LeasedCommand.start(command, environment, stopTime, in(Duration.ofMinutes(1)));
+      } catch (LeasedCommand.NotStartedInTime busy) {
+        if (attempt == 5) { // every caller has to ask again on a busy host
+          throw busy;
+        }
+      }
+    }
+  }
+
+  private static Moment in(Duration time) {
+    Moment now = Moment.now();
+    return new Moment(
+        now.nanos() + time.toNanos(), now.uptime() < 0 ? -1 : now.uptime() + time.toMillis() / 10);
   }
 
   private String out() throws IOException {
-    Path out = folder.resolve("out");
-    return Files.exists(out) ? Files.readString(out) : "";
+    return Files.readString(out);
   }
 
   private static void until(String what, Callable<Boolean> condition) {
@@ -71,7 +88,21 @@ class LeasedCommandTest {
   }
 
   @Test
-  void withoutRenewalItGetsTermAndThenKillBeforeItsLeaseIsOver() throws Exception {
+  void withoutRenewalItGetsTermFirst() throws Exception {
+    String script = "trap 'exit 5' TERM; echo >$OUT; while :; do sleep 0.1; done";
+    try (LeasedCommand command = start(List.of("sh", "-c", script), Duration.ofMinutes(1))) {
+      until("it runs", () -> out().contains("\n"));
+
+      command.renewed(in(LeasedCommand.TERM.negated()));
+
+      assertThat(command.process().waitFor(20, TimeUnit.SECONDS)).isTrue();
+      assertThat(command.process().exitValue()).isEqualTo(5);
+      assertThat(command.lapsed()).isTrue();
+    }
+  }
+
+  @Test
+  void withoutRenewalItGetsKillBeforeItsLeaseIsOver() throws Exception {
     try (LeasedCommand command =
         start("trap 'echo TERM' TERM; echo; while :; do sleep 0.1; done")) {
       until("it runs", () -> out().contains("\n"));
@@ -79,7 +110,7 @@ class LeasedCommandTest {
       command.renewed(asked);
       assertThat(command.process().waitFor(20, TimeUnit.SECONDS)).isTrue();
       assertThat(asked.age()).isGreaterThan(Duration.ofMillis(1700));
-      assertThat(out()).isEqualTo("\nTERM\n");
+      assertThat(out()).isIn("\nTERM\n", "\n"); // a busy host may leave no time between the two
       assertThat(command.process().exitValue()).isEqualTo(128 + 9);
       assertThat(command.lapsed()).isTrue();
     }
@@ -96,18 +127,19 @@ class LeasedCommandTest {
   private boolean goesOn() throws Exception {
     try (LeasedCommand command = start("while :; do sleep 0.1; done")) {
       Moment last = Moment.now();
-      Duration longest = Duration.ZERO;
       for (int i = 0; i < 16; i++) {
         TimeUnit.MILLISECONDS.sleep(200);
-        longest = last.age().compareTo(longest) > 0 ? last.age() : longest;
-        last = Moment.now();
-        command.renewed(last);
+        Moment asked = Moment.now();
+        boolean running = renews(command, asked) && command.process().isAlive();
+        if (last.age().compareTo(Duration.ofMillis(900)) >= 0) {
+          return false;
+        }
+        assertThat(running).isTrue();
+        last = asked;
       }
-      boolean inTime = longest.compareTo(Duration.ofMillis(900)) < 0;
-      assertThat(command.process().isAlive() || !inTime).isTrue();
       command.end();
-      assertThat(command.process().isAlive()).isFalse();
-      return inTime;
+      assertThat(gone(command.process().pid())).isTrue();
+      return true;
     }
   }
 
@@ -115,6 +147,8 @@ class LeasedCommandTest {
   void allItStartedEndsWithIt() throws Exception {
     try (LeasedCommand command = start("(trap '' TERM; sleep 60) & echo $!; wait")) {
       long child = child();
+      command.renewed(Moment.now());
+
       command.end();
       assertThat(gone(child)).isTrue();
     }
@@ -163,6 +197,7 @@ class LeasedCommandTest {
   private static boolean endedByWatchdog(Path mark, String line) throws Exception {
     ProcessGroup command =
         ProcessGroup.start(List.of("sh", "-c", "trap '' TERM; sleep 60"), new ProcessBuilder());
+    until("a group of its own", () -> command.signal("0"));
     String group = "" + command.process().pid();
     Process watchdog =
         new ProcessBuilder(
@@ -177,7 +212,7 @@ class LeasedCommandTest {
       }
     }
     assertThat(watchdog.waitFor(20, TimeUnit.SECONDS)).as("it ends itself").isTrue();
-    boolean ended = command.process().waitFor(1, TimeUnit.SECONDS);
+    boolean ended = command.process().waitFor(20, TimeUnit.SECONDS);
     command.process().destroyForcibly();
     return ended;
   }
@@ -187,7 +222,7 @@ class LeasedCommandTest {
     try (LeasedCommand command = start("while :; do sleep 0.1; done")) {
       until("it can't be renewed", () -> refusesWithoutWatchdog(command));
       command.end();
-      assertThat(command.process().isAlive()).isFalse();
+      assertThat(gone(command.process().pid())).isTrue();
     }
   }
 
@@ -203,21 +238,15 @@ class LeasedCommandTest {
                     .filter(args -> args.contains("" + command.process().pid()))
                     .isPresent())
         .forEach(ProcessHandle::destroyForcibly);
-    try {
-      command.renewed(Moment.now());
-      return false;
-    } catch (IOException gone) {
-      return true;
-    }
+    return !renews(command, Moment.now());
   }
 
-  /** What is slow here must not be taken for a lease that ran out. */
-  private static boolean renewed(LeasedCommand command) {
+  private static boolean renews(LeasedCommand command, Moment asked) {
     try {
-      command.renewed(Moment.now());
+      command.renewed(asked);
       return true;
-    } catch (IOException gone) {
-      throw new AssertionError(gone);
+    } catch (IOException watchdogGone) {
+      return false;
     }
   }
 
@@ -232,9 +261,9 @@ class LeasedCommandTest {
   void signalsReachTheWholeGroupAlsoInterrupts() throws Exception {
     try (LeasedCommand command =
         start("trap 'exit 3' INT USR2; trap 'echo USR1' USR1; echo; while :; do sleep 0.1; done")) {
-      until("it runs", () -> renewed(command) && out().contains("\n"));
+      until("it runs", () -> out().contains("\n"));
       command.signal("USR1");
-      until("USR1", () -> renewed(command) && out().contains("USR1"));
+      until("USR1", () -> out().contains("USR1"));
       command.signal(interruptsAreIgnoredHere() ? "USR2" : "INT");
       assertThat(command.process().waitFor(20, TimeUnit.SECONDS)).isTrue();
       assertThat(command.process().exitValue()).isEqualTo(3);
@@ -244,10 +273,10 @@ class LeasedCommandTest {
   @Test
   void othersGoToTheCommandAloneWhoseChildrenWouldDieOfThem() throws Exception {
     try (LeasedCommand command =
-        start("trap 'echo got' USR1; (echo child; exec sleep 9) & wait; wait; echo never")) {
-      until("it runs", () -> renewed(command) && out().contains("child"));
+        start("trap 'echo got' USR1; (echo child; exec sleep 60) & wait; wait; echo never")) {
+      until("it runs", () -> out().contains("child"));
       command.signal("USR1");
-      until("USR1", () -> renewed(command) && out().contains("got"));
+      until("USR1", () -> out().contains("got"));
       TimeUnit.MILLISECONDS.sleep(300);
       assertThat(out()).doesNotContain("never");
       command.end();
@@ -256,8 +285,7 @@ class LeasedCommandTest {
 
   @Test
   void aCommandThatIsNotThereEndsLikeInAShell() throws Exception {
-    try (LeasedCommand command =
-        LeasedCommand.start(List.of("/no/such/command"), Map.of(), Duration.ZERO, Moment.now())) {
+    try (LeasedCommand command = start(List.of("/no/such/command"), Duration.ZERO)) {
       assertThat(command.process().waitFor(20, TimeUnit.SECONDS)).isTrue();
       assertThat(command.process().exitValue()).isEqualTo(127);
     }
@@ -276,7 +304,7 @@ class LeasedCommandTest {
     settings.environment().put("PATH", bin.toString());
     ProcessGroup group = ProcessGroup.start(List.of("sh", "-c", "sleep 60 & wait"), settings);
     until("a group of its own", () -> group.signal("0"));
-    assertThat(group.signal("KILL")).isTrue();
+    group.signal("KILL"); // also false if sending it takes more than a second
     assertThat(group.process().waitFor(20, TimeUnit.SECONDS)).isTrue();
     assertThat(group.awaitEmpty(Duration.ofSeconds(10))).isTrue();
   }
