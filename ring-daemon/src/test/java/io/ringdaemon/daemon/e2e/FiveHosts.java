@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import tools.jackson.databind.JsonNode;
 
 /** Five real daemons, each on a host of its own, in a network that can lose packets or a host. */
@@ -35,14 +36,15 @@ final class FiveHosts implements AutoCloseable {
   /** Waits until all see all and the owner of the lowest token leads. */
   HostDaemon settled() throws Exception {
     await("all see all", this::allSeeAll);
+    AtomicReference<String> owner = new AtomicReference<>("");
     await(
         "the owner of the lowest token leads",
         () -> {
           JsonNode seen = daemons.get(0).json(HostDaemon.LEADER);
-          return leader(daemons, 0)
-              .equals(Optional.of(seen.path("lowestTokenOwner").asString("nobody")));
+          owner.set(seen.path("lowestTokenOwner").asString("nobody"));
+          return leader(daemons, 0).equals(Optional.of(owner.get()));
         });
-    String name = leader(daemons, 0).orElseThrow();
+    String name = owner.get();
     return daemons.stream().filter(one -> one.name.equals(name)).findFirst().orElseThrow();
   }
 

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -138,18 +138,27 @@ class LeadIT {
     return starts().get(number - 1);
   }
 
-  private Stamp startAfter(long at) throws IOException {
-    cluster.until(START, "another command", () -> starts().stream().anyMatch(it -> it.at > at));
-    return starts().stream().filter(it -> it.at > at).findFirst().orElseThrow();
+  /** The start of a command that works after {@code at}, on another node than {@code first}. */
+  private Stamp elsewhereAfter(Stamp first, long at) throws IOException {
+    long pid = awaitStamp("a command elsewhere", it -> it.at > at && !it.id.equals(first.id)).pid;
+    return awaitStamp("its start", it -> it.pid == pid);
   }
 
-  /** Runs {@code lead} beside each daemon; the first command's start. */
+  private Stamp awaitStamp(String what, Predicate<Stamp> wanted) throws IOException {
+    cluster.until(START, what, () -> stamps().stream().anyMatch(wanted));
+    return stamps().stream().filter(wanted).findFirst().orElseThrow();
+  }
+
+  /**
+   * Runs {@code lead} beside each daemon; the first start beside the lasting leader. On a busy
+   * machine another node can lead for a while before that.
+   */
   private Stamp leadBesideEach() throws IOException {
-    cluster.lastingLeader(START);
+    String leader = cluster.lastingLeader(START).name;
     for (DaemonProcess node : cluster.nodes) {
       lead(node);
     }
-    return awaitStart(1);
+    return awaitStamp("a command beside " + leader, it -> it.id.equals(leader));
   }
 
   private static void signal(String name, long pid) throws Exception {
@@ -161,12 +170,12 @@ class LeadIT {
   }
 
   /** A command whose {@code lead} is frozen has ended although nobody took notice of it yet. */
-  private static boolean working(long pid) throws IOException {
+  private static boolean working(long pid) {
     Path stat = Path.of("/proc/" + pid + "/stat");
     try {
       String text = Files.readString(stat);
       return !text.substring(text.lastIndexOf(')')).startsWith(") Z");
-    } catch (NoSuchFileException gone) {
+    } catch (IOException gone) { // "No such process" if it ends while the file is open
       return false;
     }
   }
@@ -188,8 +197,7 @@ class LeadIT {
     assertThat(first.ring).isEqualTo("default");
     long killed = uptime();
     cluster.node(first.id).kill();
-    Stamp second = startAfter(killed);
-    assertThat(second.id).isNotEqualTo(first.id);
+    Stamp second = elsewhereAfter(first, killed);
     assertThat(second.epoch).isGreaterThan(first.epoch);
     neverTwoAtOnce();
   }
@@ -202,7 +210,7 @@ class LeadIT {
     signal("KILL", first.pid);
     leads.get(at).destroyForcibly();
     cluster.node(first.id).kill();
-    assertThat(startAfter(killed).id).isNotEqualTo(first.id);
+    assertThat(elsewhereAfter(first, killed).epoch).isGreaterThan(first.epoch);
     neverTwoAtOnce();
   }
 
@@ -211,7 +219,7 @@ class LeadIT {
     Stamp first = leadBesideEach();
     DaemonProcess frozen = cluster.node(first.id);
     frozen.signal("STOP");
-    Stamp second = awaitStart(2);
+    Stamp second = elsewhereAfter(first, uptime());
     long lastBeat =
         stamps().stream().filter(one -> one.pid == first.pid).mapToLong(Stamp::at).max().orElse(0);
     assertThat(lastBeat).isLessThan(second.at);
@@ -249,12 +257,23 @@ class LeadIT {
   void signalsAndTheExitCodeComeThrough() throws Exception {
     Process lead = lead(cluster.lastingLeader(START));
     awaitStart(1);
-    signal("USR1", lead.pid());
-    cluster.until(START, "USR1", () -> stamps().stream().anyMatch(one -> one.what.equals("USR1")));
+    cluster.until(
+        START,
+        "USR1",
+        () -> {
+          if (stamps().stream().anyMatch(one -> one.what.equals("USR1"))) {
+            return true;
+          }
+          if (working(last().pid)) { // lead drops it until it has noticed that the command runs
+            signal("USR1", lead.pid());
+          }
+          return false;
+        });
     signal("INT", lead.pid());
     assertThat(lead.waitFor(60, TimeUnit.SECONDS)).isTrue();
     assertThat(lead.exitValue()).isEqualTo(42);
-    assertThat(last().what).isEqualTo("INT");
+    assertThat(stamps().stream().map(Stamp::what).filter(what -> !what.equals("USR1")))
+        .endsWith("INT");
   }
 
   @Test

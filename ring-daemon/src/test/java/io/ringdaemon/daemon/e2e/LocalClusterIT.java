@@ -51,7 +51,10 @@ class LocalClusterIT {
       assertThat(refusal).content().contains("port " + ports + " is taken", "--port-base=");
       script.destroy(); // as Ctrl-C, which is ignored where tests run in the background
       assertThat(script.waitFor(30, TimeUnit.SECONDS)).isTrue();
-      assertThat(daemons).noneMatch(ProcessHandle::isAlive);
+      Awaitility.await("the daemons end") // the script doesn't wait for those it had to kill
+          .atMost(Duration.ofMinutes(1))
+          .pollDelay(Duration.ZERO)
+          .until(() -> daemons.stream().noneMatch(ProcessHandle::isAlive));
     } finally {
       script.descendants().forEach(ProcessHandle::destroyForcibly);
       script.destroyForcibly();

@@ -133,11 +133,12 @@ class LocksIT {
     installPython();
     try (Cluster cluster = Cluster.of(3, folder, "--set=locks.enabled=true")) {
       cluster.settled(cluster.nodes, SOON);
-      DaemonProcess leader = cluster.node(cluster.nodes.get(0).leader());
+      DaemonProcess leader = cluster.leader();
       DaemonProcess first = cluster.others(leader).get(0);
       DaemonProcess second = cluster.others(leader).get(1);
       contend(cluster, first);
       cluster.until(SOON, "the first of each client holds its lock", () -> holdsAll(first));
+      cluster.until(SOON, "the session is known", () -> !session(leader).equals("none"));
       String session = session(leader);
       first.terminate();
       first.end();

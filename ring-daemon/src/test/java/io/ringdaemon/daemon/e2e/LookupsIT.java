@@ -42,6 +42,7 @@ class LookupsIT {
       DaemonProcess asked = cluster.add("asked", port, options(port));
       DaemonProcess restarted = cluster.add("restarted", DaemonProcess.freePort(), options(port));
       cluster.settled(cluster.nodes, START);
+      cluster.until(START, "ACTIVE in the other rings, too", () -> asked.status("/ready") == 200);
       Thread client = new Thread(() -> lookUp(asked), "client");
       client.start();
       try {

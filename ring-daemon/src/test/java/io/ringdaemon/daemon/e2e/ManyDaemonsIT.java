@@ -95,6 +95,7 @@ class ManyDaemonsIT {
               });
     } finally {
       processes.forEach(Process::destroyForcibly);
+      processes.forEach(process -> process.onExit().join()); // until then they write to the folder
     }
   }
 

@@ -129,15 +129,21 @@ class MonitoringIT {
             "Prometheus has all of " + wanted + " but " + missing(port, wanted),
             () -> missing(port, wanted).isEmpty());
         cluster.until(START, "both are up", () -> value(port, "sum(up{job=\"ring-daemon\"})") == 2);
-        assertThat(value(port, "max(ring_daemon_leader_known{name=\"default\"})")).isEqualTo(1);
-        assertThat(value(port, "count(ring_daemon_gossip_delay_seconds_bucket)")).isPositive();
+        cluster.until(
+            START,
+            "a leader is known",
+            () -> value(port, "max(ring_daemon_leader_known{name=\"default\"})") == 1);
+        cluster.until(
+            START,
+            "delays are measured",
+            () -> value(port, "count(ring_daemon_gossip_delay_seconds_bucket)") > 0);
         for (String expression : expressions()) {
           assertThat(query(port, expression).path("status").asString(""))
               .as(expression)
               .isEqualTo("success");
         }
       } finally {
-        prometheus.destroyForcibly();
+        prometheus.destroyForcibly().onExit().join(); // until then it writes to the folder
       }
     }
   }

@@ -1,12 +1,12 @@
 package io.ringdaemon.daemon.e2e;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,11 +41,11 @@ class NetworkIT {
 
       HostDaemon old = network.settled();
       List<HostDaemon> others = network.others(old);
-      long epoch = old.json(HostDaemon.LEADER).path("epoch").asLong(0);
+      long epoch = epochOf(network, old);
       network.hosts.cutOff(old.host);
       network.await(
-          "the others agree on another", () -> FiveHosts.leader(others, epoch).isPresent());
-      assertThat(FiveHosts.leader(others, epoch)).isNotEqualTo(Optional.of(old.name));
+          "the others agree on another",
+          () -> FiveHosts.leader(others, epoch).filter(name -> !name.equals(old.name)).isPresent());
       network.await( // it may lead again later, with another epoch: only it is left on its side
           "the old leadership has ended",
           () -> {
@@ -59,6 +59,19 @@ class NetworkIT {
       network.await(
           "no epoch is lost", () -> FiveHosts.leader(network.daemons, above - 1).isPresent());
     }
+  }
+
+  /** An epoch in which it leads. On a busy machine the latest one can be that of another node. */
+  private static long epochOf(FiveHosts network, HostDaemon leader) throws Exception {
+    AtomicLong epoch = new AtomicLong();
+    network.await(
+        leader.name + " leads",
+        () -> {
+          JsonNode said = leader.json(HostDaemon.LEADER);
+          epoch.set(said.path("epoch").asLong(0));
+          return said.path("isLeader").asBoolean(false);
+        });
+    return epoch.get();
   }
 
   @Test

@@ -48,10 +48,12 @@ class PartitionsIT {
       try {
         add(cluster, 3, seed);
         add(cluster, 4, seed);
-        cluster.until(
-            START,
-            "5 active",
-            () -> states(asked).equals("0:active 1:active 2:active 3:active 4:active"));
+        for (DaemonProcess node : cluster.nodes) {
+          cluster.until(
+              START,
+              "5 active",
+              () -> states(node).equals("0:active 1:active 2:active 3:active 4:active"));
+        }
         // On two nodes at once.
         assertThat(edit(cluster.nodes.get(1), 3, "inactive")).isEqualTo(204);
         assertThat(edit(cluster.nodes.get(2), 4, "inactive")).isEqualTo(204);
@@ -106,6 +108,8 @@ class PartitionsIT {
             () ->
                 asked.json("/api/v1/rings").path("rings").path(0).path("healthyCount").asInt()
                     == 2);
+        int before = answers.get();
+        cluster.until(START, "another answer", () -> answers.get() > before || !failures.isEmpty());
       } finally {
         stopped = true;
         client.join();
@@ -137,6 +141,8 @@ class PartitionsIT {
       throws Exception {
     List<String> options = new ArrayList<>(List.of(more));
     options.add("--join=127.0.0.1:" + seed);
+    // An owner may stand still for 6 s. One that was killed is still noticed at once.
+    options.add("--set=memberlist.ping_interval=1s");
     options.add(
         "--set=partition_rings.parts={min_partition_owners_duration: 1s,"
             + " delete_inactive_partition_after: 5s}");

@@ -236,6 +236,9 @@ class PrometheusPairIT {
                   .timeout(Duration.ofSeconds(5))
                   .build(),
               HttpResponse.BodyHandlers.ofString());
+      if (answer.statusCode() == 503) { // plain text while it starts
+        return times;
+      }
       JsonNode result = DaemonProcess.JSON.readTree(answer.body()).path("data").path("result");
       assertThat(result.size()).as("one series, without the replica label").isLessThan(2);
       result

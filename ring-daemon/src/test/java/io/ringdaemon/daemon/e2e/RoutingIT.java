@@ -59,10 +59,10 @@ class RoutingIT {
           programs.run(node, "which nginx haproxy go").startsWith("0 "),
           "needs nginx, HAProxy and Go");
       startProxies(programs, node);
+      Files.writeString(folder.resolve("seen"), "");
       programs.start(
           node,
           "exec ring-daemon ring --watch --template=haproxy --hold=0s --output=members --exec='cp members seen'");
-      Files.writeString(folder.resolve("seen"), "");
       follows(cluster, node, 3);
 
       Path module = Programs.ROOT.resolve("docs/clients/go");

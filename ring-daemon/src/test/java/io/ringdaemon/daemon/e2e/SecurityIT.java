@@ -11,6 +11,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,7 +39,10 @@ class SecurityIT {
       DaemonProcess stranger = cluster.add("stranger", DaemonProcess.freePort(), join);
       says(cluster, stranger, "TLS failed", "tls_ca_path");
       says(cluster, first, "no connection with 127.0.0.1");
-      assertThat(first.metric("ring_daemon_mesh_dropped_frames_total{reason=\"tls\"")).isPositive();
+      cluster.until(
+          SOON,
+          "the failure is counted",
+          () -> first.metric("ring_daemon_mesh_dropped_frames_total{reason=\"tls\"") > 0);
 
       String good = Files.readString(tls.certificate());
       Files.writeString(tls.certificate(), "-----BEGIN CERTIFICATE-----\n");
@@ -124,7 +128,18 @@ class SecurityIT {
       cluster.until(START, "one is up", () -> node.status("/ready") == 200);
       cluster.until(START, "two is up", () -> other.status("/ready") == 200);
       Files.writeString(file, "memberlist: {cluster_lable: b}\n");
-      node.signal("HUP");
+      AtomicInteger signals = new AtomicInteger();
+      cluster.until(
+          SOON,
+          "SIGHUP is handled",
+          () -> {
+            // A daemon can be ready before its start has ended. Until then it ignores the signal.
+            if (count(node, "not started yet") == signals.get()) {
+              signals.incrementAndGet();
+              node.signal("HUP");
+            }
+            return count(node, "reload refused") > 0;
+          });
       logs(cluster, node, "reload refused, nothing has changed: " + file + ":1", "did you mean");
       assertThat(node.status("/live")).isEqualTo(200);
       assertThat(node.page("/")).contains("The last reload was refused");

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -25,8 +26,8 @@ class ThreeDaemonsIT {
   private static final Duration START = Duration.ofMinutes(3);
   private static final Duration SOON = Duration.ofMinutes(1);
 
-  /** Usually two seconds, but who stood still for a moment can't lead for a while. */
-  private static final Duration MOVE = Duration.ofMinutes(1);
+  /** Usually two seconds, but who stood still for a moment can't lead for up to 80 s. */
+  private static final Duration MOVE = Duration.ofMinutes(3);
 
   /** How often a daemon compares everything with another one. */
   private static final Duration ANTI_ENTROPY = Duration.ofSeconds(1);
@@ -81,7 +82,7 @@ class ThreeDaemonsIT {
   void aKilledLeaderIsReplacedForgottenStaysGoneAndComesBackWithItsTokens() throws Exception {
     DaemonProcess old = cluster.lastingLeader(MOVE);
     List<DaemonProcess> others = cluster.others(old);
-    long epoch = others.get(0).epoch();
+    long epoch = epochOf(old);
     JsonNode tokens = old.instance(old.name).orElseThrow().path("tokens");
     old.kill();
     for (DaemonProcess node : others) {
@@ -132,6 +133,37 @@ class ThreeDaemonsIT {
         && !node.page("/ring").contains("value=\"" + id + "\"");
   }
 
+  /** An epoch in which it leads. On a busy machine the latest one can be that of another node. */
+  private static long epochOf(DaemonProcess leader) {
+    AtomicLong epoch = new AtomicLong();
+    cluster.until(
+        MOVE,
+        leader.name + " leads",
+        () -> {
+          epoch.set(leadsIn(leader));
+          return epoch.get() > 0;
+        });
+    return epoch.get();
+  }
+
+  /** The epoch in which it says that it leads; 0 if it doesn't. */
+  private static long leadsIn(DaemonProcess node) throws InterruptedException {
+    JsonNode said = node.json("/api/v1/rings/default/leader");
+    return said.path("isLeader").asBoolean(false) ? said.path("epoch").asLong() : 0;
+  }
+
+  /** Who says that it leads, with its epoch. The nodes are asked one after the other. */
+  private static List<String> claims() throws InterruptedException {
+    List<String> claims = new ArrayList<>();
+    for (DaemonProcess node : cluster.nodes) {
+      long epoch = leadsIn(node);
+      if (epoch > 0) {
+        claims.add(node.name + " " + epoch);
+      }
+    }
+    return claims;
+  }
+
   private static void newLeader(List<DaemonProcess> some, String old) {
     cluster.until(
         MOVE,
@@ -146,10 +178,11 @@ class ThreeDaemonsIT {
   void aFrozenLeaderIsReplacedAndNeverSaysThatItLeadsWhenItWakes() throws Exception {
     DaemonProcess old = cluster.lastingLeader(MOVE);
     List<DaemonProcess> others = cluster.others(old);
-    long epoch = others.get(0).epoch();
+    long epoch = epochOf(old);
     old.signal("STOP");
     newLeader(others, old.name);
-    assertThat(others.get(0).epoch()).isGreaterThan(epoch);
+    long next = others.get(0).epoch();
+    assertThat(next).isGreaterThan(epoch);
     for (DaemonProcess node : others) {
       cluster.until(SOON, "it is down", () -> node.page("/ring").contains(old.name + " is down."));
     }
@@ -159,18 +192,22 @@ class ThreeDaemonsIT {
         "its first answer",
         () -> {
           JsonNode first = old.json("/api/v1/rings/default/leader");
-          assertThat(first.path("isLeader").asBoolean(false)).isFalse();
+          if (first.path("isLeader").asBoolean(false)) { // asked so late that it was elected again
+            assertThat(first.path("epoch").asLong())
+                .as("it says that it leads")
+                .isGreaterThan(next);
+          }
           return first.has("epoch");
         });
     cluster.always(
         Duration.ofSeconds(3),
         "never two say that they lead",
         () -> {
-          int leading = 0;
-          for (DaemonProcess node : cluster.nodes) {
-            leading += node.saysItLeads() ? 1 : 0;
+          List<String> claims = claims();
+          if (claims.size() > 1) { // the lead may have moved between two requests
+            claims.retainAll(claims());
           }
-          assertThat(leading).isLessThanOrEqualTo(1);
+          assertThat(claims).hasSizeLessThan(2);
           return true;
         });
   }
@@ -267,15 +304,15 @@ class ThreeDaemonsIT {
                   "--join=127.0.0.1:" + one.gossipPort, "--set=memberlist.cluster_label=other"));
       islands.settled(List.of(two), START);
       islands.until(START, "ACTIVE", () -> stranger.state("stranger").equals("ACTIVE"));
-      Process join =
+      ProcessBuilder join =
           new ProcessBuilder(
                   Path.of(System.getProperty("project.root"), "scripts/ring-daemon").toString(),
                   "join",
                   "--url=http://127.0.0.1:" + two.httpPort,
                   "127.0.0.1:" + one.gossipPort)
-              .inheritIO()
-              .start();
-      assertThat(join.waitFor()).isZero();
+              .inheritIO();
+      // A handshake with a node that stands still times out.
+      islands.until(START, "join connects", () -> join.start().waitFor() == 0);
       List<DaemonProcess> merged = new ArrayList<>(cluster.nodes);
       merged.add(two);
       cluster.settled(merged, START);

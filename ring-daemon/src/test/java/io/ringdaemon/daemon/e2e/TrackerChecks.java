@@ -85,8 +85,10 @@ final class TrackerChecks implements AutoCloseable {
         () -> {
           Duration here = cluster.until(LIMIT, "we elect b", () -> ours("theirs", "b"));
           Duration there = cluster.until(LIMIT, "Cortex elects a", () -> cortex("ours", "a"));
-          cluster.until(LIMIT, "Cortex drops a", () -> !cortex("theirs", "a"));
-          cluster.until(LIMIT, "we drop b", () -> !ours("ours", "b"));
+          // The new replicas keep sending. Otherwise the old ones would be elected again.
+          cluster.until(
+              LIMIT, "Cortex drops a", () -> ours("theirs", "b") && !cortex("theirs", "a"));
+          cluster.until(LIMIT, "we drop b", () -> cortex("ours", "a") && !ours("ours", "b"));
           return "after %.1f and %.1f s".formatted(here.toMillis() / 1e3, there.toMillis() / 1e3);
         });
   }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class WaitingClientsIT {
   private static final int CLIENTS = 10_000;
-  private static final Duration SOON = Duration.ofMinutes(1);
+  private static final Duration SOON = Duration.ofMinutes(3);
   private static final byte[] WAIT =
       "GET /v1/kv/leader?index=1 HTTP/1.1\r\nHost: localhost\r\n\r\n"
           .getBytes(StandardCharsets.US_ASCII);
@@ -49,8 +49,15 @@ class WaitingClientsIT {
       }
       cluster.until(SOON, "half of them wait", () -> waiting(daemon) == CLIENTS / 2);
 
-      assertThat(daemon.ask(daemon.to("/v1/kv/leader").PUT(BodyPublishers.ofString("new"))))
-          .isPresent();
+      cluster.until( // a daemon that stood still doesn't lead for a while
+          SOON,
+          "the key is written",
+          () ->
+              daemon
+                      .ask(daemon.to("/v1/kv/leader").PUT(BodyPublishers.ofString("new")))
+                      .orElseThrow()
+                      .statusCode()
+                  == 200);
       for (Socket client : clients.subList(CLIENTS / 2, CLIENTS)) {
         client.setSoTimeout((int) SOON.toMillis());
         assertThat(new String(client.getInputStream().readNBytes(12), StandardCharsets.US_ASCII))
