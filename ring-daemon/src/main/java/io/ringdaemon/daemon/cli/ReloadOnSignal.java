@@ -11,20 +11,22 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * On SIGHUP reads the configuration anew, from the same file and options as at the start, and lets
- * the daemon take up what it can. One that is refused changes nothing; each problem is logged.
+ * the daemon take up what it can. One that is refused changes nothing; each problem is logged. A
+ * signal during the start is answered when the start has ended.
  */
 final class ReloadOnSignal {
   private static final Logger LOG = System.getLogger(ReloadOnSignal.class.getName());
 
   private final Supplier<DaemonConfig> source;
-  private volatile @Nullable Daemon daemon;
+  private @Nullable Daemon daemon;
+  private boolean wanted;
 
   ReloadOnSignal(Supplier<DaemonConfig> source) {
     this.source = source;
   }
 
   void watch() {
-    if (!Signals.handle(this::onSignal, "HUP")) {
+    if (!Signals.handle(name -> reload(), "HUP")) {
       LOG.log(
           Level.WARNING,
           "SIGHUP is ignored, as under nohup, so the configuration can't be reloaded: start the"
@@ -32,14 +34,17 @@ final class ReloadOnSignal {
     }
   }
 
-  void started(Daemon running) {
+  synchronized void started(Daemon running) {
     daemon = running;
+    if (wanted) {
+      reload();
+    }
   }
 
-  private void onSignal(String name) {
+  synchronized void reload() {
     Daemon running = daemon;
     if (running == null) {
-      LOG.log(Level.WARNING, "not started yet, so nothing to reload signal={0}", name);
+      wanted = true;
       return;
     }
     try {

@@ -11,7 +11,6 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -128,18 +127,7 @@ class SecurityIT {
       cluster.until(START, "one is up", () -> node.status("/ready") == 200);
       cluster.until(START, "two is up", () -> other.status("/ready") == 200);
       Files.writeString(file, "memberlist: {cluster_lable: b}\n");
-      AtomicInteger signals = new AtomicInteger();
-      cluster.until(
-          SOON,
-          "SIGHUP is handled",
-          () -> {
-            // A daemon can be ready before its start has ended. Until then it ignores the signal.
-            if (count(node, "not started yet") == signals.get()) {
-              signals.incrementAndGet();
-              node.signal("HUP");
-            }
-            return count(node, "reload refused") > 0;
-          });
+      node.signal("HUP");
       logs(cluster, node, "reload refused, nothing has changed: " + file + ":1", "did you mean");
       assertThat(node.status("/live")).isEqualTo(200);
       assertThat(node.page("/")).contains("The last reload was refused");
