@@ -45,6 +45,15 @@ public final class FreePorts {
     throw new AssertionError("no " + count + " free ports in a row");
   }
 
+  /** The lower of two such ports that lie {@code distance} apart. */
+  public static synchronized int pair(int distance) {
+    int port = one();
+    while (port + distance >= FIRST + COUNT || !claim(port + distance)) {
+      port = one();
+    }
+    return port;
+  }
+
   private static boolean claim(int port) {
     Optional<ServerSocket> claim = open(port + COUNT);
     claim.ifPresent(socket -> CLAIMS.put(port, socket));

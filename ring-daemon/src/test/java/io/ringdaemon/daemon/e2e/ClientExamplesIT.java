@@ -1,9 +1,8 @@
 package io.ringdaemon.daemon.e2e;
 
+import io.ringdaemon.FreePorts;
 import io.ringdaemon.client.RingClient;
 import java.io.IOException;
-import java.net.BindException;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -23,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The examples of the client libraries beside real daemons, one of which is killed. */
 @Tag("slow")
 class ClientExamplesIT {
+  private static final int CACHE_OFFSET = 1000; // from the port of its daemon
   private static final Path ROOT = Path.of(System.getProperty("project.root"));
   private static final Duration START = Duration.ofMinutes(3);
   private static final Duration SOON = Duration.ofMinutes(1);
@@ -44,22 +44,9 @@ class ClientExamplesIT {
     return log;
   }
 
-  /** A port for a daemon whose cache can listen 1000 higher, where other tests have ports too. */
-  private static int httpPort() throws IOException {
-    while (true) {
-      int port = DaemonProcess.freePort();
-      try {
-        new ServerSocket(port + 1000).close();
-        return port;
-      } catch (BindException taken) {
-        // try the next one
-      }
-    }
-  }
-
   /** The value of a key from the cache beside a daemon; empty if that doesn't answer. */
   private String value(DaemonProcess node, String key) throws InterruptedException {
-    URI uri = URI.create("http://127.0.0.1:" + (node.httpPort + 1000) + "/" + key);
+    URI uri = URI.create("http://127.0.0.1:" + (node.httpPort + CACHE_OFFSET) + "/" + key);
     try {
       HttpRequest request = HttpRequest.newBuilder(uri).timeout(Duration.ofSeconds(5)).build();
       return http.send(request, HttpResponse.BodyHandlers.ofString()).body().strip();
@@ -108,13 +95,7 @@ class ClientExamplesIT {
             "-cp",
             System.getProperty("java.class.path"),
             "docs/examples/ShardedCache.java");
-    try (Cluster cluster = new Cluster(folder)) {
-      List<Integer> gossip = Stream.generate(DaemonProcess::freePort).limit(3).toList();
-      List<String> join = gossip.stream().map(port -> "--join=127.0.0.1:" + port).toList();
-      for (int i = 0; i < gossip.size(); i++) {
-        cluster.nodes.add(
-            new DaemonProcess("ring-" + (i + 1), httpPort(), gossip.get(i), folder, join));
-      }
+    try (Cluster cluster = Cluster.of(3, folder, () -> FreePorts.pair(CACHE_OFFSET))) {
       DaemonProcess one = cluster.nodes.get(0);
       DaemonProcess two = cluster.nodes.get(1);
       DaemonProcess three = cluster.nodes.get(2);

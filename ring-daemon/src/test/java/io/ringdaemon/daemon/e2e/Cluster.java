@@ -9,6 +9,7 @@ import java.util.NoSuchElementException;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
@@ -32,6 +33,11 @@ final class Cluster implements AutoCloseable {
 
   /** Starts {@code count} daemons that join each other. */
   static Cluster of(int count, Path folder, String... options) throws IOException {
+    return of(count, folder, DaemonProcess::freePort, options);
+  }
+
+  static Cluster of(int count, Path folder, IntSupplier httpPorts, String... options)
+      throws IOException {
     Cluster cluster = new Cluster(folder);
     List<Integer> gossip = new ArrayList<>();
     for (int i = 0; i < count; i++) {
@@ -40,7 +46,8 @@ final class Cluster implements AutoCloseable {
     List<String> all = new ArrayList<>(List.of(options));
     gossip.forEach(port -> all.add("--join=127.0.0.1:" + port));
     for (int i = 0; i < count; i++) {
-      cluster.add("ring-" + (i + 1), gossip.get(i), all);
+      cluster.nodes.add(
+          new DaemonProcess("ring-" + (i + 1), httpPorts.getAsInt(), gossip.get(i), folder, all));
     }
     return cluster;
   }
