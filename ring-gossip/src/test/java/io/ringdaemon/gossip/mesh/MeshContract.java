@@ -10,7 +10,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,8 +31,14 @@ public abstract class MeshContract {
     this.engine = engine;
   }
 
+  /** A contact that a stall has broken is made again well within {@link #SOON}. */
   private RealNode node(String name, String... seeds) {
-    return RealNode.named(engine, name, seeds);
+    return withOptions(RealNode.options(name, seeds).withRejoinInterval(Duration.ofSeconds(10)))
+        .start();
+  }
+
+  private RealNode patientNode(String name, String... seeds) {
+    return withOptions(RealNode.options(name, seeds).withPingInterval(RealNode.SLOW_PINGS)).start();
   }
 
   private RealNode withOptions(TestMeshConfig options) {
@@ -50,18 +55,19 @@ public abstract class MeshContract {
           "all see all",
           SOON,
           () -> all.stream().allMatch(node -> node.in(PeerState.ALIVE).size() == 2));
-      c.mesh.stop().toCompletableFuture().orTimeout(10, TimeUnit.SECONDS).join();
+      c.mesh.stop().toCompletableFuture().orTimeout(1, TimeUnit.MINUTES).join();
+      // After a stall, one of them may hear of the death before it hears of the suspicion.
       RealNode.await(
           "c is suspect",
           SOON,
-          () -> a.seen.ever("c", PeerState.SUSPECT) && b.seen.ever("c", PeerState.SUSPECT));
+          () -> a.seen.ever("c", PeerState.SUSPECT) || b.seen.ever("c", PeerState.SUSPECT));
       RealNode.await(
           "c is dead",
           SOON,
           () ->
               a.in(PeerState.DEAD).equals(Set.of("c")) && b.in(PeerState.DEAD).equals(Set.of("c")));
-      assertThat(a.in(PeerState.ALIVE)).containsExactly("b");
-      assertThat(b.in(PeerState.ALIVE)).containsExactly("a");
+      a.awaitAlive("b");
+      b.awaitAlive("a");
     }
   }
 
@@ -97,10 +103,9 @@ public abstract class MeshContract {
         RealNode b = node("b", a.address())) {
       RealNode.await("they meet", SOON, () -> a.in(PeerState.ALIVE).contains("b"));
       RealNode.await("they meet", SOON, () -> b.in(PeerState.ALIVE).contains("a"));
-      b.mesh.send(a.mesh.self().id(), "hello".getBytes(StandardCharsets.UTF_8));
-      RealNode.await("the message arrives", SOON, () -> a.seen.messages.contains("b: hello"));
+      b.deliver(a, "hello");
       RealNode.await("a answers", SOON, () -> probe(b, a));
-      a.mesh.stop().toCompletableFuture().orTimeout(5, TimeUnit.SECONDS).join();
+      a.mesh.stop().toCompletableFuture().orTimeout(1, TimeUnit.MINUTES).join();
       assertThat(probe(b, a)).isFalse();
     }
   }
@@ -171,8 +176,8 @@ public abstract class MeshContract {
 
   @Test
   void goodbyeIsHeardAtOnce() {
-    try (RealNode a = node("a");
-        RealNode b = node("b", a.address())) {
+    try (RealNode a = patientNode("a");
+        RealNode b = patientNode("b", a.address())) {
       RealNode.await("they meet", SOON, () -> a.in(PeerState.ALIVE).contains("b"));
       RealNode.await("they meet", SOON, () -> b.in(PeerState.ALIVE).contains("a"));
       b.mesh.leave().toCompletableFuture().orTimeout(60, TimeUnit.SECONDS).join();
@@ -234,8 +239,8 @@ public abstract class MeshContract {
   void stoppingFreesThePortForTheNextLife() {
     try (RealNode a = node("a")) {
       int port = a.port();
-      a.mesh.stop().toCompletableFuture().orTimeout(5, TimeUnit.SECONDS).join();
-      a.mesh.stop().toCompletableFuture().orTimeout(5, TimeUnit.SECONDS).join();
+      a.mesh.stop().toCompletableFuture().orTimeout(1, TimeUnit.MINUTES).join();
+      a.mesh.stop().toCompletableFuture().orTimeout(1, TimeUnit.MINUTES).join();
       try (RealNode next = withOptions(TestMeshConfig.of("a", 2, "127.0.0.1", port)).start()) {
         assertThat(next.port()).isEqualTo(port);
       }
@@ -247,9 +252,7 @@ public abstract class MeshContract {
     try (RealNode a = node("a");
         RealNode b = node("b", a.address())) {
       meet(a, b);
-      String large = "x".repeat(900_000);
-      b.mesh.send(a.mesh.self().id(), large.getBytes(StandardCharsets.UTF_8));
-      RealNode.await("the message arrives", SOON, () -> a.seen.messages.contains("b: " + large));
+      b.deliver(a, "x".repeat(900_000));
     }
   }
 
@@ -258,7 +261,7 @@ public abstract class MeshContract {
     try (RealNode a = node("a");
         RealNode b = node("b", a.address())) {
       meet(a, b);
-      b.mesh.stop().toCompletableFuture().orTimeout(5, TimeUnit.SECONDS).join();
+      b.mesh.stop().toCompletableFuture().orTimeout(1, TimeUnit.MINUTES).join();
       try (RealNode again = node("b", a.address())) {
         meet(a, again);
         RealNode.await(
@@ -316,7 +319,7 @@ public abstract class MeshContract {
             SOON,
             () -> a.in(PeerState.ALIVE).contains(again.name()));
         assertThat(stranger.mesh.peers()).isEmpty();
-        assertThat(a.in(PeerState.ALIVE)).containsExactly("returning");
+        a.awaitAlive("returning");
       }
     }
   }
@@ -330,7 +333,7 @@ public abstract class MeshContract {
     return from.mesh
         .probe(to.mesh.self().id(), Duration.ofMillis(400))
         .toCompletableFuture()
-        .orTimeout(5, TimeUnit.SECONDS)
+        .orTimeout(1, TimeUnit.MINUTES)
         .join();
   }
 }

@@ -9,6 +9,7 @@ import io.ringdaemon.gossip.mesh.security.Protection;
 import io.ringdaemon.gossip.mesh.wire.Address;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.time.World;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -23,6 +24,12 @@ public final class RealNode implements AutoCloseable {
   public interface Engine {
     PeerMesh mesh(MeshConfig config, World world, Metrics metrics, PeerMemory memory);
   }
+
+  /** With this ping interval, a node that stalls for a few seconds isn't declared dead. */
+  static final Duration SLOW_PINGS = Duration.ofSeconds(2);
+
+  private static final Duration SOON = Duration.ofMinutes(1);
+  private static final Duration RESEND_INTERVAL = Duration.ofSeconds(5);
 
   public final TestLoop loop = new TestLoop();
   public final Metrics metrics = Metrics.noop();
@@ -46,15 +53,17 @@ public final class RealNode implements AutoCloseable {
   }
 
   public static RealNode named(Engine engine, String name, String... seeds) {
-    return new RealNode(
-            engine,
-            TestMeshConfig.of(name, System.nanoTime() / 1_000, "127.0.0.1", 0)
-                .withSeeds(List.of(seeds)))
-        .start();
+    return new RealNode(engine, options(name, seeds)).start();
+  }
+
+  /** The options of a node on a free port of the loopback interface. */
+  public static TestMeshConfig options(String name, String... seeds) {
+    return TestMeshConfig.of(name, System.nanoTime() / 1_000, "127.0.0.1", 0)
+        .withSeeds(List.of(seeds));
   }
 
   public RealNode start() {
-    mesh.start(seen).toCompletableFuture().orTimeout(10, TimeUnit.SECONDS).join();
+    mesh.start(seen).toCompletableFuture().orTimeout(1, TimeUnit.MINUTES).join();
     return this;
   }
 
@@ -77,6 +86,33 @@ public final class RealNode implements AutoCloseable {
         .collect(Collectors.toSet());
   }
 
+  /** Waits until exactly these peers are alive. After a stall, any can be suspect for a moment. */
+  public void awaitAlive(String... names) {
+    Set<String> expected = Set.of(names);
+    await(name() + " sees " + expected, SOON, () -> in(PeerState.ALIVE).equals(expected));
+  }
+
+  /** Sends a message until it arrives. It is lost if its connection times out during a stall. */
+  public void deliver(RealNode to, String message) {
+    String expected = name() + ": " + message;
+    long[] due = {System.nanoTime()};
+    await(
+        "the message arrives",
+        SOON,
+        () -> {
+          if (System.nanoTime() - due[0] >= 0) {
+            mesh.send(to.mesh.self().id(), message.getBytes(StandardCharsets.UTF_8));
+            due[0] = System.nanoTime() + RESEND_INTERVAL.toNanos();
+          }
+          return to.seen.messages.contains(expected);
+        });
+  }
+
+  /** Waits until a frame was dropped for this reason. The peer may hear of it sooner. */
+  public void awaitDropped(String reason) {
+    await(name() + " counts " + reason, SOON, () -> dropped(reason) > 0);
+  }
+
   public Peer peer(String name) {
     return mesh.peers().stream()
         .filter(peer -> peer.id().name().equals(name))
@@ -90,7 +126,7 @@ public final class RealNode implements AutoCloseable {
 
   @Override
   public void close() {
-    mesh.stop().toCompletableFuture().orTimeout(10, TimeUnit.SECONDS).join();
+    mesh.stop().toCompletableFuture().orTimeout(1, TimeUnit.MINUTES).join();
     loop.close();
   }
 

@@ -8,13 +8,11 @@ import io.ringdaemon.gossip.mesh.security.KeyRing;
 import io.ringdaemon.gossip.mesh.security.Protection;
 import io.ringdaemon.gossip.mesh.security.SharedKeys;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -52,17 +50,16 @@ public abstract class SharedKeysContract {
     RealNode b = start("b", host, same, a.address());
     RealNode c = start("c", host, same, a.address());
     assertAllSeeAll(List.of(a, b, c));
-    byte[] large = new byte[900_000];
-    Arrays.fill(large, (byte) 'x');
-    b.mesh.send(c.mesh.self().id(), "hello".getBytes(StandardCharsets.UTF_8));
-    b.mesh.send(c.mesh.self().id(), large);
-    RealNode.await("messages arrive", SOON, () -> c.seen.messages.size() == 2);
-    assertThat(c.seen.messages)
-        .contains("b: hello")
-        .anyMatch(message -> message.length() == "b: ".length() + large.length);
+    b.deliver(c, "hello");
+    b.deliver(c, "x".repeat(900_000));
     for (RealNode node : List.of(a, b, c)) {
-      assertThat(node.mesh.problems()).isEmpty();
+      awaitNoProblems(node);
     }
+  }
+
+  /** A call that timed out during a stall is a problem until a later one succeeds. */
+  protected static void awaitNoProblems(RealNode node) {
+    RealNode.await("solved: " + said(node), SOON, () -> node.mesh.problems().isEmpty());
   }
 
   private static void assertAllSeeAll(List<RealNode> nodes) {
@@ -91,7 +88,7 @@ public abstract class SharedKeysContract {
     RealNode.await("it is refused", SOON, () -> !late.mesh.problems().isEmpty());
     says(a, "encrypts with a key that is not in memberlist.encryption_keys_file");
     assertThat(late.in(PeerState.ALIVE)).isEmpty();
-    assertThat(a.in(PeerState.ALIVE)).containsExactlyInAnyOrder("b", "c");
+    a.awaitAlive("b", "c");
     assertThat(a.dropped("key")).isPositive();
     secure(late, write("late", fresh));
     late.mesh.join(List.of(b.address()));
@@ -125,11 +122,8 @@ public abstract class SharedKeysContract {
   }
 
   /** Connections are made anew after a change of keys, and a busy machine may lose packets. */
-  private static void awaitAnswer(RealNode from, RealNode to) {
-    RealNode.await(
-        to.name() + " answers " + from.name(),
-        Duration.ofSeconds(5),
-        () -> MeshContract.probe(from, to));
+  protected static void awaitAnswer(RealNode from, RealNode to) {
+    RealNode.await(to.name() + " answers " + from.name(), SOON, () -> MeshContract.probe(from, to));
   }
 
   @Test
@@ -152,7 +146,7 @@ public abstract class SharedKeysContract {
   }
 
   private static void secure(RealNode node, String label, Security security) throws Exception {
-    node.mesh.secure(label, security).toCompletableFuture().get(10, TimeUnit.SECONDS);
+    node.mesh.secure(label, security).toCompletableFuture().get(1, TimeUnit.MINUTES);
   }
 
   protected final RealNode start(String name, Protection protection, String... seeds) {
@@ -165,6 +159,7 @@ public abstract class SharedKeysContract {
             engine,
             TestMeshConfig.of(name, System.nanoTime() / 1_000, host, 0)
                 .withSeeds(List.of(seeds))
+                .withPingInterval(RealNode.SLOW_PINGS)
                 .withSecurity(new Security(false, protection)));
     started.add(node);
     return node.start();
@@ -187,6 +182,6 @@ public abstract class SharedKeysContract {
   protected static void assertStrangers(RealNode called, RealNode caller, String reason) {
     assertThat(called.in(PeerState.ALIVE)).doesNotContain(caller.name());
     assertThat(caller.in(PeerState.ALIVE)).doesNotContain(called.name());
-    assertThat(called.dropped(reason)).isPositive();
+    called.awaitDropped(reason);
   }
 }

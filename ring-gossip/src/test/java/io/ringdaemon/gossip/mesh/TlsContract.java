@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** What every mesh that can use TLS promises, over real sockets. */
@@ -35,7 +34,7 @@ public abstract class TlsContract extends SharedKeysContract {
     RealNode six = start("six", "::1", tls);
     RealNode other = start("other", "::1", tls, six.address());
     RealNode.await("by IPv6", SOON, () -> six.in(PeerState.ALIVE).contains("other"));
-    assertThat(other.mesh.problems()).isEmpty();
+    awaitNoProblems(other);
   }
 
   @Test
@@ -53,6 +52,8 @@ public abstract class TlsContract extends SharedKeysContract {
     RealNode expired = start("expired", ours.tlsFrom("-9d", "expired"), a.address());
     says(a, "its certificate expired on");
     says(expired, "this node's TLS certificate ended");
+    // Only the latest refusal of a host is reported, so the two callers would hide each other.
+    expired.mesh.stop().toCompletableFuture().join();
     start("early", ours.tlsFrom("+9d", "early"), a.address());
     says(a, "its certificate is valid only from", "this host's clock");
   }
@@ -111,13 +112,14 @@ public abstract class TlsContract extends SharedKeysContract {
   void renewedCertificatesAreUsedForNewConnectionsAndBrokenOnesAreNot() throws Exception {
     Tls renewed = ours.tls("renewed");
     RealNode a = start("a", renewed);
-    start("b", tls, a.address());
+    RealNode b = start("b", tls, a.address());
     RealNode.await("they meet", SOON, () -> a.in(PeerState.ALIVE).contains("b"));
     TestCertificates next = new TestCertificates(files, "next");
     Files.writeString(renewed.certificate(), "broken");
     assertThatThrownBy(() -> secure(a, renewed))
         .hasMessageContaining(renewed.certificate() + ": holds no certificate");
-    assertThat(a.in(PeerState.ALIVE)).containsExactly("b");
+    awaitAnswer(a, b);
+    a.awaitAlive("b");
     move(next.certificate("node", 30), renewed.certificate());
     move(next.key("node"), renewed.key());
     secure(a, renewed);
@@ -142,11 +144,12 @@ public abstract class TlsContract extends SharedKeysContract {
   @Test
   void aThousandIdleCallersOfATlsPortDoNoHarm() throws Exception {
     RealNode a = start("a", tls);
-    start("b", tls, a.address());
+    RealNode b = start("b", tls, a.address());
     RealNode.await("they meet", SOON, () -> a.in(PeerState.ALIVE).contains("b"));
     List<Socket> idle = new ArrayList<>();
     try {
-      for (int i = 0; i < 1_000; i++) {
+      // During a stall the earlier callers time out, and more are needed to reach the limit.
+      for (int i = 0; i < 1_000 || (i < 3_000 && a.dropped("limit") == 0); i++) {
         Socket socket = new Socket(NetUtil.LOCALHOST4, a.port());
         idle.add(socket);
         socket.getOutputStream().write(new byte[] {22, 3, 1}); // begins to greet
@@ -154,8 +157,8 @@ public abstract class TlsContract extends SharedKeysContract {
       RealNode late = start("late", tls, a.address());
       RealNode.await("it is let in", SOON, () -> late.in(PeerState.ALIVE).contains("a"));
       RealNode.await("room is made", SOON, () -> a.dropped("limit") > 0);
-      RealNode.await(
-          "all are alive", SOON, () -> a.in(PeerState.ALIVE).equals(Set.of("b", "late")));
+      awaitAnswer(b, a);
+      a.awaitAlive("b", "late");
       assertThat(a.seen.ever("b", PeerState.DEAD)).isFalse();
     } finally {
       for (Socket socket : idle) {

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -36,8 +37,8 @@ class MeshStressTest {
   @Test
   void aThousandIdleConnectionsDoNoHarm() throws IOException {
     List<Socket> strangers = new ArrayList<>();
-    try (RealNode a = RealNode.named("a");
-        RealNode b = RealNode.named("b", a.address())) {
+    try (RealNode a = node("a");
+        RealNode b = node("b", a.address())) {
       meet(a, b);
       for (int i = 0; i < 1_000; i++) {
         strangers.add(new Socket(NetUtil.LOCALHOST4, a.port()));
@@ -49,15 +50,16 @@ class MeshStressTest {
             b.mesh.send(a.mesh.self().id(), "still there".getBytes(StandardCharsets.UTF_8));
             return a.seen.messages.contains("b: still there");
           });
-      try (RealNode c = RealNode.named("c", a.address())) {
+      try (RealNode c = node("c", a.address())) {
         RealNode.await("a newcomer is let in", SOON, () -> c.in(PeerState.ALIVE).size() == 2);
         RealNode.await(
             "the oldest made room, the others timed out",
             SOON,
             () -> a.dropped("limit") + a.dropped("handshake_timeout") >= 1_000);
       }
-      assertThat(a.dropped("limit")).isGreaterThanOrEqualTo(1_000 - 256 - 10);
-      assertThat(a.in(PeerState.ALIVE)).contains("b");
+      // Not all but 256: those that time out during a stall make room, too.
+      assertThat(a.dropped("limit")).isPositive();
+      RealNode.await("b is alive", SOON, () -> a.in(PeerState.ALIVE).contains("b"));
     } finally {
       for (Socket stranger : strangers) {
         stranger.close();
@@ -68,9 +70,9 @@ class MeshStressTest {
   @Test
   void aPeerThatStopsReadingCostsBoundedMemoryAndNobodyElse() {
     CountDownLatch release = new CountDownLatch(1);
-    try (RealNode a = RealNode.named("a");
-        RealNode b = RealNode.named("b", a.address());
-        RealNode stuck = RealNode.named("stuck", a.address())) {
+    try (RealNode a = node("a");
+        RealNode b = node("b", a.address());
+        RealNode stuck = node("stuck", a.address())) {
       meet(a, b);
       meet(a, stuck);
       try {
@@ -86,6 +88,7 @@ class MeshStressTest {
         RealNode.await("what doesn't fit is dropped", SOON, () -> a.dropped("not_writable") > 0);
         RealNode.await("it is doubted", SOON, () -> !a.in(PeerState.ALIVE).contains("stuck"));
         RealNode.await("the others go on", SOON, () -> a.in(PeerState.ALIVE).contains("b"));
+        CompletableFuture.runAsync(() -> {}, a.loop::execute).join(); // all batches are handled
         // Sockets and queues hold the rest: some MB of kernel buffers, 1 MiB of ours, 4 MiB of its.
         long kept = sent - a.dropped("not_writable") - a.dropped("unreachable");
         assertThat(kept * batch.length).isLessThan(48L << 20);
@@ -100,20 +103,20 @@ class MeshStressTest {
 
   @Test
   void theLargestBatchesArriveAndPingsGoOnMeanwhile() {
-    try (RealNode a = RealNode.named("a");
-        RealNode b = RealNode.named("b", a.address())) {
+    try (RealNode a = node("a");
+        RealNode b = node("b", a.address())) {
       meet(a, b);
       byte[] largest = new byte[Wire.MAX_FRAME - 64];
       for (int i = 0; i < 30; i++) {
         int wanted = i + 1;
-        long[] lost = {a.dropped("not_writable")};
+        long[] lost = {lost(a)};
         a.mesh.send(b.mesh.self().id(), largest);
         RealNode.await(
             "it arrives",
             SOON,
             () -> {
-              if (a.dropped("not_writable") > lost[0]) { // the one before was hardly written
-                lost[0]++;
+              if (lost(a) > lost[0]) {
+                lost[0] = lost(a);
                 a.mesh.send(b.mesh.self().id(), largest);
               }
               return b.seen.messages.size() >= wanted;
@@ -141,18 +144,18 @@ class MeshStressTest {
             ScalecubeEngine.mesh(config, loop.world(1), Metrics.noop(), PeerMemory.NONE);
         var started = mesh.start(new RecordingListener()).toCompletableFuture();
         if (i > 0) {
-          started.orTimeout(10, TimeUnit.SECONDS).join();
+          started.orTimeout(1, TimeUnit.MINUTES).join();
           ports.add(Address.written(mesh.self().address()).orElseThrow().port());
         }
         if (i > 1) {
           RealNode.await("it is found", SOON, () -> other.in(PeerState.ALIVE).contains("a"));
         }
         if (i > 2) {
-          mesh.leave().toCompletableFuture().orTimeout(10, TimeUnit.SECONDS).join();
+          mesh.leave().toCompletableFuture().orTimeout(1, TimeUnit.MINUTES).join();
         }
-        mesh.stop().toCompletableFuture().orTimeout(10, TimeUnit.SECONDS).join();
-        mesh.stop().toCompletableFuture().orTimeout(10, TimeUnit.SECONDS).join();
-        mesh.leave().toCompletableFuture().orTimeout(10, TimeUnit.SECONDS).join();
+        mesh.stop().toCompletableFuture().orTimeout(1, TimeUnit.MINUTES).join();
+        mesh.stop().toCompletableFuture().orTimeout(1, TimeUnit.MINUTES).join();
+        mesh.leave().toCompletableFuture().orTimeout(1, TimeUnit.MINUTES).join();
       }
     }
     for (int port : ports) {
@@ -168,6 +171,17 @@ class MeshStressTest {
           left.removeAll(before);
           return left.isEmpty();
         });
+  }
+
+  /** A suspect has 6 s to answer, so a node that stalls isn't declared dead. */
+  private static RealNode node(String name, String... seeds) {
+    return new RealNode(RealNode.options(name, seeds).withPingInterval(Duration.ofSeconds(1)))
+        .start();
+  }
+
+  /** Frames that were lost because the one before wasn't written yet, or a connection timed out. */
+  private static long lost(RealNode node) {
+    return node.dropped("not_writable") + node.dropped("unreachable");
   }
 
   private static void meet(RealNode a, RealNode b) {

@@ -21,7 +21,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -63,12 +62,12 @@ class ScalecubeMeshSocketTest extends MeshContract {
               () ->
                   mesh.start(new RecordingListener())
                       .toCompletableFuture()
-                      .get(10, TimeUnit.SECONDS))
+                      .get(1, TimeUnit.MINUTES))
           .cause()
           .isInstanceOf(MeshException.class)
           .hasMessageContaining("0.0.0.0")
           .hasMessageContaining("memberlist.advertise_addr");
-      mesh.stop().toCompletableFuture().orTimeout(10, TimeUnit.SECONDS).join();
+      mesh.stop().toCompletableFuture().orTimeout(1, TimeUnit.MINUTES).join();
     }
   }
 
@@ -111,10 +110,9 @@ class ScalecubeMeshSocketTest extends MeshContract {
       }
       RealNode.await("oversized counted", SOON, () -> a.dropped("oversized") == 10);
       RealNode.await("malformed counted", SOON, () -> a.dropped("malformed") == 10);
-      assertThat(a.in(PeerState.ALIVE)).containsExactly("b");
-      b.mesh.send(a.mesh.self().id(), "still there".getBytes(StandardCharsets.UTF_8));
-      RealNode.await("messages arrive", SOON, () -> !a.seen.messages.isEmpty());
-      assertThat(probe(b, a)).isTrue();
+      a.awaitAlive("b");
+      b.deliver(a, "still there");
+      RealNode.await("a answers", SOON, () -> probe(b, a));
     }
   }
 

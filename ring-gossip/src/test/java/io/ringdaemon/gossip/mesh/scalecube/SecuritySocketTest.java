@@ -188,7 +188,7 @@ class SecuritySocketTest extends TlsContract {
   void aThousandStrangersWithHalfAFrameDoNoHarm() throws Exception {
     for (Protection protection : List.of(keys, new Protection.None())) {
       RealNode a = start("a", protection);
-      start("b", protection, a.address());
+      RealNode b = start("b", protection, a.address());
       RealNode.await("they meet", SOON, () -> a.in(PeerState.ALIVE).contains("b"));
       long before = PlatformDependent.usedDirectMemory();
       List<java.net.Socket> strangers = new ArrayList<>();
@@ -202,7 +202,8 @@ class SecuritySocketTest extends TlsContract {
         RealNode.await("it is let in", SOON, () -> late.in(PeerState.ALIVE).contains("a"));
         RealNode.await("large ones are refused", SOON, () -> a.dropped("oversized") > 400);
         assertThat(PlatformDependent.usedDirectMemory() - before).isLessThan(32L << 20);
-        assertThat(a.in(PeerState.ALIVE)).contains("b", "late");
+        awaitAnswer(b, a);
+        a.awaitAlive("b", "late");
         assertThat(a.seen.ever("b", PeerState.DEAD)).isFalse();
       } finally {
         for (java.net.Socket socket : strangers) {
@@ -223,7 +224,7 @@ class SecuritySocketTest extends TlsContract {
   private static void strangers(RealNode one, RealNode other, String reason, String otherReason) {
     assertThat(one.in(PeerState.ALIVE)).doesNotContain(other.name());
     assertThat(other.in(PeerState.ALIVE)).doesNotContain(one.name());
-    assertThat(one.dropped(reason)).isPositive();
-    assertThat(other.dropped(otherReason)).isPositive();
+    one.awaitDropped(reason);
+    other.awaitDropped(otherReason);
   }
 }

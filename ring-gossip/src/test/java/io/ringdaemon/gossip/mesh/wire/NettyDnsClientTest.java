@@ -8,10 +8,12 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -42,28 +44,28 @@ class NettyDnsClientTest {
   @Test
   void allAddressesOfBothFamiliesAreFound() {
     server.addresses(NAME, "10.0.0.1", "2001:db8::1", "10.0.0.2");
-    assertThat(texts(dns.addresses(NAME)))
+    assertThat(texts(addresses(NAME)))
         .containsExactlyInAnyOrder("10.0.0.1", "10.0.0.2", "2001:db8::1");
   }
 
   @Test
   void oneFamilyIsEnough() {
     server.addresses(NAME, "2001:db8::1");
-    assertThat(texts(dns.addresses(NAME))).containsExactly("2001:db8::1");
+    assertThat(texts(addresses(NAME))).containsExactly("2001:db8::1");
   }
 
   @Test
   void theHostsFileIsAskedFirst() {
     server.addresses("hosts.test", "10.9.9.9");
-    assertThat(texts(dns.addresses("hosts.test"))).containsExactly("127.0.0.1");
+    assertThat(texts(addresses("hosts.test"))).containsExactly("127.0.0.1");
   }
 
   @Test
   void aChangedAnswerIsSeenAtOnce() {
     server.addresses(NAME, "10.0.0.1");
-    assertThat(texts(dns.addresses(NAME))).containsExactly("10.0.0.1");
+    assertThat(texts(addresses(NAME))).containsExactly("10.0.0.1");
     server.addresses(NAME, "10.0.0.2");
-    assertThat(texts(dns.addresses(NAME))).containsExactly("10.0.0.2");
+    assertThat(texts(addresses(NAME))).containsExactly("10.0.0.2");
   }
 
   @Test
@@ -73,8 +75,8 @@ class NettyDnsClientTest {
         NAME, IntStream.rangeClosed(1, 200).mapToObj(i -> "10.0.1." + i).toArray(String[]::new));
     server.services(
         SERVICE, IntStream.rangeClosed(1, 100).mapToObj(i -> "n" + i + ".ring.test:7946").toList());
-    assertThat(texts(dns.addresses(NAME))).hasSize(200);
-    assertThat(join(dns.services(SERVICE))).hasSize(100);
+    assertThat(texts(addresses(NAME))).hasSize(200);
+    assertThat(join(services(SERVICE))).hasSize(100);
     assertThat(server.overTcp).hasValueGreaterThanOrEqualTo(2);
   }
 
@@ -86,32 +88,53 @@ class NettyDnsClientTest {
         IntStream.range(0, 2_500)
             .mapToObj(i -> "10.1." + i / 250 + "." + i % 250)
             .toArray(String[]::new));
-    assertThat(texts(dns.addresses(NAME))).hasSize(DnsClient.MAX);
+    assertThat(texts(addresses(NAME))).hasSize(DnsClient.MAX);
   }
 
   @Test
   void servicesAreReadWithTargetAndPort() {
     server.services(SERVICE, List.of("n1.ring.test:7946", "10.0.0.7:7000"));
-    assertThat(join(dns.services(SERVICE)))
+    assertThat(join(services(SERVICE)))
         .containsExactlyInAnyOrder(
             new DnsClient.Target("n1.ring.test.", 7946), new DnsClient.Target("10.0.0.7.", 7000));
   }
 
   @Test
   void failuresAreToldApart() {
-    refuses(dns.addresses("nowhere.test"), "no such name");
-    refuses(dns.services("_nothing._tcp.test"), "no such name");
+    refuses(addresses("nowhere.test"), "no such name");
+    refuses(services("_nothing._tcp.test"), "no such name");
     server.addresses(NAME, "10.0.0.1");
-    refuses(dns.addresses("a".repeat(64) + ".test"), "");
+    refuses(addresses("a".repeat(64) + ".test"), "");
     server.failing = true;
-    refuses(dns.addresses(NAME), "servfail");
+    refuses(addresses(NAME), "servfail");
     server.failing = false;
     server.silent = true;
     refuses(dns.addresses(NAME), "the name server doesn't answer");
     server.silent = false;
-    assertThat(texts(dns.addresses(NAME))).containsExactly("10.0.0.1");
+    assertThat(texts(addresses(NAME))).containsExactly("10.0.0.1");
     dns.close();
-    refuses(dns.addresses(NAME), "stopped");
+    refuses(addresses(NAME), "stopped");
+  }
+
+  private CompletionStage<List<InetAddress>> addresses(String name) {
+    return inTime(() -> dns.addresses(name));
+  }
+
+  private CompletionStage<List<DnsClient.Target>> services(String name) {
+    return inTime(() -> dns.services(name));
+  }
+
+  /** Asks again if a stall has used up the 2 s of a query, since answers may be missing then. */
+  private static <T> CompletionStage<T> inTime(Supplier<CompletionStage<T>> lookup) {
+    for (int attempt = 1; ; attempt++) {
+      long began = System.nanoTime();
+      CompletionStage<T> answer = lookup.get();
+      Duration took =
+          join(answer.handle((found, e) -> Duration.ofNanos(System.nanoTime() - began)));
+      if (took.toSeconds() < 2 || attempt == 5) {
+        return answer;
+      }
+    }
   }
 
   private static List<String> texts(CompletionStage<List<InetAddress>> answer) {
