@@ -10,11 +10,12 @@ import io.ringdaemon.ring.Operation;
 import io.ringdaemon.ring.ReplicationSet;
 import io.ringdaemon.ring.Rings;
 import java.io.IOException;
+import java.net.SocketException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 class RingClientTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
+  private static final Duration POLL = Duration.ofMillis(10);
 
   private TestDaemon daemon;
   private TestDaemon second;
@@ -47,13 +49,24 @@ class RingClientTest {
     second.close();
   }
 
+  /** The client waits 2 s for a response. After a longer stall, its next request is answered. */
   private Call follow(TestDaemon from, String hash, String self)
-      throws IOException, InterruptedException, TimeoutException {
+      throws IOException, InterruptedException {
     RingState before = client.state();
-    Call call = from.next("GET");
-    call.begin();
-    call.event("ring", TestDaemon.ring(hash, self, "a"));
-    client.awaitChange(before, LIMIT);
+    Call call;
+    int attempts = 0;
+    do {
+      call = from.next("GET");
+      try {
+        call.begin();
+        call.event("ring", TestDaemon.ring(hash, self, "a"));
+        while (client.state().equals(before) && call.isOpen()) {
+          client.awaitChange(before, POLL);
+        }
+      } catch (SocketException tooLate) {
+        call.hangUp();
+      }
+    } while (client.state().equals(before) && ++attempts < 5);
     assertThat(client.ring().version()).isEqualTo(hash);
     return call;
   }
@@ -159,20 +172,40 @@ class RingClientTest {
     return "{\"granted\": true, \"leaseMillis\": " + seconds * 1_000 + ", \"epoch\": 7}";
   }
 
+  /**
+   * Answers a request for the lease, and those that follow until the answer is heard: the client
+   * waits only 600 ms for each. Returns the last request that was answered.
+   */
+  private Call answer(Call first, String json, BooleanSupplier heard)
+      throws IOException, InterruptedException {
+    Call answered = first;
+    answered.answer(json);
+    while (!heard.getAsBoolean()) {
+      assertThat(Duration.ofNanos(System.nanoTime() - first.arrived())).as(json).isLessThan(LIMIT);
+      Call next = daemon.poll(POLL);
+      if (next != null && heard.getAsBoolean()) {
+        next.hangUp();
+      } else if (next != null) {
+        answered = next;
+        answered.answer(json);
+      }
+    }
+    return answered;
+  }
+
   /** The daemon counts from the request, and gives the lease to another process then. */
   @Test
   void aLeaseIsCountedFromItsRequest() throws Exception {
     follow(daemon, "v1", "a");
     try (LeaderLease lease = client.lead()) {
-      Call request = daemon.next("POST");
-      request.answer(granted(60));
+      Call request = answer(daemon.next("POST"), granted(60), lease::isHeld);
       assertThat(lease.await(LIMIT)).isTrue();
       long latest = request.arrived() + Duration.ofSeconds(59).toNanos();
       assertThat(lease.validUntil() - latest).isNegative();
       daemon.next("POST").hangUp();
       Call renewal = daemon.next("POST");
       assertThat(lease.isHeld()).as("although the renewal before got lost").isTrue();
-      renewal.answer("{\"granted\": false, \"waitMillis\": 100}");
+      answer(renewal, "{\"granted\": false, \"waitMillis\": 100}", () -> !lease.isHeld());
       daemon.next("POST").hangUp();
       assertThat(lease.isHeld()).isFalse();
       daemon.close();
@@ -183,7 +216,7 @@ class RingClientTest {
   void aLeaseIsGivenBackWhenTheWorkHasEnded() throws Exception {
     follow(daemon, "v1", "a");
     LeaderLease lease = client.lead();
-    daemon.next("POST").answer(granted(60));
+    answer(daemon.next("POST"), granted(60), lease::isHeld);
     assertThat(lease.await(LIMIT)).isTrue();
     CompletableFuture<Void> closed = CompletableFuture.runAsync(lease::close);
     daemon.next("DELETE").answer("");
