@@ -15,6 +15,8 @@ import io.ringdaemon.gossip.mesh.wire.Address;
 import io.ringdaemon.gossip.mesh.wire.Wire;
 import io.ringdaemon.metrics.Metrics;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -130,15 +132,16 @@ class MeshStressTest {
   }
 
   @Test
-  void stoppingAtAnyMomentLeavesNoThreadAndNoSocket() {
+  void stoppingAtAnyMomentLeavesNoThreadAndNoSocket() throws IOException {
     Set<Thread> before = threads();
     List<Integer> ports = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
       try (TestLoop loop = new TestLoop();
-          RealNode other = RealNode.named("other")) {
+          RealNode other = RealNode.named("other");
+          ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
         MeshConfig config =
             TestMeshConfig.of("a", 1, "127.0.0.1", 0)
-                .withSeeds(List.of(other.address(), "10.255.255.1:1"))
+                .withSeeds(List.of(other.address(), "127.0.0.1:" + silent.getLocalPort()))
                 .build();
         PeerMesh mesh =
             ScalecubeEngine.mesh(config, loop.world(1), Metrics.noop(), PeerMemory.NONE);
