@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -57,6 +58,9 @@ public final class FakeService implements Service {
 
   /** Whether a leader that is this node can confirm it; for rings that are put from now on. */
   public boolean confirmed = true;
+
+  /** Whether a wait for a change also ends at its time limit, which passes in real time. */
+  public boolean waitsTimeOut = true;
 
   public boolean loading;
   public String secondDaemon = "";
@@ -265,14 +269,11 @@ public final class FakeService implements Service {
     if (index != status.index()) {
       return CompletableFuture.completedStage(status);
     }
-    Waiter waiter =
-        new Waiter(
-            ring,
-            index,
-            new CompletableFuture<RingStatus>()
-                .completeOnTimeout(status, wait.toMillis(), TimeUnit.MILLISECONDS));
-    waiters.add(waiter);
-    return waiter.wake;
+    CompletableFuture<RingStatus> wake = new CompletableFuture<>();
+    waiters.add(new Waiter(ring, index, wake));
+    return waitsTimeOut
+        ? wake.completeOnTimeout(status, wait.toMillis(), TimeUnit.MILLISECONDS)
+        : wake;
   }
 
   /** Of rings that are put from now on. */
@@ -281,24 +282,27 @@ public final class FakeService implements Service {
   /** Of rings that are put from now on. */
   public Instant now = Views.NOW;
 
-  public WorkLease.Response lease = new WorkLease.Response(true, 7, Duration.ZERO, "");
-  public final List<String> holders = new ArrayList<>();
+  public volatile WorkLease.Response lease = new WorkLease.Response(true, 7, Duration.ZERO, "");
+  public final List<String> holders = new CopyOnWriteArrayList<>();
+  public final List<String> released = new CopyOnWriteArrayList<>();
 
   @Override
   public CompletionStage<WorkLease.Response> lease(String ring, String holder) {
-    if (lease.granted()) {
+    WorkLease.Response response = lease;
+    if (response.granted()) {
       holders.add(holder);
     }
-    return CompletableFuture.completedStage(lease);
+    return CompletableFuture.completedStage(response);
   }
 
   @Override
   public CompletionStage<Boolean> release(String ring, String holder) {
+    released.add(holder);
     return CompletableFuture.completedStage(holders.remove(holder));
   }
 
   /** How many wait for a change and have not gone away. */
-  public long waiting() {
+  public synchronized long waiting() {
     return waiters.stream().filter(waiter -> !waiter.wake.isDone()).count();
   }
 

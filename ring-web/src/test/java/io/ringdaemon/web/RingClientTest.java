@@ -22,7 +22,8 @@ import io.ringdaemon.web.api.WebRoutes;
 import io.ringdaemon.web.http.CsrfGuard;
 import io.ringdaemon.web.http.HttpServer;
 import io.ringdaemon.web.http.PlainHttp;
-import java.net.URI;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -174,14 +175,19 @@ final class RingClientTest {
   @Test
   void theFirstDaemonIsThisHostAndIsFollowedAgainOnceItAnswers() throws Exception {
     service.with(Views.ring("default", 1, Views.many("pod", 3, 8, "a")), "pod-0001");
-    String first = serve();
-    servers.remove(0).stop().toCompletableFuture().join();
+    Socket reserved = new Socket();
+    reserved.bind(new InetSocketAddress("127.0.0.1", 0)); // keeps the port, but doesn't listen
+    int port = reserved.getLocalPort();
     try (RingClient client =
-        RingClient.builder("default").daemon(first).daemon(serve()).connect()) {
+        RingClient.builder("default")
+            .daemon("http://127.0.0.1:" + port)
+            .daemon(serve())
+            .connect()) {
       client.await(SOON);
       assertThat(client.owner("x")).isNotNull();
       assertThat(client.selfId()).isEmpty();
-      serve(URI.create(first).getPort());
+      reserved.close();
+      serve(port);
       until(() -> !client.selfId().isEmpty());
       assertThat(client.selfId()).isEqualTo("pod-0001");
     }
@@ -191,9 +197,11 @@ final class RingClientTest {
   void aProblemOfTheFirstConnectionIsExplained() throws Exception {
     service.with(Views.ring("a:ACTIVE:10"), "a");
     try (RingClient client = RingClient.builder("other").daemon(serve()).connect()) {
-      assertThatThrownBy(() -> client.await(Duration.ofSeconds(1)))
-          .isInstanceOf(TimeoutException.class)
-          .hasMessageContaining("there is no ring other");
+      until(
+          () ->
+              catchThrowable(() -> client.await(Duration.ofMillis(10)))
+                      instanceof TimeoutException e
+                  && String.valueOf(e.getMessage()).contains("there is no ring other"));
       assertThatThrownBy(() -> client.owner("k")).hasMessageContaining("other");
     }
   }
@@ -215,19 +223,22 @@ final class RingClientTest {
     service.with(Views.ring("a:ACTIVE:10"), "a");
     try (RingClient client = RingClient.builder("default").daemon(serve()).connect()) {
       client.await(SOON);
+      long began = System.nanoTime();
       try (LeaderLease lease = client.lead()) {
         assertThat(lease.await(SOON)).isTrue();
-        assertThat(lease.epoch()).isEqualTo(7);
-        assertThat(lease.validUntil() - System.nanoTime())
-            .isBetween(0L, WorkLease.LEASE.minusSeconds(1).toNanos());
+        until(() -> lease.epoch() == 7); // after a pause, the lease is invalid until it is renewed
+        long requested = lease.validUntil() - WorkLease.LEASE.minusSeconds(1).toNanos();
+        assertThat(requested - began).isBetween(0L, System.nanoTime() - began);
 
         service.lease = new WorkLease.Response(false, 0, Duration.ofMillis(50), "b is the leader.");
         until(() -> !lease.isHeld());
         service.lease = new WorkLease.Response(true, 9, Duration.ZERO, "");
         assertThat(lease.await(SOON)).isTrue();
-        assertThat(lease.epoch()).isEqualTo(9);
+        until(() -> lease.epoch() == 9);
       }
-      assertThat(service.holders).hasSize(1); // the first was granted twice, and released once
+      until(() -> !service.released.isEmpty());
+      assertThat(service.released).hasSize(1);
+      assertThat(service.holders).containsOnly(service.released.get(0));
     }
   }
 

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The stream of what happens in a ring. */
@@ -20,6 +21,11 @@ final class RingEventsTest {
   private final FakeService service = new FakeService();
   private final Site site = new Site(service);
   private final Ring ring = Views.ring("a:ACTIVE:10 b:ACTIVE:20");
+
+  @BeforeEach
+  void sendOnlyOnTheTestThread() {
+    service.waitsTimeOut = false;
+  }
 
   private static RingStatus.Event event(int second, String text) {
     return new RingStatus.Event(Views.NOW.plusSeconds(second), "state", "a", text);

@@ -193,6 +193,7 @@ final class BrowserTest {
       assertThat(page.locator(".outcome")).containsText("ring-3 was forgotten on both nodes.");
       assertThat(page.locator(".outcome li")).hasCount(2);
       assertThat(left("sick")).as(mode.name()).containsExactly("ring-1", "ring-2");
+      page.waitForLoadState(); // the text can be there before the rest and the style sheet
       assertThat(chromium.faults(mode, page)).isEmpty();
       Chromium.shoot(page, "forgotten-" + mode.name().toLowerCase(java.util.Locale.ROOT));
       page.context().close();
@@ -270,6 +271,7 @@ final class BrowserTest {
       page.locator("#q").fill("pod-19");
       page.locator("#zone").selectOption("a");
       page.locator(".filter button").click();
+      page.waitForURL(Pattern.compile("q=pod-19")); // the old page has the next link, too
       page.locator("th[scope=col] a", new Page.LocatorOptions().setHasText("Share")).click();
 
       assertThat(page).hasURL(Pattern.compile("q=pod-19.*zone=a.*sort=-share"));

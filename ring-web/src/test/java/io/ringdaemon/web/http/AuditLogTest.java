@@ -17,11 +17,15 @@ final class AuditLogTest {
   private final List<Runnable> afterAMinute = new ArrayList<>();
   private final List<String> lines = new ArrayList<>();
   private final AuditLog audit = new AuditLog(afterAMinute::add);
+  private final Thread testThread = Thread.currentThread();
   private final Handler listener =
       new Handler() {
         @Override
         public void publish(LogRecord line) {
-          lines.add(MessageFormat.format(line.getMessage(), line.getParameters()));
+          // Routers of earlier tests log a minute later, on another thread.
+          if (Thread.currentThread().equals(testThread)) {
+            lines.add(MessageFormat.format(line.getMessage(), line.getParameters()));
+          }
         }
 
         @Override

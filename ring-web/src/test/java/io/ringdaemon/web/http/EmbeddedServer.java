@@ -17,13 +17,37 @@ final class EmbeddedServer {
     shared = new SharedState(handler, limits, Metrics.noop(), () -> false);
   }
 
-  /** A new client. */
+  /** A new client. Its time passes only when the test advances it. */
   EmbeddedChannel connect() {
-    EmbeddedChannel channel = new EmbeddedChannel();
+    EmbeddedChannel channel = new Client();
+    channel.freezeTime();
     HttpServer.addHandlers(channel.pipeline(), shared);
     channel.pipeline().fireChannelActive();
     clients.add(channel);
     return channel;
+  }
+
+  /**
+   * Runs tasks one after the other until none is due, as a real event loop does. Netty's channel
+   * also runs them in the middle of another task's write.
+   */
+  private static final class Client extends EmbeddedChannel {
+    private boolean running;
+
+    @Override
+    public void runPendingTasks() {
+      if (running) {
+        return;
+      }
+      running = true;
+      try {
+        do {
+          super.runPendingTasks();
+        } while (hasPendingTasks());
+      } finally {
+        running = false;
+      }
+    }
   }
 
   /** Disconnects all clients, and releases what they haven't read. */

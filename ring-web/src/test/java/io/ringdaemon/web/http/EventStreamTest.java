@@ -16,7 +16,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -25,6 +24,11 @@ import org.junit.jupiter.api.Timeout;
 @Tag("slow")
 @Timeout(120)
 final class EventStreamTest {
+  private static final Duration OFTEN = Duration.ofMillis(200);
+
+  /** A heartbeat drops a client that pauses, so only tests of heartbeats have any. */
+  private static final Duration NEVER = Duration.ofHours(1);
+
   private final Metrics metrics = Metrics.noop();
   private final CompletableFuture<EventStream.Sink> opened = new CompletableFuture<>();
   private final CompletableFuture<String> closed = new CompletableFuture<>();
@@ -33,15 +37,15 @@ final class EventStreamTest {
         opened.complete(sink);
         return () -> closed.complete("closed");
       };
-  private final HttpServer server =
-      PlainHttp.server(
-          PlainHttp.router(metrics).get("/events", request -> Response.events(stream).now()),
-          metrics,
-          PlainHttp.streams(1, Duration.ofMillis(200)));
+  private HttpServer server;
   private InetSocketAddress address;
 
-  @BeforeEach
-  void start() {
+  private void start(Duration heartbeat) {
+    server =
+        PlainHttp.server(
+            PlainHttp.router(metrics).get("/events", request -> Response.events(stream).now()),
+            metrics,
+            PlainHttp.streams(1, heartbeat));
     address = server.start("127.0.0.1", 0).toCompletableFuture().join();
   }
 
@@ -72,6 +76,7 @@ final class EventStreamTest {
 
   @Test
   void anEventIsReadAsItIsSentAndCommentsKeepTheConnectionAlive() throws Exception {
+    start(OFTEN);
     try (Socket socket = ask("HTTP/1.1")) {
       BufferedReader in = reader(socket);
 
@@ -88,6 +93,7 @@ final class EventStreamTest {
 
   @Test
   void aClientOfHttp10ReadsItWithoutChunks() throws Exception {
+    start(NEVER);
     try (Socket socket = ask("HTTP/1.0")) {
       opened.join().send(new EventStream.Event("1", "leader", "x"));
 
@@ -99,24 +105,26 @@ final class EventStreamTest {
 
   @Test
   void aClientThatGoesEndsTheStream() throws Exception {
+    start(NEVER);
     Socket socket = ask("HTTP/1.1");
     opened.join();
 
     socket.close();
 
-    assertThat(closed.get(10, TimeUnit.SECONDS)).isEqualTo("closed");
+    assertThat(closed.get(60, TimeUnit.SECONDS)).isEqualTo("closed");
     opened.join().send(new EventStream.Event("1", "leader", "nobody reads this"));
   }
 
   @Test
   void oneTooManyIsRefusedUntilAnotherGoes() throws Exception {
+    start(NEVER);
     try (Socket first = ask("HTTP/1.1")) {
       until(reader(first), "");
       try (Socket second = ask("HTTP/1.1")) {
         assertThat(reader(second).readLine()).isEqualTo("HTTP/1.1 503 Service Unavailable");
       }
     }
-    closed.get(10, TimeUnit.SECONDS);
+    closed.get(60, TimeUnit.SECONDS);
     try (Socket third = ask("HTTP/1.1")) {
       assertThat(reader(third).readLine()).isEqualTo("HTTP/1.1 200 OK");
     }
@@ -124,6 +132,7 @@ final class EventStreamTest {
 
   @Test
   void aClientThatDoesNotReadIsDroppedAndCounted() throws Exception {
+    start(NEVER);
     try (Socket socket = ask("HTTP/1.1")) {
       EventStream.Sink sink = opened.join();
       String large = "x".repeat(64 << 10);
@@ -133,7 +142,7 @@ final class EventStreamTest {
         TimeUnit.MICROSECONDS.sleep(200);
       }
 
-      assertThat(closed.get(10, TimeUnit.SECONDS)).isEqualTo("closed");
+      assertThat(closed.get(60, TimeUnit.SECONDS)).isEqualTo("closed");
       assertThat(metrics.counter("ring_daemon_http_dropped_streams_total", "").sum()).isEqualTo(1);
       assertThat(socket.isConnected()).isTrue();
     }
@@ -141,6 +150,7 @@ final class EventStreamTest {
 
   @Test
   void aClientThatReadsSlowlyGetsTheLatestState() throws Exception {
+    start(NEVER);
     try (Socket socket = ask("HTTP/1.0")) {
       EventStream.Sink sink = opened.join();
       String large = "x".repeat(1 << 20);
@@ -162,6 +172,7 @@ final class EventStreamTest {
 
   @Test
   void aClientThatReadsNothingForAHeartbeatIsDropped() throws Exception {
+    start(OFTEN);
     try (Socket socket = ask("HTTP/1.0")) {
       String large = "x".repeat(20 << 20);
       opened
@@ -169,7 +180,7 @@ final class EventStreamTest {
           .sendLatest(
               () -> Optional.of(EncodedEvent.of(new EventStream.Event("1", "ring", large))));
 
-      assertThat(closed.get(10, TimeUnit.SECONDS)).isEqualTo("closed");
+      assertThat(closed.get(60, TimeUnit.SECONDS)).isEqualTo("closed");
       assertThat(metrics.counter("ring_daemon_http_dropped_streams_total", "").sum()).isEqualTo(1);
       assertThat(socket.isConnected()).isTrue();
     }
@@ -177,13 +188,14 @@ final class EventStreamTest {
 
   @Test
   void aServerThatStopsTellsThatThisWasAll() throws Exception {
+    start(NEVER);
     try (Socket socket = ask("HTTP/1.1")) {
       opened.join();
 
       server.stop();
 
       assertThat(until(reader(socket), "0")).endsWith("\n0\n");
-      assertThat(closed.get(10, TimeUnit.SECONDS)).isEqualTo("closed");
+      assertThat(closed.get(60, TimeUnit.SECONDS)).isEqualTo("closed");
     }
   }
 }

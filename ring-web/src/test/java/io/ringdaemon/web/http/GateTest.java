@@ -49,12 +49,15 @@ final class GateTest {
   private final HttpServer server = PlainHttp.server(router, metrics);
   private InetSocketAddress address;
 
-  /** Keeps what is logged. */
+  /** Keeps lines about this test's client. Routers of earlier tests log a minute later. */
   private final class Listener extends Handler {
     @Override
     public void publish(LogRecord line) {
-      synchronized (audit) {
-        audit.add(java.text.MessageFormat.format(line.getMessage(), line.getParameters()));
+      String text = java.text.MessageFormat.format(line.getMessage(), line.getParameters());
+      if (text.contains("from=127.0.0.1 ")) {
+        synchronized (audit) {
+          audit.add(text);
+        }
       }
     }
 

@@ -129,13 +129,6 @@ final class HttpConnectionTest {
     client.runScheduledPendingTasks();
   }
 
-  private static String receivedInTurns(EmbeddedChannel client) {
-    for (int turn = 0; turn < 1_000; turn++) {
-      client.runPendingTasks();
-    }
-    return received(client);
-  }
-
   private void assertNothingIsHeld() {
     assertThat(server.shared.streams).as("places of event streams").hasValue(0);
     assertThat(server.shared.chunkedResponses).as("long responses").hasValue(0);
@@ -303,7 +296,7 @@ final class HttpConnectionTest {
 
     read(fast, true);
 
-    assertThat(receivedInTurns(fast).length()).isGreaterThan(LENGTH);
+    assertThat(received(fast).length()).isGreaterThan(LENGTH);
     assertThat(small.shared.unsent).hasValue(LENGTH);
     small.close();
   }
@@ -329,7 +322,7 @@ final class HttpConnectionTest {
     EmbeddedChannel client = server.connect();
     Queue<Runnable> held = holdWrites(client);
     send(client, get("/unfinished"));
-    assertThat(closes(client)).isTrue();
+    assertThat(client.isOpen()).isFalse();
     assertThat(held).hasSizeGreaterThan(2);
 
     held.forEach(Runnable::run);
@@ -342,16 +335,8 @@ final class HttpConnectionTest {
   void aResponseThatFailsClosesTheConnectionAndHoldsNothing(String path) {
     EmbeddedChannel client = ask(path);
 
-    assertThat(closes(client)).isTrue();
+    assertThat(client.isOpen()).isFalse();
     assertNothingIsHeld();
-  }
-
-  /** A long response is made in several turns if the machine is slow. */
-  private static boolean closes(EmbeddedChannel client) {
-    for (int turn = 0; turn < 1_000 && client.isOpen(); turn++) {
-      client.runPendingTasks();
-    }
-    return !client.isOpen();
   }
 
   @ParameterizedTest
@@ -441,7 +426,7 @@ final class HttpConnectionTest {
     opened.get(0).sendLatest(() -> event("x".repeat(LENGTH)));
     opened.get(0).sendLatest(() -> event("next"));
 
-    assertThat(receivedInTurns(client).substring(LENGTH)).contains("data: next\n");
+    assertThat(received(client).substring(LENGTH)).contains("data: next\n");
     assertThat(server.shared.unsent).hasValue(0);
   }
 
@@ -452,8 +437,9 @@ final class HttpConnectionTest {
     assertThat(server.shared.reserve((int) LIMITS.unsent())).isTrue();
 
     opened.get(0).sendLatest(() -> event("x".repeat(LENGTH)));
+    client.runPendingTasks();
 
-    assertThat(closes(client)).isTrue();
+    assertThat(client.isOpen()).isFalse();
     assertThat(closed).isEqualTo(1);
   }
 
@@ -497,6 +483,19 @@ final class HttpConnectionTest {
   }
 
   @Test
+  void aClientThatDoesNotFinishItsHeadIsDisconnectedWithoutAResponse() {
+    EmbeddedChannel client = server.connect();
+    send(client, "GET / HT");
+    pass(client, (int) LIMITS.requestTimeout().toSeconds() - 1);
+    assertThat(client.isOpen()).isTrue();
+
+    pass(client, 2);
+
+    assertThat(client.isOpen()).isFalse();
+    assertThat(received(client)).isEmpty();
+  }
+
+  @Test
   void aRequestMayBeAnsweredLongAfterItsTimeLimitToArrive() {
     EmbeddedChannel client = ask("/late");
     pass(client, 300);
@@ -535,10 +534,10 @@ final class HttpConnectionTest {
     String first = get("/page", "Cookie: " + "c".repeat(2 << 10) + "\r\n");
 
     send(client, first + get("/"));
-    assertThat(receivedInTurns(client)).contains("xxx").endsWith("hello");
+    assertThat(received(client)).contains("xxx").endsWith("hello");
     send(client, first);
     send(client, get("/"));
-    assertThat(receivedInTurns(client)).contains("xxx").endsWith("hello");
+    assertThat(received(client)).contains("xxx").endsWith("hello");
   }
 
   @Test

@@ -162,20 +162,20 @@ final class HttpFuzz {
       if (client.isOpen()) {
         sent.add(piece);
         client.writeInbound(piece);
-        received.append(allReceived(client));
+        received.append(EmbeddedServer.received(client));
       } else {
         piece.release();
       }
     }
     while (late.stream().anyMatch(answer -> !answer.isDone())) {
       List.copyOf(late).forEach(answer -> answer.complete(Response.text(200, "late")));
-      received.append(allReceived(client));
+      received.append(EmbeddedServer.received(client));
     }
     late.clear();
     for (int i = 0; i < 4 && client.isOpen(); i++) { // the rest of a request, and of its body
       client.advanceTimeBy(61, TimeUnit.MINUTES);
       client.runScheduledPendingTasks();
-      received.append(allReceived(client));
+      received.append(EmbeddedServer.received(client));
     }
     require(!client.isOpen(), "neither finished nor closed after " + received);
     client.checkException();
@@ -187,14 +187,6 @@ final class HttpFuzz {
     require(sent.stream().allMatch(piece -> piece.refCnt() == 0), "a buffer was not released");
     require(received.isEmpty() || received.indexOf("HTTP/1.1 ") == 0, "no HTTP: " + received);
     return received.toString();
-  }
-
-  /** Each of several requests in a row takes tasks of its own. */
-  private static String allReceived(EmbeddedChannel client) {
-    while (client.hasPendingTasks()) {
-      client.runPendingTasks();
-    }
-    return EmbeddedServer.received(client);
   }
 
   private static String withoutHeaders(String answers) {

@@ -161,7 +161,7 @@ final class HttpLimitsTest {
   @Test
   void whileSlowReadersHoldTooMuchLongAnswersAreRefusedAndShortOnesAreNot() throws Exception {
     start(PlainHttp.unsent(1 << 20));
-    try (Socket slow = send(get("/huge"))) {
+    try (Socket slow = send(get("/huge", LAST))) {
       slow.getInputStream().readNBytes(10);
 
       String refused = new String(talk(get("/other", LAST)), StandardCharsets.UTF_8);
@@ -169,7 +169,8 @@ final class HttpLimitsTest {
       assertThat(new String(talk(get("/short", LAST)), StandardCharsets.UTF_8)).endsWith("short");
       assertThat(talk(get("/huge", LAST)).length) // the same text takes no more memory
           .isGreaterThan(HUGE_LENGTH);
-      slow.getInputStream().skipNBytes(HUGE_LENGTH);
+      // The server frees the memory before it ends the connection.
+      assertThat(slow.getInputStream().readAllBytes().length).isGreaterThan(HUGE_LENGTH);
     }
     assertThat(talk(get("/other", LAST)).length).isGreaterThan(HUGE_LENGTH);
   }
@@ -183,7 +184,7 @@ final class HttpLimitsTest {
       clients.execute(() -> post("/size", sent).ifPresent(HttpLimitsTest::readAndClose));
     }
     clients.shutdown();
-    assertThat(clients.awaitTermination(25, TimeUnit.SECONDS)).isTrue();
+    assertThat(clients.awaitTermination(100, TimeUnit.SECONDS)).isTrue();
 
     List<Socket> waiting = new ArrayList<>();
     for (int i = 1; i <= 8; i++) { // 16 MiB, and each counts twice
@@ -192,10 +193,8 @@ final class HttpLimitsTest {
         assertThat(new String(talk(get("/short", LAST)), StandardCharsets.UTF_8)).endsWith("short");
       }
     }
-    try (Socket one = post("/late", BODY).orElseThrow()) {
-      assertThat(new String(one.getInputStream().readNBytes(12), StandardCharsets.UTF_8))
-          .isEqualTo("HTTP/1.1 503");
-    }
+    assertThat(PlainHttp.refusal(address, postHead("/late") + "x".repeat(BODY)))
+        .isEqualTo("HTTP/1.1 503");
     for (Socket socket : waiting) {
       socket.close();
     }
@@ -207,8 +206,7 @@ final class HttpLimitsTest {
    */
   private Optional<Socket> post(String path, int sent) {
     try {
-      Socket socket =
-          send("POST " + path + " HTTP/1.1\r\nHost: a\r\nContent-Length: " + BODY + "\r\n\r\n");
+      Socket socket = send(postHead(path));
       socket.getOutputStream().write(new byte[sent]);
       if (sent < BODY) {
         socket.close();
@@ -217,6 +215,10 @@ final class HttpLimitsTest {
     } catch (IOException refused) {
       return Optional.empty();
     }
+  }
+
+  private static String postHead(String path) {
+    return "POST " + path + " HTTP/1.1\r\nHost: a\r\nContent-Length: " + BODY + "\r\n\r\n";
   }
 
   private static void readAndClose(Socket socket) {

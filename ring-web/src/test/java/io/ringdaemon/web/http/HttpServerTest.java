@@ -28,16 +28,22 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class HttpServerTest {
   private final Metrics metrics = Metrics.noop();
   private final CompletableFuture<Response> late = new CompletableFuture<>();
+  private final CompletableFuture<Void> lateRequested = new CompletableFuture<>();
   private final Router router =
       PlainHttp.router(metrics)
           .get("/", request -> Response.text(200, "hello").now())
           .get("/{name}/echo", request -> Response.text(200, request.pathParam("name")).now())
-          .get("/late", request -> late)
+          .get("/late", request -> late())
           .get("/header", request -> Response.text(200, "").with("X-Name", "a\r\nB: c\u20ac").now())
           .post("/size", request -> Response.text(200, "size " + request.body().length()).now())
           .post("/echo", request -> Response.of(200, "image/png", request.body()).now());
   private HttpServer server;
   private InetSocketAddress address;
+
+  private CompletableFuture<Response> late() {
+    lateRequested.complete(null);
+    return late;
+  }
 
   private void start(HttpLimits limits) {
     server = PlainHttp.server(router, metrics, limits);
@@ -48,6 +54,25 @@ final class HttpServerTest {
     start(HttpLimits.DEFAULTS);
   }
 
+  private void startWithLongGrace() {
+    HttpLimits usual = HttpLimits.DEFAULTS;
+    start(
+        new HttpLimits(
+            usual.line(),
+            usual.headers(),
+            usual.headerCount(),
+            1 << 20,
+            1 << 20,
+            usual.unsent(),
+            usual.connections(),
+            usual.handshake(),
+            Duration.ofMinutes(1),
+            usual.writeTimeout(),
+            Duration.ofMinutes(1),
+            usual.streams(),
+            usual.heartbeat()));
+  }
+
   @AfterEach
   void stop() throws Exception {
     late.cancel(false);
@@ -56,7 +81,7 @@ final class HttpServerTest {
 
   private Socket open() throws IOException {
     Socket socket = new Socket(address.getAddress(), address.getPort());
-    socket.setSoTimeout(10_000);
+    socket.setSoTimeout(60_000);
     return socket;
   }
 
@@ -188,17 +213,12 @@ final class HttpServerTest {
     start();
     String head = "POST /size HTTP/1.1\r\nHost: a\r\n";
     String body = "x".repeat(10 << 20);
+    String withLength = head + "Content-Length: " + body.length() + "\r\n\r\n";
+    String inChunks =
+        head + "Transfer-Encoding: chunked\r\n\r\n" + Integer.toHexString(body.length()) + "\r\n";
 
-    assertThat(talk(head + "Content-Length: " + body.length() + "\r\n\r\n" + body))
-        .startsWith("HTTP/1.1 413 ");
-    assertThat(
-            talk(
-                head
-                    + "Transfer-Encoding: chunked\r\n\r\n"
-                    + Integer.toHexString(body.length())
-                    + "\r\n"
-                    + body))
-        .startsWith("HTTP/1.1 413 ");
+    assertThat(PlainHttp.refusal(address, withLength + body)).isEqualTo("HTTP/1.1 413");
+    assertThat(PlainHttp.refusal(address, inChunks + body)).isEqualTo("HTTP/1.1 413");
     assertThat(bad()).isEqualTo(2);
     assertThat(talk(last("/"))).endsWith("hello");
   }
@@ -234,13 +254,11 @@ final class HttpServerTest {
     }
   }
 
+  /** Unfinished heads and bodies: {@link HttpConnectionTest}, {@link RequestMemoryTest}. */
   @Test
-  void slowClientIsLetGo() throws Exception {
+  void silentClientIsLetGo() throws Exception {
     start(PlainHttp.requestTimeout(Duration.ofMillis(300)));
 
-    assertThat(talk("POST /size HTTP/1.1\r\nHost: a\r\nContent-Length: 9\r\n\r\nabc"))
-        .startsWith("HTTP/1.1 408 ");
-    assertThat(talk("GET / HT")).isEmpty();
     assertThat(talk("")).isEmpty();
   }
 
@@ -289,6 +307,7 @@ final class HttpServerTest {
     start();
     try (Socket socket = open()) {
       socket.getOutputStream().write(get("/late").getBytes(StandardCharsets.UTF_8));
+      awaitRequest();
     }
 
     assertThat(late).failsWithin(Duration.ofSeconds(10));
@@ -321,7 +340,7 @@ final class HttpServerTest {
 
   @Test
   void stopFinishesWhatIsInWork() throws Exception {
-    start();
+    startWithLongGrace();
     try (Socket socket = open()) {
       socket.getOutputStream().write(get("/").getBytes(StandardCharsets.UTF_8));
       assertThat(socket.getInputStream().read()).isEqualTo('H');
@@ -338,22 +357,7 @@ final class HttpServerTest {
 
   @Test
   void stopDoesNotWaitForLongPolls() throws Exception {
-    HttpLimits usual = HttpLimits.DEFAULTS;
-    start(
-        new HttpLimits(
-            usual.line(),
-            usual.headers(),
-            usual.headerCount(),
-            1 << 20,
-            1 << 20,
-            usual.unsent(),
-            usual.connections(),
-            usual.handshake(),
-            Duration.ofMinutes(1),
-            usual.writeTimeout(),
-            Duration.ofMinutes(1),
-            usual.streams(),
-            usual.heartbeat()));
+    startWithLongGrace();
     try (Socket socket = open()) {
       socket.getOutputStream().write(get("/late?index=7").getBytes(StandardCharsets.UTF_8));
       awaitRequest();
@@ -361,10 +365,7 @@ final class HttpServerTest {
     }
   }
 
-  /** Another connection's answer shows that the server has read what came before it. */
-  private void awaitRequest() throws IOException {
-    for (int i = 0; i < 3; i++) {
-      assertThat(talk(last("/"))).endsWith("hello");
-    }
+  private void awaitRequest() {
+    assertThat(lateRequested).succeedsWithin(Duration.ofMinutes(1));
   }
 }

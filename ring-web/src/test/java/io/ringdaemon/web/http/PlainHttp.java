@@ -1,9 +1,12 @@
 package io.ringdaemon.web.http;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ringdaemon.metrics.Metrics;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -43,6 +46,25 @@ public final class PlainHttp {
     socket.setSoTimeout(60_000);
     socket.getOutputStream().write(request.getBytes(StandardCharsets.ISO_8859_1));
     return socket;
+  }
+
+  /**
+   * Sends a request that the server refuses before its end, and returns the response up to its
+   * status. The server reads on for a second after a refusal; only a slower client may be cut off.
+   */
+  static String refusal(InetSocketAddress server, String request) throws IOException {
+    byte[] bytes = request.getBytes(StandardCharsets.ISO_8859_1);
+    try (Socket socket = send(server, "")) {
+      long began = System.nanoTime();
+      try {
+        socket.getOutputStream().write(bytes);
+      } catch (SocketException cutOff) {
+        assertThat(Duration.ofNanos(System.nanoTime() - began))
+            .as("time until %s", cutOff)
+            .isGreaterThanOrEqualTo(Duration.ofSeconds(1));
+      }
+      return new String(socket.getInputStream().readNBytes(12), StandardCharsets.ISO_8859_1);
+    }
   }
 
   /** A request with these headers, each with its line end. */

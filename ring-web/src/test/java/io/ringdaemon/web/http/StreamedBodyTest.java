@@ -167,6 +167,15 @@ final class StreamedBodyTest {
     }
   }
 
+  /** An event loop that has only stood still continues its responses before it answers. */
+  private void awaitEveryLoop() throws IOException {
+    for (int i = 0; i < HttpServer.LOOPS; i++) { // new connections go to the loops in turn
+      try (Socket socket = send(get("/"))) {
+        assertThat(socket.getInputStream().read()).isEqualTo('H');
+      }
+    }
+  }
+
   @Test
   void neitherSlowReadersNorAThousandIdleStreamsKeepOthersWaiting() throws Exception {
     List<Socket> open = new ArrayList<>();
@@ -183,6 +192,7 @@ final class StreamedBodyTest {
       while (made.get() != before) { // until all that the sockets' buffers take is in them
         before = made.get();
         TimeUnit.MILLISECONDS.sleep(300);
+        awaitEveryLoop();
       }
 
       HttpClient client = HttpClient.newHttpClient();

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 final class PageStreamTest {
@@ -22,6 +23,11 @@ final class PageStreamTest {
           .with(Views.ring("other", 3, "a:ACTIVE:1"), "a");
   private final Site site = new Site(service);
   private final List<EventStream.Event> heard = new CopyOnWriteArrayList<>();
+
+  @BeforeEach
+  void beatOnlyForChanges() {
+    service.waitsTimeOut = false;
+  }
 
   private Runnable listen(String target) {
     return listen(target, heard::add);
@@ -102,6 +108,7 @@ final class PageStreamTest {
 
   @Test
   void beatsThoughNothingChangesOrNoRingIsKnown() throws InterruptedException {
+    service.waitsTimeOut = true;
     CountDownLatch withoutRings = new CountDownLatch(2);
     Runnable stop = new PageStream(new FakeService(), "").open(event -> withoutRings.countDown());
     CountDownLatch twice = new CountDownLatch(2);
