@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringdaemon.daemon.local.NettyLoop;
 import io.ringdaemon.election.LeaderLock;
 import io.ringdaemon.metrics.Metrics;
+import io.ringdaemon.text.Failures;
 import io.ringdaemon.time.World;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -15,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
@@ -25,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A real store's lock: one holder, handed over, lost when it can't be renewed. */
 public abstract class LeaderLockContract {
   private static final int TTL_SECONDS = 5;
+  private static final int MAX_ATTEMPTS = 10;
 
   @TempDir protected Path folder;
   protected RealServer server;
@@ -37,6 +40,9 @@ public abstract class LeaderLockContract {
 
   /** Takes the lock from whoever has it, by hand. */
   protected abstract void takeAway() throws Exception;
+
+  /** Frees the lock, if {@link #takeAway} has kept it. */
+  protected void giveBack() throws Exception {}
 
   @BeforeEach
   void startServer() throws Exception {
@@ -68,8 +74,20 @@ public abstract class LeaderLockContract {
       return CompletableFuture.supplyAsync(work, loop).thenCompose(stage -> stage);
     }
 
+    /** The lock gives each request two seconds, and leaves it to its caller to ask again. */
+    private <T> CompletionStage<T> untilAnswered(
+        Supplier<CompletionStage<T>> request, int attempts) {
+      return request
+          .get()
+          .exceptionallyCompose(
+              failure ->
+                  attempts > 1 && Failures.hasCause(failure, TimeoutException.class)
+                      ? untilAnswered(request, attempts - 1)
+                      : CompletableFuture.failedFuture(failure));
+    }
+
     public CompletableFuture<Void> acquire() {
-      return on(() -> lock.acquire(lost::incrementAndGet));
+      return on(() -> untilAnswered(() -> lock.acquire(lost::incrementAndGet), MAX_ATTEMPTS));
     }
 
     public CompletableFuture<Void> release() {
@@ -77,7 +95,7 @@ public abstract class LeaderLockContract {
     }
 
     public boolean seesItVacant() {
-      return on(lock::vacant).join();
+      return on(() -> untilAnswered(lock::vacant, MAX_ATTEMPTS)).join();
     }
 
     public boolean holds() {
@@ -183,6 +201,7 @@ public abstract class LeaderLockContract {
     one.acquire().get(30, TimeUnit.SECONDS);
     takeAway();
     RealClient.until("it is lost", () -> one.lost.get() == 1);
+    giveBack();
     one.acquire().get(30, TimeUnit.SECONDS);
     assertThat(one.holds()).isTrue();
   }

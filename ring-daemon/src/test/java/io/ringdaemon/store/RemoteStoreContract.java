@@ -68,14 +68,15 @@ public abstract class RemoteStoreContract extends KvStoreContract {
     }
 
     Map<String, Integer> seen() {
-      return on(
-          client,
-          () -> {
-            Map<String, Integer> all = new TreeMap<>();
-            map.forEach(all::put);
-            assertThat(told).isEqualTo(all);
-            return all;
-          });
+      return on(client, this::entries);
+    }
+
+    /** On the loop. */
+    private Map<String, Integer> entries() {
+      Map<String, Integer> all = new TreeMap<>();
+      map.forEach(all::put);
+      assertThat(told).isEqualTo(all);
+      return all;
     }
   }
 
@@ -99,8 +100,12 @@ public abstract class RemoteStoreContract extends KvStoreContract {
     }
     Map<String, Integer> all = Map.of("both", 20, "one", 10, "two", 10);
     until("both see all", () -> one.seen().equals(all) && two.seen().equals(all));
-    done(on(one.client, () -> one.map.remove("one").toCompletableFuture()));
-    assertThat(one.seen()).hasSize(2);
+    // Checked as the removal completes: a watch that lags may bring the entry back for a moment.
+    CompletableFuture<Map<String, Integer>> left =
+        on(
+            one.client,
+            () -> one.map.remove("one").thenApply(gone -> one.entries()).toCompletableFuture());
+    assertThat(done(left)).hasSize(2);
     until("the other sees the removal", () -> two.seen().size() == 2);
     Follower late = new Follower("late");
     until("a new client reads all", () -> late.seen().equals(one.seen()));

@@ -10,9 +10,11 @@ import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.model.RingCodec;
 import io.ringdaemon.model.RingDesc;
+import io.ringdaemon.store.RemoteKvStore.Settings;
 import io.ringdaemon.time.World;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -31,14 +33,21 @@ import org.junit.jupiter.api.io.TempDir;
 public abstract class StoreTroubleContract {
   protected static final Key<RingDesc> KEY = new Key<>("collectors/ring", RingCodec.INSTANCE);
 
+  /** For requests whose timeout isn't under test. */
+  protected static final Duration LONG = Duration.ofSeconds(30);
+
+  /** The default attempts can run out in six seconds, which a server may need to start. */
+  private static final Settings MANY_ATTEMPTS =
+      new Settings(60, Settings.DEFAULTS.maxSilence(), Settings.DEFAULTS.conflictPause());
+
   @TempDir protected Path folder;
   protected final List<AutoCloseable> open = new ArrayList<>();
 
   /** A running one, empty, in {@link #folder}. */
   protected abstract RealServer start() throws Exception;
 
-  /** A client of the one at {@code port}, whose requests end after a second. */
-  protected abstract Backend backend(World world, int port);
+  /** A client of the one at {@code port}. */
+  protected abstract Backend backend(World world, int port, Duration requestTimeout);
 
   @AfterEach
   void close() throws Exception {
@@ -58,21 +67,22 @@ public abstract class StoreTroubleContract {
   }
 
   private RealClient client(int port, Metrics metrics) throws Exception {
-    return client(world -> backend(world, port), metrics);
+    return client(world -> backend(world, port, LONG), MANY_ATTEMPTS, metrics);
   }
 
   protected RealClient client(Function<World, Backend> backend) throws Exception {
-    return client(backend, Metrics.noop());
+    return client(backend, Settings.DEFAULTS, Metrics.noop());
   }
 
-  private RealClient client(Function<World, Backend> backend, Metrics metrics) throws Exception {
+  private RealClient client(Function<World, Backend> backend, Settings settings, Metrics metrics)
+      throws Exception {
     RealClient client =
         new RealClient(
             new TcpProxy(1),
             world -> {
               Backend made = backend.apply(world);
               open.add(made);
-              return new RemoteKvStore(world, made, RemoteKvStore.Settings.DEFAULTS, metrics);
+              return new RemoteKvStore(world, made, settings, metrics);
             });
     open.add(client);
     client.on(() -> client.store().get(KEY));
@@ -135,7 +145,7 @@ public abstract class StoreTroubleContract {
   @Test
   void aServerThatStandsStillIsNoticedAndTakenUpAgain() throws Exception {
     RealServer server = server();
-    RealClient one = client(server.port());
+    RealClient one = client(world -> backend(world, server.port(), Duration.ofSeconds(1)));
     put(one, "a").join();
     server.pause();
     untilTrouble(one, "no answer within 1000 ms");

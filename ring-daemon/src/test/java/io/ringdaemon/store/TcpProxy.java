@@ -41,12 +41,13 @@ public final class TcpProxy implements AutoCloseable {
     while (!server.isClosed()) {
       try {
         Socket client = server.accept();
-        if (cut) {
+        open.add(client);
+        if (cut) { // checked after adding it, so that a cut at this moment doesn't miss it
+          open.remove(client);
           client.close();
           continue;
         }
         Socket other = new Socket();
-        open.add(client);
         open.add(other);
         other.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), target), 2000);
         thread(() -> pump(client, other));
@@ -76,13 +77,13 @@ public final class TcpProxy implements AutoCloseable {
 
   private void closeAll() {
     for (Socket socket : open) {
+      open.remove(socket);
       try {
         socket.close();
       } catch (IOException closed) {
         // what was wanted
       }
     }
-    open.clear();
   }
 
   @Override

@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.Random;
 import java.util.stream.IntStream;
 import javax.naming.NameNotFoundException;
@@ -68,8 +69,11 @@ class DnsTest {
 
   @SuppressWarnings("BanJNDI") // the JDK's DNS client asks our own server
   private List<String> ask(String name, String type) throws NamingException {
+    // By default the client waits one second for TCP, and then uses the truncated answer.
+    Properties options = new Properties();
+    options.setProperty("com.sun.jndi.dns.timeout.initial", "10000");
     Attribute found =
-        new InitialDirContext()
+        new InitialDirContext(options)
             .getAttributes(
                 "dns://127.0.0.1:" + port + "/" + name + ".ring.internal", new String[] {type})
             .get(type);

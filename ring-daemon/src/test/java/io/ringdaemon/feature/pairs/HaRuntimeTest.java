@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.ringdaemon.FreePorts;
 import io.ringdaemon.daemon.config.Defaults;
 import io.ringdaemon.daemon.local.NettyLoop;
 import io.ringdaemon.feature.pairs.WriteRequests.Series;
@@ -77,7 +78,8 @@ class HaRuntimeTest {
 
   @BeforeEach
   void start() throws Exception {
-    receiver = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    int port = FreePorts.one(); // nobody else takes it when a test stops the receiver
+    receiver = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
     receiver.createContext("/api/v1/write", this::receive);
     receiver.start();
     World world = new World(Clock.systemUTC(), loop, new SplittableRandom(1));

@@ -21,7 +21,7 @@ class ConsulKvStoreTest extends RealStoreContract {
     return new ConsulConfig(
         "127.0.0.1:" + port,
         token,
-        Duration.ofSeconds(2),
+        Duration.ofSeconds(30),
         Duration.ofSeconds(20),
         false,
         ConsulConfig.WatchRate.DEFAULT,

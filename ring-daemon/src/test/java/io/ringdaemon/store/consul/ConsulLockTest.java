@@ -17,6 +17,8 @@ import org.junit.jupiter.api.Test;
 class ConsulLockTest extends LeaderLockContract {
   private static final String KEY = "ring-daemon/leader/collectors/ring/lock";
 
+  private String otherSession = "";
+
   @Override
   protected ConsulServer start() throws IOException {
     return ConsulServer.start(folder);
@@ -42,27 +44,20 @@ class ConsulLockTest extends LeaderLockContract {
                     "{\"LockDelay\":\"1s\"}".getBytes(StandardCharsets.UTF_8))
                 .body(),
             StandardCharsets.UTF_8);
-    String session = answer.replaceAll("(?s).*\"ID\": *\"([^\"]+)\".*", "$1");
+    otherSession = answer.replaceAll("(?s).*\"ID\": *\"([^\"]+)\".*", "$1");
     String taken = "";
     while (!taken.contains("true")) { // the holder may write in between
       server.delete(KEY);
       taken =
           new String(
-              consul.call("PUT", "kv/" + KEY + "?acquire=" + session, new byte[0]).body(),
+              consul.call("PUT", "kv/" + KEY + "?acquire=" + otherSession, new byte[0]).body(),
               StandardCharsets.UTF_8);
     }
-    Thread waiting =
-        new Thread(
-            () -> {
-              try {
-                TimeUnit.SECONDS.sleep(3); // longer than until the next renewal
-                consul.call("PUT", "session/destroy/" + session, new byte[0]);
-              } catch (IOException | InterruptedException ended) {
-                Thread.currentThread().interrupt();
-              }
-            });
-    waiting.setDaemon(true);
-    waiting.start();
+  }
+
+  @Override
+  protected void giveBack() throws Exception {
+    ((ConsulServer) server).call("PUT", "session/destroy/" + otherSession, new byte[0]);
   }
 
   @Test

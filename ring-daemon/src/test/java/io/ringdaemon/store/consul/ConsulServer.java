@@ -22,7 +22,7 @@ public final class ConsulServer extends RealServer {
   private static final HttpClient HTTP =
       HttpClient.newBuilder()
           .version(HttpClient.Version.HTTP_1_1)
-          .connectTimeout(Duration.ofSeconds(2))
+          .connectTimeout(Duration.ofSeconds(30))
           .build();
 
   private final List<Integer> ports = List.of(FreePorts.one(), FreePorts.one());
@@ -141,7 +141,7 @@ public final class ConsulServer extends RealServer {
       throws IOException, InterruptedException {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("http://" + endpoint() + "/v1/" + path))
-            .timeout(Duration.ofSeconds(5))
+            .timeout(Duration.ofSeconds(30))
             .header("X-Consul-Token", token)
             .method(method, BodyPublishers.ofByteArray(body))
             .build();

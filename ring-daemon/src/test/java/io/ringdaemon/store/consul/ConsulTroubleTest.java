@@ -26,17 +26,22 @@ class ConsulTroubleTest extends StoreTroubleContract {
   }
 
   @Override
-  protected Backend backend(World world, int port) {
-    return backend(world, port, "");
+  protected Backend backend(World world, int port, Duration requestTimeout) {
+    return backend(world, port, "", requestTimeout);
   }
 
   private static ConsulBackend backend(World world, int port, String token) {
+    return backend(world, port, token, LONG);
+  }
+
+  private static ConsulBackend backend(
+      World world, int port, String token, Duration requestTimeout) {
     return new ConsulBackend(
         world,
         new ConsulConfig(
             "127.0.0.1:" + port,
             token,
-            Duration.ofSeconds(1),
+            requestTimeout,
             Duration.ofSeconds(20),
             true,
             ConsulConfig.WatchRate.DEFAULT,

@@ -33,7 +33,11 @@ class LockInVirtualTimeTest {
             false,
             ConsulConfig.WatchRate.DEFAULT,
             Optional.empty());
-    lock = new ConsulLock(loop.world(), new ConsulBackend(loop.world(), config), "lock", "me");
+    ConsulBackend backend = new ConsulBackend(loop.world(), config);
+    // The lock gives each request two seconds of real time, too few to load the classes it needs.
+    backend.http().put("/v1/warm-up", new byte[1]).join();
+    Entry.json(new ConsulHttp.Answer(200, 1, "{\"ID\":\"warm-up\"}"));
+    lock = new ConsulLock(loop.world(), backend, "lock", "me");
   }
 
   @AfterEach

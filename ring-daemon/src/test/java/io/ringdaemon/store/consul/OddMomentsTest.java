@@ -28,7 +28,10 @@ import org.junit.jupiter.api.Test;
 class OddMomentsTest {
   private static final Key<RingDesc> KEY = new Key<>("collectors/ring", RingCodec.INSTANCE);
   private static final WatchRate UNLIMITED = new WatchRate(0, 1);
+  private static final Duration LONG = Duration.ofSeconds(30);
 
+  private Duration requestTimeout = LONG;
+  private Duration watchTimeout = Duration.ofSeconds(2);
   private OddConsul consul;
   private RealClient client;
 
@@ -54,8 +57,8 @@ class OddMomentsTest {
         new ConsulConfig(
             "127.0.0.1:" + consul.port(),
             "",
-            Duration.ofSeconds(1),
-            Duration.ofSeconds(2),
+            requestTimeout,
+            watchTimeout,
             false,
             rate,
             Optional.empty());
@@ -100,6 +103,7 @@ class OddMomentsTest {
   @Test
   void anAnswerWithTheSameIndexIsNoNewsAndAskedForAgainNoFasterThanAllowed() throws Exception {
     AtomicInteger told = new AtomicInteger();
+    watchTimeout = LONG; // a request that was given up could arrive after later ones
     start(new WatchRate(20, 2), asked -> ring("a", 7));
     RealClient.until("it is seen", () -> sees("a"));
     client.on(() -> client.store().watch(KEY, ring -> told.incrementAndGet()));
@@ -127,8 +131,8 @@ class OddMomentsTest {
     RealClient.until("it is seen", () -> sees("a"));
     consul.answering = asked -> says(500, "No cluster leader");
     untilTrouble("check Consul's servers");
-    int before = consul.asked.size();
     long began = System.nanoTime();
+    int before = consul.asked.size();
     RealClient.until("it goes on asking", () -> consul.asked.size() >= before + 5);
     assertThat((System.nanoTime() - began) / 1e9).as("pauses double").isGreaterThan(0.5);
     assertThat(sees("a")).isTrue();
@@ -139,6 +143,7 @@ class OddMomentsTest {
 
   @Test
   void anAnswerThatNeverComesIsGivenUpAndAskedForAnew() throws Exception {
+    requestTimeout = Duration.ofSeconds(1);
     start(UNLIMITED, asked -> asked.index() == 0 ? ring("a", 7) : Optional.empty());
     RealClient.until("it waits", () -> !consul.waits().isEmpty());
     RealClient.until("it is given up", () -> consul.waits().size() >= 2);

@@ -17,8 +17,8 @@ class EtcdKvStoreTest extends RealStoreContract {
   static EtcdConfig config(int port) {
     return new EtcdConfig(
         List.of("127.0.0.1:" + port),
-        Duration.ofSeconds(2),
-        Duration.ofSeconds(2),
+        Duration.ofSeconds(30),
+        Duration.ofSeconds(30),
         "",
         "",
         Optional.empty());

@@ -21,7 +21,7 @@ public final class EtcdServer extends RealServer {
   private static final HttpClient HTTP =
       HttpClient.newBuilder()
           .version(HttpClient.Version.HTTP_1_1)
-          .connectTimeout(Duration.ofSeconds(2))
+          .connectTimeout(Duration.ofSeconds(30))
           .build();
 
   private final int peerPort = FreePorts.one();
@@ -90,7 +90,7 @@ public final class EtcdServer extends RealServer {
   public String post(String path, String json) throws IOException, InterruptedException {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("http://" + endpoint() + "/v3/" + path))
-            .timeout(Duration.ofSeconds(5))
+            .timeout(Duration.ofSeconds(30))
             .POST(HttpRequest.BodyPublishers.ofString(json))
             .build();
     return HTTP.send(request, HttpResponse.BodyHandlers.ofString()).body();

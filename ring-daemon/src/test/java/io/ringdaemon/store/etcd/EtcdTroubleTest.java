@@ -24,8 +24,15 @@ class EtcdTroubleTest extends StoreTroubleContract {
   }
 
   @Override
-  protected Backend backend(World world, int port) {
-    return new EtcdBackend(config(List.of("127.0.0.1:" + port), "", ""));
+  protected Backend backend(World world, int port, Duration requestTimeout) {
+    return new EtcdBackend(
+        new EtcdConfig(
+            List.of("127.0.0.1:" + port),
+            requestTimeout,
+            requestTimeout,
+            "",
+            "",
+            Optional.empty()));
   }
 
   private EtcdServer etcd() throws Exception {
@@ -37,8 +44,7 @@ class EtcdTroubleTest extends StoreTroubleContract {
   }
 
   private static EtcdConfig config(List<String> endpoints, String user, String password) {
-    return new EtcdConfig(
-        endpoints, Duration.ofSeconds(1), Duration.ofSeconds(1), user, password, Optional.empty());
+    return new EtcdConfig(endpoints, LONG, LONG, user, password, Optional.empty());
   }
 
   @Test
@@ -82,14 +88,11 @@ class EtcdTroubleTest extends StoreTroubleContract {
     EtcdServer etcd = EtcdServer.start(folder, "--auth-token-ttl=1");
     open.add(etcd);
     authenticate(etcd);
-    Duration patient = Duration.ofSeconds(30);
-    EtcdConfig config =
-        new EtcdConfig(
-            List.of(etcd.endpoint()), patient, patient, "root", "secret", Optional.empty());
+    EtcdConfig config = config(List.of(etcd.endpoint()), "root", "secret");
     try (EtcdBackend backend = new EtcdBackend(config)) {
       backend.read("a").toCompletableFuture().join();
       Awaitility.await("the token expires").pollDelay(Duration.ofSeconds(3)).until(() -> true);
-      assertThat(backend.write("a", new byte[1], 0)).succeedsWithin(patient);
+      assertThat(backend.write("a", new byte[1], 0)).succeedsWithin(LONG);
     }
   }
 
