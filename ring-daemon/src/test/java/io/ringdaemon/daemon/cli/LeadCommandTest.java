@@ -20,6 +20,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real commands, and a daemon that grants leases as the test says. */
 @Timeout(60)
@@ -92,8 +94,10 @@ class LeadCommandTest {
         .containsSubsequence("Waiting for the daemon.", "Not yet.", "Starting the command.");
   }
 
-  @Test
-  void aCommandThatLosesTheLeadIsEndedAndStartedAgainWithTheNextOne(@TempDir Path folder) {
+  @ParameterizedTest(name = "{0} refusals between the two")
+  @ValueSource(ints = {0, 2})
+  void aCommandThatLosesTheLeadIsEndedAndStartedAgainWithTheNextOne(
+      int refused, @TempDir Path folder) {
     Path started = folder.resolve("started");
     AtomicInteger refusals = new AtomicInteger();
     daemon
@@ -104,7 +108,7 @@ class LeadCommandTest {
             () ->
                 !Files.exists(started)
                     ? granted(7)
-                    : refusals.incrementAndGet() <= 2 ? REFUSED : granted(8));
+                    : refusals.incrementAndGet() <= refused ? REFUSED : granted(8));
 
     Outcome outcome = lead("touch '" + started + "'; test $LEADER_EPOCH = 8 || exec sleep 60");
 
