@@ -70,7 +70,8 @@ public final class BoundedRun {
 
   /** Reads all output, because a full pipe would block the command, and keeps the first part. */
   private static final class Output implements Runnable {
-    private static final long LINGER_MILLIS = 200;
+    private static final long LINGER_STEP_MILLIS = 20;
+    private static final int LINGER_STEPS = 10;
     private final InputStream in;
     private final ByteArrayOutputStream kept = new ByteArrayOutputStream();
     private final Thread reader = new Thread(this, "hook-output");
@@ -98,7 +99,10 @@ public final class BoundedRun {
     /** The output. Doesn't wait for background processes that keep the pipe open. */
     String text() {
       try {
-        reader.join(LINGER_MILLIS);
+        // In steps: a pause of the process would use up one long wait before the reader has run.
+        for (int i = 0; i < LINGER_STEPS; i++) {
+          reader.join(LINGER_STEP_MILLIS);
+        }
         if (reader.isAlive()) {
           in.close();
         }

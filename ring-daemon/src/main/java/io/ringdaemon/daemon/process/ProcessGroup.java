@@ -135,6 +135,9 @@ public final class ProcessGroup {
    * of.
    */
   private boolean isEmpty() {
+    if (process.isAlive()) {
+      return false;
+    }
     try (DirectoryStream<Path> processes = Files.newDirectoryStream(PROC, "[0-9]*")) {
       for (Path one : processes) {
         if (livesInGroup(one.resolve("stat"))) {
@@ -163,7 +166,9 @@ public final class ProcessGroup {
    * after KILL (what hangs in the kernel can't be waited for).
    */
   public void end(Duration grace) {
-    signal("TERM");
+    if (!signal("TERM")) {
+      signalCommand("TERM"); // it was started so recently that it has no group yet
+    }
     if (!awaitEmpty(grace)) {
       signal("KILL");
       awaitEmpty(Duration.ofMillis(500));

@@ -284,6 +284,19 @@ class LeasedCommandTest {
   }
 
   @Test
+  void aCommandIsEndedAlsoBeforeItHasAGroup() throws Exception {
+    Path slow = Files.writeString(folder.resolve("setsid"), "#!/bin/sh\nexec sleep 60\n");
+    assertThat(slow.toFile().setExecutable(true)).isTrue();
+    ProcessBuilder settings = new ProcessBuilder();
+    settings.environment().put("PATH", folder + ":" + System.getenv("PATH"));
+    ProcessGroup group = ProcessGroup.start(List.of("true"), settings);
+
+    group.end(Duration.ofSeconds(30));
+
+    assertThat(group.process().exitValue()).isEqualTo(128 + 15);
+  }
+
+  @Test
   void aCommandThatIsNotThereEndsLikeInAShell() throws Exception {
     try (LeasedCommand command = start(List.of("/no/such/command"), Duration.ZERO)) {
       assertThat(command.process().waitFor(20, TimeUnit.SECONDS)).isTrue();
