@@ -85,7 +85,7 @@ class NettyDnsClientTest {
     server.mostByUdp = 3;
     server.addresses(
         NAME,
-        IntStream.range(0, 2_500)
+        IntStream.range(0, DnsClient.MAX + 10)
             .mapToObj(i -> "10.1." + i / 250 + "." + i % 250)
             .toArray(String[]::new));
     assertThat(texts(addresses(NAME))).hasSize(DnsClient.MAX);
