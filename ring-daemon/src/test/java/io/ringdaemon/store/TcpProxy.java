@@ -76,7 +76,7 @@ public final class TcpProxy implements AutoCloseable {
   }
 
   private void closeAll() {
-    for (Socket socket : open) {
+    for (Socket socket : open.toArray(Socket[]::new)) {
       open.remove(socket);
       try {
         socket.close();

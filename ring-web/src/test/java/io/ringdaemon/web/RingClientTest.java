@@ -22,6 +22,7 @@ import io.ringdaemon.web.api.WebRoutes;
 import io.ringdaemon.web.http.CsrfGuard;
 import io.ringdaemon.web.http.HttpServer;
 import io.ringdaemon.web.http.PlainHttp;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
@@ -176,7 +177,8 @@ final class RingClientTest {
   void theFirstDaemonIsThisHostAndIsFollowedAgainOnceItAnswers() throws Exception {
     service.with(Views.ring("default", 1, Views.many("pod", 3, 8, "a")), "pod-0001");
     Socket reserved = new Socket();
-    reserved.bind(new InetSocketAddress("127.0.0.1", 0)); // keeps the port, but doesn't listen
+    // It keeps the port, but doesn't listen.
+    reserved.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     int port = reserved.getLocalPort();
     try (RingClient client =
         RingClient.builder("default")

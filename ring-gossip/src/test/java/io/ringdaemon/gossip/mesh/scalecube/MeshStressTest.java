@@ -90,7 +90,7 @@ class MeshStressTest {
         RealNode.await("what doesn't fit is dropped", SOON, () -> a.dropped("not_writable") > 0);
         RealNode.await("it is doubted", SOON, () -> !a.in(PeerState.ALIVE).contains("stuck"));
         RealNode.await("the others go on", SOON, () -> a.in(PeerState.ALIVE).contains("b"));
-        CompletableFuture.runAsync(() -> {}, a.loop::execute).join(); // all batches are handled
+        CompletableFuture.runAsync(() -> {}, a.loop).join(); // all batches are handled
         // Sockets and queues hold the rest: some MB of kernel buffers, 1 MiB of ours, 4 MiB of its.
         long kept = sent - a.dropped("not_writable") - a.dropped("unreachable");
         assertThat(kept * batch.length).isLessThan(48L << 20);
