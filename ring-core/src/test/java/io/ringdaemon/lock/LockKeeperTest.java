@@ -10,10 +10,12 @@ import io.ringdaemon.command.Result;
 import io.ringdaemon.lock.Operation.Verb;
 import io.ringdaemon.proto.LockMessage;
 import io.ringdaemon.ring.Health;
+import io.ringdaemon.table.LeaderTable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** How a ring's leader keeps the locks, although messages get lost and nodes disappear. */
@@ -127,6 +129,23 @@ class LockKeeperTest {
     runFor(0.5);
 
     assertThat(b.table().keys("").size()).isEqualTo(3);
+  }
+
+  @Test
+  void theLeaderDropsTombstonesThatFillItsTable() {
+    runFor(1);
+    long index = all.time.now().toEpochMilli() * 1_000;
+    a.merge(
+        LockTable.of(
+            IntStream.range(0, 2 * LeaderTable.MAX_TOMBSTONES)
+                .mapToObj(
+                    i -> new LockEntry(LockEntry.key("k" + i), index, new LockEntry.Removed(0)))
+                .toList()));
+    assertThat(a.done(createSession("s", TTL)).done()).as("there is no room").isFalse();
+
+    runFor(1);
+
+    assertThat(a.done(createSession("s", TTL)).done()).isTrue();
   }
 
   @Test

@@ -166,7 +166,7 @@ final class LockNodes {
                       LockNodes.this::ring,
                       this::leadership,
                       this,
-                      1 << 20,
+                      3 << 20,
                       saved));
     }
 

@@ -3,17 +3,21 @@ package io.ringdaemon.member;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.job.JobEntry;
 import io.ringdaemon.job.JobMember;
+import io.ringdaemon.job.JobTable;
 import io.ringdaemon.kv.FailingStore;
 import io.ringdaemon.kv.SharedStore;
 import io.ringdaemon.member.TestMembers.Node;
 import io.ringdaemon.node.NodeLife;
+import io.ringdaemon.proto.Job;
 import io.ringdaemon.proto.JobRequest;
 import io.ringdaemon.proto.JobRequest.Verb;
 import io.ringdaemon.proto.JobResult;
 import io.ringdaemon.proto.JobResult.Decision;
 import io.ringdaemon.proto.JobRun;
 import io.ringdaemon.proto.JobRun.State;
+import io.ringdaemon.table.LeaderTable;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -199,5 +203,32 @@ class JobMemberTest {
       all.time.runFor(ofSeconds(7));
       assertThat(jobs.get(host).table().job("j").getRuns(0).getState()).isEqualTo(state);
     }
+  }
+
+  /** Job "jN" was removed N seconds ago. Merges halves, because adding each entry is slow. */
+  private JobTable tombstones(int first, int last) {
+    if (first < last) {
+      int middle = (first + last) / 2;
+      return tombstones(first, middle).merge(tombstones(middle + 1, last)).value();
+    }
+    JobEntry job = new JobEntry(Job.newBuilder().setName("j" + first).build());
+    return JobTable.EMPTY.with(job.tombstone(all.time.now().getEpochSecond() - first));
+  }
+
+  @Test
+  void theLeaderDropsTheOldestTombstonesAboveTheLimit() {
+    inGossip();
+    JobTable removed = tombstones(0, LeaderTable.MAX_TOMBSTONES);
+    leader.loop.enter(() -> leader.store.cas(JobMember.key(leader.member), empty -> removed));
+    all.time.runFor(ofSeconds(2));
+
+    request.setName("j0");
+    var newest = submit(leader, Verb.PAUSE);
+    request.setName("j" + LeaderTable.MAX_TOMBSTONES);
+    var oldest = submit(leader, Verb.PAUSE);
+    all.time.runUntil(ofSeconds(10), () -> newest.isDone() && oldest.isDone());
+
+    assertThat(newest.join().getJob().getIndex()).isPositive();
+    assertThat(oldest.join().getJob().getIndex()).as("as if it never existed").isZero();
   }
 }

@@ -11,7 +11,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real commands, and a daemon that is away at times. */
-@Tag("slow")
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class JobCommandTest {
   private static final String JOB = "POST /api/v1/jobs/j/";
@@ -34,6 +33,17 @@ class JobCommandTest {
   }
 
   @Test
+  void aCronJobWaitsForALeaderButGivesUpOnAPermanentFailure() {
+    daemon
+        .answer(JOB + "begin", 503, AWAY)
+        .answer(JOB + "begin", 404, "{'detail':'No jobs here.'}")
+        .answer(JOB + "begin", 409, "{'detail':'Asked too often.'}");
+
+    assertThat(job("--every=1h", "true").err()).contains("No jobs here.");
+  }
+
+  @Test
+  @Tag("slow")
   void aCronJobRepeatsEachRequestThatFails(@TempDir Path folder) {
     Path renewed = folder.resolve("renewed");
     daemon
@@ -52,6 +62,7 @@ class JobCommandTest {
   }
 
   @Test
+  @Tag("slow")
   void aServiceThatIsRefusedIsGivenBackAndRequestedAgain() {
     daemon
         .answer(JOB + "begin", 200, GRANTED)

@@ -139,6 +139,24 @@ class NetworkFaultsTest {
   }
 
   @Test
+  void aNodeThatReturnedIsSuspectedAgainBeforeItIsRemoved() {
+    cluster.gather(2);
+    Node observer = cluster.nodes.get("n1");
+    NodeLife id = cluster.nodes.get("n2").id();
+    cluster.network.cut((from, to) -> true);
+    cluster.time.runFor(Duration.ofMinutes(1));
+    assertThat(observer.of(id)).isEqualTo(PeerState.DEAD);
+    cluster.network.cut((from, to) -> false);
+    cluster.untilConverged(REJOIN.multipliedBy(2));
+    forget();
+
+    cluster.vanish("n2");
+    cluster.time.runUntil(Duration.ofMinutes(1), () -> observer.of(id) == PeerState.DEAD);
+
+    assertThat(ever(PeerState.SUSPECT)).containsKey(id);
+  }
+
+  @Test
   void anUnreachableNodeIsRemovedAndReturns() {
     cluster.gather(5);
     String lonely = VirtualCluster.address("n3");
