@@ -4,9 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.FreePorts;
 import io.ringdaemon.Generated;
+import io.ringdaemon.LoopbackConfig;
 import io.ringdaemon.Released;
-import io.ringdaemon.daemon.config.ConfigSources;
-import io.ringdaemon.daemon.config.ShorthandFlags;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.web.MemberStatus;
 import io.ringdaemon.web.RingStatus;
@@ -19,11 +18,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
-import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -86,18 +83,7 @@ final class ReleasedDaemonTest {
   }
 
   private static Daemon start(String name, String... settings) {
-    List<String> all = new ArrayList<>(List.of(settings));
-    all.add("rings.default.tokens_observe_period=0s");
-    ShorthandFlags flags =
-        new ShorthandFlags(
-            Optional.of(name),
-            Optional.of("127.0.0.1:0"),
-            Optional.empty(),
-            List.of(),
-            Optional.of("127.0.0.1:0"),
-            Optional.of(folder.resolve(name).toString()));
-    return Startup.start(
-        new ConfigSources(Optional.empty(), false, all, flags).resolve(Map.of()), false);
+    return Startup.start(LoopbackConfig.of(folder, name, settings), false);
   }
 
   @AfterAll

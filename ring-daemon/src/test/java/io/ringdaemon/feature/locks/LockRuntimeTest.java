@@ -3,10 +3,9 @@ package io.ringdaemon.feature.locks;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.LoopbackConfig;
 import io.ringdaemon.daemon.assembly.Daemon;
 import io.ringdaemon.daemon.assembly.Startup;
-import io.ringdaemon.daemon.config.ConfigSources;
-import io.ringdaemon.daemon.config.ShorthandFlags;
 import io.ringdaemon.web.FakeService;
 import io.ringdaemon.web.Site;
 import java.nio.file.Files;
@@ -14,24 +13,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class LockRuntimeTest {
   @TempDir Path folder;
-
-  private Daemon start(String name, List<String> seeds, String setting) {
-    var anyPort = Optional.of("127.0.0.1:0");
-    var data = Optional.of(folder.resolve(name).toString());
-    var flags =
-        new ShorthandFlags(Optional.of(name), anyPort, Optional.empty(), seeds, anyPort, data);
-    var settings = List.of(setting, "rings.default.tokens_observe_period=0s");
-    var sources = new ConfigSources(Optional.empty(), false, settings, flags);
-    return Startup.start(sources.resolve(Map.of()), /* bootstrap= */ seeds.isEmpty());
-  }
 
   private static void await(Callable<Boolean> condition) {
     Awaitility.await().atMost(Duration.ofMinutes(1)).until(condition);
@@ -48,9 +38,12 @@ class LockRuntimeTest {
 
   @Test
   void changesAreSavedWhileTheDaemonRunsAndWhenItStops() throws Exception {
-    Daemon daemon = start("one", List.of(), "locks.enabled=true");
+    Daemon daemon = Startup.start(LoopbackConfig.of(folder, "one", "locks.enabled=true"), true);
     // Without a peer, a daemon waits two seconds longer before it leads.
-    Daemon peer = start("peer", List.of(daemon.gossipAddress()), "rings.default.register=false");
+    String join = "memberlist.join_members=['" + daemon.gossipAddress() + "']";
+    Daemon peer =
+        Startup.start(
+            LoopbackConfig.of(folder, "peer", join, "rings.default.register=false"), false);
     try {
       FakeService service = new FakeService();
       daemon.features().forEach(service::with);

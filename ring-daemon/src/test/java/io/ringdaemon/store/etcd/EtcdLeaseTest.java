@@ -16,15 +16,18 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.ringdaemon.SteppedLoop;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The lease of a lock, in a fake etcd whose answers each take a second of virtual time. */
+@Tag("slow")
 class EtcdLeaseTest {
   private final SteppedLoop loop = new SteppedLoop();
   private final List<String> requests = new CopyOnWriteArrayList<>();
@@ -56,7 +59,8 @@ class EtcdLeaseTest {
     var keys =
         ServerServiceDefinition.builder(KVGrpc.SERVICE_NAME)
             .addMethod(KVGrpc.getPutMethod(), answer(PutResponse.getDefaultInstance()));
-    var server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0));
+    var server =
+        NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     etcd = server.addService(leases.build()).addService(keys.build()).build().start();
     backend = new EtcdBackend(EtcdKvStoreTest.config(etcd.getPort()));
     // The lock gives each request two seconds of real time, too few to load the classes it needs.
