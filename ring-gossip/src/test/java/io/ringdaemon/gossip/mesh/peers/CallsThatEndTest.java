@@ -6,6 +6,7 @@ import io.ringdaemon.gossip.mesh.PeerState;
 import io.ringdaemon.gossip.mesh.scalecube.DialBack;
 import io.ringdaemon.gossip.mesh.scalecube.Probes;
 import io.ringdaemon.gossip.mesh.scalecube.SuspicionTracker;
+import io.ringdaemon.gossip.mesh.scalecube.link.IgnoredEvents;
 import io.ringdaemon.gossip.mesh.scalecube.link.Link;
 import io.ringdaemon.gossip.mesh.scalecube.link.Links;
 import io.ringdaemon.gossip.mesh.scalecube.link.TestWire;
@@ -17,7 +18,6 @@ import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.proto.DialedBack;
 import io.ringdaemon.proto.Frame;
 import io.ringdaemon.proto.Hello;
-import io.ringdaemon.proto.Refusal;
 import io.ringdaemon.time.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,7 +44,7 @@ class CallsThatEndTest {
       new Problems(node.world(), TestMeshConfig.of("me", 1, "10.0.0.1", 1).build());
   private final DialBack dialBack = new DialBack(node.world(), links, probes, peers, problems);
 
-  private final class Events implements Links.Events {
+  private final class Events implements IgnoredEvents {
     @Override
     public void opened(Link link, Hello peer) {
       dialBack.opened(link, peer);
@@ -54,18 +54,6 @@ class CallsThatEndTest {
     public void frame(Link link, Hello peer, Frame frame) {
       probes.onReply(peer, frame.getProbeReply());
     }
-
-    @Override
-    public void connectionLost(String address) {}
-
-    @Override
-    public void unreachable(String address, String why) {}
-
-    @Override
-    public void refused(String address, String how, Refusal refusal) {}
-
-    @Override
-    public void connectedToSelf(String address) {}
   }
 
   @BeforeEach

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringdaemon.fuzz.Fuzz;
 import io.ringdaemon.gossip.mesh.peers.TestMeshConfig;
 import io.ringdaemon.gossip.mesh.scalecube.link.Handshake;
+import io.ringdaemon.gossip.mesh.scalecube.link.IgnoredEvents;
 import io.ringdaemon.gossip.mesh.scalecube.link.Link;
 import io.ringdaemon.gossip.mesh.scalecube.link.Links;
 import io.ringdaemon.gossip.mesh.scalecube.link.SealedWire;
@@ -35,7 +36,7 @@ import org.junit.jupiter.api.Test;
 
 /** Whatever a caller sends, before and after its introduction, the connection ends or goes on. */
 @Tag("fuzz")
-class FrameFuzzTest implements Links.Events {
+class FrameFuzzTest implements IgnoredEvents {
   private static final String HOST = "10.0.0.200";
   private static final int PORT = 7946;
 
@@ -152,19 +153,7 @@ class FrameFuzzTest implements Links.Events {
   }
 
   @Override
-  public void opened(Link link, Hello peer) {}
-
-  @Override
-  public void connectionLost(String address) {}
-
-  @Override
-  public void unreachable(String address, String why) {}
-
-  @Override
   public void refused(String address, String how, Refusal refusal) {
     assertThat(Handshake.text(refusal)).isNotEmpty();
   }
-
-  @Override
-  public void connectedToSelf(String address) {}
 }

@@ -8,6 +8,7 @@ import io.ringdaemon.gossip.mesh.peers.MeshConfig;
 import io.ringdaemon.gossip.mesh.peers.PeerTable;
 import io.ringdaemon.gossip.mesh.peers.TestMeshConfig;
 import io.ringdaemon.gossip.mesh.scalecube.VirtualCluster.Node;
+import io.ringdaemon.gossip.mesh.scalecube.link.IgnoredEvents;
 import io.ringdaemon.gossip.mesh.scalecube.link.Link;
 import io.ringdaemon.gossip.mesh.scalecube.link.Links;
 import io.ringdaemon.gossip.mesh.wire.Address;
@@ -18,7 +19,6 @@ import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.proto.Frame;
 import io.ringdaemon.proto.Hello;
-import io.ringdaemon.proto.Refusal;
 import io.ringdaemon.proto.SwimMember;
 import io.ringdaemon.proto.SwimRecord;
 import io.ringdaemon.proto.SwimSync;
@@ -144,7 +144,7 @@ class MeshChurnTest {
   }
 
   /** A node's transport that no scalecube uses. */
-  private static final class Lone implements Links.Events {
+  private static final class Lone implements IgnoredEvents {
     private final MeshConfig config = TestMeshConfig.of("lone", 1, "10.0.0.200", 7946).build();
     private final SwimMember self = Samples.member("n200");
     private final MeshTransport transport;
@@ -204,20 +204,5 @@ class MeshChurnTest {
         throw new AssertionError(e);
       }
     }
-
-    @Override
-    public void opened(Link link, Hello peer) {}
-
-    @Override
-    public void connectionLost(String address) {}
-
-    @Override
-    public void unreachable(String address, String why) {}
-
-    @Override
-    public void refused(String address, String how, Refusal refusal) {}
-
-    @Override
-    public void connectedToSelf(String address) {}
   }
 }

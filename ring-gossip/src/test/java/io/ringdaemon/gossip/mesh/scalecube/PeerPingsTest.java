@@ -6,6 +6,7 @@ import static io.scalecube.cluster.membership.MemberStatus.SUSPECT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.gossip.mesh.peers.HealthScore;
+import io.ringdaemon.gossip.mesh.scalecube.link.IgnoredEvents;
 import io.ringdaemon.gossip.mesh.scalecube.link.Link;
 import io.ringdaemon.gossip.mesh.scalecube.link.Links;
 import io.ringdaemon.gossip.mesh.scalecube.link.TestWire;
@@ -14,7 +15,6 @@ import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.proto.Frame;
 import io.ringdaemon.proto.Hello;
 import io.ringdaemon.proto.ProbeReply;
-import io.ringdaemon.proto.Refusal;
 import io.ringdaemon.time.VirtualTime;
 import io.scalecube.cluster.Member;
 import io.scalecube.cluster.membership.MemberStatus;
@@ -42,26 +42,11 @@ class PeerPingsTest {
       new PeerPings(node.world(), timing, "me", wire, probes, id -> false, new HealthScore());
   private final List<MemberStatus> reported = new ArrayList<>();
 
-  private final class Replies implements Links.Events {
-    @Override
-    public void opened(Link link, Hello peer) {}
-
+  private final class Replies implements IgnoredEvents {
     @Override
     public void frame(Link link, Hello peer, Frame frame) {
       probes.onReply(peer, frame.getProbeReply());
     }
-
-    @Override
-    public void connectionLost(String address) {}
-
-    @Override
-    public void unreachable(String address, String why) {}
-
-    @Override
-    public void refused(String address, String how, Refusal refusal) {}
-
-    @Override
-    public void connectedToSelf(String address) {}
   }
 
   @BeforeEach

@@ -8,7 +8,6 @@ import io.ringdaemon.gossip.mesh.wire.MeshMetrics;
 import io.ringdaemon.gossip.mesh.wire.Wire;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.proto.Frame;
-import io.ringdaemon.proto.Hello;
 import io.ringdaemon.proto.Refusal;
 import io.ringdaemon.time.VirtualTime;
 import java.time.Duration;
@@ -30,13 +29,7 @@ class ConnectionsTest {
   private final Links links =
       new Links(node.world(), wire, new MeshMetrics(Metrics.noop(), List::of), new Noted());
 
-  private final class Noted implements Links.Events {
-    @Override
-    public void opened(Link link, Hello peer) {}
-
-    @Override
-    public void frame(Link link, Hello peer, Frame frame) {}
-
+  private final class Noted implements IgnoredEvents {
     @Override
     public void connectionLost(String address) {
       events.add("lost " + address);
@@ -51,9 +44,6 @@ class ConnectionsTest {
     public void refused(String address, String how, Refusal refusal) {
       events.add("refused " + address);
     }
-
-    @Override
-    public void connectedToSelf(String address) {}
   }
 
   @BeforeEach
