@@ -1,6 +1,7 @@
 package io.ringdaemon.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringdaemon.client.TestDaemon.Call;
 import io.ringdaemon.replication.Answer;
@@ -11,6 +12,7 @@ import io.ringdaemon.ring.ReplicationSet;
 import io.ringdaemon.ring.Rings;
 import java.io.IOException;
 import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -93,6 +95,43 @@ class RingClientTest {
       second.next("GET").hangUp();
     }
     follow(daemon, "v1", "a");
+  }
+
+  /** Without an answer, the fifth pause and all later ones would be a second or longer. */
+  @Test
+  void pausesAreShortAgainAfterADaemonHasAnswered() throws Exception {
+    Duration pause = LIMIT;
+    for (int round = 0; round < 6 || pause.toSeconds() >= 1; round++) {
+      assertThat(round).as("rounds without a short pause").isLessThan(20);
+      long began = System.nanoTime();
+      Call call = follow(daemon, "v" + round, "a");
+      pause = Duration.ofNanos(call.arrived() - began);
+      call.hangUp();
+    }
+  }
+
+  /** A response must begin within two seconds, but the daemon's signs of life are rarer. */
+  @Test
+  @Tag("slow")
+  void aClientStaysWithADaemonThatHasNoNews() throws Exception {
+    Call call = follow(daemon, "v1", "a");
+    call.socket().setSoTimeout(3_000);
+    assertThatThrownBy(call.in()::read).isInstanceOf(SocketTimeoutException.class);
+  }
+
+  @Test
+  void aListenerThatFailsStopsNeitherTheClientNorOtherListeners() throws Exception {
+    Call call = follow(daemon, "v1", "a");
+    CompletableFuture<Boolean> told = new CompletableFuture<>();
+    client.onChange(
+        (before, after) -> {
+          throw new IllegalStateException("a bug");
+        });
+    client.onChange((before, after) -> told.complete(true));
+    call.event("ring", TestDaemon.ring("v2", "a", "a"));
+    assertThat(told).succeedsWithin(LIMIT);
+    call.hangUp();
+    follow(daemon, "v3", "a");
   }
 
   @Test

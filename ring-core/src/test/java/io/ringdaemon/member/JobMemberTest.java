@@ -175,6 +175,61 @@ class JobMemberTest {
   }
 
   @Test
+  void aRequestThatWasGivenUpLongAgoDoesNotDateTheTurn() {
+    inGossip();
+    request.setEvery(3_600_000);
+    CompletableFuture<JobResult> givenUp = submit(host, Verb.BEGIN);
+    all.time.runFor(ofSeconds(1));
+    assertThat(givenUp.cancel(false)).as("it still waited for the owner").isTrue();
+    all.time.runFor(ofSeconds(20));
+    long due = all.time.now().toEpochMilli();
+    ask(host, Verb.BEGIN);
+    assertThat(jobs.get(host).table().job("j").getTurn()).isBetween(due, due + 100);
+  }
+
+  @Test
+  void withoutVotersTheServiceOfAHostThatIsDownEndsSoonAfterItsLease() {
+    inGossip();
+    ask(host, Verb.BEGIN);
+    host.kill();
+    assertThat(stateAfter(3)).isEqualTo(State.RUNNING);
+    assertThat(stateAfter(2)).isEqualTo(State.LOST);
+  }
+
+  @Test
+  void theNextTurnWaitsForARunThatIsNoLongerRenewed() {
+    inGossip();
+    request.setEvery(10_000);
+    ask(host, Verb.BEGIN);
+    host.kill();
+    all.time.runFor(ofSeconds(25));
+    assertThat(ask(leader, Verb.BEGIN)).isEqualTo(Decision.GRANTED);
+  }
+
+  @Test
+  void renewalsLeaveNoTimersBehind() {
+    inGossip();
+    ask(host, Verb.BEGIN);
+    renewFor(60);
+    int timers = leader.loop.waiting();
+    renewFor(60);
+    assertThat(leader.loop.waiting()).isLessThan(timers + 30);
+  }
+
+  @Test
+  void inAStoreARunThatIsRenewedWhileTheLeaderEndsItGoesOn() {
+    var shared = new SharedStore(all.time);
+    inStore(shared, leader);
+    inStore(shared, host);
+    request.setEvery(3_600_000);
+    ask(host, Verb.BEGIN);
+    all.time.runFor(Duration.ofMillis(29_500));
+    shared.way(ofSeconds(1)); // the renewal is stored half a second after the timeout
+    ask(host, Verb.RENEW);
+    assertThat(stateAfter(5)).isEqualTo(State.RUNNING);
+  }
+
+  @Test
   void inAStoreTheLeaderSeesRenewalsAndEndsALostRunOnceItCanWrite() {
     var shared = new SharedStore(all.time);
     FailingStore store = inStore(shared, leader);

@@ -2,6 +2,7 @@ package io.ringdaemon.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.kv.FailingStore;
 import io.ringdaemon.kv.InMemoryKvStore;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.partition.OwnerDesc;
@@ -25,7 +26,7 @@ class PartitionOwnershipTest {
 
   private final VirtualTime time = new VirtualTime(1);
   private final VirtualTime.Node node = time.node();
-  private final InMemoryKvStore store = new InMemoryKvStore(node.world());
+  private final FailingStore store = new FailingStore(new InMemoryKvStore(node.world()));
   private Ring ring = Rings.of("a:ACTIVE:1 b:ACTIVE:2", 1, false);
   private PartitionOwnership ownership;
 
@@ -97,7 +98,30 @@ class PartitionOwnershipTest {
       ring = both;
       time.runFor(Duration.ofSeconds(5));
     }
+    time.runFor(Duration.ofMinutes(11)); // longer than any owner may be missing
     assertThat(partitions().owner("b")).isPresent();
+  }
+
+  @Test
+  void anOwnerThatWasRemovedRegistersAgainOnceItIsInTheRingAndCanWrite() {
+    Ring both = ring;
+    ring = Rings.of("b:ACTIVE:2", 1, false);
+    change(all -> all.without(owner("a", 1).id()));
+    time.runFor(Duration.ofSeconds(5));
+    store.fails = true;
+    ring = both;
+    time.runFor(Duration.ofSeconds(5));
+    assertThat(partitions().owner("a")).isEmpty();
+    store.fails = false;
+    time.runFor(Duration.ofSeconds(3));
+    assertThat(partitions().owner("a")).isPresent();
+  }
+
+  @Test
+  void anOwnerGivesUpThePartitionsOfAnEarlierConfiguration() {
+    change(all -> all.with(owner(OwnerDesc.nameOf("a", 2), 2)));
+    time.runFor(Duration.ofSeconds(3));
+    assertThat(partitions().owners()).map(OwnerDesc::partition).containsExactly(1);
   }
 
   /** However old the partition is. */
@@ -111,6 +135,15 @@ class PartitionOwnershipTest {
     assertThat(partitions().partition(7)).isPresent();
     time.runFor(Duration.ofMinutes(2));
     assertThat(partitions().partition(7)).isEmpty();
+  }
+
+  @Test
+  void anInactivePartitionIsKeptWhileItHasAnOwner() {
+    PartitionDesc other = PartitionEditor.newPartition(partitions(), 7, node.world());
+    long now = time.now().getEpochSecond();
+    change(all -> all.with(other.withState(PartitionState.INACTIVE, now)).with(owner("b", 7)));
+    time.runFor(Duration.ofMinutes(10));
+    assertThat(partitions().partition(7)).isPresent();
   }
 
   @Test

@@ -352,6 +352,21 @@ final class HttpConnectionTest {
   }
 
   @Test
+  void aStreamedResponseThatIsRefusedTakesNoPlace() {
+    EmbeddedServer small = new EmbeddedServer(router, PlainHttp.unsent(ChunkedResponse.CHUNK));
+    EmbeddedChannel slow = small.connect();
+    read(slow, false);
+    send(slow, get("/long"));
+    EmbeddedChannel refused = small.connect();
+
+    send(refused, get("/streamed"));
+
+    assertThat(received(refused)).startsWith("HTTP/1.1 503 ");
+    assertThat(small.shared.streamedBodies).hasValue(0);
+    small.close();
+  }
+
+  @Test
   void aClientThatIsRefusedAnEventStreamTakesNoPlace() {
     EmbeddedChannel first = ask("/events");
     for (int i = 0; i < 3; i++) {

@@ -84,6 +84,36 @@ class SickNodeTest {
     assertThat(sick.metrics.counter("ring_daemon_mesh_restarts_total", "").sum()).isEqualTo(1);
   }
 
+  /** Breaks the engine of n2, and returns how long it takes until it is restarted. */
+  private Duration breakEngine() {
+    var restarts = cluster.nodes.get("n2").metrics.counter("ring_daemon_mesh_restarts_total", "");
+    long before = restarts.sum();
+    cluster.deafen("n2");
+    Duration waited = cluster.time.runUntil(Duration.ofSeconds(80), () -> restarts.sum() > before);
+    cluster.time.runFor(Duration.ofSeconds(1));
+    return waited;
+  }
+
+  @Test
+  void anEngineThatKeepsBreakingIsRestartedOnceAMinuteAndLeavesNoTimer() {
+    cluster.gather(3);
+    for (int i = 0; i < 3; i++) {
+      assertThat(breakEngine()).isGreaterThan(Duration.ofSeconds(50));
+    }
+    cluster.leave("n2");
+    cluster.time.runFor(Duration.ofMinutes(2));
+    assertThat(cluster.nodes.get("n2").loop.waiting()).isZero();
+  }
+
+  @Test
+  void aRestartedEngineWatchesItsPeersAtOnce() {
+    cluster.gather(2);
+    breakEngine();
+    cluster.vanish("n1");
+    Node sick = cluster.nodes.get("n2");
+    cluster.time.runUntil(Duration.ofSeconds(4), () -> sick.in(PeerState.ALIVE).isEmpty());
+  }
+
   @Test
   void peersThatDiedWhileTheEngineWasBrokenAreDetected() {
     cluster.gather(4);
