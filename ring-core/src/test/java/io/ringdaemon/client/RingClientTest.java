@@ -189,6 +189,23 @@ class RingClientTest {
     assertThat(inTime).isTrue();
   }
 
+  /** It is asked every five seconds, when the other daemon sends something. */
+  @Test
+  @Tag("slow")
+  void theFirstDaemonIsAskedAgainAfterItDidNotAnswer() throws Exception {
+    daemon.next("GET").hangUp();
+    Call call = follow(second, "v1", "b");
+    for (int asked = 0, polls = 0; asked < 2; polls++) {
+      assertThat(polls).as("signs of life sent").isLessThan(200);
+      call.send(":\n");
+      Call check = daemon.poll(Duration.ofMillis(200));
+      if (check != null) {
+        check.hangUp();
+        asked++;
+      }
+    }
+  }
+
   @Test
   void theAgeOfTheViewCountsFromTheLastMessage() throws Exception {
     Call call = follow(daemon, "v1", "a");
