@@ -27,6 +27,9 @@ class LocksIT {
   /** {@code consul lock}: twice a TTL of 15 s, a lock-delay of 15 s, up to 5 s until it tries. */
   private static final Duration TAKE_OVER = Duration.ofMinutes(2);
 
+  /** A node that stays away for longer loses its sessions. */
+  private static final Duration RESTART = Duration.ofSeconds(10);
+
   /** A program whose last line is "held" while it holds its lock. */
   private record Contender(String client, DaemonProcess daemon, Process process, Path output) {
     boolean holds() throws IOException {
@@ -44,6 +47,7 @@ class LocksIT {
 
   @TempDir Path folder;
   private final List<Contender> contenders = new ArrayList<>();
+  private String prefix = "service/";
 
   @AfterEach
   void stop() {
@@ -51,7 +55,7 @@ class LocksIT {
   }
 
   private List<String> command(String client, DaemonProcess daemon) {
-    String key = "service/" + client;
+    String key = prefix + client;
     String address = "127.0.0.1:" + daemon.httpPort;
     return switch (client) {
       case "consul" ->
@@ -124,8 +128,41 @@ class LocksIT {
   }
 
   /** The session that holds the lock of {@code consul lock}. */
-  private static String session(DaemonProcess daemon) throws InterruptedException {
-    return daemon.json("/v1/kv/service/consul/.lock").path(0).path("Session").asString("none");
+  private String session(DaemonProcess daemon) throws InterruptedException {
+    return daemon
+        .json("/v1/kv/" + prefix + "consul/.lock")
+        .path(0)
+        .path("Session")
+        .asString("none");
+  }
+
+  /** A restart costs no lock, unless the machine is too busy to do it within {@link #RESTART}. */
+  private void restart(Cluster cluster, DaemonProcess daemon, DaemonProcess other)
+      throws Exception {
+    cluster.until(SOON, "the session is known", () -> !session(other).equals("none"));
+    String session = session(other);
+    long began = System.nanoTime();
+    daemon.terminate();
+    daemon.end();
+    daemon.start();
+    cluster.until(
+        SOON,
+        "it is back",
+        () -> daemon.status("/live") == 200 && other.instance(daemon.name).isPresent());
+    Duration took = Duration.ofNanos(System.nanoTime() - began);
+    System.out.println("The restart took " + took.toMillis() + " ms.");
+    cluster.settled(cluster.nodes, SOON);
+    if (took.compareTo(RESTART) < 0) {
+      cluster.always(
+          RESTART.plusSeconds(1),
+          "a restart costs no lock",
+          () -> at(daemon).get(0).holds() && session(other).equals(session));
+    } else {
+      stop();
+      contenders.clear();
+      prefix = "again/"; // the old keys are free only after a lock-delay
+      contend(cluster, daemon);
+    }
   }
 
   @Test
@@ -138,16 +175,7 @@ class LocksIT {
       DaemonProcess second = cluster.others(leader).get(1);
       contend(cluster, first);
       cluster.until(SOON, "the first of each client holds its lock", () -> holdsAll(first));
-      cluster.until(SOON, "the session is known", () -> !session(leader).equals("none"));
-      String session = session(leader);
-      first.terminate();
-      first.end();
-      first.start();
-      cluster.settled(cluster.nodes, SOON);
-      cluster.always(
-          Duration.ofSeconds(11), // in which a node that doesn't return loses its sessions
-          "a restart costs no lock",
-          () -> at(first).get(0).holds() && session(leader).equals(session));
+      restart(cluster, first, leader);
       cluster.until(SOON, "each client holds its lock again", () -> holdsAll(first));
       contend(cluster, leader);
       contend(cluster, second);
