@@ -166,8 +166,9 @@ public final class ProcessGroup {
    * after KILL (what hangs in the kernel can't be waited for).
    */
   public void end(Duration grace) {
-    if (!signal("TERM")) {
-      signalCommand("TERM"); // it was started so recently that it has no group yet
+    // A command that has only just started has no group yet. A slow signal also counts as failed.
+    if (!signal("TERM") && !livesInGroup(PROC.resolve(process.pid() + "/stat"))) {
+      signalCommand("TERM");
     }
     if (!awaitEmpty(grace)) {
       signal("KILL");
