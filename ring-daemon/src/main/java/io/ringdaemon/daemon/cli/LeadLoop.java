@@ -125,7 +125,7 @@ final class LeadLoop {
             () ->
                 Optional.of(leases.ask(LeasedWork.PROMPT))
                     .filter(next -> next.epoch() != turn.epoch())
-                    .map(next -> next.granted() ? "a new leadership has begun." : next.reason()))
+                    .map(next -> next.granted() ? "the epoch has changed." : next.reason()))
         .filter(ended -> ended.stopped().isEmpty() || once || work.toldToEnd())
         .map(ended -> OptionalInt.of(ended.exitCode()))
         .orElse(OptionalInt.empty());

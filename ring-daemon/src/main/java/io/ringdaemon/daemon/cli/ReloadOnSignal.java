@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * On SIGHUP reads the configuration anew, from the same file and options as at the start, and lets
  * the daemon take up what it can. One that is refused changes nothing; each problem is logged. A
- * signal during the start is answered when the start has ended.
+ * signal during the start takes effect when the start has ended.
  */
 final class ReloadOnSignal {
   private static final Logger LOG = System.getLogger(ReloadOnSignal.class.getName());
 
   private final Supplier<DaemonConfig> source;
   private @Nullable Daemon daemon;
-  private boolean wanted;
+  private boolean pending;
 
   ReloadOnSignal(Supplier<DaemonConfig> source) {
     this.source = source;
@@ -36,23 +36,22 @@ final class ReloadOnSignal {
 
   synchronized void started(Daemon running) {
     daemon = running;
-    if (wanted) {
+    if (pending) {
       reload();
     }
   }
 
   synchronized void reload() {
-    Daemon running = daemon;
-    if (running == null) {
-      wanted = true;
+    if (daemon == null) {
+      pending = true;
       return;
     }
     try {
       DaemonConfig next = source.get();
       ConfigCheck.refuseUnstartable(next);
-      running.reload(next);
+      daemon.reload(next);
     } catch (ConfigException refused) {
-      running.refuseReload(refused.problems());
+      daemon.refuseReload(refused.problems());
     }
   }
 }
