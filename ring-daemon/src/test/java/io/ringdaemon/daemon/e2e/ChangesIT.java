@@ -20,7 +20,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -248,25 +247,23 @@ class ChangesIT {
 
   /** Asks the leader to step down, again if a pause ended its lead first; the epoch that ended. */
   private static long resign(DaemonProcess through) {
-    AtomicLong epoch = new AtomicLong();
-    cluster.until(
-        START,
-        "the leader resigns",
-        () -> {
-          String leader = Cluster.agreedLeader(cluster.nodes);
-          if (leader == null) {
-            return false;
-          }
-          HttpRequest.Builder request =
-              through.to("/api/v1/rings/default/leader/resign").POST(BodyPublishers.noBody());
-          HttpResponse<String> answer = through.ask(request).orElseThrow();
-          assertThat(answer.statusCode()).as(answer.body()).isIn(200, 409, 504);
-          if (!answer.body().contains("\"resignedId\":\"" + leader + "\"")) {
-            return false;
-          }
-          epoch.set(DaemonProcess.JSON.readTree(answer.body()).path("epoch").asLong());
-          return true;
-        });
-    return epoch.get();
+    return cluster.await(
+        START, "the leader resigns", () -> tryToResign(through), epoch -> epoch > 0);
+  }
+
+  /** The epoch that ended, or 0 if there was no agreed leader to resign. */
+  private static long tryToResign(DaemonProcess through) throws InterruptedException {
+    String leader = Cluster.agreedLeader(cluster.nodes);
+    if (leader == null) {
+      return 0;
+    }
+    HttpRequest.Builder request =
+        through.to("/api/v1/rings/default/leader/resign").POST(BodyPublishers.noBody());
+    HttpResponse<String> answer = through.ask(request).orElseThrow();
+    assertThat(answer.statusCode()).as(answer.body()).isIn(200, 409, 504);
+    if (!answer.body().contains("\"resignedId\":\"" + leader + "\"")) {
+      return 0;
+    }
+    return DaemonProcess.JSON.readTree(answer.body()).path("epoch").asLong();
   }
 }

@@ -10,6 +10,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
@@ -159,15 +160,26 @@ final class Cluster implements AutoCloseable {
 
   /** Waits until the owner of the lowest token leads. It stays the leader while it is healthy. */
   DaemonProcess lastingLeader(Duration limit) {
-    AtomicReference<String> owner = new AtomicReference<>("");
+    Callable<String> leadingOwner =
+        () -> {
+          String owner = lowestTokenOwner(nodes.get(0).ring());
+          return owner.equals(agreedLeader(nodes)) ? owner : "";
+        };
+    return node(
+        await(limit, "the owner of the lowest token leads", leadingOwner, id -> !id.isEmpty()));
+  }
+
+  /** Reads a value until it is as wanted, and returns that value. */
+  <T> T await(Duration limit, String what, Callable<T> read, Predicate<T> wanted) {
+    AtomicReference<T> value = new AtomicReference<>();
     until(
         limit,
-        "the owner of the lowest token leads",
+        what,
         () -> {
-          owner.set(lowestTokenOwner(nodes.get(0).ring()));
-          return owner.get().equals(agreedLeader(nodes));
+          value.set(read.call());
+          return wanted.test(value.get());
         });
-    return node(owner.get());
+    return value.get();
   }
 
   /** Waits for a condition; how long it took. A failure shows the end of every log. */

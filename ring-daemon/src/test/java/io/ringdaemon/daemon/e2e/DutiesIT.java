@@ -13,7 +13,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -135,16 +134,15 @@ class DutiesIT {
                   + "'}]",
               "leader_election.on_leader_stop=[{command: [sh, -c, '" + say + "']}]");
       cluster.settled(cluster.nodes, START);
-      AtomicLong epoch = new AtomicLong();
-      cluster.until( // a pause ends the leadership and its start hooks
-          START,
-          "the webhook was posted with the present epoch",
-          () -> {
-            epoch.set(node.epoch());
-            return listener.posted.stream()
-                .map(DaemonProcess.JSON::readTree)
-                .anyMatch(body -> body.path("epoch").asLong(-1) == epoch.get());
-          });
+      long epoch =
+          cluster.await( // a pause ends the leadership and its start hooks
+              START,
+              "the webhook was posted with the present epoch",
+              node::epoch,
+              now ->
+                  listener.posted.stream()
+                      .map(DaemonProcess.JSON::readTree)
+                      .anyMatch(body -> body.path("epoch").asLong(-1) == now));
       assertThat(listener.posted.get(0)).contains("\"event\":\"leader_start\"");
       cluster.until(
           SOON,
@@ -153,8 +151,7 @@ class DutiesIT {
       node.signal("TERM");
       assertThat(node.end()).isZero();
       List<String> lines = Files.readAllLines(out);
-      assertThat(lines)
-          .containsSequence("start one default " + epoch.get(), "stop one default " + epoch.get());
+      assertThat(lines).containsSequence("start one default " + epoch, "stop one default " + epoch);
       for (int i = 0; i < lines.size(); i++) { // more than two if it stood still for a second
         if (lines.get(i).startsWith("start")) {
           assertThat(lines).element(i + 1).isEqualTo(lines.get(i).replace("start", "stop"));

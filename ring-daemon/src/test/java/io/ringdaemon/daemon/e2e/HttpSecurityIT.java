@@ -43,16 +43,11 @@ class HttpSecurityIT {
 
   /** Runs a command, again if it gave up on a daemon that stood still for 1.5 s. */
   private Ran answered(Cluster cluster, String... words) {
-    List<Ran> runs = new ArrayList<>();
-    cluster.until(
+    return cluster.await(
         START,
         "the daemon answers " + List.of(words),
-        () -> {
-          Ran ran = run(words);
-          runs.add(ran);
-          return ran.code != UNREACHABLE;
-        });
-    return runs.get(runs.size() - 1);
+        () -> run(words),
+        ran -> ran.code != UNREACHABLE);
   }
 
   @Test

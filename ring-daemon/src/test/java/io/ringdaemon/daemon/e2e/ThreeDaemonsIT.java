@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -135,15 +134,7 @@ class ThreeDaemonsIT {
 
   /** An epoch in which it leads. On a busy machine the latest one can be that of another node. */
   private static long epochOf(DaemonProcess leader) {
-    AtomicLong epoch = new AtomicLong();
-    cluster.until(
-        MOVE,
-        leader.name + " leads",
-        () -> {
-          epoch.set(leadsIn(leader));
-          return epoch.get() > 0;
-        });
-    return epoch.get();
+    return cluster.await(MOVE, leader.name + " leads", () -> leadsIn(leader), epoch -> epoch > 0);
   }
 
   /** The epoch in which it says that it leads; 0 if it doesn't. */

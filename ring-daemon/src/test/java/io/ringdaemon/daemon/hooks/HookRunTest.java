@@ -49,16 +49,16 @@ class HookRunTest {
   @Test
   @Tag("slow")
   void aCommandThatHangsIsEndedWithAllItStarted() throws Exception {
-    Path pid = Files.createFile(folder.resolve("pid"));
+    Path pid = folder.resolve("pid");
     Result result =
         command(Duration.ofSeconds(3), "(trap '' TERM; sleep 60) & echo $! >" + pid + "; wait");
     assertThat(result).isEqualTo(new Result(Kind.TIMEOUT, "did not end within 3000 ms"));
-    for (String child : Files.readAllLines(pid)) { // none if a busy host didn't get that far
-      Awaitility.await()
-          .pollDelay(Duration.ZERO)
-          .atMost(Duration.ofSeconds(20))
-          .until(() -> gone(child));
-    }
+    String child = Files.readString(pid).strip();
+    assertThat(child).isNotEmpty();
+    Awaitility.await()
+        .pollDelay(Duration.ZERO)
+        .atMost(Duration.ofSeconds(20))
+        .until(() -> gone(child));
   }
 
   private static boolean gone(String pid) {
