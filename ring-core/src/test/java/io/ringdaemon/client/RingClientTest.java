@@ -160,9 +160,8 @@ class RingClientTest {
 
   @Test
   void aClientFollowsAnotherDaemonWhileTheFirstIsDown() throws Exception {
-    Call call = follow(daemon, "v1", "a");
+    follow(daemon, "v1", "a");
     daemon.close();
-    call.hangUp();
     follow(second, "v2", "b");
     assertThat(client.selfId()).as("that of this host's daemon").isEqualTo("a");
   }

@@ -10,7 +10,9 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -65,6 +67,9 @@ final class TestDaemon implements Closeable {
   private final ServerSocket server;
   private final BlockingQueue<Call> calls = new LinkedBlockingQueue<>();
 
+  /** The garbage collector would close a connection whose call the test has dropped. */
+  private final Queue<Socket> connections = new ConcurrentLinkedQueue<>();
+
   TestDaemon() throws IOException {
     server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     RingClient.thread(this::accept, "test-daemon").start();
@@ -75,21 +80,31 @@ final class TestDaemon implements Closeable {
   }
 
   private void accept() {
-    try {
-      while (true) {
+    while (!server.isClosed()) {
+      try {
         Socket socket = server.accept();
-        BufferedReader in =
-            new BufferedReader(
-                new InputStreamReader(socket.getInputStream(), StandardCharsets.ISO_8859_1));
-        String request = in.readLine();
-        String header = request;
-        while (header != null && !header.isEmpty()) {
-          header = in.readLine();
+        connections.add(socket);
+        if (server.isClosed()) { // accept() can still succeed while another thread closes it
+          socket.close();
         }
-        calls.add(new Call(request, System.nanoTime(), socket, in));
+        read(socket);
+      } catch (IOException closed) {
+        // by the test, or by a client that gave up
       }
-    } catch (IOException closed) {
-      // the test has ended
+    }
+  }
+
+  private void read(Socket socket) throws IOException {
+    BufferedReader in =
+        new BufferedReader(
+            new InputStreamReader(socket.getInputStream(), StandardCharsets.ISO_8859_1));
+    String request = in.readLine();
+    String header = request;
+    while (header != null && !header.isEmpty()) {
+      header = in.readLine();
+    }
+    if (header != null) {
+      calls.add(new Call(request, System.nanoTime(), socket, in));
     }
   }
 
@@ -100,8 +115,9 @@ final class TestDaemon implements Closeable {
 
   /** The next request with this method. */
   Call next(String method) throws InterruptedException {
+    long until = System.nanoTime() + Duration.ofSeconds(30).toNanos();
     while (true) {
-      Call call = calls.poll(30, TimeUnit.SECONDS);
+      Call call = poll(Duration.ofNanos(until - System.nanoTime()));
       if (call == null) {
         throw new AssertionError("no " + method + " within 30 s");
       }
@@ -122,5 +138,8 @@ final class TestDaemon implements Closeable {
   @Override
   public void close() throws IOException {
     server.close();
+    for (Socket connection : connections) {
+      connection.close();
+    }
   }
 }
