@@ -44,10 +44,7 @@ record ServiceLoop(Supplier<JobClient> runs, LeasedWork work, Optional<ServiceCh
           ended.stopped().isEmpty() ? "The command ended." : ended.stopped(),
           Duration.ofMinutes(1));
       if (failed) {
-        pause =
-            pause == 0 || lease.asked.age().compareTo(JobRules.RECOVERED) >= 0
-                ? FIRST_PAUSE
-                : Math.min(2 * pause, MAX_PAUSE);
+        pause = nextPause(pause, lease.asked.age());
         work.say(
             "The command ended with exit code %d. Asking again in %d s."
                 .formatted(ended.exitCode(), pause));
@@ -56,6 +53,13 @@ record ServiceLoop(Supplier<JobClient> runs, LeasedWork work, Optional<ServiceCh
         }
       }
     }
+  }
+
+  /** Seconds to wait after a run that failed. {@code last}: the pause before; 0 if none. */
+  static long nextPause(long last, Duration ran) {
+    return last == 0 || ran.compareTo(JobRules.RECOVERED) >= 0
+        ? FIRST_PAUSE
+        : Math.min(2 * last, MAX_PAUSE);
   }
 
   private record Lease(JobClient job, Map<String, String> environment, Moment asked) {}

@@ -1,5 +1,6 @@
 package io.ringdaemon.feature.dns;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -126,6 +127,15 @@ class DnsTest {
       }
     }
     assertThat(ask("large.members", "SRV")).hasSize(200);
+  }
+
+  @Test
+  @Tag("slow")
+  void anIdleConnectionIsClosed() throws Exception {
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+      socket.setSoTimeout(60_000);
+      assertThat(socket.getInputStream().read()).isEqualTo(-1);
+    }
   }
 
   @Test
