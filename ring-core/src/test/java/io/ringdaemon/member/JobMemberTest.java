@@ -104,6 +104,35 @@ class JobMemberTest {
   }
 
   @Test
+  void aRepeatedRequestToBeginCountsAsARenewal() {
+    inGossip();
+    request.setEvery(3_600_000);
+    for (int i = 0; i < 2; i++) {
+      assertThat(ask(host, Verb.BEGIN)).isEqualTo(Decision.GRANTED);
+      assertThat(stateAfter(25)).isEqualTo(State.RUNNING);
+    }
+  }
+
+  /** With four nodes, one gets no copy from the leader. */
+  @Test
+  void aRunByHandBeginsAtOnceAndItsHostKnowsItWithoutGossip() {
+    var four = new TestMembers("a", "b", "c", "d");
+    four.leader();
+    for (Node node : four.nodes.values()) {
+      var self = new NodeLife(node.name, 1);
+      var world = node.loop.world();
+      node.loop.enter(
+          () -> jobs.put(node, new JobMember(world, node.store, self, node.member, node)));
+    }
+    for (Node node : four.nodes.values()) {
+      request.setName(node.name).setEvery(3_600_000).setNow(true);
+      four.time.runUntil(ofSeconds(1), submit(node, Verb.BEGIN)::isDone);
+      four.time.runFor(ofSeconds(1));
+      assertThat(jobs.get(node).table().job(node.name).getIndex()).isPositive();
+    }
+  }
+
+  @Test
   void aServiceWhoseHolderVanishesEndsAfterItsLeaseAndStopTime() {
     inGossip();
     request.getRunBuilder().setStopTime(15_000);
@@ -245,6 +274,26 @@ class JobMemberTest {
   }
 
   @Test
+  void aSlowStoreGetsOneWriteAtATimeAndNoneAfterAStop() {
+    var shared = new SharedStore(all.time);
+    FailingStore store = inStore(shared, leader);
+    request.setEvery(3_600_000);
+    ask(leader, Verb.BEGIN);
+    shared.way(ofSeconds(10));
+    int timers = leader.loop.waiting();
+    assertThat(stateAfter(50)).isEqualTo(State.LOST);
+    assertThat(leader.loop.waiting()).as("answers on their way").isLessThan(timers + 15);
+
+    shared.way(Duration.ZERO);
+    request.setName("k");
+    ask(leader, Verb.BEGIN);
+    leader.loop.enter(jobs.get(leader)::stop);
+    all.time.runFor(ofSeconds(60));
+    JobTable stored = store.get(JobMember.key(leader.member));
+    assertThat(stored.job("k").getRuns(0).getState()).isEqualTo(State.RUNNING);
+  }
+
+  @Test
   void inAStoreANewLeaderCountsFromTheLastRenewal() {
     var shared = new SharedStore(all.time);
     FailingStore store = inStore(shared, leader);
@@ -285,5 +334,6 @@ class JobMemberTest {
 
     assertThat(newest.join().getJob().getIndex()).isPositive();
     assertThat(oldest.join().getJob().getIndex()).as("as if it never existed").isZero();
+    assertThat(ask(leader, Verb.BEGIN)).as("tombstones leave room").isEqualTo(Decision.GRANTED);
   }
 }

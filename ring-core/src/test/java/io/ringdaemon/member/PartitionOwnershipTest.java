@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringdaemon.kv.FailingStore;
 import io.ringdaemon.kv.InMemoryKvStore;
 import io.ringdaemon.kv.Key;
+import io.ringdaemon.kv.KvStore;
+import io.ringdaemon.kv.SharedStore;
 import io.ringdaemon.partition.OwnerDesc;
 import io.ringdaemon.partition.PartitionDesc;
 import io.ringdaemon.partition.PartitionRingCodec;
@@ -28,14 +30,18 @@ class PartitionOwnershipTest {
   private final VirtualTime.Node node = time.node();
   private final FailingStore store = new FailingStore(new InMemoryKvStore(node.world()));
   private Ring ring = Rings.of("a:ACTIVE:1 b:ACTIVE:2", 1, false);
+  private boolean leads = true;
   private PartitionOwnership ownership;
 
   @BeforeEach
   void start() {
-    PartitionMember.Ownership config =
-        new PartitionMember.Ownership(
-            "a", List.of(1), 2, Duration.ofSeconds(10), Duration.ofMinutes(5), true);
-    ownership = new PartitionOwnership(node.world(), store, KEY, config, () -> ring, () -> true);
+    start(store, List.of(1), Duration.ofMinutes(5), /* remove= */ true);
+  }
+
+  private void start(KvStore in, List<Integer> own, Duration deleteAfter, boolean remove) {
+    var config =
+        new PartitionMember.Ownership("a", own, 2, Duration.ofSeconds(10), deleteAfter, remove);
+    ownership = new PartitionOwnership(node.world(), in, KEY, config, () -> ring, () -> leads);
     node.enter(ownership::start);
     time.runFor(Duration.ofSeconds(4));
   }
@@ -65,6 +71,11 @@ class PartitionOwnershipTest {
     assertThat(state()).isEqualTo(PartitionState.PENDING);
     time.runFor(Duration.ofSeconds(5));
     assertThat(state()).isEqualTo(PartitionState.ACTIVE);
+
+    PartitionDesc active = partitions().partition(1).orElseThrow();
+    change(all -> all.with(active.withState(PartitionState.INACTIVE, active.stateSince() + 1)));
+    time.runFor(Duration.ofMinutes(1));
+    assertThat(state()).as("an operator's change stays").isEqualTo(PartitionState.INACTIVE);
   }
 
   @Test
@@ -89,6 +100,22 @@ class PartitionOwnershipTest {
   }
 
   @Test
+  void onlyTheLeaderRemovesAnOwnerAndItWaitsTenMinutesOnlyOnce() {
+    leads = false;
+    change(all -> all.with(owner("b", 1)));
+    time.runFor(Duration.ofSeconds(5));
+    ring = Rings.of("a:ACTIVE:1", 1, false);
+    time.runFor(Duration.ofMinutes(11));
+    assertThat(partitions().owner("b")).isPresent();
+    leads = true;
+    time.runFor(Duration.ofSeconds(6));
+    assertThat(partitions().owner("b")).isEmpty();
+    change(all -> all.with(owner("b", 1)));
+    time.runFor(Duration.ofSeconds(15));
+    assertThat(partitions().owner("b")).isEmpty();
+  }
+
+  @Test
   void anOwnerWhoseInstanceIsMissingNowAndThenIsKept() {
     change(all -> all.with(owner("b", 1)));
     Ring both = ring;
@@ -108,6 +135,8 @@ class PartitionOwnershipTest {
     ring = Rings.of("b:ACTIVE:2", 1, false);
     change(all -> all.without(owner("a", 1).id()));
     time.runFor(Duration.ofSeconds(5));
+    ring = Rings.of("a:JOINING:1 b:ACTIVE:2", 1, false);
+    time.runFor(Duration.ofSeconds(5));
     store.fails = true;
     ring = both;
     time.runFor(Duration.ofSeconds(5));
@@ -115,6 +144,17 @@ class PartitionOwnershipTest {
     store.fails = false;
     time.runFor(Duration.ofSeconds(3));
     assertThat(partitions().owner("a")).isPresent();
+  }
+
+  @Test
+  void aSlowWriteKeepsAnOwnerThatRegisteredMeanwhile() {
+    var shared = new SharedStore(time);
+    shared.way(Duration.ofSeconds(5));
+    KvStore slow = shared.from(node);
+    node.enter(() -> slow.cas(KEY, all -> all.with(owner("b", 1))));
+    start(slow, List.of(1), Duration.ZERO, /* remove= */ true);
+    time.runFor(Duration.ofMinutes(1));
+    assertThat(slow.get(KEY).owners()).map(OwnerDesc::instance).containsExactly("a", "b");
   }
 
   @Test
@@ -138,12 +178,27 @@ class PartitionOwnershipTest {
   }
 
   @Test
-  void anInactivePartitionIsKeptWhileItHasAnOwner() {
+  void anInactivePartitionIsKeptWhileItHasAnOwnerOrDeletionIsOff() {
     PartitionDesc other = PartitionEditor.newPartition(partitions(), 7, node.world());
     long now = time.now().getEpochSecond();
     change(all -> all.with(other.withState(PartitionState.INACTIVE, now)).with(owner("b", 7)));
     time.runFor(Duration.ofMinutes(10));
     assertThat(partitions().partition(7)).isPresent();
+
+    node.enter(ownership::stop);
+    change(all -> all.without(owner("b", 7).id()));
+    start(store, List.of(1), Duration.ZERO, /* remove= */ true);
+    assertThat(partitions().partition(7)).as("zero means never").isPresent();
+  }
+
+  @Test
+  void aNodeThatLeavesGivesUpAllItsPartitionsOrNoneAsConfigured() {
+    node.enter(ownership::stop);
+    for (boolean remove : List.of(false, true)) {
+      start(store, List.of(1, 2), Duration.ZERO, remove);
+      node.enter(ownership::leave);
+      assertThat(partitions().owners()).hasSize(remove ? 0 : 2);
+    }
   }
 
   @Test

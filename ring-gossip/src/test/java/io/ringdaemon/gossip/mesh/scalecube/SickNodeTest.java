@@ -68,7 +68,9 @@ class SickNodeTest {
     cluster.time.runFor(Duration.ofMinutes(1));
     Node sick = cluster.nodes.get("n2");
     cluster.deafen("n2");
-    cluster.time.runFor(Duration.ofSeconds(30));
+    cluster.time.runFor(Duration.ofSeconds(9)); // it may only be slow
+    assertThat(sick.metrics.counter("ring_daemon_mesh_restarts_total", "").sum()).isZero();
+    cluster.time.runFor(Duration.ofSeconds(21));
     assertThat(sick.metrics.counter("ring_daemon_mesh_restarts_total", "").sum()).isEqualTo(1);
     cluster.untilConverged(Duration.ofSeconds(20));
     cluster.time.runFor(Duration.ofMinutes(3));
@@ -112,6 +114,40 @@ class SickNodeTest {
     cluster.vanish("n1");
     Node sick = cluster.nodes.get("n2");
     cluster.time.runUntil(Duration.ofSeconds(4), () -> sick.in(PeerState.ALIVE).isEmpty());
+  }
+
+  @Test
+  void aReplacedEngineLeavesNoThread() {
+    cluster.gather(2);
+    var restarts = cluster.nodes.get("n2").metrics.counter("ring_daemon_mesh_restarts_total", "");
+    cluster.deafen("n2");
+    cluster.time.runUntil(Duration.ofSeconds(80), () -> restarts.sum() > 0);
+    cluster.schedulers.recover(); // a broken engine's thread still runs tasks
+    cluster.time.runFor(Duration.ofSeconds(1));
+    assertThat(cluster.schedulers.running()).isEqualTo(2);
+  }
+
+  @Test
+  void peersHaveTimeToAnswerARestartedEngine() {
+    cluster.gather(3);
+    Node sick = cluster.nodes.get("n2");
+    cluster.deafen("n2");
+    cluster.network.cut((from, to) -> true);
+    breakEngine();
+    cluster.time.runFor(Duration.ofSeconds(5));
+    assertThat(sick.in(PeerState.DEAD)).isEmpty();
+  }
+
+  @Test
+  void aPeerThatWasLostInARestartReturnsOverASlowNetwork() {
+    cluster.gather(2);
+    cluster.deafen("n2");
+    cluster.vanish("n1");
+    breakEngine();
+    cluster.time.runFor(Duration.ofSeconds(30));
+    cluster.network.weather((from, to, hello) -> List.of(Duration.ofMillis(hello ? 1_100 : 0)));
+    cluster.start("n1");
+    cluster.untilConverged(Duration.ofMinutes(1));
   }
 
   @Test

@@ -28,7 +28,7 @@ final class VirtualCluster implements AutoCloseable {
   final VirtualTime time;
   final MemoryNetwork network;
   final Map<String, Node> nodes = new LinkedHashMap<>();
-  private final VirtualSchedulers schedulers = new VirtualSchedulers();
+  final VirtualSchedulers schedulers = new VirtualSchedulers();
   private long lives = 1_000;
 
   /**

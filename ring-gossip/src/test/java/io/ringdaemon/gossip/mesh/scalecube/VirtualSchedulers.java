@@ -46,6 +46,16 @@ final class VirtualSchedulers implements Schedulers.Factory {
     made.stream().filter(one -> one.loop == loop).forEach(one -> one.deaf = true);
   }
 
+  /** Ends {@link #deafen} for tasks that haven't been dropped yet. */
+  void recover() {
+    made.forEach(one -> one.deaf = false);
+  }
+
+  /** How many schedulers aren't disposed. In production each is a thread. */
+  long running() {
+    return made.stream().filter(one -> !one.isDisposed()).count();
+  }
+
   private static final class OnLoop implements Scheduler {
     private boolean deaf;
     private final Loop loop;
