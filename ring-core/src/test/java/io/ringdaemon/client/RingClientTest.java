@@ -272,6 +272,25 @@ class RingClientTest {
     }
   }
 
+  /** A lease is valid for two seconds. On a busy machine some requests come later. */
+  @Test
+  void aLostRequestForTheLeaseIsRepeatedSoon() throws Exception {
+    follow(daemon, "v1", "a");
+    try (LeaderLease lease = client.lead()) {
+      Duration pause = LIMIT;
+      for (int round = 0; pause.toSeconds() >= 2; round++) {
+        assertThat(round).as("rounds without a short pause").isLessThan(10);
+        Call lost = daemon.next("POST");
+        lost.hangUp();
+        Call again = daemon.next("POST");
+        again.hangUp();
+        pause = Duration.ofNanos(again.arrived() - lost.arrived());
+      }
+      assertThat(lease.isHeld()).isFalse();
+      daemon.close();
+    }
+  }
+
   @Test
   void aLeaseIsGivenBackWhenTheWorkHasEnded() throws Exception {
     follow(daemon, "v1", "a");

@@ -92,6 +92,18 @@ class LinksTest {
     assertThat(pipe.reads).isTrue();
   }
 
+  /** Nothing more arrives from a paused peer, so nothing would resume it later. */
+  @Test
+  void aPausedPeerIsReadAgainEvenWhileFramesOfOthersWait() {
+    AtomicLong ofAll = new AtomicLong(20 << 20);
+    Link link = new Link(Link.Lane.INBOUND, "10.0.0.1:1", Link.State.OPEN, 0, ofAll);
+    Caller pipe = new Caller();
+    assertThat(link.arrived(pipe, 2)).isTrue();
+    assertThat(pipe.reads).isFalse();
+    link.handled(pipe, 2);
+    assertThat(pipe.reads).isTrue();
+  }
+
   private static final class Caller implements Wire.Pipe {
     private boolean open = true;
     private boolean reads = true;
