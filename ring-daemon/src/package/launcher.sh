@@ -62,12 +62,13 @@ archive_is_old() {
 # Leaves an empty file if the archive can't be made, so that it is tried only once. $1: a folder that may be created and removed.
 # It takes two steps, because an archive that the JVM writes at its exit lacks picocli, which is compiled for Java 5.
 # A lambda that names one of picocli's classes would keep that class out, too.
+# Classes that the JVM generates for method handles (SPECIES) stay out: Java 17 crashes when it shows an archived one to an agent.
 make_archive() {
   mkdir -p "$1"
   {
     "$java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx128m -XX:DumpLoadedClassList="$1/all" -cp "$class_path" \
       io.ringdaemon.daemon.cli.Warmup "$1" &&
-      grep -v '^@.*picocli' "$1/all" >"$1/classes" &&
+      grep -v -e '^@.*picocli' -e SPECIES_RESOLVE "$1/all" >"$1/classes" &&
       "$java" -XX:+UseSerialGC -Xmx256m -Xshare:dump -XX:SharedClassListFile="$1/classes" -XX:SharedArchiveFile="$archive.new" -cp "$class_path"
   } >/dev/null 2>&1 </dev/null || rm -f "$archive.new"
   rm -rf "$1"
