@@ -107,7 +107,7 @@ public final class CommandForwarder<C extends Command, T>
 
   /**
    * Sends a command to the leader. Completes when this node's store contains the result. Fails with
-   * {@code TimeoutException} after 4 s; the command may or may not have been executed.
+   * {@code TimeoutException} within 4 s if the command may or may not have been executed.
    */
   public CompletionStage<Result<T>> submit(Request<C> request) {
     CompletableFuture<Result<T>> pending = waiting.get(request.id());

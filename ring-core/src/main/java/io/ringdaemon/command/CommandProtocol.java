@@ -37,9 +37,10 @@ import java.util.function.ToLongFunction;
  *
  * <p><b>Guarantees:</b> a repeated id doesn't repeat the change while its result is known (60 s).
  * Requests don't loop: a node that isn't the leader never forwards an {@code Ask}, but names the
- * leader, and the requester follows at most {@value #MAX_REDIRECTS} times. <b>Not guaranteed:</b>
- * if a leader executes a change and then stops answering, the requester may execute it again. There
- * is no order between the sides of a partition.
+ * leader, and the requester follows at most {@value #MAX_REDIRECTS} times. After a leader has been
+ * silent for a second, the request isn't answered as refused or stale. <b>Not guaranteed:</b> if a
+ * leader executes a change and then stops answering, the requester may execute it again. There is
+ * no order between the sides of a partition.
  *
  * <p><b>Threading:</b> confined to the loop. <b>Time:</b> elapsed nanoseconds, passed in.
  * <b>Bounds:</b> {@link #MAX_PENDING} requested changes and as many to execute; {@link
@@ -132,6 +133,13 @@ public final class CommandProtocol<C extends Command, T> {
       this.request = request;
       this.startedAt = now;
     }
+
+    /** Whether the result says "not executed", although an earlier leader may have executed it. */
+    private boolean doubts(Result<?> result) {
+      return outcomeUnknown
+          && (result.outcome() == Result.Outcome.REFUSED
+              || result.outcome() == Result.Outcome.STALE);
+    }
   }
 
   /** A command that this node executes, or has queued. */
@@ -182,7 +190,7 @@ public final class CommandProtocol<C extends Command, T> {
 
   /**
    * A client sent a command. {@link Directive.Answer} or {@link Directive.MergeAndAnswer} follows,
-   * or {@link Directive.Timeout} after 4 s without an answer.
+   * or within 4 s {@link Directive.Timeout} if the outcome is unknown.
    */
   public List<Directive<C, T>> submit(Request<C> request, long now, ClusterView<C> view) {
     List<Directive<C, T>> todo = new ArrayList<>();
@@ -323,10 +331,15 @@ public final class CommandProtocol<C extends Command, T> {
     if (tasks.isEmpty()) {
       permits.clear();
     }
-    results.add(id, task.request.command(), result, now);
     task.requesters.forEach(
         node -> todo.add(new Directive.Send<>(node, new CommandMessage.Completed<>(id, result))));
-    if (clientRequests.remove(id) != null) {
+    ClientRequest<C> pending = clientRequests.remove(id);
+    if (pending != null && pending.doubts(result)) {
+      todo.add(new Directive.Timeout<>(id));
+      return;
+    }
+    results.add(id, task.request.command(), result, now);
+    if (pending != null) {
       todo.add(new Directive.Answer<>(id, result));
     }
   }
@@ -369,13 +382,7 @@ public final class CommandProtocol<C extends Command, T> {
       pendingAt(from, accepted.id()).ifPresent(pending -> onResponse(pending, now));
     } else if (message instanceof CommandMessage.Completed<C, T> completed) {
       pendingAt(from, completed.id())
-          .ifPresent(
-              pending -> {
-                onResponse(pending, now);
-                clientRequests.remove(completed.id());
-                results.add(completed.id(), pending.request.command(), completed.result(), now);
-                todo.add(new Directive.MergeAndAnswer<>(pending.request, completed.result()));
-              });
+          .ifPresent(pending -> todo.add(onCompleted(pending, completed.result(), now)));
     } else if (message instanceof CommandMessage.Applied<C, T> applied) {
       Task<C> task = tasks.get(applied.id());
       if (task != null && task.writer.equals(Optional.of(from))) {
@@ -394,6 +401,17 @@ public final class CommandProtocol<C extends Command, T> {
   private Optional<ClientRequest<C>> pendingAt(NodeLife from, String id) {
     return Optional.ofNullable(clientRequests.get(id))
         .filter(pending -> pending.leader.equals(Optional.of(from)));
+  }
+
+  private Directive<C, T> onCompleted(ClientRequest<C> pending, Result<T> result, long now) {
+    String id = pending.request.id();
+    onResponse(pending, now);
+    clientRequests.remove(id);
+    if (pending.doubts(result)) {
+      return new Directive.Timeout<>(id);
+    }
+    results.add(id, pending.request.command(), result, now);
+    return new Directive.MergeAndAnswer<>(pending.request, result);
   }
 
   private void onResponse(ClientRequest<C> pending, long now) {

@@ -174,6 +174,34 @@ class CommandProtocolTest {
     assertThat(done("1")).containsExactly(new Directive.Answer<>("1", DONE));
   }
 
+  /** The silent leader may have executed it, which can be the reason for the refusal. */
+  @Test
+  void aRefusalAfterALeaderFellSilentLeavesTheOutcomeOpenAndARetryAsksAgain() {
+    Result<Effect> refused = Result.refused("v1", "there is no such instance");
+    ask(request("1"));
+    tickAfter(1_000);
+    assertThat(protocol.onExecuted("1", refused, nanos(), view))
+        .containsExactly(new Directive.Timeout<>("1"));
+
+    assertThat(ask(request("1"))).containsExactly(ask(LEADER, request("1")));
+    view.leader = Optional.of(OTHER);
+    tickAfter(1_000);
+    assertThat(receive(OTHER, new Completed<>("1", refused)))
+        .containsExactly(new Directive.Timeout<>("1"));
+
+    assertThat(ask(request("1"))).containsExactly(ask(OTHER, request("1")));
+    assertThat(receive(OTHER, new Completed<>("1", refused)))
+        .containsExactly(new Directive.MergeAndAnswer<>(request("1"), refused));
+  }
+
+  @Test
+  void aVersionThatASilentLeaderMayHaveChangedIsNotCalledStale() {
+    ask(request("1", "v1"));
+    view.version = "v2";
+    assertThat(tickAfter(1_000)).containsExactly(new Directive.Timeout<>("1"));
+    assertThat(protocol.busy()).isFalse();
+  }
+
   @Test
   void anAcceptedCommandTimesOutAfterFourSeconds() {
     ask(request("1"));

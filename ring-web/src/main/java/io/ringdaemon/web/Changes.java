@@ -12,8 +12,8 @@ import java.util.concurrent.CompletionStage;
 public interface Changes {
   /**
    * Changes a ring, through its leader if it has one. Completes when this node's view shows the
-   * change. Fails with {@code TimeoutException} after 4 s; the change may have been made
-   * nevertheless.
+   * change. Fails with {@code TimeoutException} within 4 s if the change may or may not have been
+   * made.
    */
   CompletionStage<Result<Effect>> change(String ring, Change change, Terms terms);
 

@@ -55,9 +55,9 @@ class PartitionsIT {
               () -> states(node).equals("0:active 1:active 2:active 3:active 4:active"));
         }
         // On two nodes at once.
-        assertThat(edit(cluster.nodes.get(1), 3, "inactive")).isEqualTo(204);
-        assertThat(edit(cluster.nodes.get(2), 4, "inactive")).isEqualTo(204);
-        assertThat(edit(cluster.nodes.get(2), 4, "pending")).isEqualTo(409);
+        assertThat(edit(cluster, 1, 3, "inactive")).isEqualTo(204);
+        assertThat(edit(cluster, 2, 4, "inactive")).isEqualTo(204);
+        assertThat(edit(cluster, 2, 4, "pending")).isEqualTo(409);
         cluster.until(
             START,
             "2 inactive",
@@ -162,14 +162,19 @@ class PartitionsIT {
     return node.json(RING).path("partitions").path(partition).path("owners");
   }
 
-  private static int edit(DaemonProcess node, int partition, String state)
-      throws InterruptedException {
-    return node.ask(
-            node.to(RING + "/partitions/" + partition)
-                .header("Content-Type", "application/json")
-                .PUT(BodyPublishers.ofString("{\"state\":\"" + state + "\"}")))
-        .orElseThrow()
-        .statusCode();
+  /** Repeats the change while its outcome is open, as it is after a pause of the leader. */
+  private static int edit(Cluster cluster, int node, int partition, String state) {
+    DaemonProcess asked = cluster.nodes.get(node);
+    var request =
+        asked
+            .to(RING + "/partitions/" + partition)
+            .header("Content-Type", "application/json")
+            .PUT(BodyPublishers.ofString("{\"state\":\"" + state + "\"}"));
+    return cluster.await(
+        START,
+        "the change is answered",
+        () -> asked.ask(request).orElseThrow().statusCode(),
+        status -> status != 504);
   }
 
   private void lookUp(DaemonProcess asked) {
