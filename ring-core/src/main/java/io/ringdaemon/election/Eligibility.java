@@ -332,14 +332,16 @@ final class Eligibility {
         : Optional.empty();
   }
 
-  /** Whether the record has an abstention of this node that no longer has a reason. */
+  /**
+   * Whether the record has an abstention of this node that no longer has a reason. On probation it
+   * always has one: the record may still show an expired abstention while the next is written.
+   */
   private boolean mustWithdraw(ElectionView view) {
     Abstention last = view.record().abstentions().get(selfId);
     return last != null
         && last.until() > last.since()
-        && abstention(selfId, view)
-            .filter(it -> it.epoch() > 0 || onProbation(selfId, view.nanoTime()))
-            .isEmpty();
+        && !onProbation(selfId, view.nanoTime())
+        && abstention(selfId, view).filter(it -> it.epoch() > 0).isEmpty();
   }
 
   private Optional<Abstention> write(Duration lasts, ElectionView view) {

@@ -22,6 +22,7 @@ final class Elections {
           new Scenario("fenced-from-the-start", 2, Elections::fencedFromTheStart),
           new Scenario("busy-node", 3, Elections::busyNode),
           new Scenario("busy-survivor", 2, Elections::busySurvivor),
+          new Scenario("hosts-stall-again-and-again", 3, Elections::hostsStallAgainAndAgain),
           new Scenario("all-frozen", 5, Elections::allFrozen),
           new Scenario("most-checks-fail", 5, Elections::mostChecksFail),
           new Scenario("suspended-leader", 3, Elections::suspendedLeader),
@@ -41,6 +42,33 @@ final class Elections {
         .flatMap(node -> node.member().events().stream())
         .filter(event -> event.kind().equals("claim") && event.at().isAfter(began))
         .count();
+  }
+
+  /**
+   * Each stall puts a node on a longer probation. The others must know of it, or they leave the
+   * lead to a node that doesn't take it.
+   */
+  private static void hostsStallAgainAndAgain(Simulation sim, int count) {
+    sim.voters = sim.chance().nextBoolean() ? Simulation.names(3) : List.of();
+    List<String> names = settledCluster(sim, count);
+    long end = sim.time().nanoTime() + MINUTE.multipliedBy(5).toNanos();
+    names.forEach(name -> stallUntil(sim, sim.node(name), end));
+    while (sim.time().nanoTime() < end) {
+      sim.runUntil(SOON, "somebody leads", () -> !sim.leading().isEmpty());
+      sim.runFor(Duration.ofMillis(100));
+    }
+  }
+
+  private static void stallUntil(Simulation sim, SimNode node, long end) {
+    sim.at(
+        Duration.ofMillis(sim.chance().nextInt(5_000, 25_000)),
+        () -> {
+          if (sim.time().nanoTime() < end) {
+            sim.tell("stalls " + node);
+            node.freeze(Duration.ofMillis(sim.chance().nextInt(1_100, 3_000)));
+            stallUntil(sim, node, end);
+          }
+        });
   }
 
   /**

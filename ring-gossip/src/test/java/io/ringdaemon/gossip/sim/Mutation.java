@@ -118,6 +118,14 @@ record Mutation(String name, String source, String text, String replacement, Str
               "request.getSent() + 3 * VALID",
               "vote-storm"),
           new Mutation(
+              "4: a node on probation withdraws its abstention",
+              CORE + "election/Eligibility.java",
+              "!onProbation(selfId, view.nanoTime()) && abstention(selfId, view)"
+                  + ".filter(it -> it.epoch() > 0).isEmpty()",
+              "abstention(selfId, view)"
+                  + ".filter(it -> it.epoch() > 0 || onProbation(selfId, view.nanoTime())).isEmpty()",
+              "hosts-stall-again-and-again"),
+          new Mutation(
               "5: the dead are taken for the living",
               CORE + "ring/HealthRule.java",
               "if (node.state() == Liveness.State.DEAD || node.state() == Liveness.State.LEFT) {",
