@@ -47,10 +47,11 @@ record ElectionView(
     return holder(claim).filter(holder -> holder.health().well()).isPresent();
   }
 
-  /** Whether the holder is LEAVING. It releases its claim before it shows that state. */
+  /** Whether the holder is LEAVING or restarting. It releases its claim before it shows that. */
   boolean leaving(Claim claim) {
     return ring.instance(claim.instanceId())
-        .filter(instance -> instance.state() == InstanceState.LEAVING && sameLife(instance, claim))
+        .filter(it -> it.state() == InstanceState.LEAVING || it.health().restarting())
+        .filter(instance -> sameLife(instance, claim))
         .isPresent();
   }
 

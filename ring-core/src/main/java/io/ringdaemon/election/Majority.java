@@ -7,8 +7,10 @@ import io.ringdaemon.ring.Ring;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 
 /**
  * The votes of most voters, as the lock that a leader must hold. Unlike the lock of a store it is
@@ -38,6 +40,13 @@ public interface Majority extends LeaderLock {
   /** What is wrong with each voter that doesn't vote. Any thread. */
   List<String> problems();
 
+  /**
+   * The same without the voters on these nodes, as long as the others are a majority. Any thread.
+   */
+  default List<String> problemsExcept(Set<String> nodes) {
+    return problems();
+  }
+
   /** Why this node can't win a vote; empty if most voters answer. Any thread. */
   Optional<Obstacle> obstacle();
 
@@ -59,10 +68,15 @@ public interface Majority extends LeaderLock {
         .toList();
   }
 
-  /** Problems of the vote, one sentence each. Any thread. */
+  /** Problems of the vote, one sentence each. An announced restart is none. Any thread. */
   default List<String> alerts(Ring ring) {
     List<String> alerts = new ArrayList<>();
-    problems()
+    Set<String> restarting =
+        ring.instances().stream()
+            .filter(one -> one.desc().origin().restart().isPresent() && !one.health().down())
+            .map(one -> one.desc().origin().node().name())
+            .collect(Collectors.toSet());
+    problemsExcept(restarting)
         .forEach(
             problem ->
                 alerts.add(

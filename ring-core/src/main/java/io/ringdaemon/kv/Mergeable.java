@@ -1,7 +1,9 @@
 package io.ringdaemon.kv;
 
+import io.ringdaemon.node.NodeLife;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -64,6 +66,11 @@ public interface Mergeable<V extends Mergeable<V>> {
   /** Names of the entries that other programs may have written, without tombstones. */
   default List<String> writtenByOthers() {
     return List.of();
+  }
+
+  /** The entries that announce a restart, and the process that each names. */
+  default Map<String, NodeLife> restarts() {
+    return Map.of();
   }
 
   /** The value that remains when the key is deleted. */

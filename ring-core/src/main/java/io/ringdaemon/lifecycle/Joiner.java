@@ -13,24 +13,29 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Registers an instance in its ring as JOINING, with all its tokens. Waits while an earlier process
- * with the same instance id is alive. Confined to the loop. <b>Bounds:</b> one timer.
+ * Registers an instance in its ring with all its tokens: as JOINING, or as ACTIVE if they never
+ * left the ring ({@link OwnEntry#canResume}). Waits while an earlier process with the same instance
+ * id is alive. Confined to the loop. <b>Bounds:</b> one timer.
  */
 final class Joiner {
   private static final Duration RETRY = Duration.ofMillis(250);
 
   /**
-   * How often registration waits because of an entry that may be an earlier one of this instance.
+   * How often registration waits for, or because of, an entry that may be an earlier one of this
+   * instance.
    */
   private static final int MAX_WAITS = 8;
 
   private final LifecycleContext context;
+  private final Restarts restarts;
   private final Runnable onRegistered;
   private int waited;
   private boolean lateFormerRemoved;
+  private boolean knownToRing; // it had an entry or a tombstone before it registered
 
-  Joiner(LifecycleContext context, Runnable onRegistered) {
+  Joiner(LifecycleContext context, Restarts restarts, Runnable onRegistered) {
     this.context = context;
+    this.restarts = restarts;
     this.onRegistered = onRegistered;
   }
 
@@ -44,6 +49,7 @@ final class Joiner {
       retry();
       return;
     }
+    restarts.resume();
     OwnEntry own = context.own();
     List<String> formerIds = new ArrayList<>();
     boolean[] waits = new boolean[1];
@@ -52,13 +58,19 @@ final class Joiner {
         .write(
             ring -> {
               formerIds.clear();
-              waits[0] = waited < MAX_WAITS && ring.entries().stream().anyMatch(this::mayBeFormer);
+              waits[0] =
+                  waited < MAX_WAITS
+                      && (restarts.missesEntry(ring)
+                          || ring.entries().stream().anyMatch(this::mayBeFormer));
               if (waits[0]) {
                 return ring;
               }
+              knownToRing = ring.entry(context.config().instanceId()).isPresent();
               RingDesc others = withoutFormer(ring, formerIds);
               return own.put(
-                  others, InstanceState.JOINING, own.completed(others, own.kept(others)));
+                  others,
+                  own.canResume(others) ? InstanceState.ACTIVE : InstanceState.JOINING,
+                  own.completed(others, own.kept(others)));
             },
             ring -> {
               if (waits[0]) {
@@ -67,7 +79,7 @@ final class Joiner {
                 return;
               }
               report(formerIds);
-              own.in(ring).map(InstanceDesc::tokens).ifPresent(this::registered);
+              own.in(ring).ifPresent(this::registered);
             },
             failure -> {
               context
@@ -77,6 +89,10 @@ final class Joiner {
                       "can't write its entry: " + Failures.message(failure));
               retry();
             });
+  }
+
+  boolean knownToRing() {
+    return knownToRing;
   }
 
   private RingDesc withoutFormer(RingDesc ring, List<String> removedIds) {
@@ -159,11 +175,17 @@ final class Joiner {
     context.world().loop().after(RETRY, this::register);
   }
 
-  private void registered(Tokens tokens) {
+  private void registered(InstanceDesc entry) {
     if (context.status().phase() instanceof Pending pending) {
+      Tokens tokens = entry.tokens();
       context.own().remember(tokens);
       context.status().save(context.own().toSave());
-      context.status().become(pending.registered(tokens));
+      context
+          .status()
+          .become(
+              entry.state() == InstanceState.ACTIVE
+                  ? pending.resumed(tokens)
+                  : pending.registered(tokens));
       onRegistered.run();
     }
   }

@@ -25,13 +25,14 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps one instance in one ring. Registers it, checks that it keeps its tokens, restores its entry
  * if others removed or changed it, and removes it at the end. {@link Phase} defines the states,
  * {@link OwnEntry} and {@link Heartbeats} what is written, {@link Joiner} how the instance joins,
- * and {@link Departure} how it leaves.
+ * {@link Departure} how it leaves, and {@link Restarts} when it announces a restart.
  *
  * <p><b>Guarantees:</b> a live instance that can write is in the ring; its timestamps only grow;
  * tokens lost to another instance are replaced, and the others are kept. <b>Not guaranteed:</b>
@@ -56,11 +57,12 @@ public final class Lifecycler {
   private final OwnEntry own;
   private final RingWriter writer;
   private final OwnStatus status;
+  private final Restarts restarts;
   private final Joiner joiner;
   private final Departure departure;
   private final BiConsumer<String, String> journal;
   private final Heartbeats heartbeats;
-  private boolean started;
+  private final CompletableFuture<Void> contacted = new CompletableFuture<>(); // or alone for long
   private boolean retrying; // a write failed, and the ring will be checked again soon
   private boolean repaired; // within the last second
   private Loop.@Nullable Timer observed; // ends the observe period
@@ -106,7 +108,8 @@ public final class Lifecycler {
     LifecycleContext context =
         new LifecycleContext(world, config, watcher, liveness, own, writer, status, journal);
     heartbeats = new Heartbeats(context, metrics);
-    joiner = new Joiner(context, this::registered);
+    restarts = new Restarts(context, this::rewrite);
+    joiner = new Joiner(context, restarts, this::registered);
     departure = new Departure(context, this::stopTimers);
     metrics.gauge(
         "ring_member_tokens_owned",
@@ -137,6 +140,15 @@ public final class Lifecycler {
     return status.storageTrouble();
   }
 
+  /**
+   * Whether the instance isn't ACTIVE yet, in a ring that had no trace of it. For a node that had
+   * peers before, that means that all of them have lost the ring.
+   */
+  public boolean joinsAnew() {
+    return status.phase() instanceof Pending
+        || (status.phase() instanceof Joining && !joiner.knownToRing());
+  }
+
   /** Calls {@code listener} on the loop after each write, with whether the store accepted it. */
   public void listenToWrites(Consumer<Boolean> listener) {
     heartbeats.listenToWrites(listener);
@@ -162,13 +174,14 @@ public final class Lifecycler {
   }
 
   private void registered() {
-    observe();
+    if (status.phase() instanceof Joining) {
+      observe();
+    }
     heartbeats.start();
   }
 
   private void begin() {
-    if (!started && !departure.begun()) {
-      started = true;
+    if (contacted.complete(null) && !departure.begun()) {
       watcher.listen(this::onRing);
       joiner.register();
     }
@@ -328,6 +341,10 @@ public final class Lifecycler {
       return;
     }
     own.failingCheck(why);
+    rewrite();
+  }
+
+  private void rewrite() {
     if (status.phase().inRing()) {
       writer.write(
           ring -> {
@@ -384,7 +401,8 @@ public final class Lifecycler {
     Phase phase = status.phase();
     if (phase instanceof Pending pending) {
       status.become(pending.leave());
-      departure.beginUnregistered();
+      departure.beginUnregistered(
+          restarts.enabled() ? contacted : CompletableFuture.completedFuture(""));
       return departure.done();
     }
     cancelObservation();
@@ -392,6 +410,57 @@ public final class Lifecycler {
     status.become(leaving);
     departure.begin(leaving);
     return departure.done();
+  }
+
+  /** How long the instance keeps its keys after {@link #restart}. Zero, the default: not at all. */
+  public void restartGrace(Duration grace) {
+    restarts.grace(grace);
+  }
+
+  /**
+   * Calls {@code checks} if the instance returns from an announced restart during its grace, which
+   * means that its health checks had passed. It can't lead until their stage completes.
+   */
+  public void onResume(Supplier<CompletionStage<?>> checks) {
+    restarts.onResume(checks);
+  }
+
+  /** Whether {@link #restart} would leave the instance in the ring. */
+  public boolean staysOnRestart() {
+    return restarts.enabled()
+        && !departure.begun()
+        && !(status.phase() instanceof Joining)
+        && restarts.unaware().isEmpty();
+  }
+
+  /**
+   * Announces a restart: the instance stays ACTIVE and keeps its keys for the grace. Unless it
+   * {@link #staysOnRestart}, this is the same as {@link #leave}.
+   */
+  public CompletionStage<Void> restart() {
+    assert world.loop().inside() : "outside the loop";
+    if (!staysOnRestart()) {
+      if (restarts.enabled()) {
+        restarts.unaware().ifPresent(this::reportUnaware);
+      }
+      return leave();
+    }
+    if (status.phase() instanceof Active active) {
+      restarts.announce();
+      status.become(active.restart());
+      departure.restart(active);
+    } else {
+      status.become(((Pending) status.phase()).leave());
+      departure.restartUnregistered();
+    }
+    return departure.done();
+  }
+
+  private void reportUnaware(Instance other) {
+    String kind = other.desc().ofRingDaemon() ? "an older daemon" : "another program";
+    journal.accept(
+        "leaving",
+        "gives up its keys for this restart, because %s belongs to %s".formatted(other.id(), kind));
   }
 
   private void cancelObservation() {

@@ -3,6 +3,7 @@ package io.ringdaemon.lifecycle;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.InstanceDesc.Origin;
 import io.ringdaemon.model.InstanceDesc.ReadOnly;
+import io.ringdaemon.model.InstanceDesc.Restart;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.model.RingDesc;
 import io.ringdaemon.time.World;
@@ -32,6 +33,7 @@ final class OwnEntry {
   private Tokens remembered = Tokens.NONE;
   private ReadOnly readOnly = ReadOnly.NEVER;
   private String failingCheck = "";
+  private Optional<Restart> restart = Optional.empty();
   private long firstPut = Long.MAX_VALUE;
   private Tokens lastPut = Tokens.NONE;
 
@@ -40,7 +42,7 @@ final class OwnEntry {
     this.config = config;
     this.generator = generator;
     versions = new TreeMap<>(config.versions());
-    versions.put(InstanceDesc.RING_DAEMON, 1L);
+    versions.put(InstanceDesc.RING_DAEMON, InstanceDesc.PROTOCOL);
   }
 
   /** Restores what was saved before the restart. A time in the future becomes the current time. */
@@ -58,6 +60,51 @@ final class OwnEntry {
   /** Whether these are tokens that this instance had before its restart. */
   boolean hasSaved(Tokens tokens) {
     return !tokens.isEmpty() && tokens.ints().allMatch(remembered::contains);
+  }
+
+  boolean hasSavedTokens() {
+    return !remembered.isEmpty();
+  }
+
+  /**
+   * Whether the instance's tokens never left the ring, so that they needn't be observed: an earlier
+   * process left its entry ACTIVE, with this address and the saved tokens, and no other entry
+   * claims one of them.
+   */
+  boolean canResume(RingDesc ring) {
+    return in(ring)
+            .filter(entry -> entry.state() == InstanceState.ACTIVE)
+            .filter(entry -> entry.addr().equals(config.addr()))
+            .filter(entry -> entry.tokens().equals(remembered))
+            .isPresent()
+        && remembered.size() == config.numTokens()
+        && ring.entries().stream()
+            .filter(other -> !other.id().equals(config.instanceId()))
+            .allMatch(other -> other.tokens().ints().noneMatch(remembered::contains));
+  }
+
+  /** The restart that an earlier process of this node has announced in the entry. */
+  Optional<Restart> predecessorsRestart(RingDesc ring) {
+    return in(ring)
+        .filter(entry -> !isOurs(entry))
+        .map(InstanceDesc::origin)
+        .filter(origin -> origin.node().name().equals(config.node().name()))
+        .flatMap(Origin::restart);
+  }
+
+  /** The ring as if the process that announced a restart had stopped for good. */
+  RingDesc withoutPredecessorsRestart(RingDesc ring) {
+    if (predecessorsRestart(ring).isEmpty()) {
+      return ring;
+    }
+    InstanceDesc entry = in(ring).orElseThrow();
+    return config.unregisterOnShutdown()
+        ? ring.without(entry.id())
+        : ring.with(
+            entry
+                .withState(InstanceState.LEAVING)
+                .withOrigin(new Origin(entry.origin().node(), entry.origin().failingCheck()))
+                .withTimestamp(ring.timestampFor(entry.id(), world.now()), entry.sequence() + 1));
   }
 
   /** What must be saved for the next start. */
@@ -107,8 +154,17 @@ final class OwnEntry {
     return failingCheck;
   }
 
+  /** The announcement for the next write. */
+  void restart(Optional<Restart> announced) {
+    restart = announced;
+  }
+
+  Optional<Restart> restart() {
+    return restart;
+  }
+
   private Origin origin() {
-    return new Origin(config.node(), failingCheck);
+    return new Origin(config.node(), failingCheck, restart);
   }
 
   /** The ring without this instance, unless another process has taken over the entry. */

@@ -14,6 +14,9 @@ import io.ringdaemon.token.Tokens;
  *      ▼                                                  ▼                                                     │
  *    Left ◀────────── entry removed, or kept ────────── Leaving ◀──────────────────────────────────────────────┘
  * </pre>
+ *
+ * <p>A restart takes two shortcuts. Active becomes Left when it announces one, and its entry stays
+ * ACTIVE. Pending becomes Active if its tokens never left the ring.
  */
 public sealed interface Phase {
   /** The state in its entry, or the one it would have in an entry. */
@@ -31,6 +34,10 @@ public sealed interface Phase {
   record Pending() implements Phase {
     Joining registered(Tokens claimed) {
       return new Joining(claimed);
+    }
+
+    Active resumed(Tokens claimed) {
+      return new Active(claimed);
     }
 
     Left leave() {
@@ -77,6 +84,10 @@ public sealed interface Phase {
   record Active(Tokens claimed) implements Phase {
     Active conflicted(Tokens replaced) {
       return new Active(replaced);
+    }
+
+    Left restart() {
+      return new Left();
     }
 
     Leaving leave() {

@@ -80,6 +80,9 @@ final class Journal {
   }
 
   private static String describe(Health health) {
+    if (health.restarting()) {
+      return "keeps its keys while its daemon is restarting";
+    }
     return health.well() ? "is healthy again" : "is " + health.status() + ": " + health.detail();
   }
 

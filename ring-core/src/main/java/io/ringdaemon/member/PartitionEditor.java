@@ -182,7 +182,9 @@ final class PartitionEditor
 
   /** A suspected ring-daemon comes back by itself if it runs; another program doesn't. */
   private static boolean runs(Instance instance) {
-    return instance.desc().ofRingDaemon() ? instance.health().well() : instance.health().healthy();
+    return instance.desc().ofRingDaemon()
+        ? instance.health().well() || instance.health().restarting()
+        : instance.health().healthy();
   }
 
   private PartitionRingDesc withoutOwner(PartitionRingDesc ring, String id) {

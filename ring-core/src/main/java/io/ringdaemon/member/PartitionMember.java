@@ -6,6 +6,7 @@ import io.ringdaemon.command.Result;
 import io.ringdaemon.election.Leadership;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.KvStore;
+import io.ringdaemon.lifecycle.Lifecycler;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.node.Courier;
 import io.ringdaemon.partition.OwnerDesc;
@@ -114,6 +115,13 @@ public final class PartitionMember {
     return ownership
         .<CompletionStage<?>>map(PartitionOwnership::leave)
         .orElse(CompletableFuture.completedFuture(""));
+  }
+
+  /** Keeps this node's ownership if its instance stays in its ring during a restart. */
+  public CompletionStage<?> restart() {
+    return instances.lifecycler().filter(Lifecycler::staysOnRestart).isPresent()
+        ? CompletableFuture.completedFuture("")
+        : leave();
   }
 
   /** Stops all timers and watches. The last view remains. */

@@ -119,7 +119,8 @@ public final class RingMember {
   private final RingEditor editor;
   private final LeaderCommands<Change, Effect> changes;
   private final AtomicLong index = new AtomicLong(1);
-  private volatile boolean loaded;
+  private final Loading loading;
+  private volatile boolean clusterFound;
   private @Nullable PeriodicTask checks;
   private long forgottenAt; // when an instance was last removed, or none was due
   private int instances; // at the last check
@@ -174,6 +175,7 @@ public final class RingMember {
                 config.election().get().policy(),
                 context.lock())
             : null;
+    this.loading = new Loading(world, liveness, watcher::ring, this::joinsAnew);
     this.editor =
         new RingEditor(
             world, config.selfId(), store, key, watcher, liveness, journal, lifecycler, election);
@@ -300,16 +302,26 @@ public final class RingMember {
 
   /** Starts to register the instance, unless this node is an observer. */
   public void start() {
-    store.firstContact().thenRun(() -> loaded = true);
     Duration aloneAfter = config.lifecycle().map(LifecyclerConfig::aloneAfter).orElse(ALONE_AFTER);
-    world.loop().after(aloneAfter, () -> loaded = true);
+    whenLoaded().thenRun(this::checkCluster);
+    store.firstContact().thenRun(this::checkCluster);
+    loading.start(store.firstContact(), aloneAfter);
     if (lifecycler != null) {
       lifecycler.start();
     }
     checks = PeriodicTask.start(world, CHECK_INTERVAL, 0.1, this::checkRing);
   }
 
+  private boolean joinsAnew() {
+    return lifecycler != null && lifecycler.joinsAnew();
+  }
+
+  private void checkCluster() {
+    clusterFound = store.clusterTrouble().isEmpty();
+  }
+
   private void checkRing() {
+    checkCluster();
     publishHealth();
     if (election != null || (config.autoForget().enabled() && config.autoForget().foreign())) {
       forgetUnhealthy();
@@ -355,10 +367,19 @@ public final class RingMember {
 
   /** Hands over the lead, then takes the instance out of the ring. */
   public CompletionStage<Void> leave() {
+    return depart(Lifecycler::leave);
+  }
+
+  /** Hands over the lead, then announces a restart. See {@link Lifecycler#restart}. */
+  public CompletionStage<Void> restart() {
+    return depart(Lifecycler::restart);
+  }
+
+  private CompletionStage<Void> depart(Function<Lifecycler, CompletionStage<Void>> how) {
     CompletionStage<Void> handedOver =
         election == null ? CompletableFuture.completedFuture(null) : election.leave();
     CompletionStage<Void> left =
-        lifecycler == null ? CompletableFuture.completedFuture(null) : lifecycler.leave();
+        lifecycler == null ? CompletableFuture.completedFuture(null) : how.apply(lifecycler);
     return handedOver.runAfterBoth(left, () -> {});
   }
 
@@ -429,16 +450,36 @@ public final class RingMember {
   }
 
   /**
-   * Whether {@link #ring} is complete. False after the start until the state of a first peer or of
-   * the store has arrived, or none has answered for a while; then until the ring isn't empty, if
-   * this node has an instance. Any thread.
+   * Whether {@link #ring} is complete. False after the start until {@link #whenLoaded}; then until
+   * the ring isn't empty, if this node has an instance. Any thread.
    */
   public boolean loaded() {
     boolean first =
         lifecycler != null
             && lifecycler.phase() instanceof Phase.Pending
             && ring().instances().isEmpty();
-    return loaded && !first;
+    return loading.done().isDone() && !first;
+  }
+
+  /**
+   * Completes on the loop when this node knows the ring, or has waited long enough for its peers
+   * ({@link Loading}). Any thread.
+   */
+  public CompletionStage<Void> whenLoaded() {
+    return loading.done().minimalCompletionStage();
+  }
+
+  /**
+   * False while this node has seeds but may not belong to their cluster. Its view then shows it as
+   * the owner of all keys. Any thread.
+   */
+  public boolean clusterFound() {
+    return clusterFound;
+  }
+
+  /** Whether a node other than {@code heard} may know more than this one; see {@link Loading}. */
+  public boolean missesNodes(Set<String> heard) {
+    return loading.missesNodes(heard, config.selfId());
   }
 
   /** The current leadership; empty if this ring elects no leader. Any thread. */

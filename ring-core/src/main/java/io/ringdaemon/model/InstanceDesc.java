@@ -6,12 +6,14 @@ import io.ringdaemon.kv.EntryMap;
 import io.ringdaemon.kv.Hashes;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.token.Tokens;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * An instance's entry in a ring. Only the instance itself writes it, and whoever removes it. The
@@ -41,22 +43,47 @@ public final class InstanceDesc implements EntryMap.Entry<InstanceDesc> {
   }
 
   /**
+   * A daemon's announcement that it restarts. Its instance keeps its keys meanwhile.
+   *
+   * @param life of the process that announced it
+   * @param grace counts from the announcement
+   */
+  public record Restart(long life, Duration grace) {
+    public static final Duration MAX_GRACE = Duration.ofMinutes(10);
+  }
+
+  /**
    * The node that keeps the instance's entry; unknown for instances of other programs. {@code
    * failingCheck} is why the instance's own health check fails, or empty.
    */
-  public record Origin(NodeLife node, String failingCheck) {
+  public record Origin(NodeLife node, String failingCheck, Optional<Restart> restart) {
     public static final Origin UNKNOWN = new Origin(NodeLife.UNKNOWN, "");
 
     /** The failing check of a host that is drained. */
     public static final String DRAINED = "drained for maintenance";
 
+    /** Without a restart. */
+    public Origin(NodeLife node, String failingCheck) {
+      this(node, failingCheck, Optional.empty());
+    }
+
     public boolean known() {
       return node.known();
+    }
+
+    /** The process that announced the restart: this one, or an earlier one of the same node. */
+    public Optional<NodeLife> restarting() {
+      return restart.map(announced -> new NodeLife(node.name(), announced.life()));
     }
   }
 
   /** Component id in {@code versions} that marks an instance kept by a ring-daemon: "ring". */
   public static final long RING_DAEMON = 0x72696e67L;
+
+  /**
+   * The value of {@link #RING_DAEMON}. Daemons with 1 know neither restarts nor services' leases.
+   */
+  public static final long PROTOCOL = 2;
 
   /**
    * Component id in {@code versions} whose value is the election policy of the instance's node:
@@ -222,6 +249,11 @@ public final class InstanceDesc implements EntryMap.Entry<InstanceDesc> {
   /** Whether a ring-daemon keeps it. Only such instances can lead. */
   public boolean ofRingDaemon() {
     return body.versions.containsKey(RING_DAEMON);
+  }
+
+  /** Whether a ring-daemon of an earlier {@link #PROTOCOL} keeps it. */
+  public boolean ofOlderDaemon() {
+    return body.versions.getOrDefault(RING_DAEMON, PROTOCOL) < PROTOCOL;
   }
 
   public InstanceDesc withTimestamp(long timestamp, long sequence) {

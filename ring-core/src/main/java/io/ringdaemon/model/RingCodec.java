@@ -5,12 +5,15 @@ import io.ringdaemon.kv.Codec;
 import io.ringdaemon.kv.DateLimit;
 import io.ringdaemon.kv.MalformedValueException;
 import io.ringdaemon.kv.ProtobufLimit;
+import io.ringdaemon.model.InstanceDesc.Restart;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.proto.Desc;
 import io.ringdaemon.token.Tokens;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -99,6 +102,14 @@ public final class RingCodec implements Codec<RingDesc> {
             .setLife(entry.origin().node().life())
             .setFailingCheck(entry.origin().failingCheck());
     entry.tokens().ints().forEach(proto::addTokens);
+    entry
+        .origin()
+        .restart()
+        .ifPresent(
+            restart ->
+                proto
+                    .setRestartLife(restart.life())
+                    .setRestartGraceMillis((int) restart.grace().toMillis()));
     if (!entry.unknown().isEmpty()) {
       proto.setUnknownFields(CanonicalProtobuf.unknownFields(entry.unknown()));
     }
@@ -125,9 +136,19 @@ public final class RingCodec implements Codec<RingDesc> {
     draft.versions = proto.getVersionsMap();
     draft.origin =
         new InstanceDesc.Origin(
-            new NodeLife(proto.getNode(), proto.getLife()), proto.getFailingCheck());
+            new NodeLife(proto.getNode(), proto.getLife()),
+            proto.getFailingCheck(),
+            restart(proto));
     draft.unknown = proto.getUnknownFields().toByteString();
     return new InstanceDesc(new EntryBody(draft), time(proto.getTimestamp()), proto.getSequence());
+  }
+
+  private static Optional<Restart> restart(io.ringdaemon.proto.InstanceDesc proto) {
+    long millis = Integer.toUnsignedLong(proto.getRestartGraceMillis());
+    Duration grace = Duration.ofMillis(Math.min(millis, Restart.MAX_GRACE.toMillis()));
+    return grace.isZero()
+        ? Optional.empty()
+        : Optional.of(new Restart(proto.getRestartLife(), grace));
   }
 
   /** One instance with an impossible time must not hide all others. */

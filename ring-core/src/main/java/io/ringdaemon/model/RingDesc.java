@@ -2,9 +2,12 @@ package io.ringdaemon.model;
 
 import io.ringdaemon.kv.EntryMap;
 import io.ringdaemon.kv.SharedList;
+import io.ringdaemon.node.NodeLife;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** A ring's value: an entry per instance, tombstones among them. */
@@ -34,6 +37,15 @@ public final class RingDesc extends EntryMap<InstanceDesc, RingDesc> {
   /** The instance, unless it is unknown or removed. */
   public Optional<InstanceDesc> instance(String id) {
     return entry(id).filter(entry -> !entry.isTombstone());
+  }
+
+  @Override
+  public Map<String, NodeLife> restarts() {
+    Map<String, NodeLife> restarts = new TreeMap<>();
+    for (InstanceDesc entry : entries()) {
+      entry.origin().restarting().ifPresent(process -> restarts.put(entry.id(), process));
+    }
+    return restarts;
   }
 
   @Override

@@ -1,6 +1,8 @@
 package io.ringdaemon.node;
 
+import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -72,6 +74,24 @@ public interface Liveness {
   /** By how many seconds the clock of a node is ahead of this node's; empty if unknown. */
   default OptionalLong clockAhead(String node) {
     return OptionalLong.empty();
+  }
+
+  /** How long ago a process announced its restart; empty if that isn't known. */
+  default Optional<Duration> restartAge(NodeLife process) {
+    return Optional.empty();
+  }
+
+  /**
+   * The peers that this node had before its start, each as its latest known process. The life of a
+   * peer that it hasn't heard of since is 0.
+   */
+  default List<NodeLife> savedPeers() {
+    return List.of();
+  }
+
+  /** Whether this node has ever belonged to a cluster, even if all its peers have left since. */
+  default boolean hasHadPeers() {
+    return false;
   }
 
   /** For stores without a mesh, where only heartbeats count. */

@@ -23,7 +23,9 @@ public record Health(boolean healthy, Optional<Reason> reason, Instant since, St
     /** Its node stopped answering, or has restarted. */
     DEAD,
     /** Its own health check fails. */
-    CHECK;
+    CHECK,
+    /** Its daemon has announced a restart, and the grace isn't over. */
+    RESTARTING;
 
     /** As in the API. */
     public String word() {
@@ -34,6 +36,11 @@ public record Health(boolean healthy, Optional<Reason> reason, Instant since, St
   /** Its node or its heartbeats have stopped. */
   public boolean down() {
     return reason.filter(why -> why == Reason.DEAD || why == Reason.HEARTBEAT).isPresent();
+  }
+
+  /** Its daemon restarts, and it keeps its keys meanwhile. */
+  public boolean restarting() {
+    return reason.filter(why -> why == Reason.RESTARTING).isPresent();
   }
 
   /** Healthy and not suspected. */
@@ -51,7 +58,7 @@ public record Health(boolean healthy, Optional<Reason> reason, Instant since, St
             why ->
                 switch (why) {
                   case HEARTBEAT, DEAD -> "down";
-                  case SUSPECTED, UNHEARD -> "suspect";
+                  case SUSPECTED, UNHEARD, RESTARTING -> "suspect";
                   case CHECK -> "failing";
                 })
         .orElse("healthy");

@@ -4,6 +4,7 @@ import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.node.Liveness;
 import io.ringdaemon.token.Tokens;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>In a ring that {@linkplain RingOptions#learnsTimeouts learns} them, the timeout for an
  *       instance of another program follows from its {@link HeartbeatPeriod}. If this node may have
  *       missed its heartbeats, the instance is only suspected ({@link Contact}).
+ *   <li>An entry that announces a restart is suspected during its grace and down afterwards,
+ *       whatever is known of its node. In gossip the announcement travels with its age, and without
+ *       one the grace is over. In a store its age is that of the entry.
  * </ul>
  *
  * <p><b>Threading:</b> confined to the loop. <b>Time:</b> passed in.
@@ -181,6 +185,15 @@ final class HealthRule {
 
   private Health.@Nullable Reason reason(
       InstanceDesc entry, Note note, Liveness.Report node, Instant now, long nanos) {
+    if (entry.origin().restart().isPresent()) {
+      note.expires = inGrace(entry, note, now, nanos);
+      if (!note.expires) {
+        return Health.Reason.DEAD;
+      }
+      return entry.origin().failingCheck().isEmpty()
+          ? Health.Reason.RESTARTING
+          : Health.Reason.CHECK;
+    }
     if (node.state() == Liveness.State.DEAD || node.state() == Liveness.State.LEFT) {
       return Health.Reason.DEAD;
     }
@@ -200,6 +213,20 @@ final class HealthRule {
       }
     }
     return node.state() == Liveness.State.SUSPECT ? Health.Reason.SUSPECTED : null;
+  }
+
+  private boolean inGrace(InstanceDesc entry, Note note, Instant now, long nanos) {
+    Duration grace = entry.origin().restart().orElseThrow().grace();
+    if (liveness.replacesHeartbeats()) {
+      return entry
+          .origin()
+          .restarting()
+          .flatMap(liveness::restartAge)
+          .filter(age -> age.compareTo(grace) < 0)
+          .isPresent();
+    }
+    return nanos - note.arrived < grace.toNanos()
+        && (fromTheFuture(entry, now) || !olderThan(grace.toNanos(), entry, now));
   }
 
   /** Whether an overdue heartbeat would have arrived here. */
@@ -224,11 +251,14 @@ final class HealthRule {
     String its = name.equals(entry.id()) ? "its node" : "its node " + name;
     return switch (reason) {
       case DEAD ->
-          unhealthy(
-              false,
-              reason,
-              node.since(),
-              its + (node.state() == Liveness.State.DEAD ? " stopped answering" : " has left"));
+          entry.origin().restart().isPresent()
+              ? unhealthy(false, reason, now, "its daemon didn't return from a restart")
+              : unhealthy(
+                  false,
+                  reason,
+                  node.since(),
+                  its + (node.state() == Liveness.State.DEAD ? " stopped answering" : " has left"));
+      case RESTARTING -> unhealthy(true, reason, now, "its daemon is restarting");
       case CHECK -> failing(entry, now);
       case HEARTBEAT ->
           unhealthy(

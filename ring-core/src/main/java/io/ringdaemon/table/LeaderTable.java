@@ -30,6 +30,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -160,6 +161,11 @@ public final class LeaderTable<V extends EntryMap<?, V>> {
      */
     public CompletionStage<Boolean> stored() {
       return stored;
+    }
+
+    /** The names of the reachable nodes whose tables this leader has. */
+    public Set<String> nodesHeard() {
+      return confirmedNodes.stream().map(NodeLife::name).collect(Collectors.toSet());
     }
 
     /** Whether this leader or an earlier one has executed a transaction. */
@@ -317,7 +323,7 @@ public final class LeaderTable<V extends EntryMap<?, V>> {
         .orElseGet(
             () ->
                 context.ring().get().instances().stream()
-                    .filter(one -> !one.health().down())
+                    .filter(one -> !one.health().down() && !one.health().restarting())
                     .map(one -> one.desc().origin().node()))
         .filter(node -> node.known() && !node.equals(context.self()))
         .toList();

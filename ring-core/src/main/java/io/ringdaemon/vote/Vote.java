@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -63,10 +64,13 @@ public final class Vote implements Majority {
   /** What this node knows about a voter. */
   private static final class Contact {
     private Optional<NodeLife> node = Optional.empty();
+    private String name = ""; // of the last node that answered
     private long asked;
     private @Nullable Long unansweredSince;
     private String refusal = "";
   }
+
+  private record Problem(String node, String text) {}
 
   private final World world;
   private final NodeLife self;
@@ -85,7 +89,7 @@ public final class Vote implements Majority {
   private CompletableFuture<Void> acquired = new CompletableFuture<>();
   private Runnable lost = () -> {};
   private Loop.Timer timer;
-  private volatile List<String> problems = List.of();
+  private volatile List<Problem> problems = List.of();
 
   /**
    * Starts to vote.
@@ -203,6 +207,7 @@ public final class Vote implements Majority {
       if (contact != null
           && request.getLife() == self.life()
           && contact.node.equals(Optional.of(from))) {
+        contact.name = from.name();
         onAnswer(contact, request, message.getAnswer());
       }
       return;
@@ -257,18 +262,20 @@ public final class Vote implements Majority {
   }
 
   private void updateProblems() {
-    List<String> found = new ArrayList<>();
+    List<Problem> found = new ArrayList<>();
     contacts.forEach(
         (address, contact) -> {
           if (contact.unansweredSince != null
               && world.nanoTime() - contact.unansweredSince >= Ballot.VALID) {
             found.add(
-                address
-                    + (contact.node.isEmpty()
-                        ? " doesn't answer (no reachable node advertises this address)"
-                        : " doesn't answer"));
+                new Problem(
+                    contact.name,
+                    address
+                        + (contact.node.isEmpty()
+                            ? " doesn't answer (no reachable node advertises this address)"
+                            : " doesn't answer")));
           } else if (!contact.refusal.isEmpty()) {
-            found.add(address + " " + contact.refusal);
+            found.add(new Problem(contact.name, address + " " + contact.refusal));
           }
         });
     problems = List.copyOf(found);
@@ -314,12 +321,19 @@ public final class Vote implements Majority {
 
   @Override
   public List<String> problems() {
-    return problems;
+    return problems.stream().map(Problem::text).toList();
+  }
+
+  @Override
+  public List<String> problemsExcept(Set<String> nodes) {
+    return obstacle().isPresent()
+        ? problems()
+        : problems.stream().filter(it -> !nodes.contains(it.node)).map(Problem::text).toList();
   }
 
   @Override
   public Optional<Obstacle> obstacle() {
-    List<String> now = problems;
+    List<String> now = problems();
     int voters = list.addresses().size();
     return voters - now.size() >= needed()
         ? Optional.empty()

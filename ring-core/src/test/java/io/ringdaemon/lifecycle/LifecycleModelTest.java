@@ -37,7 +37,7 @@ class LifecycleModelTest {
   private static final List<String> IDS = List.of("a", "b", "c");
   private static final Map<InstanceState, Set<InstanceState>> LEGAL =
       Map.of(
-          PENDING, Set.of(JOINING, LEAVING, LEFT),
+          PENDING, Set.of(JOINING, ACTIVE, LEAVING, LEFT),
           JOINING, Set.of(ACTIVE, LEAVING, PENDING),
           ACTIVE, Set.of(LEAVING, PENDING),
           LEAVING, Set.of(LEFT),

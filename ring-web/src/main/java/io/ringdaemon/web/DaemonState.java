@@ -21,6 +21,9 @@ public interface DaemonState {
   /** Whether the view of a ring is still incomplete because this daemon has just started. */
   boolean loading(String name);
 
+  /** False while this node has seeds but has never met its cluster, which may own the keys. */
+  boolean clusterFound(String ring);
+
   /**
    * Waits for a change of a ring. Completes with the ring's status when its index is no longer
    * {@code index}, or after {@code wait}. All callers that wait for the same change get the same

@@ -63,6 +63,7 @@ public final class FakeService implements Service {
   public boolean waitsTimeOut = true;
 
   public boolean loading;
+  public boolean clusterFound = true;
   public String secondDaemon = "";
 
   /** A node that does not answer when its instance's flag shall be changed. */
@@ -153,6 +154,11 @@ public final class FakeService implements Service {
         .forEach(waiter -> waiter.wake.complete(status));
     waiters.removeIf(waiter -> waiter.wake.isDone());
     return this;
+  }
+
+  @Override
+  public boolean clusterFound(String ring) {
+    return clusterFound;
   }
 
   @Override

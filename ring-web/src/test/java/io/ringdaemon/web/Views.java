@@ -29,8 +29,8 @@ import java.util.SplittableRandom;
 /**
  * Views of rings from a line of text: {@code "a:ACTIVE:10,20 b:LEAVING:30:zone-b
  * c:ACTIVE:40::dead"}. Each instance is id:state:tokens:zone:health; health is healthy, dead,
- * heartbeat, check, suspected, unheard or ahead. Everybody's heartbeat is 4 s old, a sick one's 61
- * s.
+ * heartbeat, check, suspected, restarting, unheard or ahead. Everybody's heartbeat is 4 s old, a
+ * sick one's 61 s.
  */
 public final class Views {
   public static final Instant NOW = Instant.parse("2026-11-21T09:00:00Z");
@@ -112,6 +112,7 @@ public final class Views {
           ill(false, Health.Reason.HEARTBEAT, since, "no heartbeat for longer than 60 s");
       case "check" -> ill(false, Health.Reason.CHECK, since, "its check fails: disk full");
       case "unheard" -> ill(true, Health.Reason.UNHEARD, since, "waiting for heartbeats");
+      case "restarting" -> ill(true, Health.Reason.RESTARTING, since, "its daemon is restarting");
       case "suspected" -> ill(true, Health.Reason.SUSPECTED, since, "its node does not answer");
       default -> new Health(true, Optional.empty(), since, "");
     };

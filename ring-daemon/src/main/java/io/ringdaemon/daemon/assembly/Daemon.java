@@ -122,6 +122,7 @@ public final class Daemon implements Service {
                 .forEach(
                     (name, ring) ->
                         Optional.ofNullable(rings.get(name)).ifPresent(it -> it.reload(ring))));
+    loop.execute(() -> rings.values().forEach(ring -> ring.restartGrace(now.restartGrace())));
     LogSetup.level(now.server().logLevel());
     config.set(now);
     refusedReload = "";
@@ -261,6 +262,12 @@ public final class Daemon implements Service {
   public boolean loading(String name) {
     RingRuntime ring = rings.get(name);
     return ring != null && !ring.member().loaded();
+  }
+
+  @Override
+  public boolean clusterFound(String name) {
+    RingRuntime ring = rings.get(name);
+    return ring != null && ring.member().clusterFound();
   }
 
   @Override
@@ -434,16 +441,27 @@ public final class Daemon implements Service {
   /** Leaves every ring and the mesh, then stops. Idempotent; completes when stopped. */
   @Override
   public CompletionStage<Void> leave() {
+    return leave(false);
+  }
+
+  /** The same, but with {@code restart_grace} its instances stay in their rings. */
+  public CompletionStage<Void> restart() {
+    return leave(true);
+  }
+
+  private CompletionStage<Void> leave(boolean restart) {
     loop.execute(
         () -> {
           if (!leaving) {
             leaving = true;
             CompletionStage<Void> left = CompletableFuture.completedFuture(null);
             for (PartitionRuntime ring : partitionRings.values()) {
-              left = left.runAfterBoth(ring.member().leave(), () -> {});
+              left =
+                  left.runAfterBoth(
+                      restart ? ring.member().restart() : ring.member().leave(), () -> {});
             }
             for (RingRuntime ring : rings.values()) {
-              left = left.runAfterBoth(ring.leave(), () -> {});
+              left = left.runAfterBoth(ring.leave(restart), () -> {});
             }
             left.thenCompose(done -> gossiped(it -> it.store().drained()))
                 .thenCompose(done -> gossiped(it -> it.mesh().leave()))

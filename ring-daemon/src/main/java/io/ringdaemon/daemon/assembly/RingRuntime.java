@@ -67,6 +67,7 @@ public final class RingRuntime {
     this.store = store;
     this.options = options;
     this.member = member(node, store, options, found);
+    restartGrace(node.config().restartGrace());
     LongAdder unused = events(node, member.ring().name(), "conflict"); // alerts need it from 0
     this.leases =
         member
@@ -237,6 +238,10 @@ public final class RingRuntime {
     return work;
   }
 
+  void restartGrace(Duration grace) {
+    member.lifecycler().ifPresent(lifecycler -> lifecycler.restartGrace(grace));
+  }
+
   /** See {@link RingStore#reload}. */
   void reload(RingConfig next) {
     store.reload(next.kvstore());
@@ -306,15 +311,20 @@ public final class RingRuntime {
                             member.config().selfId(),
                             it.phase().state(),
                             it.pendingReason().map(why -> ": " + why.text()).orElse(""))));
+    if (reasons.isEmpty() && !member.loaded()) {
+      reasons.add("ring " + store.ring() + ": waiting for the other instances after the start");
+    }
     return reasons;
   }
 
-  /** Leaves the ring; waits a few seconds for stop hooks and for whoever does the leader's work. */
-  CompletionStage<Void> leave() {
+  /**
+   * Leaves the ring, or announces a {@code restart}. Waits a few seconds for stop hooks and for
+   * whoever does the leader's work.
+   */
+  CompletionStage<Void> leave(boolean restart) {
     CompletionStage<Void> nothing = CompletableFuture.completedFuture(null);
     CompletionStage<Void> left =
-        member
-            .leave()
+        (restart ? member.restart() : member.leave())
             .handle((done, failure) -> Optional.ofNullable(failure))
             .thenAccept(failure -> failure.ifPresent(this::warn));
     CompletionStage<Void> worked =

@@ -16,6 +16,8 @@ import io.ringdaemon.store.etcd.EtcdLock;
 import io.ringdaemon.store.multi.MultiKvStore;
 import io.ringdaemon.time.World;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -111,6 +113,16 @@ public record RingStore(
     @Override
     public int nodesBefore() {
       return mesh.nodesBefore();
+    }
+
+    @Override
+    public Optional<Duration> restartAge(NodeLife process) {
+      return mesh.restartAge(process);
+    }
+
+    @Override
+    public List<NodeLife> savedPeers() {
+      return mesh.savedPeers();
     }
 
     @Override

@@ -205,7 +205,12 @@ public final class Startup {
     }
     routes.complete(
         WebRoutes.of(daemon, metrics, guard(first), new Gate(credentials::accounts, metrics)));
-    watchdog.ready();
+    var unused =
+        CompletableFuture.allOf(
+                rings.values().stream()
+                    .map(ring -> ring.member().whenLoaded().toCompletableFuture())
+                    .toArray(CompletableFuture<?>[]::new))
+            .thenRunAsync(watchdog::ready, node.answers());
     return daemon;
   }
 

@@ -3,6 +3,7 @@ package io.ringdaemon.daemon.checks;
 import io.ringdaemon.time.Loop;
 import io.ringdaemon.time.World;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
@@ -13,6 +14,8 @@ import java.util.function.Consumer;
  *      ▲                                                                   │
  *      └────────────────── enough failures in a row ───────────────────────┘
  * </pre>
+ *
+ * <p>After an announced restart it is PASSING at first, and the first result decides at once.
  *
  * <p>A probe fails when its timeout is over; a later answer has no effect. The next probe starts an
  * interval (± 10 %) after the end of the previous one, so probes never overlap. While a probe can't
@@ -48,7 +51,9 @@ final class Check {
   private boolean asking;
   private boolean answered;
   private long asked;
+  private final CompletableFuture<Void> firstResult = new CompletableFuture<>();
   private boolean everPassed;
+  private boolean everFailed;
   private int inARow;
   private volatile String failing = "not checked yet";
 
@@ -75,6 +80,22 @@ final class Check {
   void start() {
     Duration most = rule.interval().compareTo(MAX_FIRST) < 0 ? rule.interval() : MAX_FIRST;
     after((long) (most.toNanos() * JITTER * world.chance().nextDouble()));
+  }
+
+  /** Completes on the loop with the first result. */
+  CompletableFuture<Void> firstResult() {
+    return firstResult;
+  }
+
+  /**
+   * The check had passed before the daemon's restart. It does so now, unless it has failed since.
+   */
+  void resume() {
+    if (!everFailed) {
+      everPassed = firstResult.isDone();
+      inARow = 0;
+      become("");
+    }
   }
 
   private void after(long nanos) {
@@ -128,6 +149,8 @@ final class Check {
     onAnswer.accept(answer);
     boolean good = answer.wrong().isEmpty();
     boolean passing = failing.isEmpty();
+    everFailed |= !good;
+    everPassed |= good && passing;
     if (!everPassed && !good && inARow == 0) {
       inARow = -1; // reports a failure from the start once
       become(answer.wrong());
@@ -141,6 +164,7 @@ final class Check {
         become(answer.wrong());
       }
     }
+    firstResult.complete(null);
   }
 
   private void become(String wrong) {

@@ -8,6 +8,8 @@ import io.ringdaemon.time.World;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
 /**
@@ -30,10 +32,17 @@ public final class Checks {
     }
   }
 
-  /** Starts. The instance is unhealthy until its checks have passed. */
+  /** Starts. The instance is unhealthy until its checks have passed, except after a restart. */
   public void start() {
     report();
     checks.forEach(Check::start);
+    member.lifecycler().ifPresent(lifecycler -> lifecycler.onResume(this::resume));
+  }
+
+  private CompletionStage<?> resume() {
+    checks.forEach(Check::resume);
+    return CompletableFuture.allOf(
+        checks.stream().map(Check::firstResult).toArray(CompletableFuture<?>[]::new));
   }
 
   /** Two checks may have the same target, so they are numbered. */

@@ -17,7 +17,7 @@ import tools.jackson.databind.JsonNode;
       "List the instances of a ring",
       "",
       "Shows the ring as seen by this daemon, instances with problems first. STATE is what an instance"
-          + " says of itself. STATUS is whether it works: healthy, suspect (its node may be failing),"
+          + " says of itself. STATUS is whether it works: healthy, suspect (its node may be failing, or restarts),"
           + " failing (its health check fails) or down."
     },
     footer = {
@@ -55,7 +55,10 @@ final class RingCommand extends ListCommand {
             .filter(name -> !name.isEmpty())
             .map(Path::of);
     return file.write(
-        () -> daemon.get(ringPath(ring(daemon, ring))).orFail().body(), output, watches(), this);
+        () -> daemon.get(ringPath(ring(daemon, ring)) + "?loaded=true").orFail().body(),
+        output,
+        watches(),
+        this);
   }
 
   @Override

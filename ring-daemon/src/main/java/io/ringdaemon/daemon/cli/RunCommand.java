@@ -28,8 +28,9 @@ import picocli.CommandLine.Option;
     description = {
       "Start the daemon",
       "",
-      "Ctrl-C, SIGTERM or \"ring-daemon leave\" stops it cleanly. SIGHUP reloads the log level, seeds,"
-          + " cluster label, certificates, keys and kvstore.multi."
+      "Ctrl-C, SIGTERM or \"ring-daemon leave\" stops it cleanly. SIGUSR1 stops it for a restart: it keeps"
+          + " its keys for restart_grace. SIGHUP reloads the log level, seeds, cluster label,"
+          + " certificates, keys, restart_grace and kvstore.multi."
     },
     sortOptions = false,
     footer = {
@@ -39,7 +40,7 @@ import picocli.CommandLine.Option;
       "  ring-daemon run --config.file=ring.yaml --join=10.0.0.1:7946 --set rings.api.num_tokens=1",
       "",
       "Exit codes: 0 stopped cleanly, 1 couldn't start or failed, 2 wrong usage or configuration,",
-      "            3 out of memory or hung (restart it), 130 or 143 stopped by a second signal"
+      "            3 out of memory or hung (restart it), 130, 138 or 143 stopped by a second signal"
     })
 final class RunCommand extends CliCommand {
 
@@ -92,7 +93,7 @@ final class RunCommand extends CliCommand {
                     "This host no longer has the address {0}; using {1}. Update the configuration.",
                     address.configured(),
                     address.actual()));
-    var stop = new StopOnSignal();
+    var stop = new StopOnSignal(System.getenv(), !resolved.restartGrace().isZero());
     stop.watch();
     var reload = new ReloadOnSignal(configuration);
     reload.watch();

@@ -5,6 +5,9 @@ import io.ringdaemon.daemon.local.FatalError;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -14,31 +17,48 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The first signal leaves the rings and the mesh, at most {@link #MAX_LEAVE_SECONDS} and only while
- * the ring loop runs; another one more than a second later ends the process at once. A signal
- * before the daemon is up ends it at once too.
+ * the ring loop runs; another one more than a second later ends the process at once. SIGUSR1
+ * announces a restart instead.
+ *
+ * <p>A signal before the daemon is up ends it at once too, unless it has to withdraw the
+ * announcement of an earlier process.
  */
 final class StopOnSignal {
   private static final Logger LOG = System.getLogger(StopOnSignal.class.getName());
   private static final long MAX_LEAVE_SECONDS = 10;
   private static final Duration MAX_STALL = Duration.ofSeconds(3);
-  private static final int ENDED_BY_TERM = 143;
-  private static final int ENDED_BY_INT = 130;
+  private static final Map<String, Integer> EXIT_CODES =
+      Map.of("INT", 130, "USR1", 138, "TERM", 143);
+
+  /**
+   * With the value "restart", SIGINT announces a restart too. That is for supervisors, which may
+   * send their signal to an older daemon: it would die of SIGUSR1 without running its stop hooks.
+   */
+  private static final String SIGINT_VARIABLE = "RING_DAEMON_SIGINT";
 
   private final AtomicReference<@Nullable Long> firstAt = new AtomicReference<>();
-  private volatile @Nullable Daemon daemon;
+  private final CompletableFuture<Daemon> daemon = new CompletableFuture<>();
+  private final Set<String> restartSignals;
+  private final boolean hasRestartGrace;
+
+  StopOnSignal(Map<String, String> environment, boolean hasRestartGrace) {
+    this.restartSignals =
+        "restart".equals(environment.get(SIGINT_VARIABLE)) ? Set.of("USR1", "INT") : Set.of("USR1");
+    this.hasRestartGrace = hasRestartGrace;
+  }
 
   void watch() {
-    Signals.handle(this::onSignal, "TERM", "INT");
+    Signals.handle(this::onSignal, "TERM", "INT", "USR1");
   }
 
   void started(Daemon running) {
-    daemon = running;
+    daemon.complete(running);
   }
 
   private void onSignal(String name) {
-    int code = name.equals("INT") ? ENDED_BY_INT : ENDED_BY_TERM;
-    Daemon running = daemon;
-    if (running == null) {
+    int code = Objects.requireNonNull(EXIT_CODES.get(name));
+    boolean restart = restartSignals.contains(name);
+    if (!daemon.isDone() && (restart || !hasRestartGrace)) {
       Runtime.getRuntime().halt(code);
       return;
     }
@@ -47,8 +67,8 @@ final class StopOnSignal {
     if (first == null) {
       // Whatever hangs: a pipe that nobody reads stops every thread that logs.
       FatalError.exitWithin(Duration.ofSeconds(MAX_LEAVE_SECONDS + 1), code);
-      LOG.log(Level.INFO, "leaving signal={0}", name);
-      leave(running, code);
+      LOG.log(Level.INFO, "{0} signal={1}", restart ? "restarting" : "leaving", name);
+      leave(daemon.join(), restart, code);
     } else if (now - first > TimeUnit.SECONDS.toNanos(1)) {
       FatalError.exitWithin(Duration.ofMillis(500), code);
       LOG.log(Level.WARNING, "ending at once signal={0}", name);
@@ -57,10 +77,10 @@ final class StopOnSignal {
   }
 
   /** Blocks until the daemon has left, or ends the process when it can't or takes too long. */
-  private static void leave(Daemon running, int code) {
+  private static void leave(Daemon running, boolean restart, int code) {
     boolean left = false;
     try {
-      var leaving = running.leave().toCompletableFuture();
+      var leaving = (restart ? running.restart() : running.leave()).toCompletableFuture();
       for (int i = 0; i < MAX_LEAVE_SECONDS && !left && !stalled(running); i++) {
         left = within(leaving, 1);
       }

@@ -18,6 +18,7 @@ import tools.jackson.databind.node.ObjectNode;
 public record ConfigChange(DaemonConfig effective, List<String> taken, List<String> left) {
   private static final Set<String> ANY_TIME =
       Set.of(
+          "restart_grace",
           "server.log_level",
           "server.auth_file",
           "memberlist.join_members",

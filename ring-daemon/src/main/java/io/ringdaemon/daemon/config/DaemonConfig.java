@@ -6,7 +6,10 @@ import io.ringdaemon.feature.locks.LocksConfig;
 import io.ringdaemon.feature.pairs.HaConfig;
 import io.ringdaemon.feature.targets.TargetsConfig;
 import io.ringdaemon.gossip.mesh.peers.MeshConfig;
+import io.ringdaemon.model.InstanceDesc;
+import io.ringdaemon.time.GoDuration;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -25,6 +28,8 @@ import java.util.stream.Stream;
  * {@code /ring}.
  *
  * @param nodeName empty only in {@link Defaults}: {@link ConfigSources} puts the host name in
+ * @param restartGrace how long this node's instances keep their keys after it has announced a
+ *     restart
  * @param discoverRings whether to observe every ring found in gossip
  * @param autoForgetDiscovered in which of them dead instances are forgotten
  * @param autoForgetDryRun whether to report such instances in all rings instead
@@ -32,6 +37,7 @@ import java.util.stream.Stream;
 public record DaemonConfig(
     String nodeName,
     String dataDir,
+    Duration restartGrace,
     ServerConfig server,
     MemberlistConfig memberlist,
     Map<String, RingConfig> rings,
@@ -58,6 +64,8 @@ public record DaemonConfig(
         nodeName,
         "a name of letters, digits, '.', '_' and '-', at most 254");
     InvalidSetting.unless(!dataDir.isBlank(), "data_dir", dataDir, "a directory");
+    InvalidSetting.unlessWithin(
+        "restart_grace", restartGrace, "0s", GoDuration.print(InstanceDesc.Restart.MAX_GRACE));
     rings = Collections.unmodifiableMap(new LinkedHashMap<>(rings));
     partitionRings = Collections.unmodifiableMap(new LinkedHashMap<>(partitionRings));
     InvalidSetting.unless(
@@ -186,6 +194,7 @@ public record DaemonConfig(
     return new DaemonConfig(
         name,
         dataDir,
+        restartGrace,
         server,
         memberlist,
         rings,

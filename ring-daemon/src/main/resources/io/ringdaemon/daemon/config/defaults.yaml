@@ -8,6 +8,10 @@ node_name: ""
 # Directory for tokens, epochs and known peers. Each daemon on a host needs its own.
 data_dir: data
 
+# How long this node's instances keep their keys while its daemon restarts, 0s to 10m. 0s: a restart is a stop and a start, and
+# moves the keys twice. SIGUSR1 and "systemctl restart" announce a restart. Can be reloaded.
+restart_grace: 0s
+
 # The HTTP server for pages, API and commands. See docs/security.md.
 server:
   # Address to listen on; 0.0.0.0 means all IPv4 interfaces. Any address but loopback requires auth_file, tls_client_ca_path
@@ -310,8 +314,8 @@ rings:
       # Also remove instances of other programs, such as Mimir or Loki.
       foreign: false
 
-    # Remove the instance from the ring when the daemon stops. false: it stays as LEAVING and keeps its tokens, which moves fewer
-    # keys if it soon comes back.
+    # Remove the instance from the ring when the daemon stops. false: it stays as LEAVING and is listed as down. Its keys go to
+    # other instances either way; restart_grace keeps them during a restart.
     unregister_on_shutdown: true
 
     # File for the instance's tokens. Empty: a file in data_dir.

@@ -8,6 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** In virtual time; the application answers what the test says, or nothing. */
 class CheckTest {
@@ -57,6 +59,46 @@ class CheckTest {
     time.runFor(Duration.ofMillis(200));
     assertThat(check.failing()).isEmpty();
     assertThat(changes).containsExactly("");
+  }
+
+  @Test
+  void afterARestartItPassesUntilItsFirstResultWhichDecidesAtOnce() {
+    silent = true;
+    start(3, 2);
+    node.enter(check::resume);
+    ask(1);
+    assertThat(check.failing()).isEmpty();
+    assertThat(check.firstResult()).isNotDone();
+    time.runFor(TIMEOUT);
+    assertThat(check.failing()).isEqualTo("no answer within 2000 ms");
+    assertThat(check.firstResult()).isDone();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void afterARestartOneSuccessBringsBackTheThreshold(boolean resumedFirst) {
+    start(3, 2);
+    if (!resumedFirst) {
+      ask(1);
+    }
+    node.enter(check::resume);
+    if (resumedFirst) {
+      ask(1);
+    }
+    says = "status 500";
+    ask(2);
+    assertThat(check.failing()).isEmpty();
+    ask(1);
+    assertThat(check.failing()).isEqualTo("status 500");
+  }
+
+  @Test
+  void aFailureSinceTheStartIsNotUndoneByAnEarlierPass() {
+    says = "refused";
+    start(3, 1);
+    ask(1);
+    node.enter(check::resume);
+    assertThat(check.failing()).isEqualTo("refused");
   }
 
   @Test

@@ -16,6 +16,7 @@ class ConfigValuesTest {
       """
       node_name: ring-7
       data_dir: /var/lib/ring
+      restart_grace: 45s
       server:
         http_listen_address: 10.0.0.9
         http_listen_port: 8980

@@ -67,6 +67,16 @@ public interface Mesh {
    */
   List<Peer> peers();
 
+  /** The names of the peers that this node saved before its start. On the loop. */
+  default List<String> savedPeers() {
+    return List.of();
+  }
+
+  /** Whether this node has ever met a peer, before its start or since. On the loop. */
+  default boolean hasHadPeers() {
+    return false;
+  }
+
   /**
    * Binds the port and starts to contact the seeds. Completes when the port is bound. Fails with
    * {@link MeshException} if it can't be bound.

@@ -1,5 +1,6 @@
 package io.ringdaemon.gossip.replica;
 
+import io.ringdaemon.node.NodeLife;
 import java.util.List;
 
 /** Gossip messages (docs/dev/formats.md). Arrays in messages are never modified. */
@@ -7,8 +8,13 @@ public sealed interface Message {
   /** The value of the metric label {@code kind}. */
   String kind();
 
-  /** Changed entries, and beacons. */
-  record Updates(List<Update<?>> updates, List<Beacon> beacons) implements Message {
+  /** Changed entries, beacons, and the ages of the restarts that the entries announce. */
+  record Updates(List<Update<?>> updates, List<Beacon> beacons, List<RestartAge> restarts)
+      implements Message {
+    public Updates(List<Update<?>> updates, List<Beacon> beacons) {
+      this(updates, beacons, List.of());
+    }
+
     public Updates(List<Update<?>> updates) {
       this(updates, List.of());
     }
@@ -18,6 +24,9 @@ public sealed interface Message {
       return "updates";
     }
   }
+
+  /** How long ago a process announced its restart. */
+  record RestartAge(NodeLife process, long millis) {}
 
   /** Requests the named entries. */
   record EntryRequest(String key, List<String> ids) implements Message {

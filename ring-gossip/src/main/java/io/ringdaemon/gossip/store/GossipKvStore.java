@@ -86,6 +86,7 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
   private final DskitCodec dskit;
   private final Replica replica;
   private final MeshLiveness liveness;
+  private final RestartAges restarts = new RestartAges();
   private final MeshCourier courier;
   private final Routing routing;
   private final GossipMetrics metrics;
@@ -143,7 +144,7 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
     this.config = config;
     this.codec = new MessageCodec(codecs);
     this.dskit = new DskitCodec(codecs, config.leftIngestersTimeout());
-    this.liveness = new MeshLiveness(world, mesh, clocks);
+    this.liveness = new MeshLiveness(world, mesh, clocks, restarts);
     this.replica =
         new Replica(
             new Replica.Retention(config.tombstoneRetention(), MAX_TOMBSTONES),
@@ -271,6 +272,9 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
       todo.addAll(replica.beacon(mesh.self().id(), world.nanoTime()));
     }
     V after = replica.get(key);
+    if (after.restarts().containsValue(mesh.self().id())) {
+      restarts.add(new Message.RestartAge(mesh.self().id(), 0), world.nanoTime());
+    }
     execute(todo);
     removeImpossible(key, before, removals.onLocalChange(key, before, after));
     return CompletableFuture.completedFuture(replica.get(key));
@@ -447,6 +451,13 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
       livenessChanged(from.name());
     }
     metrics.received(message.kind(), bytes.length);
+    if (message instanceof Updates updates) {
+      for (Message.RestartAge age : updates.restarts()) { // before the entries that need them
+        if (restarts.add(age, world.nanoTime())) {
+          livenessChanged(age.process().name());
+        }
+      }
+    }
     List<Directive> todo =
         message instanceof Message.Direct
             ? List.of()
@@ -746,7 +757,9 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
   }
 
   private Encoded encoded(Message message) {
-    return new Encoded(message, codec.encode(message, world.now()));
+    Message whole =
+        message instanceof Updates updates ? restarts.addedTo(updates, world.nanoTime()) : message;
+    return new Encoded(message, codec.encode(whole, world.now()));
   }
 
   private void send(NodeLife to, Encoded message) {

@@ -12,6 +12,7 @@ import io.ringdaemon.time.World;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,12 +38,14 @@ final class MeshLiveness implements Liveness {
   private final World world;
   private final Mesh mesh;
   private final PeerClocks clocks;
+  private final RestartAges restarts;
   private final Map<NodeLife, Report> reported = new LinkedHashMap<>();
   private @Nullable GoneProcesses gone; // null if it has to be made again
   private List<Peer> gonePeers = List.of(); // the mesh's, when it was made
   private long heardOtherProgramsAt;
 
-  MeshLiveness(World world, Mesh mesh, PeerClocks clocks) {
+  MeshLiveness(World world, Mesh mesh, PeerClocks clocks, RestartAges restarts) {
+    this.restarts = restarts;
     this.world = world;
     this.mesh = mesh;
     this.clocks = clocks;
@@ -166,6 +170,26 @@ final class MeshLiveness implements Liveness {
   @Override
   public OptionalLong clockAhead(String node) {
     return clocks.offset(node);
+  }
+
+  @Override
+  public Optional<Duration> restartAge(NodeLife process) {
+    return restarts.of(process, world.nanoTime());
+  }
+
+  @Override
+  public boolean hasHadPeers() {
+    return mesh.hasHadPeers();
+  }
+
+  @Override
+  public List<NodeLife> savedPeers() {
+    Map<String, Long> lives = new HashMap<>();
+    Stream.concat(reported.keySet().stream(), mesh.peers().stream().map(Peer::id))
+        .forEach(process -> lives.merge(process.name(), process.life(), Math::max));
+    return mesh.savedPeers().stream()
+        .map(name -> new NodeLife(name, lives.getOrDefault(name, 0L)))
+        .toList();
   }
 
   /**

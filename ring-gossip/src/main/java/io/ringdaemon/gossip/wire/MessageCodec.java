@@ -13,6 +13,7 @@ import io.ringdaemon.gossip.replica.Message;
 import io.ringdaemon.gossip.replica.Message.Buckets;
 import io.ringdaemon.gossip.replica.Message.Direct;
 import io.ringdaemon.gossip.replica.Message.EntryRequest;
+import io.ringdaemon.gossip.replica.Message.RestartAge;
 import io.ringdaemon.gossip.replica.Message.Root;
 import io.ringdaemon.gossip.replica.Message.Stamps;
 import io.ringdaemon.gossip.replica.Message.Summary;
@@ -23,6 +24,7 @@ import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.MalformedValueException;
 import io.ringdaemon.kv.Mergeable;
 import io.ringdaemon.kv.ProtobufLimit;
+import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.proto.GossipMessage;
 import io.ringdaemon.proto.KeyValuePair;
 import io.ringdaemon.proto.SenderClock;
@@ -68,7 +70,8 @@ public final class MessageCodec {
       proto
           .getUpdatesBuilder()
           .addAllPairs(updates.updates().stream().map(update -> pair(update, now)).toList())
-          .addAllBeacons(updates.beacons().stream().map(MessageCodec::beacon).toList());
+          .addAllBeacons(updates.beacons().stream().map(MessageCodec::beacon).toList())
+          .addAllRestarts(updates.restarts().stream().map(MessageCodec::restart).toList());
     } else if (message instanceof EntryRequest request) {
       proto.getEntryRequestBuilder().setKey(request.key()).addAllIds(request.ids());
     } else if (message instanceof Root root) {
@@ -114,6 +117,9 @@ public final class MessageCodec {
               updates(proto.getUpdates().getPairsList()),
               limited(proto.getUpdates().getBeaconsList(), MAX_BEACONS).stream()
                   .map(MessageCodec::beacon)
+                  .toList(),
+              limited(proto.getUpdates().getRestartsList()).stream()
+                  .map(MessageCodec::restart)
                   .toList());
       case ENTRY_REQUEST ->
           new EntryRequest(
@@ -184,6 +190,19 @@ public final class MessageCodec {
       KeyValuePair pair, Codec<V> codec, byte[] bytes) {
     V value = pair.getDeleted() ? codec.empty() : codec.decode(bytes);
     return new Update<>(new Key<>(name(pair.getKey()), codec), time(pair.getGeneration()), value);
+  }
+
+  private static io.ringdaemon.proto.RestartAge restart(RestartAge age) {
+    return io.ringdaemon.proto.RestartAge.newBuilder()
+        .setNode(age.process().name())
+        .setLife(age.process().life())
+        .setAgeMillis(age.millis())
+        .build();
+  }
+
+  private static RestartAge restart(io.ringdaemon.proto.RestartAge proto) {
+    return new RestartAge(
+        new NodeLife(name(proto.getNode()), proto.getLife()), time(proto.getAgeMillis()));
   }
 
   private static io.ringdaemon.proto.Beacon beacon(Beacon beacon) {

@@ -11,6 +11,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -21,6 +23,7 @@ public final class Disk {
   private OptionalLong epoch = OptionalLong.empty();
   private Optional<String> cluster = Optional.empty();
   private Optional<VoteStore.Saved> vote = Optional.empty();
+  private final Set<String> peers = new TreeSet<>();
   private boolean broken;
   private boolean lost;
 
@@ -40,6 +43,7 @@ public final class Disk {
     readOnly = ReadOnly.NEVER;
     epoch = OptionalLong.empty();
     cluster = Optional.empty();
+    peers.clear();
     broken = false;
     lost = true;
     vote = Optional.empty();
@@ -74,6 +78,11 @@ public final class Disk {
 
   void cluster(Optional<String> record) {
     cluster = record;
+  }
+
+  /** The names of the peers that were met and haven't left. */
+  Set<String> peers() {
+    return peers;
   }
 
   private CompletionStage<Void> write(Runnable change) {

@@ -52,6 +52,7 @@ final class MeshEnd implements Mesh {
   private final Set<String> seeds;
   private final Disk disk;
   private final ClusterMembership membership = new ClusterMembership("sim");
+  private final List<String> savedPeers;
   private final Instant born;
   private final NavigableMap<NodeLife, Seen> seen = new TreeMap<>();
   private final Peer self;
@@ -68,6 +69,7 @@ final class MeshEnd implements Mesh {
     this.seeds = seeds;
     this.disk = disk;
     membership.load(disk.cluster());
+    this.savedPeers = disk.peers().stream().filter(peer -> !peer.equals(name)).limit(256).toList();
     this.number = mesh.cuts.number(name);
     this.born = wall();
     this.id = new NodeLife(name, born.toEpochMilli());
@@ -114,6 +116,16 @@ final class MeshEnd implements Mesh {
   @Override
   public List<Peer> peers() {
     return shown;
+  }
+
+  @Override
+  public boolean hasHadPeers() {
+    return membership.record().isPresent();
+  }
+
+  @Override
+  public List<String> savedPeers() {
+    return savedPeers;
   }
 
   private void show(Peer peer) {
@@ -196,6 +208,9 @@ final class MeshEnd implements Mesh {
     if (state == PeerState.ALIVE) {
       membership.met();
       disk.cluster(membership.record());
+      disk.peers().add(it.other.id.name());
+    } else if (state == PeerState.LEFT) {
+      disk.peers().remove(it.other.id.name());
     }
     settle(it.other.id.name());
     limitTheGone();

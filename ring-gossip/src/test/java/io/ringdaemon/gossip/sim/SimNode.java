@@ -112,6 +112,7 @@ public final class SimNode {
         () -> {
           store.watch(RING, this::buildView);
           member = new RingMember(memberConfig(), surroundings());
+          member.lifecycler().ifPresent(lifecycler -> lifecycler.restartGrace(sim.restartGrace));
           store.listenToLiveness(member::refresh);
           store.start().thenRun(member::start);
         });
@@ -312,13 +313,26 @@ public final class SimNode {
 
   /** SIGTERM: leaves the ring, then the mesh; {@link #running} is false when it has ended. */
   public void leave() {
+    end(() -> beforeLeaving.get().thenCompose(done -> member.leave()));
+  }
+
+  /** SIGUSR1: the same, but it announces a restart. */
+  public void announceRestart() {
+    end(member::restart);
+  }
+
+  /** It announces a restart, and then neither ends nor leaves the mesh. */
+  public void announceRestartAndHang() {
+    end(() -> member.restart().thenCompose(done -> new CompletableFuture<>()));
+  }
+
+  private void end(Supplier<CompletionStage<Void>> departure) {
     leaving = true;
     sim.absences().removedOnPurpose(name);
     loop.execute(
         () ->
-            beforeLeaving
+            departure
                 .get()
-                .thenCompose(done -> member.leave())
                 .thenRun(() -> sim.absences().away(name))
                 .thenCompose(done -> store.drained())
                 .thenCompose(done -> mesh.leave())

@@ -57,6 +57,8 @@ public final class Simulation {
 
   Set<String> witnesses = Set.of();
 
+  Duration restartGrace = Duration.ZERO;
+
   private Simulation(long seed) {
     this.seed = seed;
     time = new VirtualTime(seed);

@@ -127,7 +127,7 @@ final class Stories {
     sim.runUntil(Duration.ofSeconds(10), "settled", sim::settled);
 
     seeds.stream().filter(name -> !name.equals("n-0")).forEach(name -> sim.node(name).leave());
-    sim.runUntil(SOON, "the last one leads", first::leads);
+    sim.runUntil(SOON, "the last one leads", () -> sim.running().size() == 1 && first.leads());
     first.kill();
     SimNode restarted = sim.start("n-0", seeds);
     sim.runUntil(Duration.ofSeconds(10), "it leads after a restart", restarted::leads);

@@ -32,7 +32,8 @@ class MeshLivenessTest {
     VirtualTime.Node loop = time.node();
     TestMesh.End self = net.join("self", loop);
     self.start(DEAF);
-    MeshLiveness liveness = new MeshLiveness(loop.world(), self, new PeerClocks(loop.world()));
+    MeshLiveness liveness =
+        new MeshLiveness(loop.world(), self, new PeerClocks(loop.world()), new RestartAges());
     for (int i = 1; i <= 1_500; i++) {
       liveness.onReport(List.of(new Gone("n" + i, 1, false, 0)));
     }
@@ -49,7 +50,8 @@ class MeshLivenessTest {
     self.start(DEAF);
     other.start(DEAF);
     time.runFor(Duration.ofSeconds(1));
-    MeshLiveness liveness = new MeshLiveness(loop.world(), self, new PeerClocks(loop.world()));
+    MeshLiveness liveness =
+        new MeshLiveness(loop.world(), self, new PeerClocks(loop.world()), new RestartAges());
     NodeLife id = other.self().id();
     assertThat(liveness.of(id).state()).isEqualTo(Liveness.State.ALIVE);
     assertThat(liveness.of(new NodeLife(id.name(), id.life() - 1)).state())
@@ -71,7 +73,8 @@ class MeshLivenessTest {
     self.start(DEAF);
     others.forEach(other -> other.start(DEAF));
     time.runFor(Duration.ofSeconds(1));
-    MeshLiveness liveness = new MeshLiveness(loop.world(), self, new PeerClocks(loop.world()));
+    MeshLiveness liveness =
+        new MeshLiveness(loop.world(), self, new PeerClocks(loop.world()), new RestartAges());
     assertThat(liveness.full()).isTrue();
     others.get(0).stop();
     time.runFor(Duration.ofSeconds(5));
@@ -87,7 +90,8 @@ class MeshLivenessTest {
     self.start(DEAF);
     other.start(DEAF);
     time.runFor(Duration.ofSeconds(1));
-    MeshLiveness liveness = new MeshLiveness(loop.world(), self, new PeerClocks(loop.world()));
+    MeshLiveness liveness =
+        new MeshLiveness(loop.world(), self, new PeerClocks(loop.world()), new RestartAges());
     long life = other.self().id().life();
     Gone dead = new Gone("dead", 7, false, 1_000);
     assertThat(liveness.onReport(List.of(dead, new Gone("other", life - 1, true, 0))))
@@ -107,7 +111,8 @@ class MeshLivenessTest {
     List.of("a", "b", "c").forEach(name -> net.join(name, new VirtualTime(0).node()).start(DEAF));
     self.start(DEAF);
     time.runFor(Duration.ofSeconds(1));
-    MeshLiveness liveness = new MeshLiveness(loop.world(), self, new PeerClocks(loop.world()));
+    MeshLiveness liveness =
+        new MeshLiveness(loop.world(), self, new PeerClocks(loop.world()), new RestartAges());
     net.linked = (from, to) -> to.equals("a");
     time.runFor(Duration.ofHours(23));
     assertThat(liveness.reachesMost()).isFalse();

@@ -23,6 +23,7 @@ import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.model.RingCodec;
 import io.ringdaemon.model.RingDesc;
+import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.proto.GossipMessage;
 import io.ringdaemon.proto.KeyValuePair;
 import io.ringdaemon.token.Tokens;
@@ -57,6 +58,8 @@ class MessageCodecTest {
     return List.of(
         new Updates(updates()),
         new Updates(updates(), List.of(new Beacon("n", 7, 3, 1_500_000))),
+        new Updates(
+            updates(), List.of(), List.of(new Message.RestartAge(new NodeLife("n", 7), 2_500))),
         new Updates(
             List.of(
                 new Update<>(

@@ -94,7 +94,10 @@ final class OwnersApi {
     }
   }
 
-  /** For load balancers and scripts: 200 if this node's instance owns the key, 503 if not. */
+  /**
+   * For load balancers and scripts: 200 if this node's instance owns the key, 503 if not or if that
+   * isn't known yet.
+   */
   Response owning(Request request) {
     String key =
         request
@@ -102,9 +105,11 @@ final class OwnersApi {
             .first("key")
             .orElseThrow(() -> HttpProblem.invalidParameter("key", "Give a \"key\"."));
     RingStatus status = rings.namedOrFirst(request);
+    int point = KeyHash.of(checked(key));
     boolean owns =
         status.phase().isPresent()
-            && status.ring().liveOwners(KeyHash.of(checked(key))).stream()
+            && rings.knows(status.name())
+            && status.ring().liveOwners(point).stream()
                 .limit(1)
                 .anyMatch(owner -> owner.id().equals(status.selfId()));
     return Json.response(owns ? 200 : 503, new Owning(status.name(), owns));

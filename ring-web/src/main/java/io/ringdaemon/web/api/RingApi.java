@@ -86,6 +86,9 @@ final class RingApi {
           feeds.computeIfAbsent(form + " " + name, any -> new RingFeed(tokens(request)));
       return Response.events(new RingStream(state, poll.ring(request), feed)).now();
     }
+    if (tokens(request) || request.query().text("loaded").equals("true")) {
+      var unused = poll.view(request); // such clients route by the answer
+    }
     return poll.answer(
         request,
         status ->

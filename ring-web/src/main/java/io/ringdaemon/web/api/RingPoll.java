@@ -50,6 +50,11 @@ final class RingPoll {
     return state.view(name).orElseThrow(() -> PageRoutes.unknownRing(state.snapshot(), name));
   }
 
+  /** Whether this node knows enough of the ring to claim keys. */
+  boolean knows(String ring) {
+    return !state.loading(ring) && state.clusterFound(ring);
+  }
+
   CompletionStage<Response> answer(Request request, Function<RingStatus, Response> toResponse) {
     RingStatus status = ring(request);
     String given = request.query().text("index");

@@ -11,6 +11,7 @@ enum Status {
   DOWN(Level.ALARM),
   FAILING(Level.WARNING),
   SUSPECT(Level.WARNING),
+  RESTARTING(Level.NOTICE),
   PENDING(Level.NOTICE),
   JOINING(Level.NOTICE),
   LEAVING(Level.NOTICE),
@@ -38,6 +39,7 @@ enum Status {
       case HEARTBEAT, DEAD -> DOWN;
       case SUSPECTED, UNHEARD -> SUSPECT;
       case CHECK -> FAILING;
+      case RESTARTING -> RESTARTING;
     };
   }
 

@@ -489,7 +489,8 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
     }
 
     private void moving() {
-      for (Status moving : List.of(Status.LEAVING, Status.JOINING, Status.PENDING)) {
+      for (Status moving :
+          List.of(Status.RESTARTING, Status.LEAVING, Status.JOINING, Status.PENDING)) {
         List<Instance> found = with(moving);
         if (!found.isEmpty()) {
           boolean single = found.size() == 1;
@@ -514,6 +515,9 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
 
     private String effect(Status moving, String who, String ending) {
       return switch (moving) {
+        case RESTARTING ->
+            "%s keep%s %s keys meanwhile, but can't lead."
+                .formatted(who, ending, ending.isEmpty() ? "their" : "its");
         case LEAVING ->
             "%s still serve%s reads. Writes go to other instances.".formatted(who, ending);
         case JOINING ->

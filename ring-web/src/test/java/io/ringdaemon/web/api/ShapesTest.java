@@ -124,6 +124,20 @@ final class ShapesTest {
     assertThat(response.body()).contains("\"type\":\"/problems/starting\"");
     assertThat(response.headers()).containsEntry("Retry-After", "1");
     assertThat(site.get("/api/v1/rings/bare").status()).isEqualTo(200);
+    assertThat(site.get("/api/v1/rings/bare?tokens=true").status()).isEqualTo(503);
+    assertThat(site.get("/api/v1/rings/bare?loaded=true").status()).isEqualTo(503);
+  }
+
+  @Test
+  void aNodeClaimsNoKeyBeforeItKnowsItsRingAndItsCluster() {
+    FakeService alone = new FakeService().with(Views.ring("a:ACTIVE:10"), "a");
+    Site own = new Site(alone);
+    assertThat(own.get("/owner?key=k").status()).isEqualTo(200);
+    alone.loading = true;
+    assertThat(own.get("/owner?key=k").status()).isEqualTo(503);
+    alone.loading = false;
+    alone.clusterFound = false;
+    assertThat(own.get("/owner?key=k").status()).isEqualTo(503);
   }
 
   @Test

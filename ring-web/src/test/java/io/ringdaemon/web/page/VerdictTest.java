@@ -152,6 +152,17 @@ final class VerdictTest {
   }
 
   @Test
+  void aRestartIsNoProblem() {
+    Verdict verdict = led(HEALTHY + "::restarting");
+
+    assertThat(verdict.findings()).hasSize(1);
+    assertThat(verdict.first().level()).isEqualTo(Level.NOTICE);
+    assertThat(verdict.first().what()).isEqualTo("c is restarting.");
+    assertThat(verdict.first().effect()).contains("keeps its keys");
+    assertThat(verdict.alarm()).isEmpty();
+  }
+
+  @Test
   void suspectAndFailingInstancesAreWarnings() {
     Verdict suspect = led(HEALTHY + "::suspected");
     Verdict failing = led(HEALTHY + "::check");

@@ -90,6 +90,7 @@ public final class PeerMesh implements Mesh {
   private final CompletableFuture<Void> started = new CompletableFuture<>();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private boolean hasChanges = true; // a peer or a connection changed
+  private List<String> savedNames = List.of();
   private int quietSeconds;
   private long lastCheck;
   private long lastCredentialCheck;
@@ -172,6 +173,16 @@ public final class PeerMesh implements Mesh {
   @Override
   public List<Peer> peers() {
     return peers.snapshot();
+  }
+
+  @Override
+  public boolean hasHadPeers() {
+    return membership.record().isPresent();
+  }
+
+  @Override
+  public List<String> savedPeers() {
+    return savedNames;
   }
 
   @Override
@@ -449,6 +460,13 @@ public final class PeerMesh implements Mesh {
       return;
     }
     membership.load(loaded.cluster());
+    savedNames =
+        loaded.names().values().stream()
+            .filter(name -> !name.isEmpty() && !name.equals(id.name()))
+            .distinct()
+            .sorted()
+            .limit(LostPeers.MAX)
+            .toList();
     int saved = loaded.addresses().size();
     // Short, because the ring doesn't wait: a node that stays alone for too long leads alone.
     long maxMillis = Math.min(1_000, 20L * saved);
