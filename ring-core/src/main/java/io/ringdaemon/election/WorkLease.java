@@ -2,6 +2,7 @@ package io.ringdaemon.election;
 
 import io.ringdaemon.election.LeaderRecord.Claim;
 import io.ringdaemon.election.LeaderRecord.Ended;
+import io.ringdaemon.time.LeaseTimes;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.LongPredicate;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * holder, three claims.
  */
 public final class WorkLease {
-  public static final Duration LEASE = Duration.ofSeconds(3);
+  public static final Duration LEASE = LeaseTimes.LOCAL;
   static final Duration SETTLE_TIME = Duration.ofSeconds(1);
   private static final Duration RETRY_DELAY = Duration.ofMillis(250);
 

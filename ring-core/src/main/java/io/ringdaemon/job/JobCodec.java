@@ -97,7 +97,9 @@ public final class JobCodec implements Codec<JobTable> {
           job.getEvery(),
           job.getOverdue(),
           job.getWaited(),
-          job.getRun().getStopTime());
+          job.getRun().getStopTime(),
+          job.getRun().getLease(),
+          job.getRun().getKillDelay());
       return new LeaderRequest(job);
     }
 

@@ -6,7 +6,6 @@ import io.ringdaemon.command.CommandProtocol;
 import io.ringdaemon.command.Request;
 import io.ringdaemon.command.Result;
 import io.ringdaemon.election.Election;
-import io.ringdaemon.election.WorkLease;
 import io.ringdaemon.job.JobCodec.LeaderRequest;
 import io.ringdaemon.kv.Hashes;
 import io.ringdaemon.kv.Key;
@@ -23,12 +22,15 @@ import io.ringdaemon.proto.JobRun;
 import io.ringdaemon.proto.JobRun.State;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.table.LeaderTable;
+import io.ringdaemon.time.LeaseTimes;
 import io.ringdaemon.time.World;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -39,9 +41,10 @@ import org.jspecify.annotations.Nullable;
  * Consul on any node, by compare-and-set. Prefers the owner of a job's name, and ends runs that are
  * no longer renewed.
  *
- * <p><b>Guarantees:</b> with voters or a store, a service is given to another host only after
- * {@link JobMember#HOLD}, the last lease and its stop time are over. Without them a host that is
- * down loses it sooner, because a host that is cut off leads itself and keeps it anyway.
+ * <p><b>Guarantees:</b> a service is given to another host only after its holder has reported its
+ * end, or its lease and stop time are over ({@link RunTimers}). Without voters or a store, a run
+ * without a lease ends sooner if its host is down, and a host that is cut off leads itself and
+ * keeps its services.
  *
  * <p><b>Threading:</b> confined to the loop. <b>Bounds:</b> {@link #MAX_JOBS} names; fewer runs of
  * each if there are many.
@@ -49,10 +52,8 @@ import org.jspecify.annotations.Nullable;
 final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobResult> {
   static final int MAX_JOBS = 10_000;
 
-  /** A cron job's daemon may be away this long, for example to restart. */
-  static final long CRON_TIMEOUT = 30_000;
-
-  private static final long SILENT = WorkLease.LEASE.toMillis() + 1_000;
+  private static final long SILENT = LeaseTimes.SILENT.toMillis();
+  private static final long WITHOUT_LEASE = LeaseTimes.WITHOUT_LEASE.toMillis();
   private static final long PREFERENCE = 2_000;
   private static final long NEXT_PREFERENCE = 300;
   private static final int MAX_RUNS = 10;
@@ -69,7 +70,12 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
   private final Key<JobTable> key;
   private final RingMember member;
   private final @Nullable LeaderTable<JobTable> gossiped;
-  private final Map<String, Since> renewals = BoundedMap.lru(MAX_JOBS);
+  private final long started;
+  private final RunTimers timers = new RunTimers();
+
+  /** Services that this node has renewed since it began to lead. */
+  private final Set<String> renewed = Collections.newSetFromMap(BoundedMap.lru(MAX_JOBS));
+
   private final Map<String, Contest> contests = BoundedMap.fifo(MAX_JOBS);
   private boolean awake;
   private boolean sweeping;
@@ -86,6 +92,7 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
     this.store = store;
     this.key = key;
     this.member = member;
+    this.started = millis();
     this.gossiped =
         courier == null
             ? null
@@ -100,7 +107,12 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
                     member.majority()),
                 "jobs",
                 key,
-                renewals::clear);
+                this::onLeading);
+  }
+
+  private void onLeading() {
+    timers.countAnew();
+    renewed.clear();
   }
 
   void stop() {
@@ -150,23 +162,44 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
             world.now().toEpochMilli(),
             JobRules.isRunning(job) && silence(job) > SILENT);
     if (result.getJob().getRunsCount() > job.getRunsCount()) {
-      return job.getRemoved() && table.entries().size() - table.tombstones() >= MAX_JOBS
-          ? JobRules.result(
-              Decision.FULL,
-              job,
-              "There are 10,000 jobs already. Remove some with \"ring-daemon jobs NAME --remove\".")
-          : request.getNow() ? result : preferOwner(job, request, result);
+      if (job.getRemoved() && table.entries().size() - table.tombstones() >= MAX_JOBS) {
+        return JobRules.result(
+            Decision.FULL,
+            job,
+            "There are 10,000 jobs already. Remove some with \"ring-daemon jobs NAME --remove\".");
+      }
+      if (mayRunUnknown(request)) {
+        return JobRules.result(
+            Decision.WAIT, job, "It may still run on a host that doesn't answer.");
+      }
+      return request.getNow() ? result : preferOwner(job, request, result);
     }
     if (result.getDecision() == Decision.GRANTED
         && (request.getVerb() == Verb.RENEW || request.getVerb() == Verb.BEGIN)) {
-      renewals.put(job.getName(), new Since(job.getIndex(), millis()));
-      if (gossiped == null) { // other nodes see a renewal only as a change
+      timers.renewed(job, millis());
+      // In a store, other nodes see a renewal only as a change. In gossip a leader's first one
+      // replaces a mark that an earlier leader may have left on other nodes.
+      if (gossiped == null || (JobRules.hasLease(job) && renewed.add(job.getName()))) {
         return result.toBuilder()
             .setJob(result.getJob().toBuilder().setIndex(job.getIndex() + 1))
             .build();
       }
     }
     return result;
+  }
+
+  /**
+   * Whether the service may run unknown to this node, which has just started, beside a daemon that
+   * is away. With voters or a store, the leader knows every run.
+   */
+  private boolean mayRunUnknown(JobRequest request) {
+    JobRun run = request.getRun();
+    long longest = run.getStopTime() + Math.max(0, WITHOUT_LEASE - run.getLease());
+    return gossiped != null
+        && member.majority().isEmpty()
+        && request.getEvery() == 0
+        && millis() - started <= longest
+        && member.missesNodes(gossiped.leading().map(term -> term.nodesHeard()).orElse(Set.of()));
   }
 
   /**
@@ -291,7 +324,11 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
     }
     boolean leads = member.election().filter(Election::leads).isPresent();
     world.loop().after(Duration.ofMillis(leads ? 250 : 1_000), this::tick);
+    if (member.ring().instances().stream().anyMatch(one -> one.desc().ofOlderDaemon())) {
+      timers.seeOlderDaemon(millis());
+    }
     if (gossiped != null) {
+      store.get(key).jobs().forEach(job -> timers.see(job, millis()));
       gossiped.tick();
       gossiped
           .leading()
@@ -314,35 +351,44 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
     sweeping = true;
     var ends =
         table.jobs().stream()
-            .filter(this::isLost)
-            .map(job -> change(now -> endIfLost(now.job(job.getName()))).toCompletableFuture());
+            .filter(job -> isLost(job) || needsMark(job))
+            .map(job -> change(now -> endOrMark(now.job(job.getName()))).toCompletableFuture());
     var unused =
         CompletableFuture.allOf(ends.toArray(CompletableFuture<?>[]::new))
             .whenComplete((done, failure) -> sweeping = false);
   }
 
-  private JobResult endIfLost(Job job) {
-    return isLost(job)
-        ? JobRules.end(
-            job,
-            job.getRuns(0).toBuilder()
-                .setState(State.LOST)
-                .setReason("Its host stopped renewing it.")
-                .build(),
-            world.now().toEpochMilli())
-        : JobRules.result(Decision.WAIT, job, "");
+  private JobResult endOrMark(Job job) {
+    if (isLost(job)) {
+      return JobRules.end(
+          job,
+          job.getRuns(0).toBuilder()
+              .setState(State.LOST)
+              .setReason("Its host stopped renewing it.")
+              .build(),
+          world.now().toEpochMilli());
+    }
+    return needsMark(job) ? JobRules.marked(job, true) : JobRules.result(Decision.WAIT, job, "");
+  }
+
+  /** In a store every node sees each renewal, and counts from there. */
+  private boolean needsMark(Job job) {
+    return gossiped != null && timers.needsMark(job, millis());
   }
 
   private boolean isLost(Job job) {
     if (!JobRules.isRunning(job)) {
       return false;
     }
+    if (JobRules.hasLease(job)) {
+      return timers.isOver(job, millis());
+    }
     JobRun run = job.getRuns(0);
     long silence = silence(job) - run.getStopTime();
     if (job.getEvery() > 0) {
-      return silence > CRON_TIMEOUT;
+      return silence > LeaseTimes.CRON.toMillis();
     }
-    return silence > JobMember.HOLD + WorkLease.LEASE.toMillis()
+    return silence > WITHOUT_LEASE
         || (silence > SILENT
             && gossiped != null
             && member.majority().isEmpty()
@@ -350,14 +396,8 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
                 .noneMatch(one -> nodeOf(one).equals(run.getNode()) && !one.health().down()));
   }
 
-  /** Milliseconds since the run was renewed, or since this node first saw it. */
   private long silence(Job job) {
-    return millis()
-        - renewals.merge(
-                job.getName(),
-                new Since(job.getIndex(), millis()),
-                (old, next) -> old.index == next.index ? old : next)
-            .millis;
+    return timers.silence(job, millis());
   }
 
   private long millis() {

@@ -1,6 +1,5 @@
 package io.ringdaemon.job;
 
-import io.ringdaemon.election.WorkLease;
 import io.ringdaemon.job.JobCodec.LeaderRequest;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.KvStore;
@@ -14,8 +13,10 @@ import io.ringdaemon.proto.JobRequest;
 import io.ringdaemon.proto.JobRequest.Verb;
 import io.ringdaemon.proto.JobResult;
 import io.ringdaemon.proto.JobResult.Decision;
+import io.ringdaemon.proto.JobRun;
 import io.ringdaemon.proto.JobRun.State;
 import io.ringdaemon.text.Failures;
+import io.ringdaemon.time.LeaseTimes;
 import io.ringdaemon.time.World;
 import java.time.Duration;
 import java.util.List;
@@ -30,34 +31,34 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One node's part in the jobs of a ring. It passes requests to the {@link JobKeeper} and repeats
- * them until they are decided. It renews the leases of this host's runs by itself while the keeper
- * confirms them now and then, so that a change of leader stops no service.
+ * them until they are decided. It answers the renewals of this host's runs by itself and has the
+ * keeper confirm them now and then, so that a change of leader stops no service. A service's lease
+ * counts from before the last request that was confirmed; the answer says how much of it is left.
  *
  * <p><b>Threading:</b> confined to the loop, except for methods that say otherwise. <b>Bounds:</b>
  * one entry for each run on this host.
  */
 public final class JobMember {
-  /**
-   * Leases are renewed for so many milliseconds after the last request that the keeper confirmed.
-   */
-  static final long HOLD = 10_000;
-
+  private static final long HOLD = LeaseTimes.HOLD.toMillis();
+  private static final long LOCAL = LeaseTimes.LOCAL.toMillis();
   private static final Duration POLL = Duration.ofMillis(250);
   private static final String DRAINED = "This host is drained.";
 
   /** A run on this host. Times are elapsed milliseconds. */
   private static final class Lease {
     private final JobRequest renewal;
-    private final long epoch;
-    private JobResult last;
-    private long asked;
-    private long sent;
-    private long confirmed;
+    private final JobRun run; // as it was granted
+    private final long length; // from the leader; 0 for a run without a lease
+    private JobResult last; // the keeper's latest answer
+    private long asked; // by the holder
+    private long sent; // to the keeper
+    private long confirmed; // when the request of the latest answer was sent
 
     private Lease(JobRequest renewal, JobResult last, long sent) {
       this.renewal = renewal;
       this.last = last;
-      this.epoch = last.getJob().getRuns(0).getEpoch();
+      this.run = last.getJob().getRuns(0);
+      this.length = JobRules.hasLease(last.getJob()) ? run.getLease() : 0;
       this.sent = sent;
       this.confirmed = sent;
     }
@@ -69,7 +70,7 @@ public final class JobMember {
   private final JobKeeper keeper;
   private final LeaderCommands<LeaderRequest, JobResult> commands;
   private final KvStore.Watch watch;
-  private final long renewalInterval;
+  private final boolean inStore;
   private final Map<String, Lease> leases = new ConcurrentHashMap<>(); // by job and holder
   private volatile JobTable table = JobTable.EMPTY;
 
@@ -80,7 +81,7 @@ public final class JobMember {
     this.world = world;
     this.self = self;
     this.member = member;
-    this.renewalInterval = courier == null ? 3_000 : 1_000; // in a store each is a write
+    this.inStore = courier == null;
     this.keeper = new JobKeeper(world, store, key, self, member, courier);
     // Renewals aren't changes of the ring, so they aren't counted as such.
     this.commands =
@@ -170,13 +171,15 @@ public final class JobMember {
                 world.loop().after(POLL, () -> attempt(first, began, wait, answer));
               } else if (failure != null) {
                 answer.completeExceptionally(new TimeoutException(Failures.message(failure)));
+              } else if (result.getDecision() == Decision.GRANTED
+                  && (request.getVerb() == Verb.BEGIN || request.getVerb() == Verb.RENEW)
+                  && JobRules.isRunning(result.getJob())) {
+                Lease lease =
+                    new Lease(request.toBuilder().setVerb(Verb.RENEW).build(), result, sent);
+                hold(lease);
+                answer.complete(withTimeLeft(lease));
               } else {
-                if (result.getDecision() == Decision.GRANTED
-                    && (request.getVerb() == Verb.BEGIN || request.getVerb() == Verb.RENEW)
-                    && JobRules.isRunning(result.getJob())) {
-                  hold(new Lease(request.toBuilder().setVerb(Verb.RENEW).build(), result, sent));
-                }
-                answer.complete(result);
+                answer.complete(result.toBuilder().setLeaseLeft(LOCAL).build());
               }
             });
   }
@@ -209,22 +212,24 @@ public final class JobMember {
     expire(
         lease,
         lease.last.getJob().getEvery() == 0
-            ? WorkLease.LEASE.toMillis() + lease.last.getJob().getRuns(0).getStopTime()
-            : JobKeeper.CRON_TIMEOUT);
+            ? LOCAL + lease.run.getStopTime()
+            : LeaseTimes.CRON.toMillis());
   }
 
   /**
-   * If a service's holder was killed, its watchdog has ended the command by now. Others needn't
-   * wait for the keeper's timeout.
+   * Forgets a holder that no longer asks. Its local lease is over, so others needn't wait for the
+   * keeper's timeout. Only the keeper ends a lease that it has granted.
    */
   private void expire(Lease lease, long timeout) {
     long left = lease.asked + timeout - millis();
     if (left > 0 && leases.get(id(lease.renewal)) == lease) {
       world.loop().after(Duration.ofMillis(Math.min(left, HOLD)), () -> expire(lease, timeout));
-    } else if (leases.remove(id(lease.renewal), lease) && lease.last.getJob().getEvery() == 0) {
+    } else if (leases.remove(id(lease.renewal), lease)
+        && lease.last.getJob().getEvery() == 0
+        && lease.length == 0) {
       JobRequest.Builder end = lease.renewal.toBuilder().setVerb(Verb.END);
       end.getRunBuilder()
-          .setEpoch(lease.epoch)
+          .setEpoch(lease.run.getEpoch())
           .setState(State.LOST)
           .setReason("Its lease expired.");
       var unused = send(end.build());
@@ -234,7 +239,8 @@ public final class JobMember {
   private JobResult renew(Lease lease) {
     long now = millis();
     lease.asked = now;
-    if (now - lease.sent >= renewalInterval) {
+    if (now - lease.sent
+        >= LeaseTimes.renewalInterval(Duration.ofMillis(lease.length), inStore).toMillis()) {
       lease.sent = now;
       send(lease.renewal)
           .thenAccept(
@@ -246,13 +252,21 @@ public final class JobMember {
               });
     }
     Job job = lease.last.getJob();
-    if (job.getEvery() == 0 && (member.drained() || now - lease.confirmed >= HOLD)) {
+    long limit = lease.length == 0 ? HOLD : lease.length;
+    if (job.getEvery() == 0 && (member.drained() || now - lease.confirmed >= limit)) {
       return JobRules.result(
           Decision.REFUSED,
           job,
-          member.drained() ? DRAINED : "No leader has confirmed it for 10 s.");
+          member.drained()
+              ? DRAINED
+              : "No leader has confirmed it for %d s.".formatted(limit / 1_000));
     }
-    return lease.last;
+    return withTimeLeft(lease);
+  }
+
+  private JobResult withTimeLeft(Lease lease) {
+    long left = lease.length == 0 ? LOCAL : lease.confirmed + lease.length - millis();
+    return lease.last.toBuilder().setLeaseLeft(Math.max(0, left)).build();
   }
 
   private static String id(JobRequest request) {

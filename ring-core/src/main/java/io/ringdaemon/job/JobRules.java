@@ -35,6 +35,11 @@ public final class JobRules {
     return !job.getRemoved() && job.getRuns(0).getState() == State.RUNNING;
   }
 
+  /** Whether it is a running service with a lease from the leader. */
+  static boolean hasLease(Job job) {
+    return isRunning(job) && job.getEvery() == 0 && job.getRuns(0).getLease() > 0;
+  }
+
   /** Whether it should have begun by now. */
   public static boolean isOverdue(Job job, long now) {
     long limit = job.getOverdue() > 0 ? job.getOverdue() : job.getEvery() * 7 / 6 + MINUTE;
@@ -83,7 +88,7 @@ public final class JobRules {
     boolean service = request.getEvery() == 0;
     boolean own = isOf(last, request.getRun()); // its answer was lost
     if (own && (isRunning(job) || last.getState() == State.BEGUN)) {
-      return Optional.of(granted(job.toBuilder()));
+      return Optional.of(marked(job, false));
     }
     if (job.getPaused() && !request.getNow()) {
       return Optional.of(
@@ -153,7 +158,12 @@ public final class JobRules {
     }
     return job.getPaused() && job.getEvery() == 0
         ? result(Decision.REFUSED, job, "The job is paused.")
-        : granted(job.toBuilder());
+        : marked(job, false);
+  }
+
+  /** Sets or removes the mark of a silent run; see {@link RunTimers}. */
+  static JobResult marked(Job job, boolean silent) {
+    return granted(job.toBuilder().setRuns(0, job.getRuns(0).toBuilder().setSilent(silent)));
   }
 
   /** Records how a run has ended. Its holder knows better than a leader that took it for lost. */
@@ -163,7 +173,8 @@ public final class JobRules {
       if (isOf(run, told)) {
         Job.Builder next = job.toBuilder();
         if (run.getEnded() == 0 || run.getState() == State.LOST) {
-          next.setRuns(i, run.toBuilder().clearReason().mergeFrom(told).setEnded(now));
+          next.setRuns(
+              i, run.toBuilder().clearReason().mergeFrom(told).clearSilent().setEnded(now));
           if (i == 0) {
             next.setFailures(
                 told.getState() == State.SUCCEEDED

@@ -18,6 +18,7 @@ import io.ringdaemon.proto.JobResult.Decision;
 import io.ringdaemon.proto.JobRun;
 import io.ringdaemon.proto.JobRun.State;
 import io.ringdaemon.table.LeaderTable;
+import io.ringdaemon.time.LeaseTimes;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -157,6 +158,69 @@ class JobMemberTest {
     loseRequests(true);
     renewFor(9);
     assertThat(ask(host, Verb.RENEW)).isEqualTo(Decision.REFUSED);
+  }
+
+  private void withLease(long millis, long stopTime) {
+    request.getRunBuilder().setLease(millis).setKillDelay(stopTime).setStopTime(millis + stopTime);
+  }
+
+  private JobRun run() {
+    return jobs.get(leader).table().job("j").getRuns(0);
+  }
+
+  @Test
+  void aLeaseCountsFromBeforeTheLastRequestThatWasConfirmed() {
+    inGossip();
+    withLease(15_000, 0);
+    ask(host, Verb.BEGIN);
+    renewFor(3);
+    leader.loop.freeze(Duration.ofMillis(900));
+    ask(host, Verb.RENEW);
+    stateAfter(1);
+    loseRequests(true);
+    stateAfter(9);
+    assertThat(submit(host, Verb.RENEW).join().getLeaseLeft()).isBetween(4_900L, 5_000L);
+    stateAfter(5);
+    assertThat(ask(host, Verb.RENEW)).isEqualTo(Decision.REFUSED);
+  }
+
+  @Test
+  void onlyTheLeaderEndsTheLeaseOfAHolderThatIsSilent() {
+    inGossip();
+    withLease(30_000, 5_000);
+    ask(host, Verb.BEGIN);
+    stateAfter(6);
+    assertThat(run().getSilent()).isTrue();
+    renewFor(2);
+    assertThat(run().getSilent()).isFalse();
+    assertThat(stateAfter(33)).isEqualTo(State.RUNNING);
+    assertThat(stateAfter(3)).isEqualTo(State.LOST);
+  }
+
+  @Test
+  void aLeaseOutlastsAHostThatIsDownAlsoWithoutVoters() {
+    inGossip();
+    withLease(15_000, 0);
+    ask(host, Verb.BEGIN);
+    host.kill();
+    assertThat(stateAfter(14)).isEqualTo(State.RUNNING);
+    assertThat(stateAfter(2)).isEqualTo(State.LOST);
+  }
+
+  @Test
+  void inAStoreAShortLeaseIsRenewedInTimeAndEndsAsSoon() {
+    var shared = new SharedStore(all.time);
+    inStore(shared, leader);
+    inStore(shared, host);
+    withLease(5_000, 0);
+    ask(host, Verb.BEGIN);
+    for (int i = 0; i < 100; i++) {
+      assertThat(submit(host, Verb.RENEW).join().getLeaseLeft()).isGreaterThan(3_500);
+      all.time.runFor(LeaseTimes.POLL);
+    }
+    host.kill();
+    assertThat(stateAfter(4)).isEqualTo(State.RUNNING);
+    assertThat(stateAfter(2)).isEqualTo(State.LOST);
   }
 
   @Test

@@ -1,6 +1,9 @@
 package io.ringdaemon.daemon.cli;
 
+import io.ringdaemon.daemon.process.LeasedCommand;
+import io.ringdaemon.daemon.process.Renewal;
 import io.ringdaemon.text.Printable;
+import io.ringdaemon.time.LeaseTimes;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
@@ -43,7 +46,7 @@ final class LeadLoop {
       Optional<Duration> timeout,
       PrintWriter err) {
     this.leases = leases;
-    this.work = new LeasedWork(command, Duration.ZERO, err);
+    this.work = new LeasedWork(command, LeasedCommand.Grace.LEADER, err);
     this.once = once;
     this.timeout = timeout;
   }
@@ -121,14 +124,18 @@ final class LeadLoop {
     work.say("This node is the leader (epoch " + turn.epoch() + "). Starting the command.");
     return work.run(
             environment,
-            turn.asked(),
-            () ->
-                Optional.of(leases.ask(LeasedWork.PROMPT))
-                    .filter(next -> next.epoch() != turn.epoch())
-                    .map(next -> next.granted() ? "the epoch has changed." : next.reason()))
+            new Renewal.Granted(turn.asked(), LeaseTimes.LOCAL),
+            () -> renew(turn.epoch()))
         .filter(ended -> ended.stopped().isEmpty() || once || work.toldToEnd())
         .map(ended -> OptionalInt.of(ended.exitCode()))
         .orElse(OptionalInt.empty());
+  }
+
+  private Renewal renew(long epoch) {
+    LeaseClient.Lease next = leases.ask(LeasedWork.PROMPT);
+    return next.epoch() == epoch
+        ? new Renewal.Granted(next.asked(), LeaseTimes.LOCAL)
+        : new Renewal.Refused(next.granted() ? "the epoch has changed." : next.reason());
   }
 
   private Duration left(long began, Duration most) {

@@ -1,8 +1,9 @@
 package io.ringdaemon.daemon.cli;
 
 import io.ringdaemon.daemon.process.LeasedCommand;
-import io.ringdaemon.daemon.process.Moment;
 import io.ringdaemon.daemon.process.ProcessGroup;
+import io.ringdaemon.daemon.process.Renewal;
+import io.ringdaemon.time.LeaseTimes;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -18,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  * one thread; signals come in others.
  */
 public final class LeasedWork {
-  static final Duration RENEWAL = Duration.ofMillis(250);
+  static final Duration RENEWAL = LeaseTimes.POLL;
 
   /** Timeout of renewals. It must leave time to end the command. */
-  public static final Duration PROMPT = Duration.ofMillis(600);
+  public static final Duration PROMPT = LeaseTimes.REQUEST_TIMEOUT;
 
   private static final Map<String, Integer> ENDING = Map.of("HUP", 1, "INT", 2, "TERM", 15);
 
@@ -29,16 +30,16 @@ public final class LeasedWork {
   public record Ended(int exitCode, String stopped) {}
 
   private final List<String> command;
-  private final Duration stopTime;
+  private final LeasedCommand.Grace grace;
   private final PrintWriter err;
   private volatile @Nullable LeasedCommand running;
   private volatile boolean toldToEnd;
   private String said = "";
 
   /** Handles the signals of this process from now on. */
-  public LeasedWork(List<String> command, Duration stopTime, PrintWriter err) {
+  public LeasedWork(List<String> command, LeasedCommand.Grace grace, PrintWriter err) {
     this.command = command;
-    this.stopTime = stopTime;
+    this.grace = grace;
     this.err = err;
     Signals.handle(this::onSignal, "TERM", "INT", "HUP", "USR1", "USR2");
   }
@@ -78,15 +79,13 @@ public final class LeasedWork {
   }
 
   /**
-   * Runs the command on a lease that was requested at {@code asked}. Empty if the host was too busy
-   * to start it.
+   * Runs the command on {@code lease}. Empty if the host was too busy to start it.
    *
-   * @param renewal renews the lease within {@link #PROMPT}, or returns why the command must stop;
-   *     fails if the daemon doesn't answer
+   * @param renewal answers within {@link #PROMPT}; fails if the daemon doesn't answer
    */
   public Optional<Ended> run(
-      Map<String, String> environment, Moment asked, Supplier<Optional<String>> renewal) {
-    try (LeasedCommand started = LeasedCommand.start(command, environment, stopTime, asked)) {
+      Map<String, String> environment, Renewal.Granted lease, Supplier<Renewal> renewal) {
+    try (LeasedCommand started = LeasedCommand.start(command, environment, grace, lease)) {
       running = started;
       String lost = keep(started, renewal);
       if (!lost.isEmpty()) {
@@ -110,15 +109,14 @@ public final class LeasedWork {
   }
 
   /** Renews until the command ends (empty) or the lease is lost (why). */
-  private static String keep(LeasedCommand started, Supplier<Optional<String>> renewal) {
+  private static String keep(LeasedCommand started, Supplier<Renewal> renewal) {
     while (!ends(started.process(), RENEWAL)) {
       try {
-        Moment asked = Moment.now();
-        Optional<String> refusal = renewal.get();
-        if (refusal.isPresent()) {
-          return refusal.get();
+        Renewal answer = renewal.get();
+        if (answer instanceof Renewal.Refused refused) {
+          return refused.reason();
         }
-        started.renewed(asked);
+        started.renewed((Renewal.Granted) answer);
       } catch (IOException watchdogGone) {
         if (!ends(started.process(), RENEWAL)) {
           return "its watchdog has exited.";

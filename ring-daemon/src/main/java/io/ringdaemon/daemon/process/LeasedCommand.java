@@ -1,5 +1,6 @@
 package io.ringdaemon.daemon.process;
 
+import io.ringdaemon.time.LeaseTimes;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -10,15 +11,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
  * A command that runs on a lease: unless the lease is renewed, its whole process group gets TERM
- * {@link #TERM} and KILL {@link #KILL} after the moment the last renewal was asked for. A small
- * shell script in a session of its own sees to it (watchdog.sh), so it holds also when this program
- * is killed, frozen or out of memory. The command inherits standard input, output and error.
+ * and then KILL, at the times of {@link LeaseTimes}. A small shell script in a session of its own
+ * sees to it (watchdog.sh), so it holds also when this program is killed, frozen or out of memory.
+ * The command inherits standard input, output and error.
  *
  * <p><b>Not</b> when the watchdog is frozen or killed too: then only fencing helps.
  *
@@ -26,11 +28,25 @@ import java.util.concurrent.TimeUnit;
  */
 public final class LeasedCommand implements AutoCloseable {
   /**
-   * Both after the moment that a renewal was asked for; KILL has a fifth of a second to be done.
+   * The time between TERM and KILL.
+   *
+   * @param usual when the lease runs out
+   * @param early at most, when the command is stopped before that
    */
-  public static final Duration TERM = Duration.ofMillis(1200);
+  public record Grace(Duration usual, Duration early) {
+    /** For the leader's work, which may use the rest of its short lease. */
+    public static final Grace LEADER =
+        new Grace(
+            LeaseTimes.KILL_AFTER_TERM,
+            LeaseTimes.LOCAL.minus(LeaseTimes.TERM_BEFORE_END).plus(LeaseTimes.KILL_AFTER_TERM));
 
-  public static final Duration KILL = Duration.ofMillis(1800);
+    /** For a service, whose lease may last minutes. */
+    public static Grace ofService(Duration stopTime) {
+      Duration grace = LeaseTimes.KILL_AFTER_TERM.plus(stopTime);
+      return new Grace(grace, grace);
+    }
+  }
+
   private static final String MARK = "ended";
   private static final Duration STARTING = Duration.ofSeconds(2);
   private static final String LEASED = ProcessGroup.script("leased.sh");
@@ -50,27 +66,27 @@ public final class LeasedCommand implements AutoCloseable {
   private final OutputStream watchdog;
   private final Path directory;
   private final Path mark;
-  private final Duration kill;
-  private Moment renewed;
+  private final Grace grace;
+  private Renewal.Granted lease;
 
   private LeasedCommand(
-      ProcessGroup group, OutputStream watchdog, Path directory, Duration kill, Moment renewed) {
-    this.kill = kill;
+      ProcessGroup group,
+      OutputStream watchdog,
+      Path directory,
+      Grace grace,
+      Renewal.Granted lease) {
+    this.grace = grace;
     this.group = group;
     this.watchdog = watchdog;
     this.directory = directory;
     this.mark = directory.resolve(MARK);
-    this.renewed = renewed;
+    this.lease = lease;
   }
 
-  /**
-   * Starts {@code command} with {@code environment} added to ours, on a lease asked for at {@code
-   * asked}. KILL comes later by {@code stopTime}.
-   */
+  /** Starts {@code command} with {@code environment} added to ours. */
   public static LeasedCommand start(
-      List<String> command, Map<String, String> environment, Duration stopTime, Moment asked)
+      List<String> command, Map<String, String> environment, Grace grace, Renewal.Granted lease)
       throws IOException {
-    Duration kill = KILL.plus(stopTime);
     Path directory = Files.createTempDirectory("ring-daemon-lead");
     Path pipe = directory.resolve("pipe");
     Path mark = directory.resolve(MARK);
@@ -81,10 +97,12 @@ public final class LeasedCommand implements AutoCloseable {
       // Both ways first: opening one way alone waits for somebody at the other end.
       both = new RandomAccessFile(pipe.toFile(), "rw");
       watchdog = new FileOutputStream(pipe.toFile());
-      watchdog.write(asked.line(TERM, kill).getBytes(StandardCharsets.US_ASCII));
+      watchdog.write(
+          ("grace " + grace.early.toMillis() / 10 + "\n").getBytes(StandardCharsets.US_ASCII));
+      watchdog.write(deadlines(lease, grace));
       ProcessGroup group = startGroup(command, environment, pipe, mark);
       awaitOpened(pipe, group);
-      return new LeasedCommand(group, watchdog, directory, kill, asked);
+      return new LeasedCommand(group, watchdog, directory, grace, lease);
     } catch (IOException | RuntimeException failed) {
       if (watchdog != null) {
         watchdog.close(); // the watchdog, if it is there, ends what was started
@@ -97,6 +115,13 @@ public final class LeasedCommand implements AutoCloseable {
         both.close();
       }
     }
+  }
+
+  private static byte[] deadlines(Renewal.Granted lease, Grace grace) {
+    return lease
+        .asked()
+        .line(lease.untilTerm(), lease.untilTerm().plus(grace.usual))
+        .getBytes(StandardCharsets.US_ASCII);
   }
 
   private static ProcessGroup startGroup(
@@ -165,18 +190,18 @@ public final class LeasedCommand implements AutoCloseable {
   }
 
   /**
-   * A renewal asked for at {@code asked} was granted.
+   * Moves the deadlines.
    *
    * @throws IOException the watchdog is gone: the command must be ended
    */
-  public void renewed(Moment asked) throws IOException {
-    watchdog.write(asked.line(TERM, kill).getBytes(StandardCharsets.US_ASCII));
-    renewed = asked;
+  public void renewed(Renewal.Granted next) throws IOException {
+    watchdog.write(deadlines(next, grace));
+    lease = next;
   }
 
   /** Whether it is time to end it because nothing was renewed for too long. */
   public boolean overdue() {
-    return renewed.age().compareTo(TERM) >= 0;
+    return lease.overdue();
   }
 
   /** Whether, if it ended, that was because its lease ran out, and not by itself. */
@@ -186,8 +211,8 @@ public final class LeasedCommand implements AutoCloseable {
 
   /** Ends the whole group, at the latest when its lease says so. Returns when it is empty. */
   public void end() {
-    Duration left = kill.minus(renewed.age());
-    group.end(left.isNegative() ? Duration.ZERO : left);
+    Duration left = lease.untilTerm().plus(grace.usual).minus(lease.asked().age());
+    group.end(left.isNegative() ? Duration.ZERO : Collections.min(List.of(left, grace.early)));
   }
 
   /** Lets the watchdog go; to be called when the command has ended. */

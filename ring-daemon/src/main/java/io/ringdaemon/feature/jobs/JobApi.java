@@ -1,6 +1,5 @@
 package io.ringdaemon.feature.jobs;
 
-import io.ringdaemon.election.WorkLease;
 import io.ringdaemon.job.JobMember;
 import io.ringdaemon.job.JobRules;
 import io.ringdaemon.proto.Job;
@@ -12,6 +11,7 @@ import io.ringdaemon.proto.JobRun.State;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.text.Printable;
 import io.ringdaemon.time.GoDuration;
+import io.ringdaemon.time.LeaseTimes;
 import io.ringdaemon.time.World;
 import io.ringdaemon.web.api.Json;
 import io.ringdaemon.web.http.HttpProblem;
@@ -109,7 +109,18 @@ record JobApi(
             .setWaited(millis(query, "waited", "0s", YEAR))
             .setRetry(flag(query, "retry"))
             .setNow(flag(query, "now"));
-    begin.getRunBuilder().setStopTime(millis(query, "stop_time", "0s", "1h"));
+    long stopTime = millis(query, "stop_time", "0s", "1h");
+    long lease =
+        millis(query, "lease", GoDuration.print(LeaseTimes.MIN), GoDuration.print(LeaseTimes.MAX));
+    if (lease > 0 && query.has("every")) {
+      throw HttpProblem.invalidParameter(
+          "lease", "Only a service has a \"lease\". Leave out \"every\".");
+    }
+    begin
+        .getRunBuilder()
+        .setLease(lease)
+        .setKillDelay(lease > 0 ? stopTime : 0)
+        .setStopTime(lease + stopTime);
     if (!query.has("holder")) {
       begin.getRunBuilder().setState(State.BEGUN).setHolder(UUID.randomUUID().toString());
     }
@@ -235,8 +246,7 @@ record JobApi(
       case GRANTED ->
           verb == Verb.BEGIN || verb == Verb.RENEW
               ? Json.response(
-                  200,
-                  new Granted(job.getName(), job.getRuns(0).getEpoch(), WorkLease.LEASE.toMillis()))
+                  200, new Granted(job.getName(), job.getRuns(0).getEpoch(), result.getLeaseLeft()))
               : Response.empty(204);
       case WAIT -> throw new HttpProblem(409, result.getReason()).ofType("job-waiting");
       case REFUSED, UNRECOGNIZED ->

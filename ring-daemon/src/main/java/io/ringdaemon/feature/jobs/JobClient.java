@@ -6,10 +6,10 @@ import io.ringdaemon.daemon.cli.DaemonClient;
 import io.ringdaemon.daemon.cli.LeasedWork;
 import io.ringdaemon.daemon.cli.Table;
 import io.ringdaemon.daemon.process.Moment;
+import io.ringdaemon.daemon.process.Renewal;
 import io.ringdaemon.text.PercentEncoding;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 
@@ -43,11 +43,15 @@ final class JobClient {
     return Map.of("JOB_NAME", name, "JOB_EPOCH", Table.field(begun.body(), "epoch"));
   }
 
-  /** Why the run must stop; empty if it may go on. */
-  Optional<String> renew() {
-    return Optional.of(post("renew", "", LeasedWork.PROMPT))
-        .filter(answer -> !answer.ok())
-        .map(Answer::problem);
+  /** A job that is unknown is refused too: another host may begin it at once. */
+  Renewal renew() {
+    Moment asked = Moment.now();
+    Answer answer = send("renew", "", LeasedWork.PROMPT);
+    if (answer.status() == 404 || answer.status() == 409) {
+      return new Renewal.Refused(answer.problem());
+    }
+    long left = answer.orFail().body().path("leaseMillis").asLong(0);
+    return new Renewal.Granted(asked, Duration.ofMillis(left));
   }
 
   /** Tries for {@code limit}. After that the leader records the run as lost. */
@@ -79,17 +83,14 @@ final class JobClient {
   }
 
   private Answer post(String verb, String query, Duration limit) {
-    Answer answer =
-        daemon.changeWithin(
-            "POST",
-            "/api/v1/jobs/"
-                + PercentEncoding.encode(name)
-                + "/"
-                + verb
-                + "?holder="
-                + holder
-                + query,
-            limit);
+    Answer answer = send(verb, query, limit);
     return answer.status() == 409 ? answer : answer.orFail();
+  }
+
+  private Answer send(String verb, String query, Duration limit) {
+    return daemon.changeWithin(
+        "POST",
+        "/api/v1/jobs/" + PercentEncoding.encode(name) + "/" + verb + "?holder=" + holder + query,
+        limit);
   }
 }

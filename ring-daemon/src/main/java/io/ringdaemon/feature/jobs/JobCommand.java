@@ -7,6 +7,8 @@ import io.ringdaemon.daemon.cli.DaemonClient;
 import io.ringdaemon.daemon.cli.DaemonOptions;
 import io.ringdaemon.daemon.cli.ExitCode;
 import io.ringdaemon.daemon.cli.LeasedWork;
+import io.ringdaemon.daemon.process.LeasedCommand;
+import io.ringdaemon.time.LeaseTimes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -77,6 +79,13 @@ public final class JobCommand extends CliCommand {
       description = "Extra time for the service between SIGTERM and SIGKILL.")
   private Optional<String> stopTime;
 
+  @Option(
+      names = "--lease",
+      paramLabel = "DURATION",
+      description =
+          "How long the service outlasts its daemon or the leader, and how long it takes to move after its host fails: 5s to 10m. Default: 15s.")
+  private Optional<String> lease;
+
   @Parameters(index = "0", paramLabel = "NAME", description = "Any name, the same on all hosts.")
   private String name;
 
@@ -91,12 +100,12 @@ public final class JobCommand extends CliCommand {
   public Integer call() {
     if (every.isEmpty()
         ? retry || now
-        : check.isPresent() || startTime.isPresent() || stopTime.isPresent()) {
+        : check.isPresent() || startTime.isPresent() || stopTime.isPresent() || lease.isPresent()) {
       throw new CommandFailure(
           ExitCode.USAGE,
           every.isEmpty()
               ? "--retry and --now are for cron jobs: add --every."
-              : "--check, --start-time and --stop-time are for services: leave out --every.");
+              : "--check, --lease, --start-time and --stop-time are for services: leave out --every.");
     }
     LeasedWork.requireProgram(command.get(0));
     String terms =
@@ -113,8 +122,19 @@ public final class JobCommand extends CliCommand {
     }
     Duration start = duration("start_time", startTime.orElse("1m"));
     Optional<ServiceCheck> checked = check.map(url -> new ServiceCheck(url, start));
-    var work = new LeasedWork(command, duration("stop_time", stopTime.orElse("0")), err());
-    return new ServiceLoop(() -> new JobClient(client, name, terms), work, checked).run();
+    String leased = terms + "&lease=" + lease().toMillis() + "ms";
+    var grace = LeasedCommand.Grace.ofService(duration("stop_time", stopTime.orElse("0")));
+    var work = new LeasedWork(command, grace, err());
+    return new ServiceLoop(() -> new JobClient(client, name, leased), work, checked).run();
+  }
+
+  private Duration lease() {
+    Duration length = lease.map(text -> duration("lease", text)).orElse(LeaseTimes.DEFAULT);
+    if (length.compareTo(LeaseTimes.MIN) < 0 || length.compareTo(LeaseTimes.MAX) > 0) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "Invalid --lease \"%s\": use 5s to 10m.".formatted(lease.orElseThrow()));
+    }
+    return length;
   }
 
   private static String term(String name, Optional<String> text) {

@@ -5,6 +5,7 @@ import io.ringdaemon.daemon.cli.CommandFailure;
 import io.ringdaemon.daemon.cli.ExitCode;
 import io.ringdaemon.daemon.cli.LeasedWork;
 import io.ringdaemon.daemon.process.Moment;
+import io.ringdaemon.daemon.process.Renewal;
 import io.ringdaemon.job.JobRules;
 import java.time.Duration;
 import java.util.Map;
@@ -29,8 +30,12 @@ record ServiceLoop(Supplier<JobClient> runs, LeasedWork work, Optional<ServiceCh
       LeasedWork.Ended ended =
           work.run(
                   lease.environment,
-                  lease.asked,
-                  () -> check.flatMap(ServiceCheck::poll).or(job::renew))
+                  lease.granted,
+                  () ->
+                      check
+                          .flatMap(ServiceCheck::poll)
+                          .<Renewal>map(Renewal.Refused::new)
+                          .orElseGet(job::renew))
               .orElse(new LeasedWork.Ended(ExitCode.NO, "The host was too busy to start it."));
       if (work.toldToEnd()) {
         job.end(ended.exitCode(), true, "It got a signal.", Duration.ZERO);
@@ -44,7 +49,7 @@ record ServiceLoop(Supplier<JobClient> runs, LeasedWork work, Optional<ServiceCh
           ended.stopped().isEmpty() ? "The command ended." : ended.stopped(),
           Duration.ofMinutes(1));
       if (failed) {
-        pause = nextPause(pause, lease.asked.age());
+        pause = nextPause(pause, lease.granted.asked().age());
         work.say(
             "The command ended with exit code %d. Asking again in %d s."
                 .formatted(ended.exitCode(), pause));
@@ -62,7 +67,7 @@ record ServiceLoop(Supplier<JobClient> runs, LeasedWork work, Optional<ServiceCh
         : Math.min(2 * last, MAX_PAUSE);
   }
 
-  private record Lease(JobClient job, Map<String, String> environment, Moment asked) {}
+  private record Lease(JobClient job, Map<String, String> environment, Renewal.Granted granted) {}
 
   /** The request to begin may have waited long, so the lease counts from a first renewal. */
   private Lease await() {
@@ -70,14 +75,17 @@ record ServiceLoop(Supplier<JobClient> runs, LeasedWork work, Optional<ServiceCh
     while (true) {
       try {
         Answer answer = job.begin(Duration.ZERO);
-        Moment asked = Moment.now();
-        Optional<String> refusal = answer.ok() ? job.renew() : Optional.of(answer.problem());
-        if (refusal.isEmpty()) {
-          return new Lease(job, job.environment(answer), asked);
+        Renewal first = answer.ok() ? job.renew() : new Renewal.Refused(answer.problem());
+        if (first instanceof Renewal.Granted granted && !granted.overdue()) {
+          return new Lease(job, job.environment(answer), granted);
         }
-        work.say("Waiting: " + refusal.get());
+        String why =
+            first instanceof Renewal.Refused refused
+                ? refused.reason()
+                : "Its lease expired before it started.";
+        work.say("Waiting: " + why);
         if (answer.ok()) {
-          job.end(0, true, refusal.get(), Duration.ZERO);
+          job.end(0, true, why, Duration.ZERO);
           job = runs.get();
         }
       } catch (CommandFailure failure) {

@@ -1,9 +1,9 @@
 # Ends the process group $1 in time, whatever becomes of the program that holds its lease (killed, frozen, out of memory).
 # Reads lines "until T K": TERM is sent at T and KILL at K, in hundredths of a second of /proc/uptime, unless a later line
 # comes first; where there is no /proc, "left T K" tells them from now on. The end of the input means: the program is gone,
-# TERM now. Before either it makes the file $2; once sent nothing takes it back. Ends when the group is empty, at the latest a
+# TERM now. After a line "grace G", KILL follows TERM within G. Before either it makes the file $2; once sent nothing takes it back. Ends when the group is empty, at the latest a
 # second after it has sent KILL: on a busy host that may be long after K.
-group=$1 mark=$2 now=0 term='' kill='' told='' killed='' alone=''
+group=$1 mark=$2 now=0 term='' kill='' grace='' told='' killed='' alone=''
 trap '' INT TERM HUP QUIT USR1 USR2
 
 signal() {
@@ -29,6 +29,7 @@ finish() {
     tick) now=${first:-$((now + 10))} ;;
     until) [ -n "$told" ] || { term=$first kill=$second; } ;;
     left) [ -n "$told" ] || { term=$((now + first)) kill=$((now + second)); } ;;
+    grace) grace=$first ;;
     gone) alone=1 term=0 ;;
   esac
   [ "$now" -gt 0 ] || continue
@@ -44,6 +45,7 @@ finish() {
     signal KILL
   elif [ "$now" -ge "$term" ] && [ -z "$told" ]; then
     told=1
+    [ -z "$grace" ] || [ "$kill" -le "$((now + grace))" ] || kill=$((now + grace))
     signal TERM
   fi
 done

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 class JobCommandTest {
   private static final String JOB = "POST /api/v1/jobs/j/";
   private static final String AWAY = "{'detail':'No leader.'}";
-  private static final String GRANTED = "{'epoch':7}";
+  private static final String GRANTED = "{'epoch':7,'leaseMillis':60000}";
 
   private final FakeDaemon daemon = new FakeDaemon().answer(JOB + "begin", 503, AWAY);
 
@@ -40,6 +40,12 @@ class JobCommandTest {
         .answer(JOB + "begin", 409, "{'detail':'Asked too often.'}");
 
     assertThat(job("--every=1h", "true").err()).contains("No jobs here.");
+  }
+
+  @Test
+  void aLeaseOutsideItsLimitsIsWrongUsage() {
+    assertThat(job("--lease=4s", "true").err()).contains("5s to 10m");
+    assertThat(job("--lease=11m", "true").code()).isEqualTo(ExitCode.USAGE);
   }
 
   @Test
@@ -68,7 +74,7 @@ class JobCommandTest {
         .answer(JOB + "begin", 200, GRANTED)
         .answer(JOB + "renew", 409, "{'detail':'Paused.'}")
         .answer(JOB + "renew", 200, GRANTED)
-        .answer(JOB + "renew", 409, "{'detail':'Drained.'}")
+        .answer(JOB + "renew", 404, "{'detail':'There is no such job.'}")
         .answer(JOB + "end", 204, "")
         .answer(JOB + "end", 204, "")
         .answer(
@@ -81,7 +87,9 @@ class JobCommandTest {
 
     Outcome outcome = job("--stop-time=0s", "exec sleep 60");
 
-    assertThat(outcome.err()).contains("No jobs here.");
+    assertThat(outcome.err())
+        .contains("No jobs here.", "Stopping the command: There is no such job.");
+    assertThat(requests("begin")).allMatch(begin -> begin.contains("&lease=15000ms"));
     assertThat(requests("end")).allMatch(end -> end.contains("stopped=true"));
     assertThat(requests("end").stream().map(end -> end.replaceAll("&.*", "")))
         .as("each run has its own holder")

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.daemon.process.LeasedCommand;
 import io.ringdaemon.daemon.process.Moment;
+import io.ringdaemon.daemon.process.Renewal;
+import io.ringdaemon.time.LeaseTimes;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -135,23 +137,22 @@ class LeadCommandTest {
   @Test
   void aLostRenewalIsRepeatedUnlessTheLeaseHasExpiredSinceItWasRequested() {
     var work =
-        new LeasedWork(List.of("sleep", "60"), Duration.ZERO, new PrintWriter(new StringWriter()));
+        new LeasedWork(
+            List.of("sleep", "60"),
+            LeasedCommand.Grace.LEADER,
+            new PrintWriter(new StringWriter()));
     AtomicInteger renewals = new AtomicInteger();
-    Supplier<Optional<String>> renewal =
+    Supplier<Renewal> renewal =
         () -> {
           if (renewals.incrementAndGet() != 2) {
             throw new CommandFailure(ExitCode.UNREACHABLE, "lost");
           }
-          Moment asked = Moment.now();
-          Awaitility.await().until(() -> asked.age().compareTo(LeasedCommand.TERM) >= 0);
-          return Optional.empty();
+          var granted = new Renewal.Granted(Moment.now(), LeaseTimes.LOCAL);
+          Awaitility.await().until(granted::overdue);
+          return granted;
         };
     // The first lease lasts a minute, so it doesn't expire on a busy machine.
-    Moment now = Moment.now();
-    var first =
-        new Moment(
-            now.nanos() + Duration.ofMinutes(1).toNanos(),
-            now.uptime() < 0 ? -1 : now.uptime() + 6_000);
+    var first = new Renewal.Granted(Moment.now(), Duration.ofMinutes(1));
     Optional<LeasedWork.Ended> ended = Optional.empty();
     while (ended.isEmpty()) {
       ended = work.run(Map.of(), first, renewal);

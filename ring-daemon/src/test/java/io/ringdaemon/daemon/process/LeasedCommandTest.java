@@ -2,6 +2,8 @@ package io.ringdaemon.daemon.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.daemon.process.LeasedCommand.Grace;
+import io.ringdaemon.time.LeaseTimes;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -16,6 +18,8 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real processes; deadlines are generous but for the one that is the point. */
 @Tag("slow")
@@ -26,15 +30,16 @@ class LeasedCommandTest {
 
   /** Starts on a lease that lasts a minute, unless a renewal shortens it. */
   private LeasedCommand start(String script) throws IOException {
-    return start(List.of("sh", "-c", "exec >>\"$OUT\"; " + script), Duration.ZERO);
+    return start(List.of("sh", "-c", "exec >>\"$OUT\"; " + script), Grace.LEADER);
   }
 
-  private LeasedCommand start(List<String> command, Duration stopTime) throws IOException {
+  private LeasedCommand start(List<String> command, Grace grace) throws IOException {
     for (int attempt = 1; ; attempt++) {
       out = Files.createTempFile(folder, "out", "");
       Map<String, String> environment = Map.of("LEADER_EPOCH", "7", "OUT", out.toString());
       try {
-        return LeasedCommand.start(command, environment, stopTime, in(Duration.ofMinutes(1)));
+        return LeasedCommand.start(
+            command, environment, grace, lease(Moment.now(), Duration.ofMinutes(1)));
       } catch (LeasedCommand.NotStartedInTime busy) {
         if (attempt == 5) { // every caller has to ask again on a busy host
           throw busy;
@@ -43,10 +48,8 @@ class LeasedCommandTest {
     }
   }
 
-  private static Moment in(Duration time) {
-    Moment now = Moment.now();
-    return new Moment(
-        now.nanos() + time.toNanos(), now.uptime() < 0 ? -1 : now.uptime() + time.toMillis() / 10);
+  private static Renewal.Granted lease(Moment asked, Duration left) {
+    return new Renewal.Granted(asked, left);
   }
 
   private String out() throws IOException {
@@ -90,10 +93,11 @@ class LeasedCommandTest {
   @Test
   void withoutRenewalItGetsTermFirst() throws Exception {
     String script = "trap 'exit 5' TERM; echo >$OUT; while :; do sleep 0.1; done";
-    try (LeasedCommand command = start(List.of("sh", "-c", script), Duration.ofMinutes(1))) {
+    try (LeasedCommand command =
+        start(List.of("sh", "-c", script), Grace.ofService(Duration.ofMinutes(1)))) {
       until("it runs", () -> out().contains("\n"));
 
-      command.renewed(in(LeasedCommand.TERM.negated()));
+      command.renewed(lease(Moment.now(), LeaseTimes.TERM_BEFORE_END));
 
       assertThat(command.process().waitFor(20, TimeUnit.SECONDS)).isTrue();
       assertThat(command.process().exitValue()).isEqualTo(5);
@@ -107,7 +111,7 @@ class LeasedCommandTest {
         start("trap 'echo TERM' TERM; echo; while :; do sleep 0.1; done")) {
       until("it runs", () -> out().contains("\n"));
       Moment asked = Moment.now();
-      command.renewed(asked);
+      command.renewed(lease(asked, LeaseTimes.LOCAL));
       assertThat(command.process().waitFor(20, TimeUnit.SECONDS)).isTrue();
       assertThat(asked.age()).isGreaterThan(Duration.ofMillis(1700));
       assertThat(out()).isIn("\nTERM\n", "\n"); // a busy host may leave no time between the two
@@ -147,7 +151,7 @@ class LeasedCommandTest {
   void allItStartedEndsWithIt() throws Exception {
     try (LeasedCommand command = start("(trap '' TERM; sleep 60) & echo $!; wait")) {
       long child = child();
-      command.renewed(Moment.now());
+      command.renewed(lease(Moment.now(), LeaseTimes.LOCAL));
 
       command.end();
       assertThat(gone(child)).isTrue();
@@ -175,9 +179,28 @@ class LeasedCommandTest {
     until("the whole group has ended", () -> gone(child));
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aServiceThatIsStoppedEarlyDoesNotGetTheRestOfItsLease(boolean programIsGone)
+      throws Exception {
+    String script = "trap '' TERM; echo >$OUT; while :; do sleep 0.1; done";
+    LeasedCommand command =
+        start(List.of("sh", "-c", script), Grace.ofService(Duration.ofSeconds(1)));
+    until("it runs", () -> out().contains("\n"));
+    command.renewed(lease(Moment.now(), LeaseTimes.MAX));
+    Moment stopped = Moment.now();
+    if (!programIsGone) {
+      command.end();
+    }
+    command.close();
+    assertThat(command.process().waitFor(1, TimeUnit.MINUTES)).isTrue();
+    assertThat(command.process().exitValue()).isEqualTo(128 + 9);
+    assertThat(stopped.age()).isBetween(Duration.ofMillis(1_500), Duration.ofMinutes(2));
+  }
+
   @Test
   void aWatchdogThatCannotLeaveItsMarkEndsTheCommandAllTheSame() throws Exception {
-    String line = Moment.now().line(Duration.ZERO, LeasedCommand.KILL);
+    String line = Moment.now().line(Duration.ZERO, LeaseTimes.KILL_AFTER_TERM);
     assertThat(endedByWatchdog(Path.of("/no/such/directory/mark"), line)).isTrue();
   }
 
@@ -243,7 +266,7 @@ class LeasedCommandTest {
 
   private static boolean renews(LeasedCommand command, Moment asked) {
     try {
-      command.renewed(asked);
+      command.renewed(lease(asked, LeaseTimes.LOCAL));
       return true;
     } catch (IOException watchdogGone) {
       return false;
@@ -298,7 +321,7 @@ class LeasedCommandTest {
 
   @Test
   void aCommandThatIsNotThereEndsLikeInAShell() throws Exception {
-    try (LeasedCommand command = start(List.of("/no/such/command"), Duration.ZERO)) {
+    try (LeasedCommand command = start(List.of("/no/such/command"), Grace.LEADER)) {
       assertThat(command.process().waitFor(20, TimeUnit.SECONDS)).isTrue();
       assertThat(command.process().exitValue()).isEqualTo(127);
     }

@@ -6,12 +6,14 @@ import io.ringdaemon.LoneMember;
 import io.ringdaemon.job.JobMember;
 import io.ringdaemon.kv.InMemoryKvStore;
 import io.ringdaemon.kv.KvStore;
+import io.ringdaemon.proto.JobRun;
 import io.ringdaemon.time.VirtualTime;
 import io.ringdaemon.time.World;
 import io.ringdaemon.web.FakeService;
 import io.ringdaemon.web.Site;
 import io.ringdaemon.web.http.Response;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -22,11 +24,12 @@ class JobApiTest {
   private final VirtualTime time = new VirtualTime(1);
   private final VirtualTime.Node node = time.node();
   private Site site;
+  private JobMember member;
 
   private void start() {
     World world = node.world();
     KvStore store = new InMemoryKvStore(world);
-    var member = new JobMember(world, store, LoneMember.NODE, LoneMember.start(world, store), null);
+    member = new JobMember(world, store, LoneMember.NODE, LoneMember.start(world, store), null);
     site =
         new Site(
             new FakeService().with(new Jobs(world, Optional.of(member), Optional.empty(), "")));
@@ -36,6 +39,18 @@ class JobApiTest {
     var response = site.begin("POST", "/api/v1/jobs/report/" + action, Map.of(), "");
     time.runFor(Duration.ofMillis(500));
     return response;
+  }
+
+  @Test
+  void aLeaseIsStoredSoThatOlderLeadersWaitForItAndTheStopTime() {
+    node.enter(this::start);
+    time.runFor(Duration.ofSeconds(30));
+    assertThat(post("begin?holder=h&lease=4s").join().status()).isEqualTo(400);
+    assertThat(post("begin?every=1h&lease=15s").join().status()).isEqualTo(400);
+    assertThat(post("begin?holder=h&lease=20s&stop_time=3s").join().status()).isEqualTo(200);
+    JobRun run = member.table().job("report").getRuns(0);
+    assertThat(List.of(run.getLease(), run.getKillDelay(), run.getStopTime()))
+        .containsExactly(20_000L, 3_000L, 23_000L);
   }
 
   @Test

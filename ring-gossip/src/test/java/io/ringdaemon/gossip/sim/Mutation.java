@@ -21,7 +21,10 @@ record Mutation(String name, String source, String text, String replacement, Str
   private static final String CORE = "ring-core/src/main/java/io/ringdaemon/";
   private static final String GOSSIP = "ring-gossip/src/main/java/io/ringdaemon/gossip/";
 
-  /** Names begin with the number of the guarantee that the mutation breaks ({@link Invariants}). */
+  /**
+   * Names begin with the number of the guarantee that the mutation breaks ({@link Invariants}), or
+   * with its subject.
+   */
   static final List<Mutation> ALL =
       List.of(
           new Mutation(
@@ -149,6 +152,36 @@ record Mutation(String name, String source, String text, String replacement, Str
               "context.own().remember(tokens);",
               "",
               "rolling-restart"),
+          new Mutation(
+              "restarts: a late node begins the grace again",
+              GOSSIP + "store/RestartAges.java",
+              "nanos / MILLISECOND - age.millis()",
+              "nanos / MILLISECOND",
+              "restart-never-returns"),
+          new Mutation(
+              "restarts: the first peer's ring counts as complete",
+              CORE + "member/Loading.java",
+              "if (complete ||",
+              "if (true ||",
+              "announced-restart-of-all"),
+          new Mutation(
+              "leases: a renewal leaves the mark",
+              CORE + "job/JobRules.java",
+              ": marked(job, false);",
+              ": granted(job.toBuilder());",
+              "lease-storm-with-voters"),
+          new Mutation(
+              "leases: each leader counts anew",
+              CORE + "job/JobKeeper.java",
+              "gossiped != null && timers.needsMark(job, millis())",
+              "false",
+              "service-moves-while-leaders-change"),
+          new Mutation(
+              "leases: a lone starter doesn't wait",
+              CORE + "job/JobKeeper.java",
+              "millis() - started <= longest",
+              "false",
+              "lone-starter-waits"),
           new Mutation(
               "views: a token lost to another is not replaced",
               CORE + "lifecycle/Lifecycler.java",

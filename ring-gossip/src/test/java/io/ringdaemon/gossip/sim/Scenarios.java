@@ -53,7 +53,9 @@ public final class Scenarios {
             RareFaults.ALL,
             ClockStories.ALL,
             Votes.ALL,
-            JobStories.ALL)
+            JobStories.ALL,
+            RestartStories.ALL,
+            LeaseStories.ALL)
         .flatMap(List::stream)
         .toList();
   }

@@ -1,0 +1,210 @@
+package io.ringdaemon.gossip.sim;
+
+import io.ringdaemon.job.JobMember;
+import io.ringdaemon.job.JobTable;
+import io.ringdaemon.proto.JobRequest;
+import io.ringdaemon.proto.JobRequest.Verb;
+import io.ringdaemon.proto.JobResult;
+import io.ringdaemon.proto.JobResult.Decision;
+import io.ringdaemon.proto.JobRun;
+import io.ringdaemon.time.LeaseTimes;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * A service with a lease. Each host has a {@code job}, which outlives its daemon, and a watchdog
+ * that never fails. Commands ignore SIGTERM. <b>Invariant:</b> never two commands at once.
+ */
+final class Service {
+  private final Simulation sim;
+  private final Duration lease;
+  private final Duration stopTime;
+  private final Map<String, Holder> holders = new TreeMap<>();
+  private final Map<String, JobTable> saved = new TreeMap<>();
+  private int starts;
+  private int runs;
+
+  Service(Simulation sim, Duration lease, Duration stopTime) {
+    this.sim = sim;
+    this.lease = lease;
+    this.stopTime = stopTime;
+  }
+
+  /** Starts a host's daemon with the jobs on its disk, and its {@code job} unless that runs. */
+  SimNode start(String name) {
+    SimNode node = sim.start(name);
+    var key = JobMember.key(node.member());
+    JobTable table = saved.getOrDefault(name, JobTable.EMPTY);
+    node.loop()
+        .enter(
+            () -> {
+              node.store().cas(key, held -> held.merge(table).value());
+              node.store().watch(key, changed -> saved.put(name, changed));
+            });
+    node.jobs();
+    holders.computeIfAbsent(name, Holder::new);
+    return node;
+  }
+
+  /** How often a command has been started. */
+  int starts() {
+    return starts;
+  }
+
+  /** Where a command runs that hasn't been told to end. */
+  Optional<String> host() {
+    return holders.values().stream().filter(it -> it.term > now()).map(it -> it.host).findFirst();
+  }
+
+  void freezeHolder(String host, Duration duration) {
+    holders.get(host).frozenUntil = now() + duration.toNanos();
+  }
+
+  /** The watchdog ends the command, and a supervisor starts another {@code job} later. */
+  void killHolder(String host, Duration duration) {
+    Holder holder = holders.get(host);
+    holder.terminate();
+    holder.nextRun();
+    holder.frozenUntil = Math.max(holder.kill, now() + duration.toNanos());
+  }
+
+  void powerOff(String host, Duration duration) {
+    Holder holder = holders.get(host);
+    holder.kill = Math.min(holder.kill, now());
+    killHolder(host, duration);
+    sim.node(host).kill();
+  }
+
+  private long now() {
+    return sim.time().nanoTime();
+  }
+
+  /** What {@code ServiceLoop} and {@code LeasedCommand} do. */
+  private final class Holder {
+    private final String host;
+    private String run;
+    private boolean granted;
+    private boolean started;
+    private long term; // when the command gets SIGTERM
+    private long kill;
+    private long frozenUntil;
+
+    Holder(String host) {
+      this.host = host;
+      nextRun();
+      later(this::step);
+    }
+
+    private void nextRun() {
+      run = "run-" + ++runs;
+      granted = false;
+      started = false;
+    }
+
+    private void later(Runnable next) {
+      sim.at(LeaseTimes.POLL, () -> awake(next));
+    }
+
+    private void awake(Runnable next) {
+      if (frozenUntil > now()) {
+        sim.at(Duration.ofNanos(frozenUntil - now()), () -> awake(next));
+      } else {
+        next.run();
+      }
+    }
+
+    private void step() {
+      long asked = now();
+      if (!granted) {
+        ask(
+            Verb.BEGIN,
+            Duration.ofSeconds(5),
+            it -> granted = it.getDecision() == Decision.GRANTED);
+      } else if (!started || term > asked) {
+        ask(Verb.RENEW, LeaseTimes.REQUEST_TIMEOUT, result -> onRenewal(result, asked));
+      } else if (kill <= asked) {
+        ask(Verb.END, Duration.ofSeconds(5), result -> nextRun());
+      } else {
+        later(this::step);
+      }
+    }
+
+    private void onRenewal(JobResult result, long asked) {
+      long nextTerm =
+          asked
+              + Duration.ofMillis(result.getLeaseLeft())
+                  .minus(LeaseTimes.TERM_BEFORE_END)
+                  .toNanos();
+      if (result.getDecision() != Decision.GRANTED || nextTerm <= now()) {
+        terminate();
+        started = true;
+      } else if (!started || term > now()) {
+        if (!started) {
+          startCommand();
+        }
+        term = nextTerm;
+        kill = term + LeaseTimes.KILL_AFTER_TERM.plus(stopTime).toNanos();
+      }
+    }
+
+    private void startCommand() {
+      sim.tell("the service starts on " + host);
+      for (Holder other : holders.values()) {
+        if (other.kill > now()) {
+          throw new AssertionError("two commands: on " + other.host + " and " + host);
+        }
+      }
+      started = true;
+      starts++;
+    }
+
+    private void terminate() {
+      term = Math.min(term, now());
+      kill = Math.min(kill, term + LeaseTimes.KILL_AFTER_TERM.plus(stopTime).toNanos());
+    }
+
+    /** Continues with the next step after the answer, or after {@code limit}. */
+    private void ask(Verb verb, Duration limit, Consumer<JobResult> onAnswer) {
+      String asking = run;
+      CompletableFuture<JobResult> answer = new CompletableFuture<>();
+      var unused =
+          answer.whenComplete(
+              (result, failure) ->
+                  sim.at(
+                      Duration.ZERO,
+                      () ->
+                          awake(
+                              () -> {
+                                if (failure == null && asking.equals(run)) {
+                                  onAnswer.accept(result);
+                                }
+                                later(this::step);
+                              })));
+      SimNode daemon = sim.node(host);
+      if (daemon.running()) {
+        JobMember jobs = daemon.jobs();
+        JobRequest request = request(verb);
+        Duration wait = verb == Verb.RENEW ? Duration.ZERO : limit.minusSeconds(1);
+        daemon.loop().execute(() -> jobs.submit(request, wait, answer));
+      }
+      sim.at(daemon.running() ? limit : Duration.ZERO, () -> answer.cancel(false));
+    }
+
+    private JobRequest request(Verb verb) {
+      JobRun.Builder asking = JobRun.newBuilder().setHolder(run);
+      if (verb == Verb.BEGIN) {
+        asking
+            .setLease(lease.toMillis())
+            .setKillDelay(stopTime.toMillis())
+            .setStopTime(lease.plus(stopTime).toMillis());
+      } else if (verb == Verb.END) {
+        asking.setState(JobRun.State.STOPPED);
+      }
+      return JobRequest.newBuilder().setVerb(verb).setName("service").setRun(asking).build();
+    }
+  }
+}
