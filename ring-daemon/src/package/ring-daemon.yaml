@@ -9,5 +9,8 @@
 #   join_members: [10.0.0.5:7946, 10.0.0.6:7946, 10.0.0.7:7946]
 #   encryption_keys_file: /etc/ring-daemon/gossip.keys
 
+# This host keeps its keys for so long while its daemon restarts or is upgraded.
+restart_grace: 30s
+
 rings:
   default: {}

@@ -1,0 +1,53 @@
+# shellcheck shell=bash
+# Test hosts with a real systemd: containers that see this machine's programs through an overlay. Sourced by test-service and
+# test-restarts. As root, with the package systemd-container.
+
+declare -A containers=() # the process of each host
+scratch=
+
+await() {
+  for _ in $(seq 120); do
+    ! "$@" >/dev/null 2>&1 || return 0
+    sleep 0.5
+  done
+  "$@"
+}
+
+# Puts the package just built into $scratch as new.deb, and with the lowest version as old.deb.
+prepare_packages() {
+  scratch=$(mktemp -d)
+  cp "$(dirname "${BASH_SOURCE[0]}")"/../../target/packages/ring-daemon_*_all.deb "$scratch/new.deb"
+  dpkg-deb -R "$scratch/new.deb" "$scratch/old"
+  sed -i 's/^Version: .*/Version: 0.1.0~snapshot/' "$scratch/old/DEBIAN/control" # that of version 1
+  dpkg --compare-versions "$(dpkg-deb -f "$scratch/new.deb" Version)" gt 0.1.0~snapshot
+  dpkg-deb -Znone -b "$scratch/old" "$scratch/old.deb"
+}
+
+boot() { # the host $1, with the packages in /opt and the network that option $2 of systemd-nspawn gives it
+  local root=$scratch/$1/root
+  mkdir -p "$scratch/$1"/{changes,work,root}
+  mount -t overlay overlay -o "lowerdir=/,upperdir=$scratch/$1/changes,workdir=$scratch/$1/work" "$root"
+  cp "$scratch"/*.deb "$root/opt/"
+  [ ! -d /sys/fs/cgroup/systemd ] || export SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=0
+  systemd-nspawn -q -M "ring-daemon-test-$$-$1" -D "$root" "$2" --register=no --keep-unit --resolv-conf=off --timezone=off \
+    --link-journal=no --console=pipe -b -- --unit=basic.target systemd.firstboot=no </dev/null >"$scratch/$1/console" 2>&1 &
+  containers[$1]=$!
+  await on "$1" systemctl is-active basic.target
+}
+
+init_of() {
+  pgrep -P "${containers[$1]}" -x systemd
+}
+
+on() { # the host $1, runs the command that follows
+  nsenter -t "$(init_of "$1")" -m -u -i -n -p -r -w env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin LANG=C.UTF-8 "${@:2}"
+}
+
+remove_containers() {
+  local host
+  for host in "${!containers[@]}"; do
+    { kill "${containers[$host]}" && wait "${containers[$host]}"; } 2>/dev/null || true
+    umount "$scratch/$host/root" || return
+  done
+  rm -rf --one-file-system "$scratch"
+}
