@@ -28,6 +28,11 @@ const (
 	maxPause   = 2 * time.Second
 )
 
+var (
+	errKeptForOwners  = errors.New("no instance can serve; using the last usable ring")
+	errKeptForQuorums = errors.New("too few instances for a quorum; using the last usable ring")
+)
+
 // Options of a [Client]. All are optional.
 type Options struct {
 	// URLs of daemons. The first is that of this host; others are used while it can't be reached.
@@ -39,7 +44,7 @@ type Options struct {
 	OnChange func(before, after *Ring)
 }
 
-// Client follows a ring. While no daemon answers, it keeps the last view.
+// Client follows a ring. While daemons restart or can't be reached, it keeps the last usable view.
 type Client struct {
 	options Options
 	path    string
@@ -48,6 +53,12 @@ type Client struct {
 	problem atomic.Pointer[error]
 	known   chan struct{}
 	once    sync.Once
+	heard   atomic.Pointer[time.Time]
+
+	// Only for the client's goroutine:
+	sent            *Ring // the daemon's view
+	published       *Ring // the view that ring was made from; a sign of life doesn't replace ring
+	owners, quorums keeper
 }
 
 // Follow starts to follow a ring, until ctx ends.
@@ -57,17 +68,46 @@ func Follow(ctx context.Context, ring string, options Options) *Client {
 	}
 	c := &Client{options: options, path: "/api/v1/rings/" + url.PathEscape(ring) + "?tokens=true", known: make(chan struct{})}
 	c.http.Transport = &http.Transport{TLSClientConfig: options.TLS, DisableKeepAlives: true, DisableCompression: true}
-	c.ring.Store(&Ring{})
+	c.sent, c.owners.isUsable, c.quorums.isUsable = &Ring{}, hasOwners, hasQuorums
+	c.choose(true)
 	c.report(errors.New("no daemon has answered yet"))
 	go c.run(ctx)
 	return c
 }
 
-// Ring returns the latest view. It is empty before the first.
+// Ring returns the view in use. It is empty before the first.
 func (c *Client) Ring() *Ring { return c.ring.Load() }
 
-// Problem says why the view may be old. It is nil while a daemon is connected.
-func (c *Client) Problem() error { return *c.problem.Load() }
+// Problem says why the view may be old. It is nil while a daemon is connected and lookups use its view.
+func (c *Client) Problem() error {
+	if err := *c.problem.Load(); err != nil {
+		return err
+	}
+	_, err := c.Ring().older()
+	return err
+}
+
+// Age is how long ago the daemon confirmed the view that lookups use: at most 10 s while there is no [Client.Problem].
+func (c *Client) Age() time.Duration {
+	if older, _ := c.Ring().older(); older != nil {
+		return time.Since(older.confirmed)
+	}
+	return time.Since(*c.heard.Load())
+}
+
+// older returns the oldest kept view that lookups use, and why.
+func (r *Ring) older() (*usable, error) {
+	needed := r.forQuorums != nil && r.forQuorums.needed.Load()
+	switch {
+	case r.kept != nil && needed:
+		return r.forQuorums, errKeptForOwners
+	case r.kept != nil:
+		return r.kept, errKeptForOwners
+	case needed:
+		return r.forQuorums, errKeptForQuorums
+	}
+	return nil, nil
+}
 
 func (c *Client) report(err error) { c.problem.Store(&err) }
 
@@ -84,9 +124,9 @@ func (c *Client) Wait(ctx context.Context) error {
 func (c *Client) run(ctx context.Context) {
 	for pause := firstPause; ctx.Err() == nil; pause = min(2*pause, maxPause) {
 		for i, daemon := range c.options.URLs {
-			before := c.Ring()
+			before := c.sent
 			c.report(fmt.Errorf("%s: %w", daemon, c.follow(ctx, daemon, i == 0)))
-			if c.Ring() != before {
+			if c.sent != before {
 				pause = firstPause
 				break
 			}
@@ -133,6 +173,7 @@ func (c *Client) follow(ctx context.Context, daemon string, first bool) error {
 	}
 	lines := bufio.NewScanner(body)
 	lines.Buffer(nil, maxEvent)
+	earlier := c.sent
 	for event := ""; lines.Scan(); silence.Reset(maxSilence) {
 		if name, found := bytes.CutPrefix(lines.Bytes(), []byte("event: ")); found {
 			event = string(name)
@@ -140,6 +181,8 @@ func (c *Client) follow(ctx context.Context, daemon string, first bool) error {
 			if err := c.receive(data, event == "ring", first); err != nil {
 				return err
 			}
+		} else if bytes.HasPrefix(lines.Bytes(), []byte(":")) && c.sent != earlier {
+			c.signOfLife()
 		}
 	}
 	return cmp.Or(context.Cause(ctx), lines.Err(), io.EOF)
@@ -165,7 +208,7 @@ func (c *Client) receive(data []byte, whole, first bool) error {
 	if err := json.Unmarshal(data, &event); err != nil {
 		return err
 	}
-	before, after := c.Ring(), &event.Ring
+	before, after := c.sent, &event.Ring
 	moved := whole || len(event.Removed) > 0
 	if !whole {
 		all := slices.DeleteFunc(slices.Clone(before.Instances), func(one Instance) bool { return slices.Contains(event.Removed, one.ID) })
@@ -190,11 +233,41 @@ func (c *Client) receive(data []byte, whole, first bool) error {
 		slices.SortFunc(after.Instances, func(a, b Instance) int { return cmp.Compare(a.ID, b.ID) })
 		after.sortTokens()
 	}
-	c.ring.Store(after)
+	inUse := c.Ring()
+	c.sent = after
+	c.choose(whole)
 	c.report(nil)
 	c.once.Do(func() { close(c.known) })
-	if c.options.OnChange != nil {
-		c.options.OnChange(before, after)
-	}
+	c.announce(inUse)
 	return nil
+}
+
+// signOfLife confirms the view, or ends the time for which an older one is kept.
+func (c *Client) signOfLife() {
+	before := c.Ring()
+	c.choose(false)
+	if c.Ring().kept != before.kept {
+		c.announce(before)
+	}
+}
+
+// choose publishes the daemon's view, or a kept one with the daemon's current leader.
+func (c *Client) choose(firstOfConnection bool) {
+	now, view := time.Now(), *c.sent
+	if kept := c.owners.update(c.sent, firstOfConnection, now); kept != nil {
+		view = *kept.ring
+		view.SelfID, view.LeaderID, view.Epoch, view.kept = c.sent.SelfID, c.sent.LeaderID, c.sent.Epoch, kept
+	}
+	view.forQuorums = c.quorums.update(c.sent, firstOfConnection, now)
+	if before := c.Ring(); firstOfConnection || c.published != c.sent || view.kept != before.kept || view.forQuorums != before.forQuorums {
+		c.published = c.sent
+		c.ring.Store(&view)
+	}
+	c.heard.Store(&now)
+}
+
+func (c *Client) announce(before *Ring) {
+	if c.options.OnChange != nil {
+		c.options.OnChange(before, c.Ring())
+	}
 }

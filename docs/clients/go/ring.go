@@ -57,6 +57,8 @@ type Ring struct {
 	LeaderID          string // empty if nobody leads
 	Epoch             int64
 	points            []point
+	kept              *usable // set if the instances are those of an older view than the daemon's
+	forQuorums        *usable // an older view, for keys that have no quorum in this one
 }
 
 type point struct {
@@ -99,7 +101,17 @@ func (r *Ring) Owner(key string) (Instance, error) {
 }
 
 // Owners returns the instances to ask about the [Token] of a key.
+// If the key has no quorum while daemons restart, they come from an older view.
 func (r *Ring) Owners(token uint32, operation Operation) (Owners, error) {
+	owners, err := r.walk(token, operation)
+	if err != nil && !operation.live && r.forQuorums != nil {
+		r.forQuorums.needed.Store(true)
+		return r.forQuorums.ring.walk(token, operation)
+	}
+	return owners, err
+}
+
+func (r *Ring) walk(token uint32, operation Operation) (Owners, error) {
 	var serving []Instance
 	var taken []int32
 	var zones []string // of the instances that count

@@ -24,9 +24,12 @@ import urllib.error
 import urllib.parse
 import urllib.request
 from bisect import bisect_right
-from typing import Callable, Dict, Iterator, List, NamedTuple, Optional, Sequence, Tuple
+from typing import Callable, Dict, Iterator, List, NamedTuple, Optional, Sequence, Set, Tuple
 
 CIRCLE = 1 << 32
+_MAX_KEPT = 30  # seconds with a connection for which an older ring stays in use
+_NO_OWNERS = "no instance can serve; using the last usable ring"
+_NO_QUORUM = "too few instances for a quorum; using the last usable ring"
 
 # The states that serve an operation, and those that add another instance to the set.
 OPERATIONS = {
@@ -87,7 +90,9 @@ class Ring:
         self.zone_aware = zone_aware
         self._tokens = tokens
         self._holders = holders  # the instance that has each token
-        self._members = len(set(holders))
+        holding = set(holders)
+        self._members = len(holding)
+        self._serving = {id for id in holding if instances[id].healthy and instances[id].state == "ACTIVE"}
         self._known: Dict[Tuple[str, int], Owners] = {}
 
     def owner(self, key: str) -> Instance:
@@ -156,6 +161,49 @@ class Ring:
         except NoOwnersError:
             return None
 
+    def _has_owners(self) -> bool:
+        return bool(self._serving)
+
+    def _has_quorums(self) -> bool:
+        """Counts instead of looking up all keys, so it can deny what lookups would still achieve."""
+        zones = [self.instances[id].zone if self.zone_aware else "" for id in self._serving]
+        serving = zones.count("") + len(set(zones) - {""})
+        return serving > self.replicas // 2 and self._members - len(self._serving) <= (self.replicas - 1) // 2
+
+
+class _Usable:
+    """A usable view, and when the daemon last confirmed it."""
+
+    def __init__(self, ring: Ring, confirmed: float):
+        self.ring = ring
+        self.confirmed = confirmed
+        self.needed = False  # whether a lookup for a quorum had to use it
+
+
+class _Keeper:
+    """Keeps the last usable view while daemons stop and start: docs/clients.md, "While daemons restart"."""
+
+    def __init__(self, is_usable: Callable[[Ring], bool]):
+        self._is_usable = is_usable
+        self._last: Optional[_Usable] = None  # None before the first, and once it is given up
+        self._keeping = False  # a later view than the last usable one has arrived
+        self._kept = 0.0  # seconds with a connection since that view
+        self._heard = 0.0
+
+    def update(self, view: Ring, failing: Set[str], first: bool, now: float) -> Optional[_Usable]:
+        """Takes the daemon's view, which may be the first of a connection. Returns the older view that is kept."""
+        if self._is_usable(view):
+            self._last, self._keeping, self._kept = _Usable(view, now), False, 0.0
+        elif self._last:
+            if self._keeping and not first:
+                self._kept += now - self._heard
+            # After a start, checks fail until their first result.
+            self._keeping = self._keeping or first or not failing & self._last.ring._serving
+            if not self._keeping or self._kept >= _MAX_KEPT:
+                self._last = None
+        self._heard = now
+        return self._last if self._keeping else None
+
 
 def _opener(url: str, ca_file: Optional[str]) -> urllib.request.OpenerDirector:
     """Sends requests to one daemon. On this host, its certificate may name only the address that other hosts use."""
@@ -165,7 +213,7 @@ def _opener(url: str, ca_file: Optional[str]) -> urllib.request.OpenerDirector:
 
 
 class RingClient:
-    """Follows a ring in a thread of its own. If no daemon can be reached, lookups continue with the last view."""
+    """Follows a ring in a thread of its own. While daemons restart or can't be reached, lookups continue with the last usable view."""
 
     def __init__(
         self,
@@ -179,7 +227,7 @@ class RingClient:
         self.ring = Ring({}, [], [], 1, False)
         self.self_id = ""  # the instance of the first daemon, so of this host
         self.leader: Optional[Tuple[str, int]] = None  # id and epoch
-        self.problem = "no daemon has answered yet"
+        self.problem = "no daemon has answered yet"  # or why lookups use an older view; otherwise empty
         self._name = ring
         self._path = "/api/v1/rings/" + urllib.parse.quote(ring, safe="")
         self._urls = urls or [os.environ.get("RING_DAEMON_URL") or "http://127.0.0.1:7980"]
@@ -189,7 +237,13 @@ class RingClient:
         self._openers = {url: _opener(url, ca_file) for url in self._urls}
         self._on_change = on_change
         self._tokens: Dict[str, List[int]] = {}
-        self._heard = time.monotonic()
+        self._sent = self.ring  # the daemon's view
+        self._failing: Set[str] = set()  # its ACTIVE instances whose check fails
+        self._owners_keeper = _Keeper(Ring._has_owners)
+        self._quorums_keeper = _Keeper(Ring._has_quorums)
+        self._lock = threading.Lock()  # for changes of ring, problem and the next two
+        self._for_quorums: Optional[_Usable] = None
+        self._confirmed = time.monotonic()
         self._ready = threading.Event()
         self._closed = threading.Event()
         threading.Thread(target=self._follow, name="ring-client-" + ring, daemon=True).start()
@@ -204,12 +258,30 @@ class RingClient:
         return self.ring.owner(key)
 
     def owners(self, key: str, operation: str = "live") -> Owners:
-        """The instances that handle the key now, or those to ask for another operation."""
-        return self.ring.owners(key, operation)
+        """The instances that handle the key now, or those to ask for another operation.
+
+        Unlike a lookup in self.ring, this one uses an older view if the key has no quorum while daemons restart.
+        """
+        try:
+            return self.ring.owners(key, operation)
+        except NoOwnersError:
+            if operation == "live":
+                raise
+        with self._lock:
+            try:
+                return self.ring.owners(key, operation)  # it may have changed since
+            except NoOwnersError:
+                older = self._for_quorums
+                if not older:
+                    raise
+            older.needed = True
+            self.problem = self.problem or _NO_QUORUM
+        return older.ring.owners(key, operation)
 
     def age(self) -> float:
-        """How many seconds ago the daemon confirmed the view; at most 10 while the client is connected."""
-        return time.monotonic() - self._heard
+        """How many seconds ago the daemon confirmed the view; at most 10 while there is no problem."""
+        older = self._for_quorums
+        return time.monotonic() - (older.confirmed if older and older.needed else self._confirmed)
 
     def close(self) -> None:
         """Stops following, at the daemon's next sign of life."""
@@ -234,8 +306,7 @@ class RingClient:
                 for line in response:
                     if self._closed.is_set():
                         return True
-                    self._heard = time.monotonic()
-                    if url != self._urls[0] and self._heard - tried > 5:
+                    if answered and url != self._urls[0] and time.monotonic() - tried > 5:
                         if self._first_answers():
                             return True
                         tried = time.monotonic()
@@ -244,20 +315,23 @@ class RingClient:
                     elif line.startswith(b"data: ") and event in ("ring", "change"):
                         self._receive(event, json.loads(line[6:]), url == self._urls[0])
                         answered = True
-                        self.problem = ""
-            self.problem = f"{url}: the daemon has closed the connection"
+                    elif line.startswith(b":") and answered:
+                        self._sign_of_life()
+            reason = "the daemon has closed the connection"
         except urllib.error.HTTPError as error:
-            self.problem = f"{url}: {error}"
+            reason = str(error)
             with contextlib.suppress(OSError, http.client.HTTPException):  # the connection can break here, too
-                self.problem = f"{url}: {error.read(10_000).decode(errors='replace')}"
+                reason = error.read(10_000).decode(errors="replace")
         except (OSError, ValueError, KeyError, http.client.HTTPException) as error:
-            self.problem = f"{url}: {error}"
+            reason = str(error)
+        with self._lock:
+            self.problem = f"{url}: {reason}"
         return answered
 
     def _first_answers(self) -> bool:
+        """Asks for the stream, because a daemon that is starting refuses only that."""
         url = self._urls[0]
-        headers = {**self._headers, "Accept": "application/json"}
-        request = urllib.request.Request(url.rstrip("/") + self._path, headers=headers)
+        request = urllib.request.Request(url.rstrip("/") + self._path, headers=self._headers)
         try:
             self._openers[url].open(request, timeout=2).close()
             return True
@@ -265,19 +339,23 @@ class RingClient:
             return False
 
     def _receive(self, event: str, data: dict, first: bool) -> None:
-        before = self.ring
+        before = self._sent
         whole = event == "ring"
         instances = {} if whole else dict(before.instances)
         if whole:
-            self._tokens = {}
+            self._tokens, self._failing = {}, set()
             self.self_id = data["selfId"] if first else self.self_id
         moved = whole
         for gone in () if whole else data["removed"]:
             del instances[gone]
+            self._failing.discard(gone)
             moved |= bool(self._tokens.pop(gone, None))
         for one in data["instances"]:
             healthy = one["status"] in ("healthy", "suspect")
             instances[one["id"]] = Instance(one["id"], one["address"], one["zone"] or "", one["state"], healthy)
+            self._failing.discard(one["id"])
+            if one["state"] == "ACTIVE" and one["status"] == "failing":
+                self._failing.add(one["id"])
             if "tokens" in one:  # otherwise they are the same as before
                 self._tokens[one["id"]] = one["tokens"]
                 moved = True
@@ -287,9 +365,30 @@ class RingClient:
             tokens, holders = [pair[0] for pair in pairs], [pair[1] for pair in pairs]
         replicas = data["replicationFactor"] if whole else before.replicas
         zone_aware = data["zoneAware"] if whole else before.zone_aware
+        self._sent = Ring(instances, tokens, holders, replicas, zone_aware)
+        in_use = self.ring
         self.leader = (data["leaderId"], data["epoch"]) if data["leaderId"] else None
-        self.ring = Ring(instances, tokens, holders, replicas, zone_aware)
+        self._choose_view(whole)
         self._ready.set()
+        self._announce(in_use)
+
+    def _sign_of_life(self) -> None:
+        """Confirms the view, or ends the time for which an older one is kept."""
+        before = self.ring
+        self._choose_view(False)
+        if self.ring is not before:
+            self._announce(before)
+
+    def _choose_view(self, first_of_connection: bool) -> None:
+        now = time.monotonic()
+        kept = self._owners_keeper.update(self._sent, self._failing, first_of_connection, now)
+        older = self._quorums_keeper.update(self._sent, self._failing, first_of_connection, now)
+        with self._lock:
+            self.ring, self._confirmed = (kept.ring, kept.confirmed) if kept else (self._sent, now)
+            self._for_quorums = older
+            self.problem = _NO_OWNERS if kept else _NO_QUORUM if older and older.needed else ""
+
+    def _announce(self, before: Ring) -> None:
         if self._on_change:
             try:
                 self._on_change(before, self.ring)

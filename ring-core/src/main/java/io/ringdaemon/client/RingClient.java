@@ -8,12 +8,14 @@ import io.ringdaemon.replication.Cancellation;
 import io.ringdaemon.replication.QuorumCall;
 import io.ringdaemon.replication.QuorumOptions;
 import io.ringdaemon.replication.Request;
+import io.ringdaemon.ring.EmptyRingException;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.KeyMove;
 import io.ringdaemon.ring.Operation;
 import io.ringdaemon.ring.PackedOwners;
 import io.ringdaemon.ring.ReplicationSet;
 import io.ringdaemon.ring.Ring;
+import io.ringdaemon.ring.TooFewHealthyInstancesException;
 import io.ringdaemon.shard.Lookback;
 import io.ringdaemon.shard.SubringCache;
 import io.ringdaemon.text.PercentEncoding;
@@ -54,11 +56,14 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>If the daemon can't be reached, lookups continue with the last view, and {@link #age} grows.
- * The client then tries all its daemons, in the given order, until one answers.
+ * The client then tries all its daemons, in the given order, until one answers. While daemons stop
+ * and start, it keeps the last usable view for a limited time; docs/clients.md, "While daemons
+ * restart" states the rule.
  *
  * <p><b>Threading:</b> any thread. Listeners run on the client's own thread, one after the other;
- * while one runs, the view isn't updated. <b>Bounds:</b> one view, about 60 bytes for each token
- * while it changes, and {@value #SHARD_TOKENS} tokens of shuffle shards.
+ * while one runs, the view isn't updated. <b>Bounds:</b> one view, or up to three while older ones
+ * are kept, about 60 bytes for each token while it changes, and {@value #SHARD_TOKENS} tokens of
+ * shuffle shards.
  */
 public final class RingClient implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(RingClient.class.getName());
@@ -75,6 +80,32 @@ public final class RingClient implements AutoCloseable {
   private static final long MAX_PAUSE = 2_000;
   private static final int SHARD_TOKENS = 1 << 20;
 
+  /**
+   * What lookups use.
+   *
+   * @param confirmed when the daemon last confirmed the ring of {@code state}
+   * @param kept whether that ring is older than the daemon's
+   * @param forQuorums an older ring, for keys that have no quorum in that of {@code state}
+   */
+  private record InUse(
+      RingState state, long confirmed, boolean kept, Optional<RingKeeper.Usable> forQuorums) {
+    ReplicationSet owners(int key, Operation operation) {
+      try {
+        return state.ring().owners(key, operation);
+      } catch (EmptyRingException | TooFewHealthyInstancesException e) {
+        if (operation.equals(Operation.LIVE) || forQuorums.isEmpty()) {
+          throw e;
+        }
+        forQuorums.get().needed = true;
+        return forQuorums.get().ring.owners(key, operation);
+      }
+    }
+
+    Optional<RingKeeper.Usable> neededForQuorums() {
+      return forQuorums.filter(older -> older.needed);
+    }
+  }
+
   private final List<DaemonAddress> daemons;
   private final String path;
   private final SubringCache shards = new SubringCache(SHARD_TOKENS);
@@ -84,10 +115,12 @@ public final class RingClient implements AutoCloseable {
   private final World world;
   private final SplittableRandom random = new SplittableRandom();
   private final Object changed = new Object();
-  private volatile RingState state;
+  private final RingKeeper ownersKeeper = RingKeeper.forOwners();
+  private final RingKeeper quorumsKeeper = RingKeeper.forQuorums();
+  private RingState sent; // by the daemon; only for the client's own thread
+  private volatile InUse inUse;
   private volatile @Nullable DaemonAddress daemon; // that is followed now
   private volatile @Nullable DaemonResponse stream;
-  private volatile long heard = System.nanoTime();
   private volatile boolean known;
   private volatile String problem = "no daemon has answered yet";
   private volatile boolean closed;
@@ -95,7 +128,8 @@ public final class RingClient implements AutoCloseable {
   private RingClient(String ring, List<DaemonAddress> daemons) {
     this.daemons = daemons;
     this.path = "/api/v1/rings/" + PercentEncoding.encode(ring);
-    this.state = RingState.unknown(ring);
+    this.sent = RingState.unknown(ring);
+    this.inUse = new InUse(sent, System.nanoTime(), false, Optional.empty());
     this.executor =
         new ScheduledThreadPoolExecutor(1, task -> thread(task, "ring-client-calls-" + ring));
     this.world = new World(Clock.systemUTC(), new ExecutorLoop(executor), new SplittableRandom());
@@ -190,7 +224,7 @@ public final class RingClient implements AutoCloseable {
 
   /** Waits until something changes, but at most {@code limit}. */
   void awaitChange(RingState last, Duration limit) throws InterruptedException {
-    waitWhile(() -> state.equals(last), limit);
+    waitWhile(() -> state().equals(last), limit);
   }
 
   private void waitWhile(BooleanSupplier condition, Duration limit) throws InterruptedException {
@@ -209,11 +243,11 @@ public final class RingClient implements AutoCloseable {
    * the first view has arrived it is empty.
    */
   public Ring ring() {
-    return state.ring();
+    return state().ring();
   }
 
   RingState state() {
-    return state;
+    return inUse.state();
   }
 
   /**
@@ -238,10 +272,11 @@ public final class RingClient implements AutoCloseable {
 
   /**
    * The instances to ask for {@code operation}. {@link Operation#READ} and {@link Operation#WRITE}
-   * are for replicated data and need a quorum.
+   * are for replicated data and need a quorum. Unlike a lookup in {@link #ring}, this one uses an
+   * older view if the key has no quorum while daemons restart.
    */
   public ReplicationSet owners(String key, Operation operation) {
-    return ring().owners(KeyHash.of(key), operation);
+    return inUse.owners(KeyHash.of(key), operation);
   }
 
   /**
@@ -262,12 +297,12 @@ public final class RingClient implements AutoCloseable {
    * same while another daemon is followed.
    */
   public String selfId() {
-    return state.selfId();
+    return state().selfId();
   }
 
-  /** The leader of the ring; empty if the daemon knows none. */
+  /** The leader in the daemon's latest view; empty if it knew none. */
   public Optional<Leader> leader() {
-    return state.leader();
+    return state().leader();
   }
 
   /**
@@ -280,15 +315,26 @@ public final class RingClient implements AutoCloseable {
 
   /**
    * How long ago the daemon confirmed the view. At most 10 s while the client is connected, because
-   * the daemon sends a sign of life that often; changes arrive at once.
+   * the daemon sends a sign of life that often; changes arrive at once. It keeps growing while
+   * lookups use an older view than the daemon's.
    */
   public Duration age() {
-    return Duration.ofNanos(System.nanoTime() - heard);
+    InUse now = inUse;
+    long confirmed = now.neededForQuorums().map(older -> older.confirmed).orElse(now.confirmed());
+    return Duration.ofNanos(System.nanoTime() - confirmed);
   }
 
-  /** Why no daemon is followed now; empty if one is. */
+  /** Why no daemon is followed now, or why lookups use an older view; otherwise empty. */
   public Optional<String> problem() {
-    return Optional.of(problem).filter(text -> !text.isEmpty());
+    String unreachable = problem;
+    InUse now = inUse;
+    if (!unreachable.isEmpty()) {
+      return Optional.of(unreachable);
+    }
+    return now.kept()
+        ? Optional.of("no instance can serve; using the last usable ring")
+        : now.neededForQuorums()
+            .map(older -> "too few instances for a quorum; using the last usable ring");
   }
 
   /** Calls {@code listener} with the view before and after each change from now on. */
@@ -340,7 +386,7 @@ public final class RingClient implements AutoCloseable {
    */
   public BatchTracker send(
       List<String> keys, Operation operation, Batch.Callback callback, BatchOptions options) {
-    Ring view = ring();
+    InUse view = inUse;
     return Batch.start(
         world,
         key -> view.owners(key, operation),
@@ -397,9 +443,11 @@ public final class RingClient implements AutoCloseable {
     return address.equals(daemons.get(0));
   }
 
+  /** Asks for the stream, because a daemon that is starting refuses only that. */
   private boolean firstAnswers() {
     try (DaemonResponse response =
-        DaemonResponse.of(daemons.get(0), "GET", path, "application/json", Duration.ofSeconds(2))) {
+        DaemonResponse.of(
+            daemons.get(0), "GET", path, "text/event-stream", Duration.ofSeconds(2))) {
       response.check();
       return true;
     } catch (IOException unreachable) {
@@ -429,7 +477,7 @@ public final class RingClient implements AutoCloseable {
       CompletableFuture<Boolean> firstAnswers = CompletableFuture.completedFuture(false);
       while (!closed) {
         String line = response.line();
-        heard = System.nanoTime();
+        long heard = System.nanoTime();
         if (firstAnswers.getNow(false)) {
           break;
         }
@@ -448,6 +496,8 @@ public final class RingClient implements AutoCloseable {
             answered = true;
             connected(address);
           }
+        } else if (answered && line.startsWith(":")) {
+          signOfLife();
         }
       }
     } catch (IOException e) {
@@ -474,21 +524,46 @@ public final class RingClient implements AutoCloseable {
   }
 
   private void receive(String event, String json, boolean first) throws IOException {
-    RingState before = state;
     Instant now = world.now();
     if (event.equals("ring")) {
-      RingState whole = before.whole(json, now);
-      state = first ? whole : whole.withSelfId(before.selfId());
+      RingState whole = sent.whole(json, now);
+      sent = first ? whole : whole.withSelfId(sent.selfId());
     } else if (event.equals("change")) {
-      state = before.changed(json, now);
+      sent = sent.changed(json, now);
     } else {
       return; // of a later release
     }
+    Ring before = ring();
+    chooseView(event.equals("ring"));
     known = true;
+    announce(before);
+  }
+
+  /** Confirms the view, or ends the time for which an older one is kept. */
+  private void signOfLife() {
+    InUse before = inUse;
+    chooseView(false);
+    if (before.kept() != inUse.kept()) {
+      announce(before.state().ring());
+    }
+  }
+
+  private void chooseView(boolean firstOfConnection) {
+    long now = System.nanoTime();
+    Optional<RingKeeper.Usable> kept = ownersKeeper.update(sent.ring(), firstOfConnection, now);
+    inUse =
+        new InUse(
+            kept.map(older -> sent.withRing(older.ring)).orElse(sent),
+            kept.map(older -> older.confirmed).orElse(now),
+            kept.isPresent(),
+            quorumsKeeper.update(sent.ring(), firstOfConnection, now));
+  }
+
+  private void announce(Ring before) {
     synchronized (changed) {
       changed.notifyAll();
     }
-    tellListeners(before.ring(), state.ring());
+    tellListeners(before, ring());
   }
 
   private void tellListeners(Ring before, Ring after) {

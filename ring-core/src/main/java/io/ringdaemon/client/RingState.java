@@ -89,6 +89,10 @@ record RingState(Ring ring, Optional<Leader> leader, String selfId) {
     return new RingState(ring, leader, id);
   }
 
+  RingState withRing(Ring other) {
+    return new RingState(other, leader, selfId);
+  }
+
   private static Optional<Leader> leader(Json.Fields fields) throws IOException {
     return fields.has("leaderId")
         ? Optional.of(new Leader(fields.text("leaderId"), fields.number("epoch")))

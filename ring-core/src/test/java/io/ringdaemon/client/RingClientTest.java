@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringdaemon.client.TestDaemon.Call;
 import io.ringdaemon.replication.Answer;
+import io.ringdaemon.replication.BatchOptions;
+import io.ringdaemon.replication.BatchTracker;
 import io.ringdaemon.replication.Cancellation;
 import io.ringdaemon.replication.QuorumOptions;
+import io.ringdaemon.ring.KeyMove;
 import io.ringdaemon.ring.Operation;
 import io.ringdaemon.ring.ReplicationSet;
 import io.ringdaemon.ring.Rings;
@@ -15,7 +18,9 @@ import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
@@ -54,7 +59,6 @@ class RingClientTest {
   /** The client waits 2 s for a response. After a longer stall, its next request is answered. */
   private Call follow(TestDaemon from, String hash, String self)
       throws IOException, InterruptedException {
-    RingState before = client.state();
     Call call;
     int attempts = 0;
     do {
@@ -62,13 +66,13 @@ class RingClientTest {
       try {
         call.begin();
         call.event("ring", TestDaemon.ring(hash, self, "a"));
-        while (client.state().equals(before) && call.isOpen()) {
-          client.awaitChange(before, POLL);
+        while (!client.ring().version().equals(hash) && call.isOpen()) {
+          client.awaitChange(client.state(), POLL);
         }
       } catch (SocketException tooLate) {
         call.hangUp();
       }
-    } while (client.state().equals(before) && ++attempts < 5);
+    } while (!client.ring().version().equals(hash) && ++attempts < 5);
     assertThat(client.ring().version()).isEqualTo(hash);
     return call;
   }
@@ -219,6 +223,63 @@ class RingClientTest {
     client.awaitChange(before, LIMIT);
     Duration age = client.age();
     assertThat(age).isLessThanOrEqualTo(Duration.ofNanos(System.nanoTime() - sent));
+  }
+
+  /** Sends a view with three replicas, and waits for it. The epoch shows that it has arrived. */
+  private void send(Call call, long epoch, String instances) throws Exception {
+    call.event("ring", TestDaemon.ring(epoch, instances));
+    until(() -> client.leader().equals(Optional.of(new Leader("a", epoch))));
+  }
+
+  private void until(BooleanSupplier condition) throws InterruptedException {
+    while (!condition.getAsBoolean()) {
+      client.awaitChange(client.state(), POLL);
+    }
+  }
+
+  @Test
+  void aKeptRingAgesAndIsReportedWithTheLatestLeader() throws Exception {
+    Call call = follow(daemon, "v1", "a");
+    send(call, 8, "a:ACTIVE");
+    long confirmed = System.nanoTime();
+    List<List<KeyMove>> moves = new CopyOnWriteArrayList<>();
+    send(call, 9, "a:LEAVING");
+    client.onKeysMoved(moves::add);
+    call.send(":\n");
+    send(call, 10, "a:JOINING");
+
+    assertThat(client.owner("k").id()).isEqualTo("a");
+    assertThat(client.problem().orElseThrow()).contains("no instance can serve");
+    Duration since = Duration.ofNanos(System.nanoTime() - confirmed);
+    assertThat(client.age()).isGreaterThanOrEqualTo(since);
+
+    send(call, 11, "a:ACTIVE");
+    assertThat(client.problem()).isEmpty();
+    assertThat(moves).isEmpty();
+  }
+
+  @Test
+  void onlyLookupsWithoutAQuorumUseTheOlderRing() throws Exception {
+    Call call = follow(daemon, "v1", "a");
+    send(call, 8, "a:ACTIVE b:ACTIVE c:ACTIVE");
+    long confirmed = System.nanoTime();
+    send(call, 9, "a:ACTIVE b:LEAVING c:LEAVING");
+
+    assertThat(client.owners("k").instances()).hasSize(1);
+    assertThat(client.owners("k", Operation.READ).instances()).hasSize(3);
+    assertThat(client.problem()).isEmpty();
+
+    assertThat(client.owners("k", Operation.WRITE).instances()).hasSize(3);
+    assertThat(client.problem().orElseThrow()).contains("quorum");
+    Duration since = Duration.ofNanos(System.nanoTime() - confirmed);
+    assertThat(client.age()).isGreaterThanOrEqualTo(since);
+    BatchTracker batch =
+        client.send(
+            List.of("k"),
+            Operation.WRITE,
+            (instance, indexes, cancellation) -> CompletableFuture.completedStage("done"),
+            BatchOptions.DEFAULTS);
+    assertThat(batch.result()).succeedsWithin(LIMIT);
   }
 
   @Test

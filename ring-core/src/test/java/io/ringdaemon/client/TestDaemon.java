@@ -15,6 +15,8 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A daemon whose responses the test writes. Listens on a free port of the loopback interface. */
@@ -133,6 +135,32 @@ final class TestDaemon implements Closeable {
         {"replicationFactor": 1, "zoneAware": false, "hash": "%s", "selfId": "%s",\
          "leaderId": "%s", "epoch": 7, "instances": []}"""
         .formatted(hash, self, leader);
+  }
+
+  /** A ring with three replicas that "a" leads, from instances such as {@code "a:ACTIVE"}. */
+  static String ring(long epoch, String instances) {
+    return ring(3, false, epoch, Stream.of(instances.split(" ")).map(one -> one + ":healthy:-"));
+  }
+
+  /** The same from instances as {@code ID:STATE:STATUS:ZONE}. Each has one token. */
+  static String ring(int replicas, boolean zoneAware, long epoch, Stream<String> instances) {
+    return """
+        {"replicationFactor": %d, "zoneAware": %b, "hash": "h", "selfId": "a",\
+         "leaderId": "a", "epoch": %d, "instances": [%s]}"""
+        .formatted(
+            replicas,
+            zoneAware,
+            epoch,
+            instances.map(TestDaemon::instance).collect(Collectors.joining(",")));
+  }
+
+  private static String instance(String text) {
+    String[] parts = text.split(":", -1);
+    return """
+        {"id": "%s", "state": "%s", "status": "%s", "zone": "%s", "tokens": [%d],\
+         "reason": "of a later release", "readOnly": false, "clockSkewed": false,\
+         "stateChangedAt": "2026-01-01T00:00:00Z", "statusChangedAt": "2026-01-01T00:00:00Z"}"""
+        .formatted(parts[0], parts[1], parts[2], parts[3].replace("-", ""), (int) text.charAt(0));
   }
 
   @Override
