@@ -20,6 +20,13 @@ public record Answer(int status, JsonNode body, String index) {
     return status == 404;
   }
 
+  /** Whether the daemon has done nothing, because it is starting. Other 503s don't promise that. */
+  boolean starting() {
+    return status == 503
+        && (body.path("type").asString("").endsWith("/starting")
+            || body.path("detail").asString("").equals("this daemon is starting"));
+  }
+
   /** This answer, or the daemon's refusal as this command's failure. */
   public Answer orFail() {
     if (ok()) {

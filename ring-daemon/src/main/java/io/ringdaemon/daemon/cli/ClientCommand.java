@@ -23,7 +23,7 @@ public abstract class ClientCommand extends CliCommand {
   public static final String CONNECTION = "connection";
 
   @Mixin(name = CONNECTION)
-  private DaemonOptions daemon;
+  private ClientOptions daemon;
 
   @Option(
       names = {"-o", "--output"},

@@ -3,11 +3,13 @@ package io.ringdaemon.daemon.cli;
 import io.ringdaemon.text.Failures;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.NoRouteToHostException;
 import java.net.Proxy;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.UnknownHostException;
@@ -22,6 +24,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
@@ -34,15 +38,16 @@ import tools.jackson.databind.node.MissingNode;
  * Sends requests to a daemon. Never hangs: every request has a time limit, and responses that
  * aren't from a ring-daemon are refused. Uses HttpURLConnection, because java.net.http takes longer
  * to start than the rest of a command.
+ *
+ * <p>{@link #get(String)} and {@link #change} wait for a daemon that is restarting. They repeat a
+ * request only if it can't have had an effect: no connection was made, or the daemon said that it
+ * is starting.
  */
 public final class DaemonClient {
   static final String HEADER = "X-Ring-Daemon";
 
-  /** For an answer that needs nobody else; with the start of the JVM it stays below two seconds. */
-  private static final Duration SHORT = Duration.ofMillis(1500);
-
-  /** For a change: the daemon itself gives up after 4 s. */
-  private static final Duration LONG = Duration.ofSeconds(8);
+  /** Between attempts to reach a daemon that is restarting. */
+  private static final Duration PAUSE = Duration.ofMillis(150);
 
   /** What our own side of a TLS handshake may take on a busy host: not the daemon's silence. */
   private static final Duration HANDSHAKE = Duration.ofSeconds(3);
@@ -52,20 +57,23 @@ public final class DaemonClient {
   private volatile DaemonUrl url; // with https once the daemon has asked for it
   private final String authorization;
   private volatile Optional<SSLSocketFactory> sockets;
+  private final Patience patience;
   private boolean known;
 
   DaemonClient(DaemonUrl url) {
-    this(url, "", Optional.empty());
+    this(url, "", Optional.empty(), Patience.WITHOUT_RESTART);
   }
 
   /**
    * @param authorization value of that header; empty: none
    * @param sockets for https; empty: those of the JDK
    */
-  DaemonClient(DaemonUrl url, String authorization, Optional<SSLSocketFactory> sockets) {
+  DaemonClient(
+      DaemonUrl url, String authorization, Optional<SSLSocketFactory> sockets, Patience patience) {
     this.url = url;
     this.authorization = authorization;
     this.sockets = sockets;
+    this.patience = patience;
   }
 
   /** Loads what the first request needs. For that the JDK searches every jar for plug-ins. */
@@ -79,20 +87,24 @@ public final class DaemonClient {
   }
 
   public Answer get(String path) {
-    return answer("GET", path, null, SHORT);
+    return acrossRestart(() -> answer(new Call("GET", path, null, false), patience.read()));
   }
 
-  /** Asks for something that the daemon may answer up to {@code wait} later. */
+  /**
+   * Asks for something that the daemon may answer up to {@code wait} later. Doesn't wait for a
+   * restart, so that the caller learns at once that what it knows is no longer current.
+   */
   public Answer get(String path, Duration wait) {
-    return answer("GET", path, null, wait.plus(SHORT));
+    return answer(new Call("GET", path, null, false), wait.plus(patience.read()));
   }
 
   /** Whatever the daemon answers there, as it is; larger than 64 MiB is cut. */
   RawAnswer raw(String path) {
     return within(
-        LONG,
+        patience.change(),
         () -> {
-          HttpURLConnection connection = opened("GET", path, null, LONG, "*/*");
+          HttpURLConnection connection =
+              opened(new Call("GET", path, null, false), patience.change(), "*/*");
           int status = connection.getResponseCode();
           return new RawAnswer(status, bytes(connection, status));
         });
@@ -104,14 +116,22 @@ public final class DaemonClient {
    */
   public Answer change(String method, String path, @Nullable JsonNode body) {
     if (!known) {
-      get("/version");
+      Answer version = get("/version");
+      if (version.starting()) {
+        return version;
+      }
     }
-    return answer(method, path, body, LONG);
+    Answer answer =
+        acrossRestart(() -> answer(new Call(method, path, body, true), patience.change()));
+    // A request that is sent only once loses the body of a 401, which has the reason.
+    return answer.status() == 401
+        ? answer(new Call(method, path, body, false), patience.change())
+        : answer;
   }
 
   /** Changes something that the daemon does at once, or fails within {@code limit}. */
   public Answer changeWithin(String method, String path, Duration limit) {
-    return answer(method, path, null, limit);
+    return answer(new Call(method, path, null, false), limit);
   }
 
   /** The address asked. */
@@ -120,8 +140,33 @@ public final class DaemonClient {
     return url.toString();
   }
 
-  private Answer answer(String method, String path, @Nullable JsonNode body, Duration limit) {
-    return within(limit, () -> exchange(method, path, body, limit));
+  /**
+   * A request.
+   *
+   * @param once otherwise HttpURLConnection sends it again if the connection ends without an answer
+   */
+  private record Call(String method, String path, @Nullable JsonNode body, boolean once) {}
+
+  private Answer acrossRestart(Supplier<Answer> request) {
+    long end = System.nanoTime() + patience.restart().toNanos();
+    while (true) {
+      boolean last = System.nanoTime() - end >= 0;
+      try {
+        Answer answer = request.get();
+        if (last || !answer.starting()) {
+          return answer;
+        }
+      } catch (CommandFailure failure) {
+        if (last || !(failure.getCause() instanceof ConnectException)) {
+          throw failure;
+        }
+      }
+      LockSupport.parkNanos(Math.min(PAUSE.toNanos(), end - System.nanoTime()));
+    }
+  }
+
+  private Answer answer(Call call, Duration limit) {
+    return within(limit, () -> exchange(call, limit));
   }
 
   /** What {@code exchange} gives; each of its reads has the limit too. */
@@ -141,7 +186,11 @@ public final class DaemonClient {
       if (failed.getCause() instanceof TlsRequiredException) {
         return withTls(limit, exchange);
       }
-      throw explained(failed.getCause(), limit);
+      CommandFailure failure = explained(failed.getCause(), limit);
+      if (failed.getCause() instanceof ConnectException refused) {
+        failure.initCause(refused);
+      }
+      throw failure;
     } catch (InterruptedException stopped) {
       throw new CommandFailure(ExitCode.UNREACHABLE, "Interrupted while waiting for " + url + ".");
     }
@@ -157,22 +206,19 @@ public final class DaemonClient {
     return within(limit, exchange);
   }
 
-  private Answer exchange(String method, String path, @Nullable JsonNode body, Duration limit)
-      throws IOException {
-    HttpURLConnection connection = opened(method, path, body, limit, "application/json");
+  private Answer exchange(Call call, Duration limit) throws IOException {
+    HttpURLConnection connection = opened(call, limit, "application/json");
     int status = connection.getResponseCode();
     String index = Optional.ofNullable(connection.getHeaderField("X-Ring-Index")).orElse("");
     return new Answer(status, body(connection, status), index);
   }
 
   /** After the head of the answer has come, and is a daemon's. */
-  private HttpURLConnection opened(
-      String method, String path, @Nullable JsonNode body, Duration limit, String accept)
-      throws IOException {
+  private HttpURLConnection opened(Call call, Duration limit, String accept) throws IOException {
     var connection =
-        (HttpURLConnection) URI.create(url + path).toURL().openConnection(Proxy.NO_PROXY);
-    connection.setRequestMethod(method);
-    connection.setConnectTimeout((int) Math.min(SHORT.toMillis(), limit.toMillis()));
+        (HttpURLConnection) URI.create(url + call.path()).toURL().openConnection(Proxy.NO_PROXY);
+    connection.setRequestMethod(call.method());
+    connection.setConnectTimeout((int) Math.min(patience.read().toMillis(), limit.toMillis()));
     connection.setReadTimeout((int) limit.toMillis());
     connection.setInstanceFollowRedirects(false);
     connection.setRequestProperty("Accept", accept);
@@ -185,12 +231,7 @@ public final class DaemonClient {
     if (!authorization.isEmpty()) {
       connection.setRequestProperty("Authorization", authorization);
     }
-    if (body != null) {
-      connection.setDoOutput(true);
-      connection.setRequestProperty("Content-Type", "application/json");
-      connection.getOutputStream().write(body.toString().getBytes(StandardCharsets.UTF_8));
-    }
-    int status = connection.getResponseCode();
+    int status = send(call, connection);
     if (status < 100 || connection.getHeaderField(HEADER) == null) {
       throw foreign();
     }
@@ -198,6 +239,37 @@ public final class DaemonClient {
       throw new TlsRequiredException();
     }
     return connection;
+  }
+
+  /** Returns the status of the answer. */
+  private static int send(Call call, HttpURLConnection connection) throws IOException {
+    JsonNode body = call.body();
+    if (body == null && !call.once()) {
+      return connection.getResponseCode();
+    }
+    byte[] bytes = body == null ? new byte[0] : body.toString().getBytes(StandardCharsets.UTF_8);
+    connection.setDoOutput(true);
+    connection.setRequestProperty("Content-Type", "application/json");
+    if (call.once()) {
+      connection.setFixedLengthStreamingMode(bytes.length);
+    }
+    OutputStream out = connection.getOutputStream(); // connects
+    try {
+      out.write(bytes);
+      out.close();
+      return connection.getResponseCode();
+    } catch (SocketException lost) {
+      throw new UnansweredException(lost);
+    }
+  }
+
+  /** The connection ended after a change was sent. */
+  private static final class UnansweredException extends IOException {
+    private static final long serialVersionUID = 1;
+
+    private UnansweredException(SocketException cause) {
+      super(cause);
+    }
   }
 
   /** The daemon serves https only. */
@@ -237,6 +309,14 @@ public final class DaemonClient {
     }
     if (failure instanceof SocketTimeoutException) {
       return silent(limit);
+    }
+    if (failure instanceof UnansweredException) {
+      return new CommandFailure(
+          ExitCode.UNREACHABLE,
+          "The connection to "
+              + url
+              + " ended without an answer. The change may have been made: check before you repeat"
+              + " it.");
     }
     if (failure instanceof UnknownHostException) {
       return unreachable("unknown host. Check --url.");

@@ -55,8 +55,15 @@ public final class DaemonOptions {
       description = "Client key (PEM). Default: $$RING_DAEMON_KEY_FILE.")
   private Optional<Path> keyFile = Optional.empty();
 
-  /** A client for this daemon. Reads the files, and may ask for a password. */
+  /**
+   * A client for this daemon that doesn't wait for a restart. Reads the files, and may ask for a
+   * password.
+   */
   public DaemonClient client() {
+    return client(Patience.WITHOUT_RESTART);
+  }
+
+  DaemonClient client(Patience patience) {
     DaemonUrl daemon = DaemonUrl.parse(url);
     if (certFile.isPresent() != keyFile.isPresent()) {
       throw new CommandFailure(ExitCode.USAGE, "Use --cert-file and --key-file together.");
@@ -68,7 +75,8 @@ public final class DaemonOptions {
     return new DaemonClient(
         daemon,
         authorization(),
-        own ? Optional.of(ClientTls.sockets(caFile, certFile, keyFile)) : Optional.empty());
+        own ? Optional.of(ClientTls.sockets(caFile, certFile, keyFile)) : Optional.empty(),
+        patience);
   }
 
   private String authorization() {

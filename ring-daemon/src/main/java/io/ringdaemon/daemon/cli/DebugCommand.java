@@ -48,7 +48,7 @@ final class DebugCommand extends CliCommand {
   private static final long BETWEEN_METRICS_MILLIS = 2000;
 
   @Mixin(name = ClientCommand.CONNECTION)
-  private DaemonOptions daemon;
+  private ClientOptions daemon;
 
   @Option(
       names = "--file",

@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.FreePorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -101,7 +102,8 @@ class DebugCommandTest {
     assertThat(nowhere.code()).isEqualTo(1);
     assertThat(nowhere.err()).startsWith("ring-daemon: Can't write ").contains("no such directory");
 
-    Outcome unreachable = Outcome.of("debug", "--url=http://127.0.0.1:1");
+    Outcome unreachable =
+        Outcome.of("debug", "--url=http://127.0.0.1:" + FreePorts.one(), "--request-timeout=200ms");
     assertThat(unreachable.code()).isEqualTo(3);
     assertThat(unreachable.out()).isEmpty();
   }

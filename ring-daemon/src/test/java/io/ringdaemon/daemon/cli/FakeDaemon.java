@@ -32,8 +32,12 @@ final class FakeDaemon implements AutoCloseable {
   private String type = "application/json";
 
   FakeDaemon() {
+    this(0);
+  }
+
+  FakeDaemon(int port) {
     try {
-      server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+      server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
     } catch (IOException noPort) {
       throw new UncheckedIOException(noPort);
     }

@@ -45,7 +45,7 @@ class UnreachableTest {
   @MethodSource("commands")
   void aClosedPortIsToldWithTheNextStep(List<String> command) {
     expect(
-        command,
+        Stream.concat(command.stream(), Stream.of("--request-timeout=200ms")).toList(),
         "http://127.0.0.1:" + FreePorts.one(),
         "Can't reach URL: connection refused. Start the daemon with \"ring-daemon run\", or use"
             + " --url=URL.");
