@@ -44,7 +44,12 @@ final class Programs implements AutoCloseable {
   /** Waits for the end: the exit code, a space, and the output. */
   String result(Process process) throws IOException {
     cluster.until(Duration.ofMinutes(4), "the program ends", () -> !process.isAlive());
-    return process.exitValue() + " " + Files.readString(logs.get(process));
+    return process.exitValue() + " " + output(process);
+  }
+
+  /** What it has printed so far. */
+  String output(Process process) throws IOException {
+    return Files.readString(logs.get(process));
   }
 
   String run(DaemonProcess node, String line) throws IOException {
