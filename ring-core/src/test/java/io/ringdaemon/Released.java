@@ -11,8 +11,8 @@ import java.util.SortedSet;
 
 /**
  * Names and formats that users, their programs and their data rely on, one per line of a file in
- * {@code src/test/resources/released}. They were made from version 1, and are never removed. With
- * each release, copy the new lists from {@code target/released}.
+ * {@code src/test/resources/released}. Lines are never removed, so one list covers all releases.
+ * With each release, copy the new lists from {@code target/released}.
  */
 public final class Released {
   private Released() {}

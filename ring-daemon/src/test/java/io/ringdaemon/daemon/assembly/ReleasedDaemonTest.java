@@ -56,6 +56,9 @@ final class ReleasedDaemonTest {
     copy("default.tokens.json", data, "", "");
     copy("default.epoch", data, "1700000000", Long.toString(epoch));
     copy("peers", data, "127.0.0.1:7946", peer.gossipAddress());
+    Files.copy( // only for the metrics of jobs
+        Path.of("src/test/resources/released/data-with-jobs/default.jobs"),
+        data.resolve("default.jobs"));
     String http = peer.httpAddress(); // not an etcd, so requests fail at once
     int ha = FreePorts.one();
     upgraded =
@@ -68,6 +71,10 @@ final class ReleasedDaemonTest {
             "rings.stored={register: false, kvstore: {store: multi, etcd: {endpoints: ['%s']},"
                     .formatted(http)
                 + " multi: {primary: etcd, secondary: memberlist, mirror_enabled: true}}}",
+            "rings.voted={register: false, leader_election: {voters: ['%s', '%s']}}"
+                .formatted(peer.gossipAddress(), http),
+            "dns.listen_port=" + FreePorts.one(),
+            "targets.nodes.files=['%s']".formatted(folder.resolve("*.json")),
             "partition_rings.parts.partitions=[1]",
             "locks.enabled=true",
             "ha={enabled: true, listen_address: '127.0.0.1:%d', forward_to: ['http://%s']}"
@@ -167,6 +174,7 @@ final class ReleasedDaemonTest {
         .results()
         .filter(found -> released.contains(found.group(1) + ":"))
         .forEach(found -> help.putIfAbsent(found.group(1), found.group(2)));
+    Released.assertKept("documented-metrics.txt", new TreeSet<>(help.keySet()));
     Generated.assertTable(
         "docs/monitoring/metrics.md",
         help.entrySet().stream()

@@ -1,15 +1,21 @@
 package io.ringdaemon.daemon.assembly;
 
+import io.ringdaemon.LoneNode;
 import io.ringdaemon.Released;
+import io.ringdaemon.feature.drain.DrainTest;
+import io.ringdaemon.feature.jobs.JobsTest;
 import io.ringdaemon.feature.locks.FakeLocks;
 import io.ringdaemon.feature.pairs.FakePairs;
+import io.ringdaemon.feature.targets.TargetsTest;
 import io.ringdaemon.web.FakeService;
 import io.ringdaemon.web.Site;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Locale;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -24,13 +30,15 @@ final class ReleasedRoutesTest {
   private JsonNode document = JsonMapper.shared().createObjectNode();
 
   @Test
-  void everyReleasedRouteAndFieldIsStillThere() throws IOException {
+  void everyReleasedRouteAndFieldIsStillThere(@TempDir Path folder) throws IOException {
     FakeService service = new FakeService();
     service.with(new FakeLocks().feature()).with(new FakePairs().feature());
-    Site site = new Site(service);
-    document = JsonMapper.shared().readTree(site.get("/api/v1/openapi.json").body());
-
-    current.addAll(site.router.routes());
+    service.with(TargetsTest.feature(folder));
+    try (LoneNode node = new LoneNode()) {
+      Site site = new Site(service.with(JobsTest.feature(node)).with(DrainTest.feature(node)));
+      document = JsonMapper.shared().readTree(site.get("/api/v1/openapi.json").body());
+      current.addAll(site.router.routes());
+    }
     document
         .path("paths")
         .forEachEntry(
