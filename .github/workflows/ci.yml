@@ -19,7 +19,7 @@ jobs:
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git maven openjdk-17-jdk-headless
       - uses: actions/checkout@v4
-        with: {fetch-depth: 0} # version 1 is built from the history
+        with: {fetch-depth: 0} # earlier releases are built from the history
       - uses: actions/setup-java@v4
         with: {distribution: temurin, java-version: 25}
       - uses: actions/setup-go@v5

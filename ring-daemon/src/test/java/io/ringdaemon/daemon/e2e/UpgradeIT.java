@@ -3,6 +3,7 @@ package io.ringdaemon.daemon.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.FreePorts;
+import io.ringdaemon.Sample;
 import io.ringdaemon.store.etcd.EtcdServer;
 import java.io.IOException;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -17,21 +18,30 @@ import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.BeforeEach;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Upgrades three daemons one by one from version 1 to the present code, and back. Another release
- * can be given with {@code -Dreleased=FILE}: its archive or its launcher.
+ * Upgrades three daemons one by one from a release to the present code, and back. Releases after
+ * version 1 run with voters and jobs. A later release can be given with {@code -Dreleased=FILE}:
+ * its archive or its launcher.
  */
 @Tag("slow")
 @Tag("release")
 class UpgradeIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final Path ROOT = Path.of(System.getProperty("project.root"));
+
+  private static final Path PRESENT = ROOT.resolve("scripts/ring-daemon");
+  private static final List<String> HOSTS = List.of("one", "two", "three");
+  private static final String VERSION_1 = "9220640d";
+
+  /** .ci/run builds the one that {@link Sample} takes, and so lists them in the same order. */
+  private static final List<String> RELEASES = List.of(VERSION_1, "6e3c7409");
 
   /** Commands with their exit codes. */
   private static final Map<String, Integer> COMMANDS =
@@ -46,6 +56,14 @@ class UpgradeIT {
           "leader default", 0,
           "events default", 0,
           "forget default nobody --yes", 1);
+
+  private static final Map<String, Integer> JOB_COMMANDS =
+      Map.of(
+          "jobs", 0,
+          "jobs nightly", 0,
+          "jobs nightly --resume", 0,
+          "jobs nobody", 1,
+          "drain --undo", 0);
 
   /** What {@link #state} shows after {@link #change}. */
   private static final Pattern STORED =
@@ -62,19 +80,30 @@ class UpgradeIT {
           """);
 
   @TempDir Path folder;
+  private final Map<String, Integer> gossipPorts = freePorts();
+  private final Map<String, Integer> httpPorts = freePorts();
   private Path released;
+  private boolean hasJobsAndVoters;
 
-  @BeforeEach
-  void findReleased() throws Exception {
+  private static Map<String, Integer> freePorts() {
+    return HOSTS.stream().collect(Collectors.toMap(host -> host, host -> FreePorts.one()));
+  }
+
+  static List<String> releases() {
     String given = System.getProperty("released", "");
-    if (given.endsWith(".tar.gz")) {
-      Path unpacked = Files.createDirectory(folder.resolve("released"));
-      run("tar", "-xf", given, "--strip-components=1", "-C", unpacked.toString());
-      released = unpacked.resolve("bin/ring-daemon");
-    } else {
-      released =
-          Path.of(given.isEmpty() ? run(ROOT.resolve("scripts/released").toString()) : given);
+    return given.isEmpty() ? Sample.of(RELEASES, RELEASES.size(), 0) : List.of(given);
+  }
+
+  private Path launcher(String release) throws Exception {
+    if (RELEASES.contains(release)) {
+      return Path.of(run(ROOT.resolve("scripts/released").toString(), release));
     }
+    if (!release.endsWith(".tar.gz")) {
+      return Path.of(release);
+    }
+    Path unpacked = Files.createDirectory(folder.resolve("released"));
+    run("tar", "-xf", release, "--strip-components=1", "-C", unpacked.toString());
+    return unpacked.resolve("bin/ring-daemon");
   }
 
   /** What a program prints. */
@@ -86,53 +115,78 @@ class UpgradeIT {
     return output.strip();
   }
 
-  @Test
-  void hostsAreUpgradedAndDowngradedOneByOneAndNothingIsLost() throws Exception {
+  @ParameterizedTest
+  @MethodSource("releases")
+  void hostsAreUpgradedAndDowngradedOneByOneAndNothingIsLost(String release) throws Exception {
+    released = launcher(release);
+    hasJobsAndVoters = !release.equals(VERSION_1);
     try (EtcdServer etcd = EtcdServer.start(folder);
-        Cluster cluster = new Cluster(folder)) {
-      Map<String, Integer> ports = new TreeMap<>();
-      for (String name : List.of("one", "two", "three")) {
-        ports.put(name, FreePorts.one());
-      }
-      for (String name : ports.keySet()) {
-        cluster.nodes.add(start(name, ports, etcd, true));
+        Cluster cluster = new Cluster(folder);
+        MixedJobs jobs = new MixedJobs(cluster, folder, released)) {
+      for (String name : HOSTS) {
+        cluster.nodes.add(start(name, etcd, released));
       }
       cluster.settled(cluster.nodes, LIMIT);
       change(cluster);
       DaemonProcess first = cluster.node("one");
       cluster.until(LIMIT, "all is stored", () -> STORED.matcher(state(first)).matches());
       String before = state(first);
-      long epoch = cluster.node("one").epoch();
+      long epoch = first.epoch();
+      if (hasJobsAndVoters) {
+        jobs.start();
+        assertThat(first.dataDir.resolve("default.jobs")).as("jobs are in gossip").exists();
+      }
 
-      for (boolean old : new boolean[] {false, true}) {
-        for (String name : ports.keySet()) {
+      for (Path program : List.of(PRESENT, released)) {
+        for (String name : HOSTS) {
           DaemonProcess replaced = cluster.node(name);
           replaced.terminate();
           assertThat(replaced.end()).isZero();
           cluster.nodes.remove(replaced);
-          cluster.nodes.add(start(name, ports, etcd, old));
+          cluster.nodes.add(start(name, etcd, program));
           cluster.settled(cluster.nodes, LIMIT);
-          for (DaemonProcess node : cluster.nodes) {
-            cluster.until(
-                LIMIT,
-                "after the change of %s to the %s program %s shows %s"
-                    .formatted(name, old ? "old" : "new", node.name, before),
-                () -> state(node).equals(before));
-            assertThat(node.epoch()).isGreaterThanOrEqualTo(epoch);
+          epoch = awaitState(cluster, before, epoch, name + " has changed to " + program);
+          if (hasJobsAndVoters) {
+            jobs.replace(name, program);
+            jobs.check(cluster.node(name), program);
           }
-          epoch = cluster.node(name).epoch();
         }
-        if (!old) {
+        if (program.equals(PRESENT)) {
+          releasedCommandsWork(cluster);
           releasedClientsWork(cluster);
         }
       }
     }
   }
 
-  private DaemonProcess start(String name, Map<String, Integer> ports, EtcdServer etcd, boolean old)
-      throws IOException {
+  /** Waits until all nodes show {@code state} and a leader of {@code epoch} or a later one. */
+  private long awaitState(Cluster cluster, String state, long epoch, String when) {
+    String strength = hasJobsAndVoters ? "strong" : "advisory";
+    long latest = epoch;
+    for (DaemonProcess node : cluster.nodes) {
+      String what = "after %s, %s shows ".formatted(when, node.name);
+      cluster.until(LIMIT, what + state, () -> state(node).equals(state));
+      JsonNode leader =
+          cluster.await(
+              LIMIT,
+              what + "a leader that is " + strength,
+              () -> node.json("/api/v1/rings/default/leader"),
+              it -> it.path("strength").asString("").equals(strength));
+      assertThat(leader.path("epoch").asLong(0))
+          .as(what + "an epoch")
+          .isGreaterThanOrEqualTo(epoch);
+      latest = leader.path("epoch").asLong(0);
+    }
+    return latest;
+  }
+
+  private DaemonProcess start(String name, EtcdServer etcd, Path program) throws IOException {
+    List<String> addresses = HOSTS.stream().map(it -> "127.0.0.1:" + gossipPorts.get(it)).toList();
     List<String> options = new ArrayList<>();
-    ports.values().forEach(port -> options.add("--join=127.0.0.1:" + port));
+    addresses.forEach(address -> options.add("--join=" + address));
+    if (hasJobsAndVoters) {
+      options.add("--set=rings.default.leader_election.voters=" + addresses);
+    }
     options.add("--set=locks.enabled=true");
     options.add("--set=partition_rings.parts={partitions: [0], min_partition_owners_duration: 1s}");
     options.add("--set=rings.stored.tokens_observe_period=0s");
@@ -140,15 +194,13 @@ class UpgradeIT {
     options.add("--set=rings.stored.kvstore.etcd.endpoints=[%s]".formatted(etcd.endpoint()));
     return new DaemonProcess(
         name,
-        FreePorts.one(),
-        ports.get(name),
+        httpPorts.get(name),
+        gossipPorts.get(name),
         folder,
         options,
         command -> {
           List<String> changed = new ArrayList<>(command);
-          if (old) {
-            changed.set(0, released.toString());
-          }
+          changed.set(0, program.toString());
           return changed;
         });
   }
@@ -201,11 +253,14 @@ class UpgradeIT {
     return state.add("lock " + node.json("/v1/kv/lead").path(0).path("Session")).toString();
   }
 
-  /** The released commands and Python client with the present daemons. */
-  private void releasedClientsWork(Cluster cluster) throws Exception {
-    DaemonProcess node = cluster.nodes.get(0);
-    String url = "http://127.0.0.1:" + node.httpPort;
-    for (Map.Entry<String, Integer> command : COMMANDS.entrySet()) {
+  /** The released commands with the present daemons. */
+  private void releasedCommandsWork(Cluster cluster) {
+    String url = "http://127.0.0.1:" + cluster.node("one").httpPort;
+    Map<String, Integer> commands = new TreeMap<>(COMMANDS);
+    if (hasJobsAndVoters) {
+      commands.putAll(JOB_COMMANDS);
+    }
+    for (Map.Entry<String, Integer> command : commands.entrySet()) {
       List<String> words = new ArrayList<>(List.of(command.getKey().split(" ", -1)));
       words.add(0, released.toString());
       words.add("--url=" + url);
@@ -214,25 +269,29 @@ class UpgradeIT {
           "exit code " + command.getValue() + " of " + words,
           () -> new ProcessBuilder(words).inheritIO().start().waitFor() == command.getValue());
     }
+  }
 
-    Path client = released.getParent().resolveSibling("docs/clients/python");
-    if (Files.exists(client)) { // not in a package
-      String owner =
-          run(
-              "env",
-              "PYTHONPATH=" + client,
-              "python3",
-              "-Bc",
-              "from ringdaemon import RingClient; ring = RingClient('default', ['%s']);"
-                      .formatted(url)
-                  + " ring.wait(60); print(ring.owner('key').id)");
-      assertThat(owner)
-          .isEqualTo(
-              node.json("/api/v1/rings/default/owners?key=key")
-                  .path("instances")
-                  .path(0)
-                  .path("id")
-                  .asString(""));
+  /** The released client libraries follow the present daemons while one leaves and returns. */
+  private void releasedClientsWork(Cluster cluster) throws Exception {
+    Path checkout = released.getParent().getParent();
+    if (!Files.exists(checkout.resolve("docs/clients"))) { // a package
+      return;
+    }
+    try (ReleasedClients clients = new ReleasedClients(cluster, cluster.node("one"), folder)) {
+      clients.startJavaAndPython(checkout);
+      if (hasJobsAndVoters) { // version 1 had neither
+        clients.startGoAndLua(checkout);
+      }
+      clients.awaitAgreement();
+
+      DaemonProcess leaving = cluster.node("three");
+      leaving.terminate();
+      assertThat(leaving.end()).isZero();
+      cluster.settled(cluster.others(leaving), LIMIT);
+      clients.awaitAgreement();
+
+      cluster.restore(LIMIT);
+      clients.awaitAgreement();
     }
   }
 }
