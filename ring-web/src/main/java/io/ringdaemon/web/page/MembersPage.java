@@ -83,7 +83,10 @@ public record MembersPage(
         boolean its =
             one.desc().origin().node().name().equals(member.name())
                 && one.desc().origin().node().life() == member.life().toEpochMilli();
-        if (its && alive == (Status.of(one) == Status.DOWN) && !member.state().equals("suspect")) {
+        if (its
+            && alive == (Status.of(one) == Status.DOWN)
+            && !member.state().equals("suspect")
+            && !one.health().restarting()) {
           found.add(
               "ring “%s” lists %s as %s"
                   .formatted(
