@@ -110,7 +110,7 @@ public final class Daemon implements Service {
     try {
       WatchedFiles.Content<HttpFiles.Loaded> http = WatchedFiles.read(now.server().files());
       node.gossip()
-          .ifPresent(it -> Startup.join(it.reload(running.memberlist(), now.memberlist())));
+          .ifPresent(it -> NodeContext.join(it.reload(running.memberlist(), now.memberlist())));
       credentials.use(http);
     } catch (RuntimeException refused) {
       refuseReload(List.of(String.valueOf(refused.getMessage())));

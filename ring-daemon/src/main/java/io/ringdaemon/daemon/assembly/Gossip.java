@@ -13,6 +13,7 @@ import io.ringdaemon.gossip.mesh.peers.PeerMesh;
 import io.ringdaemon.gossip.mesh.scalecube.ScalecubeEngine;
 import io.ringdaemon.gossip.store.GossipConfig;
 import io.ringdaemon.gossip.store.GossipKvStore;
+import io.ringdaemon.kv.Codec;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.time.World;
 import java.lang.System.Logger.Level;
@@ -30,6 +31,7 @@ public record Gossip(PeerMesh mesh, GossipKvStore store) {
       String httpAddress,
       World world,
       DataDir dataDir,
+      List<Codec<?>> codecs,
       Metrics metrics) {
     MemberlistConfig options = config.memberlist();
     ZoneAwareRouting routing = options.zoneAwareRouting();
@@ -44,7 +46,7 @@ public record Gossip(PeerMesh mesh, GossipKvStore store) {
             options.leftIngestersTimeout(),
             new GossipConfig.ZoneRouting(
                 routing.enabled(), meshConfig.zone(), routing.role() == Role.BRIDGE));
-    return new Gossip(mesh, new GossipKvStore(world, mesh, gossip, Startup.GOSSIPED, metrics));
+    return new Gossip(mesh, new GossipKvStore(world, mesh, gossip, codecs, metrics));
   }
 
   private static PeerMesh mesh(

@@ -163,7 +163,15 @@ public final class Migration {
       this.dataDir = scratch.map(folder -> DataDir.open(folder, loop));
       this.gossip =
           dataDir.map(
-              dir -> Gossip.of(config, world.now().toEpochMilli(), "", world, dir, Metrics.noop()));
+              dir ->
+                  Gossip.of(
+                      config,
+                      world.now().toEpochMilli(),
+                      "",
+                      world,
+                      dir,
+                      Startup.GOSSIPED,
+                      Metrics.noop()));
       this.stores = new Stores(world, gossip.map(Gossip::store), Metrics.noop());
       config
           .rings()

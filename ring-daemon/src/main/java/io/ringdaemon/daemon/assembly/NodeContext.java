@@ -7,6 +7,7 @@ import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.time.World;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
@@ -36,6 +37,18 @@ public record NodeContext(
 
   /** Creates something on the loop, and waits for it. */
   public <T> T create(Supplier<T> creation) {
-    return Startup.join(CompletableFuture.supplyAsync(creation, world.loop()));
+    return join(CompletableFuture.supplyAsync(creation, world.loop()));
+  }
+
+  /** Waits for the result, and throws what the stage failed with. Not on the loop. */
+  static <T> T join(CompletionStage<T> stage) {
+    try {
+      return stage.toCompletableFuture().join();
+    } catch (CompletionException failed) {
+      if (failed.getCause() instanceof RuntimeException why) {
+        throw why;
+      }
+      throw failed;
+    }
   }
 }

@@ -55,7 +55,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -148,14 +147,15 @@ public final class Startup {
             new HttpServer(handler(routes), metrics, limits(first), credentials::tls),
             it -> awaitBriefly(it.stop()));
     credentials.listen(http::closeStreams);
-    InetSocketAddress bound = join(http.start(server.httpListenAddress(), server.httpListenPort()));
+    InetSocketAddress bound =
+        NodeContext.join(http.start(server.httpListenAddress(), server.httpListenPort()));
     String httpAddress = new HostPort(server.httpListenAddress(), bound.getPort()).toString();
 
     Optional<Gossip> gossip =
         first.gossips()
             ? Optional.of(
                 parts.add(
-                    Gossip.of(first, self.life(), httpAddress, world, dataDir, metrics),
+                    Gossip.of(first, self.life(), httpAddress, world, dataDir, GOSSIPED, metrics),
                     it -> awaitBriefly(it.store().stop())))
             : Optional.empty();
     Stores stores = parts.add(new Stores(world, gossip.map(Gossip::store), metrics), Stores::stop);
@@ -174,7 +174,7 @@ public final class Startup {
 
     NodeContext node =
         new NodeContext(first, self, httpAddress, world, dataDir, gossip, metrics, answers());
-    gossip.ifPresent(it -> join(node.create(it.store()::start)));
+    gossip.ifPresent(it -> NodeContext.join(node.create(it.store()::start)));
     List<Feature> features = new ArrayList<>();
     Consumer<Feature> run =
         feature -> features.add(parts.add(feature, it -> awaitBriefly(it.stop())));
@@ -358,16 +358,5 @@ public final class Startup {
 
   private static void awaitBriefly(CompletionStage<Void> stop) {
     stop.toCompletableFuture().orTimeout(2, TimeUnit.SECONDS).handle((done, failure) -> "").join();
-  }
-
-  static <T> T join(CompletionStage<T> stage) {
-    try {
-      return stage.toCompletableFuture().join();
-    } catch (CompletionException failed) {
-      if (failed.getCause() instanceof RuntimeException why) {
-        throw why;
-      }
-      throw failed;
-    }
   }
 }

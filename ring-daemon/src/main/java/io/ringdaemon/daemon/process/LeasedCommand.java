@@ -49,9 +49,8 @@ public final class LeasedCommand implements AutoCloseable {
 
   private static final String MARK = "ended";
   private static final Duration STARTING = Duration.ofSeconds(2);
-  private static final String LEASED = ProcessGroup.script("leased.sh");
-  private static final String WATCHDOG = ProcessGroup.script("watchdog.sh");
-  private static final String SESSION = ProcessGroup.script("session.sh");
+  private static final String LEASED = ProcessGroup.script(LeasedCommand.class, "leased.sh");
+  private static final String WATCHDOG = ProcessGroup.script(LeasedCommand.class, "watchdog.sh");
 
   /** The host was too busy to start the command while its lease was fresh; nothing runs. */
   public static final class NotStartedInTime extends IOException {
@@ -130,7 +129,14 @@ public final class LeasedCommand implements AutoCloseable {
     List<String> whole =
         new ArrayList<>(
             List.of(
-                "sh", "-c", LEASED, "leased", pipe.toString(), mark.toString(), WATCHDOG, SESSION));
+                "sh",
+                "-c",
+                LEASED,
+                "leased",
+                pipe.toString(),
+                mark.toString(),
+                WATCHDOG,
+                ProcessGroup.SESSION));
     whole.addAll(command);
     ProcessBuilder settings = new ProcessBuilder().inheritIO();
     settings.environment().putAll(environment);

@@ -24,7 +24,9 @@ import java.util.concurrent.TimeUnit;
  * <p><b>Threading:</b> any thread; some methods wait, and say how long.
  */
 public final class ProcessGroup {
-  private static final String SESSION = script("session.sh");
+  /** Runs its arguments in a session of their own. */
+  static final String SESSION = script(ProcessGroup.class, "session.sh");
+
   private static final Path PROC = Path.of("/proc");
   private static final Duration STEP = Duration.ofMillis(20);
 
@@ -53,9 +55,9 @@ public final class ProcessGroup {
     }
   }
 
-  /** A script among this package's resources. */
-  static String script(String name) {
-    try (InputStream in = ProcessGroup.class.getResourceAsStream(name)) {
+  /** A script among the resources of the package of {@code owner}. */
+  static String script(Class<?> owner, String name) {
+    try (InputStream in = owner.getResourceAsStream(name)) {
       if (in == null) {
         throw new IllegalStateException(name + " is missing from the jar");
       }

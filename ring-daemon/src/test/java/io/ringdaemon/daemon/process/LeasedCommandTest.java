@@ -224,7 +224,12 @@ class LeasedCommandTest {
     String group = "" + command.process().pid();
     Process watchdog =
         new ProcessBuilder(
-                "sh", "-c", ProcessGroup.script("watchdog.sh"), "watchdog", group, mark.toString())
+                "sh",
+                "-c",
+                ProcessGroup.script(LeasedCommand.class, "watchdog.sh"),
+                "watchdog",
+                group,
+                mark.toString())
             .start();
     try (OutputStream told = watchdog.getOutputStream()) {
       told.write(line.getBytes(StandardCharsets.US_ASCII));
