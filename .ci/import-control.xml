@@ -299,9 +299,18 @@
     </subpackage>
   </subpackage>
 
-  <!-- A feature may use the daemon and its own rules, but no other feature. Only Startup, DaemonConfig and Main name features. -->
+  <!--
+    ring-daemon in layers; each imports only those below it (docs/dev/architecture.md):
+      cli
+      assembly
+      feature.*                 none imports another
+      runtime, work
+      console, hooks, checks
+      config
+      disk, local, process
+  -->
   <subpackage name="feature">
-    <disallow pkg="io.ringdaemon.(feature|lock|job|hatracker|proto)" regex="true"/>
+    <disallow pkg="io.ringdaemon.(feature|lock|job|hatracker|proto|daemon.cli|daemon.assembly)" regex="true"/>
     <allow pkg="(java|io.ringdaemon|io.prometheus|tools.jackson|picocli)" regex="true"/>
     <subpackage name="locks">
       <allow pkg="io.ringdaemon.lock"/>
@@ -324,42 +333,64 @@
   </subpackage>
 
   <subpackage name="daemon">
-    <disallow pkg="io.ringdaemon.(feature|lock|job|hatracker|proto)" regex="true"/>
+    <disallow pkg="io.ringdaemon.(daemon|feature|lock|job|hatracker|proto)" regex="true"/>
     <allow pkg="io.ringdaemon"/>
     <allow pkg="java"/>
-    <subpackage name="config">
-      <allow pkg="tools.jackson"/>
-      <allow pkg="com.fasterxml.jackson.annotation"/>
-      <file name="DaemonConfig">
-        <allow pkg="io.ringdaemon.feature"/>
-      </file>
-      <file name="KvStoreConfig">
-        <allow class="javax.net.ssl.SSLSocketFactory"/>
-      </file>
-    </subpackage>
     <subpackage name="cli">
+      <allow pkg="io.ringdaemon.daemon"/>
       <allow pkg="picocli"/>
       <allow pkg="com.samskivert.mustache"/>
       <allow pkg="tools.jackson"/>
-      <allow pkg="javax.net.ssl"/>
       <file name="Main">
         <allow pkg="io.ringdaemon.feature"/>
       </file>
     </subpackage>
-    <subpackage name="hooks">
-      <allow pkg="tools.jackson"/>
-    </subpackage>
-    <subpackage name="local">
-      <allow pkg="io.netty"/>
-      <allow pkg="tools.jackson"/>
-      <allow pkg="com.fasterxml.jackson.annotation"/>
-    </subpackage>
     <subpackage name="assembly">
+      <allow pkg="io.ringdaemon.daemon.(runtime|config|disk|local|process)" regex="true"/>
       <allow pkg="io.netty.channel"/>
       <allow class="io.netty.handler.ssl.SslContext"/>
       <file name="Startup">
         <allow pkg="io.ringdaemon.(feature|lock|job|hatracker)" regex="true"/>
       </file>
+    </subpackage>
+    <subpackage name="runtime">
+      <allow pkg="io.ringdaemon.daemon.(hooks|checks|config|disk|local|process)" regex="true"/>
+    </subpackage>
+    <subpackage name="work">
+      <allow pkg="io.ringdaemon.daemon.(console|process)" regex="true"/>
+    </subpackage>
+    <subpackage name="console">
+      <allow pkg="io.ringdaemon.daemon.config"/>
+      <allow pkg="picocli"/>
+      <allow pkg="tools.jackson"/>
+      <allow pkg="javax.net.ssl"/>
+    </subpackage>
+    <subpackage name="hooks">
+      <allow pkg="io.ringdaemon.daemon.(config|process)" regex="true"/>
+      <allow pkg="tools.jackson"/>
+    </subpackage>
+    <subpackage name="checks">
+      <allow pkg="io.ringdaemon.daemon.(config|process)" regex="true"/>
+    </subpackage>
+    <subpackage name="config">
+      <allow pkg="io.ringdaemon.daemon.(config|local|process)" regex="true"/>
+      <allow pkg="tools.jackson"/>
+      <allow pkg="com.fasterxml.jackson.annotation"/>
+      <file name="HaConfig">
+        <allow pkg="io.ringdaemon.hatracker"/>
+      </file>
+      <file name="KvStoreConfig">
+        <allow class="javax.net.ssl.SSLSocketFactory"/>
+      </file>
+    </subpackage>
+    <subpackage name="disk">
+      <allow pkg="tools.jackson"/>
+      <allow pkg="com.fasterxml.jackson.annotation"/>
+    </subpackage>
+    <subpackage name="local">
+      <allow pkg="io.netty"/>
+      <allow pkg="tools.jackson"/>
+      <allow pkg="com.fasterxml.jackson.annotation"/>
     </subpackage>
   </subpackage>
 </import-control>

@@ -1,8 +1,11 @@
 package io.ringdaemon.daemon.assembly;
 
 import io.ringdaemon.daemon.config.DaemonConfig;
-import io.ringdaemon.daemon.local.DataDir;
+import io.ringdaemon.daemon.disk.DataDir;
 import io.ringdaemon.daemon.local.NettyLoop;
+import io.ringdaemon.daemon.runtime.Gossip;
+import io.ringdaemon.daemon.runtime.RingStore;
+import io.ringdaemon.daemon.runtime.Stores;
 import io.ringdaemon.election.LeaderRecord;
 import io.ringdaemon.election.LeaderRecordCodec;
 import io.ringdaemon.kv.Codec;

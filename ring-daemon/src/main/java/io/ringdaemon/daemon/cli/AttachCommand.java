@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.cli;
 
 import io.ringdaemon.daemon.config.ConfigSources;
 import io.ringdaemon.daemon.config.ShorthandFlags;
+import io.ringdaemon.daemon.console.CliCommand;
 import io.ringdaemon.daemon.local.LogFormat;
 import io.ringdaemon.gossip.mesh.peers.Seed;
 import io.ringdaemon.gossip.mesh.wire.HostNetwork;

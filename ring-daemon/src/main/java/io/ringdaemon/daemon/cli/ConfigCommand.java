@@ -6,6 +6,8 @@ import io.ringdaemon.daemon.config.ConfigText;
 import io.ringdaemon.daemon.config.DaemonConfig;
 import io.ringdaemon.daemon.config.Defaults;
 import io.ringdaemon.daemon.config.ShorthandFlags;
+import io.ringdaemon.daemon.console.CliCommand;
+import io.ringdaemon.daemon.console.ExitCode;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,14 @@
 package io.ringdaemon.daemon.cli;
 
+import io.ringdaemon.daemon.console.CliCommand;
+import io.ringdaemon.daemon.console.ClientCommand;
+import io.ringdaemon.daemon.console.ClientOptions;
+import io.ringdaemon.daemon.console.CommandFailure;
+import io.ringdaemon.daemon.console.DaemonClient;
+import io.ringdaemon.daemon.console.ExitCode;
+import io.ringdaemon.daemon.console.Progress;
+import io.ringdaemon.daemon.console.RawAnswer;
+import io.ringdaemon.daemon.console.Table;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

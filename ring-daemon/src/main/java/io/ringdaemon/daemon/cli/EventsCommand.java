@@ -1,5 +1,9 @@
 package io.ringdaemon.daemon.cli;
 
+import io.ringdaemon.daemon.console.DaemonClient;
+import io.ringdaemon.daemon.console.JsonTree;
+import io.ringdaemon.daemon.console.ListCommand;
+import io.ringdaemon.daemon.console.Table;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -25,12 +29,12 @@ import tools.jackson.databind.node.ObjectNode;
       "",
       "Exit codes: 0 success, 1 no such ring, 2 wrong usage, 3 can't reach the daemon"
     })
-final class EventsCommand extends ListCommand {
+public final class EventsCommand extends ListCommand {
   @Parameters(paramLabel = "NAME", arity = "0..1", description = "The ring. Default: all rings.")
   private Optional<String> ring = Optional.empty();
 
   @Override
-  Shown look(DaemonClient daemon) {
+  protected Shown look(DaemonClient daemon) {
     List<ObjectNode> events = new ArrayList<>();
     List<String> rings = ring.map(List::of).orElseGet(() -> ringNames(daemon));
     for (String name : rings) {

@@ -1,5 +1,7 @@
 package io.ringdaemon.daemon.cli;
 
+import io.ringdaemon.daemon.console.CliCommand;
+import io.ringdaemon.daemon.console.ExitCode;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;

@@ -1,5 +1,7 @@
 package io.ringdaemon.daemon.cli;
 
+import io.ringdaemon.daemon.console.CliCommand;
+import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.gossip.mesh.security.KeyRing;
 import java.security.SecureRandom;
 import picocli.CommandLine.Command;

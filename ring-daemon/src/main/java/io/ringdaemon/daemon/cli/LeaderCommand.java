@@ -1,5 +1,12 @@
 package io.ringdaemon.daemon.cli;
 
+import io.ringdaemon.daemon.console.Ages;
+import io.ringdaemon.daemon.console.Answer;
+import io.ringdaemon.daemon.console.ClientCommand;
+import io.ringdaemon.daemon.console.CommandFailure;
+import io.ringdaemon.daemon.console.DaemonClient;
+import io.ringdaemon.daemon.console.ExitCode;
+import io.ringdaemon.daemon.console.Table;
 import io.ringdaemon.text.PercentEncoding;
 import io.ringdaemon.text.Printable;
 import java.time.Duration;

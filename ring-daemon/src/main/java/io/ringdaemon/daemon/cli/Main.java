@@ -2,9 +2,15 @@ package io.ringdaemon.daemon.cli;
 
 import io.ringdaemon.daemon.config.ConfigException;
 import io.ringdaemon.daemon.config.Defaults;
+import io.ringdaemon.daemon.console.CliCommand;
+import io.ringdaemon.daemon.console.ClientCommand;
+import io.ringdaemon.daemon.console.CommandFailure;
+import io.ringdaemon.daemon.console.DaemonClient;
+import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.feature.drain.DrainCommand;
 import io.ringdaemon.feature.jobs.JobCommand;
 import io.ringdaemon.feature.jobs.JobsCommand;
+import io.ringdaemon.feature.lead.LeadCommand;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;

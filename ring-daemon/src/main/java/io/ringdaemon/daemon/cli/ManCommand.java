@@ -2,7 +2,10 @@ package io.ringdaemon.daemon.cli;
 
 import io.ringdaemon.daemon.config.NearMiss;
 import io.ringdaemon.daemon.config.Version;
-import io.ringdaemon.daemon.local.DataDir;
+import io.ringdaemon.daemon.console.CliCommand;
+import io.ringdaemon.daemon.console.CommandFailure;
+import io.ringdaemon.daemon.console.ExitCode;
+import io.ringdaemon.daemon.disk.DataDir;
 import io.ringdaemon.text.Printable;
 import java.io.IOException;
 import java.nio.file.Files;

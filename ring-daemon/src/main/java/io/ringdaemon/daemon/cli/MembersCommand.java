@@ -1,5 +1,9 @@
 package io.ringdaemon.daemon.cli;
 
+import io.ringdaemon.daemon.console.Ages;
+import io.ringdaemon.daemon.console.DaemonClient;
+import io.ringdaemon.daemon.console.ListCommand;
+import io.ringdaemon.daemon.console.Table;
 import picocli.CommandLine.Command;
 import tools.jackson.databind.JsonNode;
 
@@ -15,9 +19,9 @@ import tools.jackson.databind.JsonNode;
       "",
       "Exit codes: 0 success, 2 wrong usage, 3 can't reach the daemon"
     })
-final class MembersCommand extends ListCommand {
+public final class MembersCommand extends ListCommand {
   @Override
-  Shown look(DaemonClient daemon) {
+  protected Shown look(DaemonClient daemon) {
     JsonNode body = daemon.get("/api/v1/members").orFail().body();
     var table = new Table("NAME", "STATUS", "ZONE", "ADDRESS", "LAST CONTACT");
     for (JsonNode member : body.path("members")) {

@@ -1,5 +1,9 @@
 package io.ringdaemon.daemon.cli;
 
+import io.ringdaemon.daemon.console.ClientCommand;
+import io.ringdaemon.daemon.console.DaemonClient;
+import io.ringdaemon.daemon.console.ExitCode;
+import io.ringdaemon.daemon.console.JsonTree;
 import io.ringdaemon.text.PercentEncoding;
 import io.ringdaemon.text.Printable;
 import java.util.Locale;

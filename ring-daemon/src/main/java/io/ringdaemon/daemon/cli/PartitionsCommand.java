@@ -1,5 +1,9 @@
 package io.ringdaemon.daemon.cli;
 
+import io.ringdaemon.daemon.console.Ages;
+import io.ringdaemon.daemon.console.DaemonClient;
+import io.ringdaemon.daemon.console.ListCommand;
+import io.ringdaemon.daemon.console.Table;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -24,7 +28,7 @@ import tools.jackson.databind.JsonNode;
       "",
       "Exit codes: 0 success, 1 no such partition ring, 2 wrong usage, 3 can't reach the daemon"
     })
-final class PartitionsCommand extends ListCommand {
+public final class PartitionsCommand extends ListCommand {
   @Parameters(
       paramLabel = "NAME",
       arity = "0..1",
@@ -32,7 +36,7 @@ final class PartitionsCommand extends ListCommand {
   private Optional<String> ring = Optional.empty();
 
   @Override
-  Shown look(DaemonClient daemon) {
+  protected Shown look(DaemonClient daemon) {
     JsonNode body = daemon.get(partitionRingPath(daemon, ring)).orFail().body();
     var table = new Table("PARTITION", "STATE", "SINCE", "KEYS", "LOCKED", "OWNERS");
     for (JsonNode partition : body.path("partitions")) {

@@ -4,6 +4,7 @@ import io.ringdaemon.daemon.assembly.Daemon;
 import io.ringdaemon.daemon.config.ConfigCheck;
 import io.ringdaemon.daemon.config.ConfigException;
 import io.ringdaemon.daemon.config.DaemonConfig;
+import io.ringdaemon.daemon.console.Signals;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.function.Supplier;

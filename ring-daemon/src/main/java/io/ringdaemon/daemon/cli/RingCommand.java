@@ -1,5 +1,9 @@
 package io.ringdaemon.daemon.cli;
 
+import io.ringdaemon.daemon.console.Ages;
+import io.ringdaemon.daemon.console.DaemonClient;
+import io.ringdaemon.daemon.console.ListCommand;
+import io.ringdaemon.daemon.console.Table;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -29,7 +33,7 @@ import tools.jackson.databind.JsonNode;
       "",
       "Exit codes: 0 success, 1 no such ring, 2 wrong usage, 3 can't reach the daemon"
     })
-final class RingCommand extends ListCommand {
+public final class RingCommand extends ListCommand {
   private static final List<String> WORST_FIRST = List.of("down", "failing", "suspect", "healthy");
 
   @Parameters(
@@ -41,7 +45,7 @@ final class RingCommand extends ListCommand {
   @Mixin private RingFile file;
 
   @Override
-  boolean outputIsFile() {
+  protected boolean outputIsFile() {
     return file.isWanted();
   }
 
@@ -62,7 +66,7 @@ final class RingCommand extends ListCommand {
   }
 
   @Override
-  Shown look(DaemonClient daemon) {
+  protected Shown look(DaemonClient daemon) {
     JsonNode body = daemon.get(ringPath(ring(daemon, ring))).orFail().body();
     String leader = Table.field(body, "leaderId");
     List<JsonNode> instances = new ArrayList<>();

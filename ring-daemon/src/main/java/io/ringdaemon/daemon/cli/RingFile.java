@@ -1,6 +1,9 @@
 package io.ringdaemon.daemon.cli;
 
-import io.ringdaemon.daemon.local.DataDir;
+import io.ringdaemon.daemon.console.CommandFailure;
+import io.ringdaemon.daemon.console.ExitCode;
+import io.ringdaemon.daemon.console.ListCommand;
+import io.ringdaemon.daemon.disk.DataDir;
 import io.ringdaemon.daemon.process.BoundedRun;
 import io.ringdaemon.text.Printable;
 import io.ringdaemon.time.GoDuration;

@@ -1,5 +1,8 @@
 package io.ringdaemon.daemon.cli;
 
+import io.ringdaemon.daemon.console.DaemonClient;
+import io.ringdaemon.daemon.console.ListCommand;
+import io.ringdaemon.daemon.console.Table;
 import picocli.CommandLine.Command;
 import tools.jackson.databind.JsonNode;
 
@@ -16,9 +19,9 @@ import tools.jackson.databind.JsonNode;
       "",
       "Exit codes: 0 success, 2 wrong usage, 3 can't reach the daemon"
     })
-final class RingsCommand extends ListCommand {
+public final class RingsCommand extends ListCommand {
   @Override
-  Shown look(DaemonClient daemon) {
+  protected Shown look(DaemonClient daemon) {
     JsonNode body = daemon.get(RINGS).orFail().body();
     var table = new Table("RING", "STATUS", "LEADER", "INSTANCES", "HEALTHY");
     for (JsonNode ring : body.path("rings")) {

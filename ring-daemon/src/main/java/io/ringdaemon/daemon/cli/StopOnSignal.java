@@ -1,6 +1,7 @@
 package io.ringdaemon.daemon.cli;
 
 import io.ringdaemon.daemon.assembly.Daemon;
+import io.ringdaemon.daemon.console.Signals;
 import io.ringdaemon.daemon.local.FatalError;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;

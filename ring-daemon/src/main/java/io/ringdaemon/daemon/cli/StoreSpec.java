@@ -3,6 +3,8 @@ package io.ringdaemon.daemon.cli;
 import io.ringdaemon.daemon.config.DaemonConfig;
 import io.ringdaemon.daemon.config.HostPort;
 import io.ringdaemon.daemon.config.KvStoreConfig.Store;
+import io.ringdaemon.daemon.console.CommandFailure;
+import io.ringdaemon.daemon.console.ExitCode;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -1,6 +1,8 @@
 package io.ringdaemon.daemon.cli;
 
 import io.ringdaemon.daemon.config.Version;
+import io.ringdaemon.daemon.console.CliCommand;
+import io.ringdaemon.daemon.console.ExitCode;
 import picocli.CommandLine.Command;
 
 /** {@code version}: works without a daemon. */

@@ -1,6 +1,7 @@
 package io.ringdaemon.daemon.cli;
 
 import io.ringdaemon.daemon.config.NearMiss;
+import io.ringdaemon.daemon.console.ExitCode;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Collection;

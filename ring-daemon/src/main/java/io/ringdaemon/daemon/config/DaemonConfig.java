@@ -1,10 +1,6 @@
 package io.ringdaemon.daemon.config;
 
 import io.ringdaemon.daemon.config.KvStoreConfig.Store;
-import io.ringdaemon.feature.dns.DnsConfig;
-import io.ringdaemon.feature.locks.LocksConfig;
-import io.ringdaemon.feature.pairs.HaConfig;
-import io.ringdaemon.feature.targets.TargetsConfig;
 import io.ringdaemon.gossip.mesh.peers.MeshConfig;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.time.GoDuration;

@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class ProcessGroup {
   /** Runs its arguments in a session of their own. */
-  static final String SESSION = script(ProcessGroup.class, "session.sh");
+  public static final String SESSION = script(ProcessGroup.class, "session.sh");
 
   private static final Path PROC = Path.of("/proc");
   private static final Duration STEP = Duration.ofMillis(20);
@@ -56,7 +56,7 @@ public final class ProcessGroup {
   }
 
   /** A script among the resources of the package of {@code owner}. */
-  static String script(Class<?> owner, String name) {
+  public static String script(Class<?> owner, String name) {
     try (InputStream in = owner.getResourceAsStream(name)) {
       if (in == null) {
         throw new IllegalStateException(name + " is missing from the jar");
@@ -96,7 +96,7 @@ public final class ProcessGroup {
   }
 
   /** Sends {@code HUP}, {@code USR1} … to the command alone, as long as it is there. */
-  void signalCommand(String name) {
+  public void signalCommand(String name) {
     if (process.isAlive()) {
       send(name, process.pid());
     }

@@ -1,7 +1,6 @@
 /**
- * Commands this program starts: {@link io.ringdaemon.daemon.process.ProcessGroup}, and {@link
- * io.ringdaemon.daemon.process.LeasedCommand}, which ends in time even if this program can't see to
- * it.
+ * Other programs that the daemon and its commands start or call; see {@link
+ * io.ringdaemon.daemon.process.ProcessGroup}.
  */
 @NullMarked
 package io.ringdaemon.daemon.process;

@@ -34,6 +34,7 @@ import io.netty.handler.codec.dns.TcpDnsQueryDecoder;
 import io.netty.handler.codec.dns.TcpDnsResponseEncoder;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.ringdaemon.daemon.config.DnsConfig;
 import io.ringdaemon.daemon.config.HostPort;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.text.Failures;

@@ -1,7 +1,7 @@
 package io.ringdaemon.feature.drain;
 
-import io.ringdaemon.daemon.assembly.NodeContext;
-import io.ringdaemon.daemon.assembly.RingRuntime;
+import io.ringdaemon.daemon.runtime.NodeContext;
+import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.member.RingMember;
 import io.ringdaemon.ring.Operation;
 import io.ringdaemon.ring.Ring;

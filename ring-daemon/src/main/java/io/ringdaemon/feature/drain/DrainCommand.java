@@ -1,8 +1,8 @@
 package io.ringdaemon.feature.drain;
 
-import io.ringdaemon.daemon.cli.ClientCommand;
-import io.ringdaemon.daemon.cli.DaemonClient;
-import io.ringdaemon.daemon.cli.ExitCode;
+import io.ringdaemon.daemon.console.ClientCommand;
+import io.ringdaemon.daemon.console.DaemonClient;
+import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.text.Printable;
 import java.time.Duration;
 import java.util.HashSet;

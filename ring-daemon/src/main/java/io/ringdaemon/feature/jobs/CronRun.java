@@ -1,13 +1,13 @@
 package io.ringdaemon.feature.jobs;
 
-import io.ringdaemon.daemon.cli.Answer;
-import io.ringdaemon.daemon.cli.CommandFailure;
-import io.ringdaemon.daemon.cli.ExitCode;
-import io.ringdaemon.daemon.cli.LeasedWork;
-import io.ringdaemon.daemon.cli.Signals;
-import io.ringdaemon.daemon.cli.Table;
-import io.ringdaemon.daemon.process.Moment;
+import io.ringdaemon.daemon.console.Answer;
+import io.ringdaemon.daemon.console.CommandFailure;
+import io.ringdaemon.daemon.console.ExitCode;
+import io.ringdaemon.daemon.console.Signals;
+import io.ringdaemon.daemon.console.Table;
 import io.ringdaemon.daemon.process.ProcessGroup;
+import io.ringdaemon.daemon.work.LeasedWork;
+import io.ringdaemon.daemon.work.Moment;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.ringdaemon.feature.jobs;
 
-import io.ringdaemon.daemon.cli.Answer;
-import io.ringdaemon.daemon.cli.CommandFailure;
-import io.ringdaemon.daemon.cli.DaemonClient;
-import io.ringdaemon.daemon.cli.LeasedWork;
-import io.ringdaemon.daemon.cli.Table;
-import io.ringdaemon.daemon.process.Moment;
-import io.ringdaemon.daemon.process.Renewal;
+import io.ringdaemon.daemon.console.Answer;
+import io.ringdaemon.daemon.console.CommandFailure;
+import io.ringdaemon.daemon.console.DaemonClient;
+import io.ringdaemon.daemon.console.Table;
+import io.ringdaemon.daemon.work.LeasedWork;
+import io.ringdaemon.daemon.work.Moment;
+import io.ringdaemon.daemon.work.Renewal;
 import io.ringdaemon.text.PercentEncoding;
 import java.time.Duration;
 import java.util.Map;

@@ -1,13 +1,13 @@
 package io.ringdaemon.feature.jobs;
 
-import io.ringdaemon.daemon.cli.CliCommand;
-import io.ringdaemon.daemon.cli.ClientCommand;
-import io.ringdaemon.daemon.cli.CommandFailure;
-import io.ringdaemon.daemon.cli.DaemonClient;
-import io.ringdaemon.daemon.cli.DaemonOptions;
-import io.ringdaemon.daemon.cli.ExitCode;
-import io.ringdaemon.daemon.cli.LeasedWork;
-import io.ringdaemon.daemon.process.LeasedCommand;
+import io.ringdaemon.daemon.console.CliCommand;
+import io.ringdaemon.daemon.console.ClientCommand;
+import io.ringdaemon.daemon.console.CommandFailure;
+import io.ringdaemon.daemon.console.DaemonClient;
+import io.ringdaemon.daemon.console.DaemonOptions;
+import io.ringdaemon.daemon.console.ExitCode;
+import io.ringdaemon.daemon.work.LeasedCommand;
+import io.ringdaemon.daemon.work.LeasedWork;
 import io.ringdaemon.time.LeaseTimes;
 import java.time.Duration;
 import java.util.List;

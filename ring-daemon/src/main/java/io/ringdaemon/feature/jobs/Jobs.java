@@ -2,11 +2,11 @@ package io.ringdaemon.feature.jobs;
 
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.Labels;
-import io.ringdaemon.daemon.assembly.NodeContext;
-import io.ringdaemon.daemon.assembly.RingRuntime;
-import io.ringdaemon.daemon.assembly.RingStore;
 import io.ringdaemon.daemon.config.KvStoreConfig;
-import io.ringdaemon.daemon.local.ValueFile;
+import io.ringdaemon.daemon.disk.ValueFile;
+import io.ringdaemon.daemon.runtime.NodeContext;
+import io.ringdaemon.daemon.runtime.RingRuntime;
+import io.ringdaemon.daemon.runtime.RingStore;
 import io.ringdaemon.gossip.store.GossipKvStore;
 import io.ringdaemon.job.JobCodec;
 import io.ringdaemon.job.JobMember;

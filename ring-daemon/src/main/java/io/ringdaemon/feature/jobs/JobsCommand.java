@@ -1,11 +1,11 @@
 package io.ringdaemon.feature.jobs;
 
-import io.ringdaemon.daemon.cli.Ages;
-import io.ringdaemon.daemon.cli.ClientCommand;
-import io.ringdaemon.daemon.cli.CommandFailure;
-import io.ringdaemon.daemon.cli.DaemonClient;
-import io.ringdaemon.daemon.cli.ExitCode;
-import io.ringdaemon.daemon.cli.Table;
+import io.ringdaemon.daemon.console.Ages;
+import io.ringdaemon.daemon.console.ClientCommand;
+import io.ringdaemon.daemon.console.CommandFailure;
+import io.ringdaemon.daemon.console.DaemonClient;
+import io.ringdaemon.daemon.console.ExitCode;
+import io.ringdaemon.daemon.console.Table;
 import io.ringdaemon.text.PercentEncoding;
 import java.util.List;
 import java.util.Optional;

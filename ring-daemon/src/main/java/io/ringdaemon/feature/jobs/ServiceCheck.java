@@ -1,9 +1,9 @@
 package io.ringdaemon.feature.jobs;
 
-import io.ringdaemon.daemon.cli.CommandFailure;
-import io.ringdaemon.daemon.cli.ExitCode;
+import io.ringdaemon.daemon.console.CommandFailure;
+import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.daemon.process.HttpCall;
-import io.ringdaemon.daemon.process.Moment;
+import io.ringdaemon.daemon.work.Moment;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.ringdaemon.feature.locks;
 
-import io.ringdaemon.daemon.assembly.LongPolls;
+import io.ringdaemon.daemon.runtime.LongPolls;
 import io.ringdaemon.lock.LockView;
 import io.ringdaemon.time.Loop;
 import java.time.Duration;

@@ -1,11 +1,11 @@
 package io.ringdaemon.feature.locks;
 
 import io.ringdaemon.command.Result;
-import io.ringdaemon.daemon.assembly.NodeContext;
-import io.ringdaemon.daemon.assembly.RingRuntime;
-import io.ringdaemon.daemon.assembly.RingStore;
 import io.ringdaemon.daemon.config.KvStoreConfig.Store;
-import io.ringdaemon.daemon.local.ValueFile;
+import io.ringdaemon.daemon.disk.ValueFile;
+import io.ringdaemon.daemon.runtime.NodeContext;
+import io.ringdaemon.daemon.runtime.RingRuntime;
+import io.ringdaemon.daemon.runtime.RingStore;
 import io.ringdaemon.lock.LockCommand;
 import io.ringdaemon.lock.LockMember;
 import io.ringdaemon.lock.LockResult;

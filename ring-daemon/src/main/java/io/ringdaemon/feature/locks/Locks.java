@@ -2,8 +2,9 @@ package io.ringdaemon.feature.locks;
 
 import static io.ringdaemon.web.http.HttpHandler.now;
 
-import io.ringdaemon.daemon.assembly.NodeContext;
-import io.ringdaemon.daemon.assembly.RingRuntime;
+import io.ringdaemon.daemon.config.LocksConfig;
+import io.ringdaemon.daemon.runtime.NodeContext;
+import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;

@@ -1,5 +1,6 @@
 package io.ringdaemon.feature.pairs;
 
+import io.ringdaemon.daemon.config.HaConfig;
 import io.ringdaemon.daemon.config.HostPort;
 import io.ringdaemon.hatracker.ClusterId;
 import io.ringdaemon.hatracker.Elections;

@@ -1,11 +1,12 @@
 package io.ringdaemon.feature.pairs;
 
 import io.prometheus.metrics.model.registry.MultiCollector;
-import io.ringdaemon.daemon.assembly.Gossip;
-import io.ringdaemon.daemon.assembly.NodeContext;
-import io.ringdaemon.daemon.assembly.Stores;
+import io.ringdaemon.daemon.config.HaConfig;
 import io.ringdaemon.daemon.config.KvStoreConfig;
-import io.ringdaemon.daemon.local.ValueFile;
+import io.ringdaemon.daemon.disk.ValueFile;
+import io.ringdaemon.daemon.runtime.Gossip;
+import io.ringdaemon.daemon.runtime.NodeContext;
+import io.ringdaemon.daemon.runtime.Stores;
 import io.ringdaemon.gossip.mesh.Mesh;
 import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.hatracker.ElectedReplicas;

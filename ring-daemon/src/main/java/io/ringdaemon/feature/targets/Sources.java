@@ -1,6 +1,7 @@
 package io.ringdaemon.feature.targets;
 
 import io.ringdaemon.daemon.config.Redaction;
+import io.ringdaemon.daemon.config.TargetsConfig;
 import io.ringdaemon.daemon.process.HttpCall;
 import io.ringdaemon.text.Printable;
 import java.io.IOException;

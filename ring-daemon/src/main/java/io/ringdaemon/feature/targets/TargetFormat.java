@@ -1,5 +1,6 @@
 package io.ringdaemon.feature.targets;
 
+import io.ringdaemon.daemon.config.TargetsConfig;
 import io.ringdaemon.kv.Hashes;
 import io.ringdaemon.web.http.StreamedBody;
 import java.io.InputStream;

@@ -2,8 +2,8 @@ package io.ringdaemon.feature.targets;
 
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.Labels;
-import io.ringdaemon.daemon.assembly.NodeContext;
-import io.ringdaemon.daemon.assembly.RingRuntime;
+import io.ringdaemon.daemon.runtime.NodeContext;
+import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.member.RingMember;
 import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;

@@ -2,6 +2,8 @@ package io.ringdaemon.daemon.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.daemon.console.FakeDaemon;
+import io.ringdaemon.daemon.console.Prompt;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -2,9 +2,13 @@ package io.ringdaemon.daemon.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringdaemon.daemon.process.LeasedCommand;
-import io.ringdaemon.daemon.process.Moment;
-import io.ringdaemon.daemon.process.Renewal;
+import io.ringdaemon.daemon.console.CommandFailure;
+import io.ringdaemon.daemon.console.ExitCode;
+import io.ringdaemon.daemon.console.FakeDaemon;
+import io.ringdaemon.daemon.work.LeasedCommand;
+import io.ringdaemon.daemon.work.LeasedWork;
+import io.ringdaemon.daemon.work.Moment;
+import io.ringdaemon.daemon.work.Renewal;
 import io.ringdaemon.time.LeaseTimes;
 import java.io.PrintWriter;
 import java.io.StringWriter;

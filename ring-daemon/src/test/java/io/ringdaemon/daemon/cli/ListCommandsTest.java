@@ -2,6 +2,9 @@ package io.ringdaemon.daemon.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.daemon.console.FakeDaemon;
+import io.ringdaemon.daemon.console.Progress;
+import io.ringdaemon.daemon.console.Table;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import org.junit.jupiter.api.AfterEach;

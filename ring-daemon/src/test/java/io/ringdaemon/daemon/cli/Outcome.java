@@ -5,17 +5,17 @@ import java.io.StringWriter;
 import picocli.CommandLine;
 
 /** What a command printed and how it ended. */
-record Outcome(int code, String out, String err) {
-  static Outcome of(String... args) {
+public record Outcome(int code, String out, String err) {
+  public static Outcome of(String... args) {
     return of(Main.commandLineFor(args), args);
   }
 
-  static Outcome of(CommandLine line, String... args) {
+  public static Outcome of(CommandLine line, String... args) {
     return of(line, new StringWriter(), args);
   }
 
   /** Other threads can read {@code err} while the command runs. */
-  static Outcome of(CommandLine line, StringWriter err, String... args) {
+  public static Outcome of(CommandLine line, StringWriter err, String... args) {
     var out = new StringWriter();
     line.setOut(new PrintWriter(out, true));
     line.setErr(new PrintWriter(err, true));

@@ -2,11 +2,11 @@ package io.ringdaemon.daemon.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringdaemon.daemon.local.DataDir;
-import io.ringdaemon.daemon.local.EpochFile;
+import io.ringdaemon.daemon.disk.DataDir;
+import io.ringdaemon.daemon.disk.EpochFile;
+import io.ringdaemon.daemon.disk.PeersFile;
+import io.ringdaemon.daemon.disk.TokensFile;
 import io.ringdaemon.daemon.local.NettyLoop;
-import io.ringdaemon.daemon.local.PeersFile;
-import io.ringdaemon.daemon.local.TokensFile;
 import io.ringdaemon.gossip.mesh.security.Protection;
 import io.ringdaemon.gossip.mesh.security.SecretFileException;
 import io.ringdaemon.gossip.mesh.security.SharedKeys;

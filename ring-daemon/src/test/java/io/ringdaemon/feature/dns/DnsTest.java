@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringdaemon.FreePorts;
+import io.ringdaemon.daemon.config.DnsConfig;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.InstanceState;

@@ -3,7 +3,7 @@ package io.ringdaemon.feature.jobs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import io.ringdaemon.daemon.process.Moment;
+import io.ringdaemon.daemon.work.Moment;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

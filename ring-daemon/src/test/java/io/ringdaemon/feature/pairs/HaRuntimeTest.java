@@ -6,6 +6,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.ringdaemon.FreePorts;
 import io.ringdaemon.daemon.config.Defaults;
+import io.ringdaemon.daemon.config.HaConfig;
 import io.ringdaemon.daemon.local.NettyLoop;
 import io.ringdaemon.feature.pairs.WriteRequests.Series;
 import io.ringdaemon.gossip.wire.SnappyBlock;

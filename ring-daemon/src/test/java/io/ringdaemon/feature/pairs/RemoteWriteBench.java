@@ -3,6 +3,7 @@ package io.ringdaemon.feature.pairs;
 import com.sun.management.OperatingSystemMXBean;
 import com.sun.net.httpserver.HttpServer;
 import io.ringdaemon.daemon.config.Defaults;
+import io.ringdaemon.daemon.config.HaConfig;
 import io.ringdaemon.daemon.local.NettyLoop;
 import io.ringdaemon.feature.pairs.WriteRequests.Series;
 import io.ringdaemon.gossip.wire.SnappyBlock;

@@ -1,0 +1,32 @@
+package io.ringdaemon.daemon.config;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Sessions and locks with Consul's API.
+ *
+ * @param ring the ring whose leader grants the locks; empty: the first one
+ */
+public record LocksConfig(boolean enabled, String ring) implements FeatureConfig {
+  /** The name of the ring; empty if there is no such ring. */
+  public Optional<String> ringIn(DaemonConfig whole) {
+    return whole.rings().keySet().stream()
+        .filter(name -> ring.isEmpty() || name.equals(ring))
+        .findFirst();
+  }
+
+  @Override
+  public void check(DaemonConfig whole, List<String> problems) {
+    Optional<RingConfig> found = ringIn(whole).map(whole.rings()::get);
+    if (found.isEmpty()) {
+      problems.add("locks.ring: expected the name of a configured ring");
+    } else if (!found.get().leaderElection().enabled() || !found.get().register()) {
+      problems.add(
+          "locks.ring: the ring's leader grants locks: choose a ring with register and"
+              + " leader_election.enabled");
+    } else if (found.get().kvstore().store() == KvStoreConfig.Store.MULTI) {
+      problems.add("locks.ring: locks can't be moved between stores: choose another ring");
+    }
+  }
+}

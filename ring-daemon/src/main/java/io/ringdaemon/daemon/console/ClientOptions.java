@@ -1,0 +1,46 @@
+package io.ringdaemon.daemon.console;
+
+import io.ringdaemon.text.Printable;
+import io.ringdaemon.time.GoDuration;
+import java.time.Duration;
+import java.util.Optional;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/**
+ * The connection of a command that waits for a daemon that is restarting. {@code job} and {@code
+ * lead} use {@link DaemonOptions} alone, because their leases decide how long they wait.
+ */
+public final class ClientOptions {
+  private static final Duration MAX_TIMEOUT = Duration.ofHours(1);
+
+  @Mixin private DaemonOptions daemon;
+
+  @Option(
+      names = "--request-timeout",
+      paramLabel = "DURATION",
+      defaultValue = "${env:RING_DAEMON_REQUEST_TIMEOUT}",
+      description =
+          "How long to wait for an answer, and for a daemon that is restarting. Default:"
+              + " $$RING_DAEMON_REQUEST_TIMEOUT, or 1.5s, 8s for a change and 5s for a restart.")
+  private Optional<String> timeout = Optional.empty();
+
+  public DaemonClient client() {
+    return daemon.client(
+        timeout
+            .filter(text -> !text.isEmpty())
+            .map(text -> Patience.of(duration(text)))
+            .orElse(Patience.USUAL));
+  }
+
+  private static Duration duration(String text) {
+    return GoDuration.parse(text)
+        .filter(time -> time.compareTo(MAX_TIMEOUT) <= 0 && time.toMillis() > 0)
+        .orElseThrow(
+            () ->
+                new CommandFailure(
+                    ExitCode.USAGE,
+                    "Invalid --request-timeout \"%s\": use a duration from 1ms to 1h, such as 30s."
+                        .formatted(Printable.text(text))));
+  }
+}

@@ -1,0 +1,119 @@
+package io.ringdaemon.daemon.console;
+
+import io.ringdaemon.daemon.config.Secret;
+import io.ringdaemon.gossip.mesh.security.SecretFileException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/** The daemon that a command connects to, and the credentials. */
+public final class DaemonOptions {
+  private static final String PASSWORD = "RING_DAEMON_PASSWORD";
+
+  @Option(
+      names = "--url",
+      paramLabel = "URL",
+      defaultValue = "${env:RING_DAEMON_URL:-" + DaemonUrl.DEFAULT + "}",
+      description =
+          "Daemon to connect to. Default: $$RING_DAEMON_URL or " + DaemonUrl.DEFAULT + ".")
+  private String url;
+
+  @Option(
+      names = "--ca-file",
+      paramLabel = "FILE",
+      defaultValue = "${env:RING_DAEMON_CA_FILE}",
+      description = "CA certificate for https (PEM). Default: $$RING_DAEMON_CA_FILE.")
+  private Optional<Path> caFile = Optional.empty();
+
+  @Option(
+      names = "--token-file",
+      paramLabel = "FILE",
+      defaultValue = "${env:RING_DAEMON_TOKEN_FILE}",
+      description = "File containing your token. Default: $$RING_DAEMON_TOKEN_FILE.")
+  private Optional<Path> tokenFile = Optional.empty();
+
+  @Option(
+      names = "--user",
+      paramLabel = "NAME",
+      defaultValue = "${env:RING_DAEMON_USER}",
+      description = "User name. The password comes from $$" + PASSWORD + " or a prompt.")
+  private Optional<String> user = Optional.empty();
+
+  @Option(
+      names = "--cert-file",
+      paramLabel = "FILE",
+      defaultValue = "${env:RING_DAEMON_CERT_FILE}",
+      description = "Client certificate (PEM). Default: $$RING_DAEMON_CERT_FILE.")
+  private Optional<Path> certFile = Optional.empty();
+
+  @Option(
+      names = "--key-file",
+      paramLabel = "FILE",
+      defaultValue = "${env:RING_DAEMON_KEY_FILE}",
+      description = "Client key (PEM). Default: $$RING_DAEMON_KEY_FILE.")
+  private Optional<Path> keyFile = Optional.empty();
+
+  /**
+   * A client for this daemon that doesn't wait for a restart. Reads the files, and may ask for a
+   * password.
+   */
+  public DaemonClient client() {
+    return client(Patience.WITHOUT_RESTART);
+  }
+
+  DaemonClient client(Patience patience) {
+    DaemonUrl daemon = DaemonUrl.parse(url);
+    if (certFile.isPresent() != keyFile.isPresent()) {
+      throw new CommandFailure(ExitCode.USAGE, "Use --cert-file and --key-file together.");
+    }
+    if (tokenFile.isPresent() && user.isPresent()) {
+      throw new CommandFailure(ExitCode.USAGE, "Use either --token-file or --user.");
+    }
+    boolean own = caFile.isPresent() || certFile.isPresent();
+    return new DaemonClient(
+        daemon,
+        authorization(),
+        own ? Optional.of(ClientTls.sockets(caFile, certFile, keyFile)) : Optional.empty(),
+        patience);
+  }
+
+  private String authorization() {
+    if (tokenFile.isPresent()) {
+      return "Bearer " + token(tokenFile.get());
+    }
+    return user.map(
+            name -> {
+              byte[] pair = (name + ":" + password(name)).getBytes(StandardCharsets.UTF_8);
+              return "Basic " + Base64.getEncoder().encodeToString(pair);
+            })
+        .orElse("");
+  }
+
+  private static String token(Path file) {
+    try {
+      String token = Secret.read(file).strip();
+      if (token.isEmpty() || token.chars().anyMatch(c -> c <= ' ' || c > '~')) {
+        throw new CommandFailure(ExitCode.USAGE, file + " must contain one line with a token.");
+      }
+      return token;
+    } catch (SecretFileException unusable) {
+      throw new CommandFailure(ExitCode.USAGE, String.valueOf(unusable.getMessage()));
+    }
+  }
+
+  private static String password(String name) {
+    return Optional.ofNullable(System.getenv(PASSWORD))
+        .or(() -> Prompt.secret("Password of " + name + ": ").map(String::new))
+        .orElseThrow(
+            () ->
+                new CommandFailure(
+                    ExitCode.USAGE,
+                    "Can't ask for the password of "
+                        + name
+                        + " without a terminal. Set "
+                        + PASSWORD
+                        + "."));
+  }
+}

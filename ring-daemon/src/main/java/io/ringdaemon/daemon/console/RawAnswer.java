@@ -1,0 +1,20 @@
+package io.ringdaemon.daemon.console;
+
+import tools.jackson.core.JacksonException;
+
+/** What the daemon answered, byte for byte. Not to be changed. */
+@SuppressWarnings("ArrayRecordComponent") // never compared
+public record RawAnswer(int status, byte[] bytes) {
+  public boolean ok() {
+    return status < 300;
+  }
+
+  /** Why the daemon refused. */
+  public String problem() {
+    try {
+      return new Answer(status, JsonTree.read(bytes), "").problem();
+    } catch (JacksonException notJson) {
+      return "The daemon answered with status " + status + ".";
+    }
+  }
+}

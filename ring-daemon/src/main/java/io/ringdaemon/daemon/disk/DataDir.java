@@ -1,0 +1,263 @@
+package io.ringdaemon.daemon.disk;
+
+import io.ringdaemon.time.Loop;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The directory where a daemon keeps what must survive it: tokens, epochs, peers. Held by a file
+ * lock, so that two daemons never share one. A directory that can't be written is no reason not to
+ * start: see {@link #trouble}.
+ *
+ * <p><b>Threading:</b> files are read and written on one thread of its own; stages complete on the
+ * loop.
+ */
+public final class DataDir implements AutoCloseable {
+  private static final String LOCK = "lock";
+  private static final int MAX = 16 << 20;
+  private static final FileAttribute<?> DIRECTORY_MODE =
+      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
+  private static final FileAttribute<?> FILE_MODE =
+      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
+  private static final Set<OpenOption> CREATE =
+      Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
+  private static final Set<OpenOption> CREATE_NEW =
+      Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+
+  private final Path directory;
+  private final Loop loop;
+  private final String trouble;
+  private final @Nullable FileChannel lockFile;
+  private final ExecutorService disk =
+      Executors.newSingleThreadExecutor(
+          task -> {
+            Thread thread = new Thread(task, "ring-disk");
+            thread.setDaemon(true);
+            return thread;
+          });
+
+  /** Writes that have not begun, one for each file. Guarded by itself. */
+  private final Map<Path, Write> waiting = new HashMap<>();
+
+  private static final class Write {
+    private Supplier<byte[]> content = () -> new byte[0];
+    private CompletionStage<Void> done = CompletableFuture.completedFuture(null);
+  }
+
+  private DataDir(Path directory, Loop loop, String trouble, @Nullable FileChannel lockFile) {
+    this.directory = directory;
+    this.loop = loop;
+    this.trouble = trouble;
+    this.lockFile = lockFile;
+  }
+
+  /**
+   * Makes and locks the directory.
+   *
+   * @throws DataDirHeld another daemon has it
+   */
+  public static DataDir open(Path path, Loop loop) {
+    Path directory = path.toAbsolutePath().normalize(); // as messages show it
+    try {
+      if (!Files.isDirectory(directory)) {
+        Files.createDirectories(directory, DIRECTORY_MODE);
+      }
+      FileChannel file = FileChannel.open(directory.resolve(LOCK), CREATE, FILE_MODE);
+      if (!lock(file)) {
+        file.close();
+        throw new DataDirHeld(directory);
+      }
+      return new DataDir(directory, loop, "", file);
+    } catch (IOException unwritable) {
+      return new DataDir(
+          directory,
+          loop,
+          "data_dir %s can't be used: %s".formatted(directory, text(unwritable)),
+          null);
+    }
+  }
+
+  private static boolean lock(FileChannel file) throws IOException {
+    try {
+      FileLock lock = file.tryLock();
+      return lock != null;
+    } catch (OverlappingFileLockException heldByThisProcess) {
+      return false;
+    }
+  }
+
+  /** Why nothing can be kept here, in words; empty: it can. */
+  public String trouble() {
+    return trouble;
+  }
+
+  @Override
+  public String toString() {
+    return directory.toString();
+  }
+
+  public Path resolve(String name) {
+    return directory.resolve(name);
+  }
+
+  /** The text of a file; empty if there is none. Fails if it can't be read. */
+  public CompletionStage<Optional<String>> read(Path file) {
+    return onDisk(() -> readNow(file));
+  }
+
+  /**
+   * Replaces a file: written beside it, flushed to the disk, then renamed over it. Takes the place
+   * of an earlier write that has not begun; both then complete together.
+   */
+  public CompletionStage<Void> write(Path file, Supplier<String> text) {
+    return writeBytes(file, () -> text.get().getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** The same as {@link #write}, for a file that isn't text. */
+  CompletionStage<Void> writeBytes(Path file, Supplier<byte[]> content) {
+    synchronized (waiting) {
+      Write write = waiting.get(file);
+      if (write == null) {
+        write = new Write();
+        waiting.put(file, write);
+        write.done = onDisk(() -> writeLatest(file)).thenAccept(done -> {});
+      }
+      write.content = content;
+      return write.done;
+    }
+  }
+
+  /** Sets the modification time of a file, after the writes that are waiting. */
+  CompletionStage<?> touch(Path file, Instant time) {
+    return onDisk(() -> Optional.of(Files.setLastModifiedTime(file, FileTime.from(time))));
+  }
+
+  private Optional<String> writeLatest(Path file) throws IOException {
+    Write write;
+    synchronized (waiting) {
+      write = waiting.remove(file);
+    }
+    if (write != null) {
+      writeNow(file, write.content.get());
+    }
+    return Optional.empty();
+  }
+
+  Optional<String> readNow(Path file) throws IOException {
+    if (!Files.exists(file)) {
+      return Optional.empty();
+    }
+    byte[] bytes;
+    try (InputStream in = Files.newInputStream(file)) {
+      bytes = in.readNBytes(MAX + 1); // a device has no size, but no end either
+    }
+    if (bytes.length > MAX) {
+      throw new IOException(file + " has more than " + (MAX >> 20) + " MiB");
+    }
+    // Bytes that are no text become characters that no reader accepts.
+    return Optional.of(new String(bytes, StandardCharsets.UTF_8));
+  }
+
+  void writeNow(Path file, String text) throws IOException {
+    writeNow(file, text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  private void writeNow(Path file, byte[] content) throws IOException {
+    Path beside = file.resolveSibling(file.getFileName() + ".tmp");
+    Files.deleteIfExists(
+        beside); // of a write that a crash cut off, or a link that somebody put there
+    try (FileChannel out = FileChannel.open(beside, CREATE_NEW, FILE_MODE)) {
+      ByteBuffer bytes = ByteBuffer.wrap(content);
+      while (bytes.hasRemaining()) {
+        out.write(bytes);
+      }
+      out.force(true);
+    }
+    Files.move(beside, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    Path parent = file.toAbsolutePath().getParent();
+    if (parent != null) {
+      try (FileChannel folder = FileChannel.open(parent, StandardOpenOption.READ)) {
+        folder.force(true); // the rename itself
+      }
+    }
+  }
+
+  private <T> CompletionStage<Optional<T>> onDisk(Callable<Optional<T>> work) {
+    CompletableFuture<Optional<T>> done = new CompletableFuture<>();
+    disk.execute(
+        () -> {
+          try {
+            Optional<T> result = work.call();
+            loop.execute(() -> done.complete(result));
+          } catch (Exception failed) {
+            IOException told = new IOException(text(failed), failed);
+            loop.execute(() -> done.completeExceptionally(told));
+          }
+        });
+    return done;
+  }
+
+  /** What went wrong with a file, in words: Java's own messages are often only the file's name. */
+  public static String text(Exception failure) {
+    String kind =
+        failure
+            .getClass()
+            .getSimpleName()
+            .replace("Exception", "")
+            .replaceAll("(?<=[a-z])(?=[A-Z])", " ");
+    return failure.getMessage() == null ? kind : failure.getMessage() + " (" + kind + ")";
+  }
+
+  @Override
+  public void close() {
+    disk.shutdown();
+    try {
+      if (!disk.awaitTermination(2, TimeUnit.SECONDS)) {
+        disk.shutdownNow();
+      }
+      if (lockFile != null) {
+        lockFile.close();
+      }
+    } catch (IOException | InterruptedException ignored) {
+      Thread.currentThread().interrupt(); // the process ends here; the lock goes with it
+    }
+  }
+
+  /** Another daemon holds the directory. */
+  public static final class DataDirHeld extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    DataDirHeld(Path directory) {
+      super(
+          "data_dir %s is held by another daemon: give this one its own with --data-dir=D"
+              .formatted(directory));
+    }
+  }
+}

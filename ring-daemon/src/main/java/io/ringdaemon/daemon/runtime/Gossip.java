@@ -1,0 +1,105 @@
+package io.ringdaemon.daemon.runtime;
+
+import io.ringdaemon.daemon.config.DaemonConfig;
+import io.ringdaemon.daemon.config.MemberlistConfig;
+import io.ringdaemon.daemon.config.MemberlistConfig.ZoneAwareRouting;
+import io.ringdaemon.daemon.config.MemberlistConfig.ZoneAwareRouting.Role;
+import io.ringdaemon.daemon.disk.DataDir;
+import io.ringdaemon.daemon.disk.PeersFile;
+import io.ringdaemon.gossip.mesh.memberlist.MemberlistEngine;
+import io.ringdaemon.gossip.mesh.memberlist.MemberlistEngine.Packets;
+import io.ringdaemon.gossip.mesh.peers.MeshConfig;
+import io.ringdaemon.gossip.mesh.peers.PeerMesh;
+import io.ringdaemon.gossip.mesh.scalecube.ScalecubeEngine;
+import io.ringdaemon.gossip.store.GossipConfig;
+import io.ringdaemon.gossip.store.GossipKvStore;
+import io.ringdaemon.kv.Codec;
+import io.ringdaemon.metrics.Metrics;
+import io.ringdaemon.time.World;
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/** The gossip of a daemon: mesh and store, made from its configuration. */
+public record Gossip(PeerMesh mesh, GossipKvStore store) {
+  private static final System.Logger LOG = System.getLogger("io.ringdaemon");
+
+  public static Gossip of(
+      DaemonConfig config,
+      long life,
+      String httpAddress,
+      World world,
+      DataDir dataDir,
+      List<Codec<?>> codecs,
+      Metrics metrics) {
+    MemberlistConfig options = config.memberlist();
+    ZoneAwareRouting routing = options.zoneAwareRouting();
+    MeshConfig meshConfig = config.mesh(life, httpAddress);
+    PeerMesh mesh = mesh(options, meshConfig, world, metrics, peersFile(dataDir));
+    GossipConfig gossip =
+        new GossipConfig(
+            options.gossipInterval(),
+            options.gossipNodes(),
+            options.pullPushInterval(),
+            options.tombstoneRetention(),
+            options.leftIngestersTimeout(),
+            new GossipConfig.ZoneRouting(
+                routing.enabled(), meshConfig.zone(), routing.role() == Role.BRIDGE));
+    return new Gossip(mesh, new GossipKvStore(world, mesh, gossip, codecs, metrics));
+  }
+
+  private static PeerMesh mesh(
+      MemberlistConfig options,
+      MeshConfig config,
+      World world,
+      Metrics metrics,
+      PeersFile peersFile) {
+    return switch (options.engine()) {
+      case SCALECUBE -> ScalecubeEngine.mesh(config, world, metrics, peersFile);
+      case MEMBERLIST ->
+          MemberlistEngine.mesh(
+              config,
+              world,
+              metrics,
+              peersFile,
+              options.transport() == MemberlistConfig.Transport.TCP ? Packets.TCP : Packets.UDP);
+    };
+  }
+
+  private static PeersFile peersFile(DataDir dataDir) {
+    return new PeersFile(dataDir, dataDir.resolve("peers"));
+  }
+
+  /** Lets this node lead although its seeds don't answer, as the first node of a new cluster. */
+  public static void bootstrap(DataDir dataDir, String label) {
+    boolean isNew = peersFile(dataDir).bootstrap(label);
+    LOG.log(
+        Level.INFO,
+        isNew
+            ? "--bootstrap: this node begins the cluster \"{0}\""
+            : "--bootstrap has no effect: this node already belongs to the cluster \"{0}\"",
+        label);
+  }
+
+  /**
+   * Takes up label, certificates, keys and seeds of another configuration; fails if a file can't be
+   * used, and then nothing has changed.
+   */
+  public CompletionStage<Void> reload(MemberlistConfig running, MemberlistConfig next) {
+    List<String> added = new ArrayList<>(next.joinMembers());
+    added.removeAll(running.joinMembers());
+    List<String> removed = new ArrayList<>(running.joinMembers());
+    removed.removeAll(next.joinMembers());
+    if (!removed.isEmpty()) {
+      LOG.log(Level.INFO, "seeds {0} are tried until a restart", String.join(",", removed));
+    }
+    return mesh.secure(next.clusterLabel(), next.security())
+        .thenRun(
+            () -> {
+              if (!added.isEmpty()) {
+                var unused = mesh.join(added);
+              }
+            });
+  }
+}

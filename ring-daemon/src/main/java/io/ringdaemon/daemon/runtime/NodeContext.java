@@ -1,0 +1,54 @@
+package io.ringdaemon.daemon.runtime;
+
+import io.ringdaemon.daemon.config.DaemonConfig;
+import io.ringdaemon.daemon.disk.DataDir;
+import io.ringdaemon.metrics.Metrics;
+import io.ringdaemon.node.NodeLife;
+import io.ringdaemon.time.World;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Supplier;
+
+/**
+ * What the rings and features of a daemon share.
+ *
+ * @param config as of the start
+ * @param httpAddress as bound
+ * @param gossip empty if no ring is kept by gossip
+ * @param answers where answers to clients are made, so that they don't keep the loop busy
+ */
+public record NodeContext(
+    DaemonConfig config,
+    NodeLife self,
+    String httpAddress,
+    World world,
+    DataDir dataDir,
+    Optional<Gossip> gossip,
+    Metrics metrics,
+    ScheduledExecutorService answers) {
+
+  /** The same result; whatever is done with it isn't done on the loop. */
+  public <T> CompletionStage<T> offLoop(CompletionStage<T> result) {
+    return result.whenCompleteAsync((done, failure) -> {}, answers);
+  }
+
+  /** Creates something on the loop, and waits for it. */
+  public <T> T create(Supplier<T> creation) {
+    return join(CompletableFuture.supplyAsync(creation, world.loop()));
+  }
+
+  /** Waits for the result, and throws what the stage failed with. Not on the loop. */
+  public static <T> T join(CompletionStage<T> stage) {
+    try {
+      return stage.toCompletableFuture().join();
+    } catch (CompletionException failed) {
+      if (failed.getCause() instanceof RuntimeException why) {
+        throw why;
+      }
+      throw failed;
+    }
+  }
+}

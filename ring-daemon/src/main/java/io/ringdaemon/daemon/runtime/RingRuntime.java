@@ -1,0 +1,342 @@
+package io.ringdaemon.daemon.runtime;
+
+import io.ringdaemon.daemon.checks.Checks;
+import io.ringdaemon.daemon.config.HostPort;
+import io.ringdaemon.daemon.config.KvStoreConfig.Store;
+import io.ringdaemon.daemon.config.MemberlistConfig;
+import io.ringdaemon.daemon.config.RingConfig;
+import io.ringdaemon.daemon.disk.EpochFile;
+import io.ringdaemon.daemon.disk.TokensFile;
+import io.ringdaemon.daemon.hooks.Hooks;
+import io.ringdaemon.election.Leadership;
+import io.ringdaemon.election.Policy;
+import io.ringdaemon.lifecycle.Lifecycler;
+import io.ringdaemon.lifecycle.LifecyclerConfig;
+import io.ringdaemon.lifecycle.Phase;
+import io.ringdaemon.member.AutoForget;
+import io.ringdaemon.member.Event;
+import io.ringdaemon.member.RingMember;
+import io.ringdaemon.node.Courier;
+import io.ringdaemon.node.NodeLife;
+import io.ringdaemon.ring.RingOptions;
+import io.ringdaemon.web.LastContact;
+import io.ringdaemon.web.RingStatus;
+import java.lang.System.Logger.Level;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All that a daemon runs for one ring: this node's membership, leases for the leader's work, hooks,
+ * health checks of the application, and the clients that wait for a change.
+ *
+ * <p><b>Threading:</b> confined to the loop, unless a method says otherwise.
+ */
+public final class RingRuntime {
+  private static final System.Logger LOG = System.getLogger("io.ringdaemon");
+  private static final Duration ALONE_AFTER = Duration.ofSeconds(2);
+  private static final Duration MAX_HOOKS = Duration.ofSeconds(3);
+  private static final Duration MAX_WORK = Duration.ofSeconds(5);
+
+  private final NodeContext node;
+  private final RingStore store;
+  private final RingConfig options;
+  private final RingMember member;
+  private final Optional<LeaseService> leases;
+  private final Optional<Hooks> hooks;
+  private final LongPolls<String, RingStatus> polls;
+
+  /**
+   * {@code found}: the ring was found in gossip, so nobody has configured how often its instances
+   * send heartbeats.
+   */
+  public RingRuntime(NodeContext node, RingStore store, RingConfig options, boolean found) {
+    this.node = node;
+    this.store = store;
+    this.options = options;
+    this.member = member(node, store, options, found);
+    restartGrace(node.config().restartGrace());
+    LongAdder unused = events(node, member.ring().name(), "conflict"); // alerts need it from 0
+    this.leases =
+        member
+            .election()
+            .map(any -> new LeaseService(node.world(), store.store(), member, node.self().life()));
+    this.hooks =
+        leases
+            .filter(any -> Hooks.wanted(options.leaderElection()))
+            .map(
+                it ->
+                    new Hooks(
+                        node.world(),
+                        options.leaderElection(),
+                        member,
+                        it::mayStartHooks,
+                        node.metrics()));
+    if (!options.checks().isEmpty() && options.register()) {
+      new Checks(node.world(), options.checks(), member, node.metrics()).start();
+    }
+    this.polls = new LongPolls<>(node.world().loop(), node.answers(), this::status);
+    member.listen(() -> polls.wake(List.of(store.ring())));
+  }
+
+  /** Mimir, Loki and Tempo judge instances by their heartbeats, also in gossip. */
+  private static boolean othersNeedHeartbeats(NodeContext node) {
+    return node.config().memberlist().engine() == MemberlistConfig.Engine.MEMBERLIST;
+  }
+
+  private static RingMember member(
+      NodeContext node, RingStore store, RingConfig ring, boolean found) {
+    String name = store.ring();
+    boolean gossips = ring.kvstore().store() == Store.MEMBERLIST;
+    String id = ring.instanceIdOr(node.self().name());
+    LifecyclerConfig lifecycle =
+        new LifecyclerConfig(
+            id,
+            instanceAddr(node, ring),
+            ring.instanceZone(),
+            node.self(),
+            ring.numTokens(),
+            ring.tokensObservePeriod(),
+            gossips && !othersNeedHeartbeats(node) ? Duration.ZERO : ring.heartbeatPeriod(),
+            ALONE_AFTER,
+            ring.unregisterOnShutdown());
+    RingMember.Config config =
+        new RingMember.Config(
+            new RingOptions(
+                name,
+                ring.replicationFactor(),
+                ring.zoneAwarenessEnabled(),
+                ring.heartbeatTimeout(),
+                found),
+            store.key(),
+            id,
+            ring.register() ? Optional.of(lifecycle) : Optional.empty(),
+            electionRules(ring.leaderElection()),
+            new AutoForget(
+                ring.autoForget().enabled(),
+                ring.autoForget().after(),
+                ring.autoForget().foreign(),
+                node.config().autoForgetDryRun()));
+    Path tokens =
+        ring.tokensFilePath().isEmpty()
+            ? node.dataDir().resolve(name + ".tokens.json")
+            : Path.of(ring.tokensFilePath());
+    // Elsewhere the store itself puts changes in a row.
+    @Nullable Courier courier =
+        gossips ? node.gossip().map(it -> it.store().courier()).orElse(null) : null;
+    return new RingMember(
+        config,
+        new RingMember.Context(
+            store.world(),
+            store.store(),
+            store.liveness(),
+            new TokensFile(node.dataDir(), tokens),
+            new EpochFile(node.dataDir(), node.dataDir().resolve(name + ".epoch")),
+            (peer, timeout) -> probe(node, peer, timeout),
+            courier,
+            ring.leaderElection().voters().isEmpty()
+                ? store.lock(id)
+                : Voters.start(node, store, ring.leaderElection().voters()),
+            node.metrics(),
+            event -> log(node, name, event)));
+  }
+
+  private static Optional<RingMember.ElectionRules> electionRules(
+      RingConfig.LeaderElection election) {
+    return election.enabled()
+        ? Optional.of(
+            new RingMember.ElectionRules(
+                Policy.valueOf(election.policy().name()),
+                election.takeOverDelay(),
+                election.minVisible()))
+        : Optional.empty();
+  }
+
+  private static CompletionStage<Boolean> probe(NodeContext node, NodeLife peer, Duration timeout) {
+    return node.gossip()
+        .map(it -> it.mesh().probe(peer, timeout))
+        .orElse(CompletableFuture.completedFuture(false))
+        .thenApplyAsync(alive -> alive, node.world().loop());
+  }
+
+  /** Where others reach the application; by default on the host at which they reach this node. */
+  private static String instanceAddr(NodeContext node, RingConfig ring) {
+    HostPort http = HostPort.parse(node.httpAddress()).orElseThrow();
+    String gossip =
+        node.gossip()
+            .flatMap(it -> HostPort.parse(it.mesh().self().address()))
+            .map(HostPort::host)
+            .orElse("");
+    String host =
+        Stream.of(ring.instanceAddr(), node.config().memberlist().advertiseAddr(), gossip)
+            .filter(one -> !one.isEmpty())
+            .findFirst()
+            .orElse(http.host());
+    return new HostPort(host, ring.instancePort() == 0 ? http.port() : ring.instancePort())
+        .toString();
+  }
+
+  private static LongAdder events(NodeContext node, String ring, String kind) {
+    return node.metrics()
+        .counter(
+            "ring_daemon_events_total",
+            "What happened in the rings, as this node saw it.",
+            "name",
+            ring,
+            "kind",
+            kind);
+  }
+
+  static void log(NodeContext node, String ring, Event event) {
+    events(node, ring, event.kind()).increment();
+    LOG.log(
+        Set.of("conflict", "settings-differ", "step-down", "hook-failed").contains(event.kind())
+            ? Level.WARNING
+            : Level.INFO,
+        "{0} ring={1} instance={2} {3}",
+        event.kind(),
+        ring,
+        event.instance(),
+        event.text());
+  }
+
+  /** This node's part in the ring. Any thread. */
+  public RingMember member() {
+    return member;
+  }
+
+  /** Where the ring is kept. Any thread. */
+  public RingStore store() {
+    return store;
+  }
+
+  /** What this host still does for the ring, one sentence each. */
+  public List<String> work() {
+    List<String> work = new ArrayList<>();
+    if (member
+        .ring()
+        .instance(member.config().selfId())
+        .filter(own -> own.health().healthy())
+        .isPresent()) {
+      work.add("This host still owns keys of the ring " + store.ring() + ".");
+    }
+    if (leases.filter(LeaseService::busy).isPresent() || hooks.filter(Hooks::busy).isPresent()) {
+      work.add("The leader's command or hooks of the ring " + store.ring() + " still run here.");
+    }
+    return work;
+  }
+
+  public void restartGrace(Duration grace) {
+    member.lifecycler().ifPresent(lifecycler -> lifecycler.restartGrace(grace));
+  }
+
+  /** See {@link RingStore#reload}. */
+  public void reload(RingConfig next) {
+    store.reload(next.kvstore());
+  }
+
+  /** Grants leases for the leader's work. Fails where this node is in no election. */
+  public LeaseService leases() {
+    return leases.orElseThrow(() -> new NoSuchElementException("no election in " + store.ring()));
+  }
+
+  /**
+   * Completes with the status once the index is not {@code index}, or after a while. Any thread.
+   */
+  public CompletionStage<RingStatus> changed(long index, Duration wait) {
+    return polls.ask(store.ring(), () -> member.index() != index, wait);
+  }
+
+  /** Any thread. */
+  public RingStatus status() {
+    Instant now = node.world().now();
+    long index =
+        member.index(); // before the view: a reader must never get a later index than its view
+    Optional<Leadership> leadership = member.leadership();
+    return new RingStatus(
+        member.ring(),
+        now,
+        leadership,
+        leadership.flatMap(it -> it.leaderAt(node.world().nanoTime())),
+        leases.flatMap(LeaseService::predecessor),
+        member.config().selfId(),
+        member.lifecycler().map(Lifecycler::phase).map(phase -> phase.state().name()),
+        index,
+        options.tokensObservePeriod(),
+        options.kvstore().store().word(),
+        store.gossipKey(),
+        node.gossip()
+            .filter(any -> options.kvstore().store() == Store.MEMBERLIST)
+            .<LastContact>map(it -> new PeerContacts(it.mesh(), now))
+            .orElse(LastContact.BY_HEARTBEAT),
+        events(member.events()),
+        Stream.concat(store.alert().stream(), member.alerts().stream()).toList());
+  }
+
+  static List<RingStatus.Event> events(List<Event> events) {
+    return events.stream()
+        .map(
+            event -> new RingStatus.Event(event.at(), event.kind(), event.instance(), event.text()))
+        .toList();
+  }
+
+  /** Why this node isn't ready to serve in the ring; empty: it is. Any thread. */
+  public List<String> notReady() {
+    List<String> reasons = new ArrayList<>();
+    store
+        .trouble()
+        .filter(trouble -> trouble.lastContact().isEmpty())
+        .ifPresent(trouble -> reasons.add("ring " + store.ring() + ": " + trouble.text()));
+    member
+        .lifecycler()
+        .filter(it -> !(it.phase() instanceof Phase.Active))
+        .ifPresent(
+            it ->
+                reasons.add(
+                    "ring %s: instance %s is %s%s"
+                        .formatted(
+                            store.ring(),
+                            member.config().selfId(),
+                            it.phase().state(),
+                            it.pendingReason().map(why -> ": " + why.text()).orElse(""))));
+    if (reasons.isEmpty() && !member.loaded()) {
+      reasons.add("ring " + store.ring() + ": waiting for the other instances after the start");
+    }
+    return reasons;
+  }
+
+  /**
+   * Leaves the ring, or announces a {@code restart}. Waits a few seconds for stop hooks and for
+   * whoever does the leader's work.
+   */
+  public CompletionStage<Void> leave(boolean restart) {
+    CompletionStage<Void> nothing = CompletableFuture.completedFuture(null);
+    CompletionStage<Void> left =
+        (restart ? member.restart() : member.leave())
+            .handle((done, failure) -> Optional.ofNullable(failure))
+            .thenAccept(failure -> failure.ifPresent(this::warn));
+    CompletionStage<Void> worked =
+        leases
+            .map(LeaseService::part)
+            .orElse(nothing)
+            .runAfterBoth(hooks.map(it -> it.part(MAX_HOOKS)).orElse(nothing), () -> {})
+            .toCompletableFuture()
+            .completeOnTimeout(null, MAX_WORK.toMillis(), TimeUnit.MILLISECONDS);
+    return left.runAfterBoth(worked, () -> {});
+  }
+
+  private void warn(Throwable failure) {
+    LOG.log(Level.WARNING, "left ring " + store.ring() + " uncleanly", failure);
+  }
+}

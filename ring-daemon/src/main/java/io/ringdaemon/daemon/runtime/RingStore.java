@@ -1,0 +1,170 @@
+package io.ringdaemon.daemon.runtime;
+
+import io.ringdaemon.daemon.config.KvStoreConfig;
+import io.ringdaemon.daemon.config.KvStoreConfig.Store;
+import io.ringdaemon.election.LeaderLock;
+import io.ringdaemon.gossip.store.GossipKvStore;
+import io.ringdaemon.kv.KvStore;
+import io.ringdaemon.kv.StoreTrouble;
+import io.ringdaemon.node.Liveness;
+import io.ringdaemon.node.NodeLife;
+import io.ringdaemon.store.Backend;
+import io.ringdaemon.store.consul.ConsulBackend;
+import io.ringdaemon.store.consul.ConsulLock;
+import io.ringdaemon.store.etcd.EtcdBackend;
+import io.ringdaemon.store.etcd.EtcdLock;
+import io.ringdaemon.store.multi.MultiKvStore;
+import io.ringdaemon.time.World;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where a ring is kept.
+ *
+ * <p><b>Threading:</b> used on the loop, unless a method says otherwise.
+ *
+ * @param key under which it is stored
+ * @param local the world without gossip
+ * @param gossip there if gossip keeps the ring, alone or beside another store
+ * @param locking the store whose lock its leader must hold, if there is one
+ */
+public record RingStore(
+    String ring,
+    String key,
+    KvStoreConfig kvstore,
+    KvStore store,
+    World local,
+    Optional<GossipKvStore> gossip,
+    Optional<Backend> locking) {
+  private static final System.Logger LOG = System.getLogger("io.ringdaemon.store");
+
+  /** Before the key of a ring: where its candidates queue, outside every ring's prefix. */
+  private static final String LOCKS = "ring-daemon/leader/";
+
+  private static final String FULL =
+      "This ring refuses new instances: it has 20,000, or all rings together take too much memory."
+          + " Find out who registers so many, and forget them.";
+
+  /** The ring's key in the gossip store, if it is kept there. Any thread. */
+  Optional<String> gossipKey() {
+    return gossip.map(any -> key);
+  }
+
+  /** The world for who writes the ring: where it is gossiped, the peers' clocks count too. */
+  public World world() {
+    return gossip.map(GossipKvStore::world).orElse(local);
+  }
+
+  /** The lock that its leader must hold; null where the store has none, and while it has two. */
+  @Nullable LeaderLock lock(String candidate) {
+    String at = LOCKS + key + "/";
+    Backend backend = locking.orElse(null);
+    if (backend instanceof EtcdBackend etcd) {
+      return new EtcdLock(local, etcd, at, candidate);
+    }
+    return backend instanceof ConsulBackend consul
+        ? new ConsulLock(local, consul, at + "lock", candidate)
+        : null;
+  }
+
+  /** What is known of the nodes behind the ring's entries: without gossip nothing. */
+  Liveness liveness() {
+    if (gossip.isEmpty()) {
+      return Liveness.unknown();
+    }
+    Liveness mesh = gossip.get().liveness();
+    return store instanceof MultiKvStore multi ? new BesideAnother(mesh, multi) : mesh;
+  }
+
+  /**
+   * A ring that is moved between gossip and another store. Its instances write heartbeats; while
+   * gossip is primary these don't count, for nodes that only gossip write none.
+   */
+  private record BesideAnother(Liveness mesh, MultiKvStore stores) implements Liveness {
+    @Override
+    public Report of(NodeLife node) {
+      return mesh.of(node);
+    }
+
+    @Override
+    public boolean replacesHeartbeats() {
+      return stores.settings().primary().equals(Store.MEMBERLIST.word());
+    }
+
+    @Override
+    public boolean full() {
+      return mesh.full();
+    }
+
+    @Override
+    public boolean reachesMost() {
+      return mesh.reachesMost();
+    }
+
+    @Override
+    public long heardOtherProgramsAt(long nanos) {
+      return mesh.heardOtherProgramsAt(nanos);
+    }
+
+    @Override
+    public int nodesBefore() {
+      return mesh.nodesBefore();
+    }
+
+    @Override
+    public Optional<Duration> restartAge(NodeLife process) {
+      return mesh.restartAge(process);
+    }
+
+    @Override
+    public List<NodeLife> savedPeers() {
+      return mesh.savedPeers();
+    }
+
+    @Override
+    public OptionalLong clockAhead(String node) {
+      return mesh.clockAhead(node);
+    }
+  }
+
+  /** Why the ring's view may not be the present one. Any thread. */
+  public Optional<StoreTrouble> trouble() {
+    return store.trouble(key);
+  }
+
+  /** The same as a sentence for a page, with the age of what is shown. Any thread. */
+  Optional<String> alert() {
+    boolean full =
+        gossip.stream()
+            .flatMap(it -> it.keyValues().stream())
+            .anyMatch(keyValue -> keyValue.full() && keyValue.key().name().equals(key));
+    return full ? Optional.of(FULL) : trouble().map(trouble -> trouble.sentence(local.now()));
+  }
+
+  /**
+   * Takes what may change while running from a configuration read anew: which store of a {@code
+   * multi} is primary, and whether it mirrors.
+   */
+  void reload(KvStoreConfig next) {
+    if (store instanceof MultiKvStore multi
+        && next.store() == Store.MULTI
+        && !multi.settings().equals(Stores.settings(next))) {
+      if (!multi.has(next.multi().primary()) || !multi.has(next.multi().secondary())) {
+        LOG.log(Level.WARNING, "ring {0} keeps its stores: only a restart adds another one", ring);
+        return;
+      }
+      var unused =
+          multi
+              .use(Stores.settings(next))
+              .exceptionally(
+                  failure -> {
+                    LOG.log(Level.WARNING, "ring {0} keeps its stores: {1}", ring, failure);
+                    return null;
+                  });
+    }
+  }
+}

@@ -1,0 +1,130 @@
+package io.ringdaemon.daemon.runtime;
+
+import io.ringdaemon.daemon.config.DaemonConfig;
+import io.ringdaemon.daemon.config.KvStoreConfig;
+import io.ringdaemon.daemon.config.KvStoreConfig.Store;
+import io.ringdaemon.gossip.store.GossipKvStore;
+import io.ringdaemon.kv.InMemoryKvStore;
+import io.ringdaemon.kv.KvStore;
+import io.ringdaemon.kv.StoredMap;
+import io.ringdaemon.metrics.Metrics;
+import io.ringdaemon.store.Backend;
+import io.ringdaemon.store.RemoteKvStore;
+import io.ringdaemon.store.consul.ConsulBackend;
+import io.ringdaemon.store.etcd.EtcdBackend;
+import io.ringdaemon.store.multi.MultiKvStore;
+import io.ringdaemon.time.World;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The stores of a daemon's rings. Rings that are kept at the same place share a store and its
+ * connections.
+ *
+ * <p><b>Threading:</b> one thread, not the loop; what it opens is used on the loop.
+ */
+public final class Stores {
+  private final World world;
+  private final Optional<GossipKvStore> gossip;
+  private final Metrics metrics;
+  private final KvStore memory;
+
+  /** By the options of a store of that kind. */
+  private final Map<Record, Remote> remotes = new LinkedHashMap<>();
+
+  private record Remote(Backend backend, RemoteKvStore store) {}
+
+  /** {@code gossip}: there if {@link DaemonConfig#gossips}. */
+  public Stores(World world, Optional<GossipKvStore> gossip, Metrics metrics) {
+    this.world = world;
+    this.gossip = gossip;
+    this.metrics = metrics;
+    this.memory = new InMemoryKvStore(world);
+  }
+
+  /** Where a ring is kept. Connects to nothing yet. */
+  public RingStore open(String ring, String key, KvStoreConfig kvstore) {
+    return new RingStore(
+        ring,
+        key,
+        kvstore,
+        kvstore.store() == Store.MULTI ? multi(kvstore) : one(kvstore.store(), kvstore),
+        world,
+        gossip.filter(any -> kvstore.used().contains(Store.MEMBERLIST)),
+        switch (kvstore.store()) {
+          case ETCD -> Optional.of(etcd(kvstore.etcd()).backend());
+          case CONSUL -> Optional.of(consul(kvstore.consul()).backend());
+          default -> Optional.empty();
+        });
+  }
+
+  /**
+   * A map with a key for each entry, in etcd or Consul. On the loop.
+   *
+   * @param memory that it may take, in bytes
+   */
+  public <T> StoredMap<T> map(KvStoreConfig kvstore, StoredMap.ValueCodec<T> codec, long memory) {
+    Remote remote = kvstore.store() == Store.ETCD ? etcd(kvstore.etcd()) : consul(kvstore.consul());
+    return remote.store().map(kvstore.prefix(), codec, memory);
+  }
+
+  private KvStore one(Store store, KvStoreConfig kvstore) {
+    return switch (store) {
+      case MEMBERLIST -> gossip.orElseThrow();
+      case INMEMORY -> memory;
+      case ETCD -> etcd(kvstore.etcd()).store();
+      case CONSUL -> consul(kvstore.consul()).store();
+      case MULTI -> throw new IllegalStateException("no store of kind " + store);
+    };
+  }
+
+  private KvStore multi(KvStoreConfig kvstore) {
+    Map<String, KvStore> both = new LinkedHashMap<>();
+    kvstore.used().forEach(store -> both.put(store.word(), one(store, kvstore)));
+    return new MultiKvStore(world, both, settings(kvstore), metrics);
+  }
+
+  static MultiKvStore.Settings settings(KvStoreConfig kvstore) {
+    KvStoreConfig.Multi multi = kvstore.multi();
+    return new MultiKvStore.Settings(multi.primary(), multi.mirrorEnabled(), multi.mirrorTimeout());
+  }
+
+  private Remote etcd(KvStoreConfig.Etcd options) {
+    return remotes.computeIfAbsent(
+        options,
+        same ->
+            remote(
+                new EtcdBackend(StoreOptions.etcd(options)),
+                options.maxRetries(),
+                RemoteKvStore.Settings.DEFAULTS.conflictPause()));
+  }
+
+  private Remote consul(KvStoreConfig.Consul options) {
+    return remotes.computeIfAbsent(
+        options,
+        same ->
+            remote(
+                new ConsulBackend(world, StoreOptions.consul(options)),
+                RemoteKvStore.Settings.DEFAULTS.maxAttempts(),
+                options.casRetryDelay()));
+  }
+
+  private Remote remote(Backend backend, int maxAttempts, Duration conflictPause) {
+    Duration silence = RemoteKvStore.Settings.DEFAULTS.maxSilence();
+    return new Remote(
+        backend,
+        new RemoteKvStore(
+            world,
+            backend,
+            new RemoteKvStore.Settings(maxAttempts, silence, conflictPause),
+            metrics));
+  }
+
+  /** Ends watches and connections. Blocks for a moment. */
+  public void stop() {
+    world.loop().execute(() -> remotes.values().forEach(one -> one.store().stop()));
+    remotes.values().forEach(one -> one.backend().close());
+  }
+}

@@ -1,0 +1,52 @@
+package io.ringdaemon.daemon.disk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ringdaemon.daemon.local.NettyLoop;
+import io.ringdaemon.metrics.Metrics;
+import io.ringdaemon.node.NodeLife;
+import io.ringdaemon.vote.VoteStore;
+import io.ringdaemon.vote.VoterList;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class VoteFileTest {
+  @TempDir Path folder;
+  private final NettyLoop loop = new NettyLoop(Metrics.noop());
+
+  @AfterEach
+  void stop() {
+    loop.stop();
+  }
+
+  @Test
+  void keepsItsFormat() throws IOException {
+    try (DataDir dir = DataDir.open(folder, loop)) {
+      VoteFile file = new VoteFile(dir, "r.vote");
+      assertThat(file.load().toCompletableFuture().join()).isEmpty();
+      for (NodeLife holder : List.of(NodeLife.UNKNOWN, new NodeLife("a", 5))) {
+        var saved = new VoteStore.Saved(7, holder, new VoterList(List.of("b:1", "[::1]:2")));
+        file.save(saved).toCompletableFuture().join();
+        assertThat(file.load().toCompletableFuture().join()).contains(saved);
+      }
+      assertThat(folder.resolve("r.vote")).hasContent("epoch=7 holder=a@5 voters=[::1]:2,b:1");
+      Files.writeString(folder.resolve("r.vote"), "epoch=");
+      assertThatThrownBy(() -> file.load().toCompletableFuture().join())
+          .hasMessageContaining("r.vote is damaged");
+    }
+  }
+
+  @Test
+  void needsALockedDirectory() throws IOException {
+    try (DataDir dir = DataDir.open(Files.createFile(folder.resolve("file")), loop)) {
+      assertThatThrownBy(() -> new VoteFile(dir, "r.vote").load().toCompletableFuture().join())
+          .hasMessageContaining("can't be used");
+    }
+  }
+}

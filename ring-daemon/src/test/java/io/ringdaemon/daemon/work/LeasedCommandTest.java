@@ -1,0 +1,353 @@
+package io.ringdaemon.daemon.work;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringdaemon.daemon.process.ProcessGroup;
+import io.ringdaemon.daemon.work.LeasedCommand.Grace;
+import io.ringdaemon.time.LeaseTimes;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Real processes; deadlines are generous but for the one that is the point. */
+@Tag("slow")
+class LeasedCommandTest {
+  @TempDir Path folder;
+
+  private Path out;
+
+  /** Starts on a lease that lasts a minute, unless a renewal shortens it. */
+  private LeasedCommand start(String script) throws IOException {
+    return start(List.of("sh", "-c", "exec >>\"$OUT\"; " + script), Grace.LEADER);
+  }
+
+  private LeasedCommand start(List<String> command, Grace grace) throws IOException {
+    for (int attempt = 1; ; attempt++) {
+      out = Files.createTempFile(folder, "out", "");
+      Map<String, String> environment = Map.of("LEADER_EPOCH", "7", "OUT", out.toString());
+      try {
+        return LeasedCommand.start(
+            command, environment, grace, lease(Moment.now(), Duration.ofMinutes(1)));
+      } catch (LeasedCommand.NotStartedInTime busy) {
+        if (attempt == 5) { // every caller has to ask again on a busy host
+          throw busy;
+        }
+      }
+    }
+  }
+
+  private static Renewal.Granted lease(Moment asked, Duration left) {
+    return new Renewal.Granted(asked, left);
+  }
+
+  private String out() throws IOException {
+    return Files.readString(out);
+  }
+
+  private static void until(String what, Callable<Boolean> condition) {
+    Awaitility.await(what)
+        .atMost(Duration.ofMinutes(1))
+        .pollInterval(Duration.ofMillis(20))
+        .until(condition);
+  }
+
+  private static boolean gone(long pid) {
+    try {
+      String stat = Files.readString(Path.of("/proc/" + pid + "/stat"));
+      return stat.charAt(stat.lastIndexOf(')') + 2) == 'Z'; // dead; whoever should notice doesn't
+    } catch (IOException none) {
+      return true;
+    }
+  }
+
+  private long child() {
+    until("the child's pid", () -> out().contains("\n"));
+    try {
+      return Long.parseLong(out().lines().findFirst().orElseThrow());
+    } catch (IOException unreadable) {
+      throw new AssertionError(unreadable);
+    }
+  }
+
+  @Test
+  void itHasTheEnvironmentAndItsExitCodeComesThrough() throws Exception {
+    try (LeasedCommand command = start("echo $LEADER_EPOCH; exit 42")) {
+      assertThat(command.process().waitFor(20, TimeUnit.SECONDS)).isTrue();
+      assertThat(command.process().exitValue()).isEqualTo(42);
+      assertThat(out()).isEqualTo("7\n");
+    }
+  }
+
+  @Test
+  void withoutRenewalItGetsTermFirst() throws Exception {
+    String script = "trap 'exit 5' TERM; echo >$OUT; while :; do sleep 0.1; done";
+    try (LeasedCommand command =
+        start(List.of("sh", "-c", script), Grace.ofService(Duration.ofMinutes(1)))) {
+      until("it runs", () -> out().contains("\n"));
+
+      command.renewed(lease(Moment.now(), LeaseTimes.TERM_BEFORE_END));
+
+      assertThat(command.process().waitFor(20, TimeUnit.SECONDS)).isTrue();
+      assertThat(command.process().exitValue()).isEqualTo(5);
+      assertThat(command.lapsed()).isTrue();
+    }
+  }
+
+  @Test
+  void withoutRenewalItGetsKillBeforeItsLeaseIsOver() throws Exception {
+    try (LeasedCommand command =
+        start("trap 'echo TERM' TERM; echo; while :; do sleep 0.1; done")) {
+      until("it runs", () -> out().contains("\n"));
+      Moment asked = Moment.now();
+      command.renewed(lease(asked, LeaseTimes.LOCAL));
+      assertThat(command.process().waitFor(20, TimeUnit.SECONDS)).isTrue();
+      assertThat(asked.age()).isGreaterThan(Duration.ofMillis(1700));
+      assertThat(out()).isIn("\nTERM\n", "\n"); // a busy host may leave no time between the two
+      assertThat(command.process().exitValue()).isEqualTo(128 + 9);
+      assertThat(command.lapsed()).isTrue();
+    }
+  }
+
+  @Test
+  void renewedItGoesOn() throws Exception {
+    while (!goesOn()) {
+      Thread.onSpinWait(); // this thread stood still for longer than the lease lasts
+    }
+  }
+
+  /** Whether it was renewed in time. */
+  private boolean goesOn() throws Exception {
+    try (LeasedCommand command = start("while :; do sleep 0.1; done")) {
+      Moment last = Moment.now();
+      for (int i = 0; i < 16; i++) {
+        TimeUnit.MILLISECONDS.sleep(200);
+        Moment asked = Moment.now();
+        boolean running = renews(command, asked) && command.process().isAlive();
+        if (last.age().compareTo(Duration.ofMillis(900)) >= 0) {
+          return false;
+        }
+        assertThat(running).isTrue();
+        last = asked;
+      }
+      command.end();
+      assertThat(gone(command.process().pid())).isTrue();
+      return true;
+    }
+  }
+
+  @Test
+  void allItStartedEndsWithIt() throws Exception {
+    try (LeasedCommand command = start("(trap '' TERM; sleep 60) & echo $!; wait")) {
+      long child = child();
+      command.renewed(lease(Moment.now(), LeaseTimes.LOCAL));
+
+      command.end();
+      assertThat(gone(child)).isTrue();
+    }
+  }
+
+  @Test
+  void whatTheCommandLeavesBehindEndsToo() throws Exception {
+    try (LeasedCommand command = start("sleep 60 & echo $!")) {
+      long child = child();
+      assertThat(command.process().waitFor(20, TimeUnit.SECONDS)).isTrue();
+      command.end();
+      assertThat(gone(child)).isTrue();
+    }
+  }
+
+  @Test
+  void whenTheProgramIsGoneTheWatchdogEndsIt() throws Exception {
+    LeasedCommand command = start("sleep 60 & echo $!; wait");
+    long child = child();
+
+    command.close(); // what the kernel does when a program is killed
+
+    assertThat(command.process().waitFor(20, TimeUnit.SECONDS)).isTrue();
+    until("the whole group has ended", () -> gone(child));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aServiceThatIsStoppedEarlyDoesNotGetTheRestOfItsLease(boolean programIsGone)
+      throws Exception {
+    String script = "trap '' TERM; echo >$OUT; while :; do sleep 0.1; done";
+    LeasedCommand command =
+        start(List.of("sh", "-c", script), Grace.ofService(Duration.ofSeconds(1)));
+    until("it runs", () -> out().contains("\n"));
+    command.renewed(lease(Moment.now(), LeaseTimes.MAX));
+    Moment stopped = Moment.now();
+    if (!programIsGone) {
+      command.end();
+    }
+    command.close();
+    assertThat(command.process().waitFor(1, TimeUnit.MINUTES)).isTrue();
+    assertThat(command.process().exitValue()).isEqualTo(128 + 9);
+    assertThat(stopped.age()).isBetween(Duration.ofMillis(1_500), Duration.ofMinutes(2));
+  }
+
+  @Test
+  void aWatchdogThatCannotLeaveItsMarkEndsTheCommandAllTheSame() throws Exception {
+    String line = Moment.now().line(Duration.ZERO, LeaseTimes.KILL_AFTER_TERM);
+    assertThat(endedByWatchdog(Path.of("/no/such/directory/mark"), line)).isTrue();
+  }
+
+  /** On a busy host it may be given no time until long after its last deadline. */
+  @Test
+  void aWatchdogThatComesTooLateEndsTheCommandAllTheSame(@TempDir Path folder) throws Exception {
+    assertThat(endedByWatchdog(folder.resolve("mark"), "until 10 20\n")).isTrue();
+  }
+
+  @Test
+  void aWatchdogWhoseProgramIsGoneBeforeItSaidAnythingEndsTheCommand(@TempDir Path folder)
+      throws Exception {
+    assertThat(endedByWatchdog(folder.resolve("mark"), "")).isTrue();
+  }
+
+  /** Whether a command is ended by a watchdog that is told {@code line} and nothing else. */
+  private static boolean endedByWatchdog(Path mark, String line) throws Exception {
+    ProcessGroup command =
+        ProcessGroup.start(List.of("sh", "-c", "trap '' TERM; sleep 60"), new ProcessBuilder());
+    until("a group of its own", () -> command.signal("0"));
+    String group = "" + command.process().pid();
+    Process watchdog =
+        new ProcessBuilder(
+                "sh",
+                "-c",
+                ProcessGroup.script(LeasedCommand.class, "watchdog.sh"),
+                "watchdog",
+                group,
+                mark.toString())
+            .start();
+    try (OutputStream told = watchdog.getOutputStream()) {
+      told.write(line.getBytes(StandardCharsets.US_ASCII));
+      told.flush();
+      if (!line.isEmpty()) {
+        command.process().waitFor(20, TimeUnit.SECONDS);
+        assertThat(Files.exists(mark)).isEqualTo(Files.isDirectory(mark.getParent()));
+      }
+    }
+    assertThat(watchdog.waitFor(20, TimeUnit.SECONDS)).as("it ends itself").isTrue();
+    boolean ended = command.process().waitFor(20, TimeUnit.SECONDS);
+    command.process().destroyForcibly();
+    return ended;
+  }
+
+  @Test
+  void withoutItsWatchdogItMustBeEnded() throws Exception {
+    try (LeasedCommand command = start("while :; do sleep 0.1; done")) {
+      until("it can't be renewed", () -> refusesWithoutWatchdog(command));
+      command.end();
+      assertThat(gone(command.process().pid())).isTrue();
+    }
+  }
+
+  private static boolean refusesWithoutWatchdog(LeasedCommand command) {
+    ProcessHandle.allProcesses()
+        .filter(
+            process ->
+                process
+                    .info()
+                    .arguments()
+                    .map(List::of)
+                    .filter(args -> args.contains("watchdog"))
+                    .filter(args -> args.contains("" + command.process().pid()))
+                    .isPresent())
+        .forEach(ProcessHandle::destroyForcibly);
+    return !renews(command, Moment.now());
+  }
+
+  private static boolean renews(LeasedCommand command, Moment asked) {
+    try {
+      command.renewed(lease(asked, LeaseTimes.LOCAL));
+      return true;
+    } catch (IOException watchdogGone) {
+      return false;
+    }
+  }
+
+  /** Who is started in the background of a script ignores them, and so do all its children. */
+  private static boolean interruptsAreIgnoredHere() throws IOException {
+    return Files.readAllLines(Path.of("/proc/self/status")).stream()
+        .filter(line -> line.startsWith("SigIgn:"))
+        .anyMatch(line -> (Long.parseUnsignedLong(line.substring(7).strip(), 16) & 2) != 0);
+  }
+
+  @Test
+  void signalsReachTheWholeGroupAlsoInterrupts() throws Exception {
+    try (LeasedCommand command =
+        start("trap 'exit 3' INT USR2; trap 'echo USR1' USR1; echo; while :; do sleep 0.1; done")) {
+      until("it runs", () -> out().contains("\n"));
+      command.signal("USR1");
+      until("USR1", () -> out().contains("USR1"));
+      command.signal(interruptsAreIgnoredHere() ? "USR2" : "INT");
+      assertThat(command.process().waitFor(20, TimeUnit.SECONDS)).isTrue();
+      assertThat(command.process().exitValue()).isEqualTo(3);
+    }
+  }
+
+  @Test
+  void othersGoToTheCommandAloneWhoseChildrenWouldDieOfThem() throws Exception {
+    try (LeasedCommand command =
+        start("trap 'echo got' USR1; (echo child; exec sleep 60) & wait; wait; echo never")) {
+      until("it runs", () -> out().contains("child"));
+      command.signal("USR1");
+      until("USR1", () -> out().contains("got"));
+      TimeUnit.MILLISECONDS.sleep(300);
+      assertThat(out()).doesNotContain("never");
+      command.end();
+    }
+  }
+
+  @Test
+  void aCommandIsEndedAlsoBeforeItHasAGroup() throws Exception {
+    Path slow = Files.writeString(folder.resolve("setsid"), "#!/bin/sh\nexec sleep 60\n");
+    assertThat(slow.toFile().setExecutable(true)).isTrue();
+    ProcessBuilder settings = new ProcessBuilder();
+    settings.environment().put("PATH", folder + ":" + System.getenv("PATH"));
+    ProcessGroup group = ProcessGroup.start(List.of("true"), settings);
+
+    group.end(Duration.ofSeconds(30));
+
+    assertThat(group.process().exitValue()).isEqualTo(128 + 15);
+  }
+
+  @Test
+  void aCommandThatIsNotThereEndsLikeInAShell() throws Exception {
+    try (LeasedCommand command = start(List.of("/no/such/command"), Grace.LEADER)) {
+      assertThat(command.process().waitFor(20, TimeUnit.SECONDS)).isTrue();
+      assertThat(command.process().exitValue()).isEqualTo(127);
+    }
+    assertThat(ProcessGroup.find("/no/such/command", "")).isEmpty();
+    assertThat(ProcessGroup.find("sh", "/nowhere:/bin")).contains(Path.of("/bin/sh"));
+  }
+
+  @Test
+  void withoutSetsidPerlMakesTheSession() throws Exception {
+    Path bin = Files.createDirectory(folder.resolve("bin"));
+    for (String name : List.of("sh", "perl", "sleep")) {
+      Path program = ProcessGroup.find(name, System.getenv("PATH")).orElseThrow();
+      Files.createSymbolicLink(bin.resolve(name), program.toRealPath());
+    }
+    ProcessBuilder settings = new ProcessBuilder();
+    settings.environment().put("PATH", bin.toString());
+    ProcessGroup group = ProcessGroup.start(List.of("sh", "-c", "sleep 60 & wait"), settings);
+    until("a group of its own", () -> group.signal("0"));
+    group.signal("KILL"); // also false if sending it takes more than a second
+    assertThat(group.process().waitFor(20, TimeUnit.SECONDS)).isTrue();
+    assertThat(group.awaitEmpty(Duration.ofSeconds(10))).isTrue();
+  }
+}
