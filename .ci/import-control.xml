@@ -260,6 +260,10 @@
       <allow pkg="javax.net.ssl"/>
       <allow pkg="javax.naming"/>
     </subpackage>
+    <subpackage name="health">
+      <allow pkg="io.ringdaemon.web" exact-match="true"/>
+      <allow pkg="io.ringdaemon.web.Finding"/>
+    </subpackage>
     <subpackage name="page">
       <allow pkg="io.ringdaemon.web"/>
       <allow pkg="gg.jte"/>

@@ -1,6 +1,6 @@
 @import io.ringdaemon.web.Finding
 @import io.ringdaemon.web.page.RingPage
-@import io.ringdaemon.web.page.Wording
+@import io.ringdaemon.web.health.Wording
 @param RingPage page
 @param Finding finding
 @if(page.mayChange() && finding.forget().size() == 1)

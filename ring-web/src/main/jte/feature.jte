@@ -1,5 +1,5 @@
 @import io.ringdaemon.web.page.FeaturePage
-@import io.ringdaemon.web.page.Wording
+@import io.ringdaemon.web.health.Wording
 @param FeaturePage.View view
 !{var path = view.page().feature().path();}
 @template.layout(frame = view.frame(), content = @`

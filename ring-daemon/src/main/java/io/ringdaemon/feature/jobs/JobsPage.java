@@ -2,9 +2,9 @@ package io.ringdaemon.feature.jobs;
 
 import io.ringdaemon.proto.JobRun;
 import io.ringdaemon.web.Feature;
+import io.ringdaemon.web.health.Wording;
 import io.ringdaemon.web.page.FeaturePage;
 import io.ringdaemon.web.page.Table;
-import io.ringdaemon.web.page.Wording;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;

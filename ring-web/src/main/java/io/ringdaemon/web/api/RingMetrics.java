@@ -14,7 +14,7 @@ import io.ringdaemon.web.NodeStatus;
 import io.ringdaemon.web.PartitionRingStatus;
 import io.ringdaemon.web.RingStatus;
 import io.ringdaemon.web.Snapshot;
-import io.ringdaemon.web.page.Replicas;
+import io.ringdaemon.web.health.Replicas;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,7 @@
 package io.ringdaemon.web.page;
 
 import io.ringdaemon.web.KeyStatus;
+import io.ringdaemon.web.health.Wording;
 
 /**
  * Asks before a key of the gossip store is deleted.

@@ -8,6 +8,8 @@ import io.ringdaemon.text.Failures;
 import io.ringdaemon.web.Changes;
 import io.ringdaemon.web.RingStatus;
 import io.ringdaemon.web.Sighting;
+import io.ringdaemon.web.health.Status;
+import io.ringdaemon.web.health.Wording;
 import io.ringdaemon.web.http.HttpProblem;
 import io.ringdaemon.web.http.Params;
 import io.ringdaemon.web.http.Request;

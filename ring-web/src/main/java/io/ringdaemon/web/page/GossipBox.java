@@ -2,6 +2,8 @@ package io.ringdaemon.web.page;
 
 import io.ringdaemon.web.GossipStatus;
 import io.ringdaemon.web.MessageStatus;
+import io.ringdaemon.web.health.When;
+import io.ringdaemon.web.health.Wording;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;

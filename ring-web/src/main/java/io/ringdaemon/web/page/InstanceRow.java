@@ -2,6 +2,8 @@ package io.ringdaemon.web.page;
 
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.web.RingStatus;
+import io.ringdaemon.web.health.Status;
+import io.ringdaemon.web.health.Wording;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

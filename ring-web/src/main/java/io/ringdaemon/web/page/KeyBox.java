@@ -10,6 +10,7 @@ import io.ringdaemon.ring.TooFewHealthyInstancesException;
 import io.ringdaemon.text.PercentEncoding;
 import io.ringdaemon.token.KeyHash;
 import io.ringdaemon.web.RingStatus;
+import io.ringdaemon.web.health.Wording;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -3,6 +3,8 @@ package io.ringdaemon.web.page;
 import io.ringdaemon.web.GossipStatus;
 import io.ringdaemon.web.KeyStatus;
 import io.ringdaemon.web.RingStatus;
+import io.ringdaemon.web.health.When;
+import io.ringdaemon.web.health.Wording;
 import io.ringdaemon.web.page.RingPage.Fact;
 import java.time.Instant;
 import java.util.List;

@@ -1,6 +1,8 @@
 package io.ringdaemon.web.page;
 
 import io.ringdaemon.web.MemberStatus;
+import io.ringdaemon.web.health.When;
+import io.ringdaemon.web.health.Wording;
 import java.time.Instant;
 import java.util.List;
 

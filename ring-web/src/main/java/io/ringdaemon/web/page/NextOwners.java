@@ -2,6 +2,7 @@ package io.ringdaemon.web.page;
 
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
+import io.ringdaemon.web.health.Wording;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -4,6 +4,7 @@ import io.ringdaemon.collect.BoundedMap;
 import io.ringdaemon.web.MemberStatus;
 import io.ringdaemon.web.RingStatus;
 import io.ringdaemon.web.Sighting;
+import io.ringdaemon.web.health.Wording;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -5,6 +5,7 @@ import io.ringdaemon.web.NodeStatus;
 import io.ringdaemon.web.PartitionRingStatus;
 import io.ringdaemon.web.RingStatus;
 import io.ringdaemon.web.Snapshot;
+import io.ringdaemon.web.health.Verdict;
 import io.ringdaemon.web.http.Request;
 import java.time.Instant;
 import java.util.HashMap;

@@ -1,6 +1,7 @@
 package io.ringdaemon.web.page;
 
 import io.ringdaemon.web.Snapshot;
+import io.ringdaemon.web.health.Wording;
 import io.ringdaemon.web.http.Request;
 import java.util.List;
 

@@ -3,6 +3,7 @@ package io.ringdaemon.web.page;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Operation;
 import io.ringdaemon.text.PercentEncoding;
+import io.ringdaemon.web.health.Status;
 import io.ringdaemon.web.http.Params;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -4,6 +4,8 @@ import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.web.LastContact;
 import io.ringdaemon.web.RingStatus;
+import io.ringdaemon.web.health.Status;
+import io.ringdaemon.web.health.Wording;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;

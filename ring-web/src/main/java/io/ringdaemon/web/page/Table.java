@@ -1,5 +1,7 @@
 package io.ringdaemon.web.page;
 
+import io.ringdaemon.web.health.When;
+import io.ringdaemon.web.health.Wording;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

@@ -3,6 +3,8 @@ package io.ringdaemon.web.page;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.web.RingStatus;
+import io.ringdaemon.web.health.Status;
+import io.ringdaemon.web.health.Wording;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

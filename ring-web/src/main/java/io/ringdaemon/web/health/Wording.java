@@ -1,4 +1,4 @@
-package io.ringdaemon.web.page;
+package io.ringdaemon.web.health;
 
 import io.ringdaemon.text.Printable;
 import java.time.Duration;
@@ -29,23 +29,23 @@ public final class Wording {
   }
 
   /** A share of one: 31.8%. */
-  static String percent(double share) {
+  public static String percent(double share) {
     return share > 0 && share < 0.0005
         ? "< 0.1%"
         : String.format(Locale.ROOT, "%.1f%%", share * 100);
   }
 
   /** A share of one among thousands of others: 0.0512%. */
-  static String fine(double share) {
+  public static String fine(double share) {
     return share >= 0.01 ? percent(share) : String.format(Locale.ROOT, "%.3g%%", share * 100);
   }
 
   /** A share as a multiple of the average: 1.3× average. */
-  static String timesAverage(double times) {
+  public static String timesAverage(double times) {
     return String.format(Locale.ROOT, "%.1f× average", times);
   }
 
-  static String number(long number) {
+  public static String number(long number) {
     return String.format(Locale.ROOT, "%,d", number);
   }
 
@@ -78,7 +78,7 @@ public final class Wording {
    * Whether {@code typed} confirms {@code name}. What {@link #shown} makes of a name is enough,
    * because people type or copy what they see, and browsers show several spaces as one.
    */
-  static boolean confirms(String typed, String name) {
+  public static boolean confirms(String typed, String name) {
     return typed.strip().equals(name.strip()) || spaced(typed).equals(spaced(shown(name)));
   }
 
@@ -87,14 +87,14 @@ public final class Wording {
   }
 
   /** With a capital letter at the start. */
-  static String capital(String text) {
+  public static String capital(String text) {
     return text.isEmpty()
         ? text
         : text.substring(0, 1).toUpperCase(Locale.ROOT) + text.substring(1);
   }
 
   /** With a full stop at the end. */
-  static String stop(String text) {
+  public static String stop(String text) {
     return text.endsWith(".") ? text : text + ".";
   }
 
@@ -104,7 +104,7 @@ public final class Wording {
   }
 
   /** Text of many lines, treated likewise but for its ends of lines. */
-  static String lines(String text) {
+  public static String lines(String text) {
     return text.lines()
         .map(line -> shown(line, MAX_LINE))
         .collect(java.util.stream.Collectors.joining("\n"));

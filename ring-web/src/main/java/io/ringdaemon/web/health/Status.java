@@ -1,4 +1,4 @@
-package io.ringdaemon.web.page;
+package io.ringdaemon.web.health;
 
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.ring.Health;
@@ -7,7 +7,7 @@ import io.ringdaemon.web.Finding.Level;
 import java.util.Locale;
 
 /** How an instance is doing, from its state and health. The worst comes first. */
-enum Status {
+public enum Status {
   DOWN(Level.ALARM),
   FAILING(Level.WARNING),
   SUSPECT(Level.WARNING),
@@ -20,7 +20,7 @@ enum Status {
   HEALTHY(Level.WELL);
 
   /** In addresses of pages: everything that isn't well. */
-  static final String PROBLEMS = "problems";
+  public static final String PROBLEMS = "problems";
 
   private final Level level;
 
@@ -28,7 +28,7 @@ enum Status {
     this.level = level;
   }
 
-  static Status of(Instance instance) {
+  public static Status of(Instance instance) {
     return instance.health().reason().map(Status::of).orElseGet(() -> of(instance.state()));
   }
 
@@ -54,16 +54,16 @@ enum Status {
     };
   }
 
-  Level level() {
+  public Level level() {
     return level;
   }
 
-  boolean isProblem() {
+  public boolean isProblem() {
     return level.compareTo(Level.WARNING) >= 0;
   }
 
   /** As in addresses and sentences. */
-  String word() {
+  public String word() {
     return name().toLowerCase(Locale.ROOT);
   }
 }

@@ -1,4 +1,4 @@
-package io.ringdaemon.web.page;
+package io.ringdaemon.web.health;
 
 import io.ringdaemon.ring.Operation;
 import io.ringdaemon.ring.Owners;

@@ -1,4 +1,4 @@
-package io.ringdaemon.web.page;
+package io.ringdaemon.web.health;
 
 import io.ringdaemon.partition.OwnerDesc;
 import io.ringdaemon.partition.PartitionDesc;
@@ -74,7 +74,7 @@ public final class PartitionFindings {
         .toList();
   }
 
-  static String names(List<Integer> partitions) {
+  public static String names(List<Integer> partitions) {
     return (partitions.size() == 1 ? "Partition " : "Partitions ")
         + Wording.names(partitions.stream().map(String::valueOf).toList());
   }

@@ -1,4 +1,4 @@
-package io.ringdaemon.web.page;
+package io.ringdaemon.web.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

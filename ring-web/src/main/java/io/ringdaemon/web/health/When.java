@@ -1,4 +1,4 @@
-package io.ringdaemon.web.page;
+package io.ringdaemon.web.health;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -22,7 +22,7 @@ public record When(String age, String clock, String utc, String machine) {
   private static final DateTimeFormatter DAY =
       DateTimeFormatter.ofPattern("MMM d, HH:mm", Locale.ENGLISH).withZone(ZoneOffset.UTC);
 
-  static When of(Instant moment, Instant now) {
+  public static When of(Instant moment, Instant now) {
     Duration age = Duration.between(moment, now);
     return new When(
         Wording.age(age),
@@ -32,7 +32,7 @@ public record When(String age, String clock, String utc, String machine) {
   }
 
   /** In a sentence: {@code 09:01:07 UTC (3 min ago)}. */
-  static String at(Instant moment, Instant now) {
+  public static String at(Instant moment, Instant now) {
     When when = of(moment, now);
     return when.clock + " UTC (" + when.age + " ago)";
   }

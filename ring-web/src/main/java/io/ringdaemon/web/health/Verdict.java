@@ -1,4 +1,4 @@
-package io.ringdaemon.web.page;
+package io.ringdaemon.web.health;
 
 import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
@@ -546,7 +546,7 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
    * Whether forgetting instances that are down repairs anything: the rest must be enough for a
    * quorum, and instances of other programs must really be down.
    */
-  static boolean forgettingHelps(Ring ring) {
+  public static boolean forgettingHelps(Ring ring) {
     long up = ring.instances().stream().filter(one -> one.health().healthy()).count();
     return up > ring.options().replicationFactor() / 2 && ring.hearsOtherPrograms();
   }
