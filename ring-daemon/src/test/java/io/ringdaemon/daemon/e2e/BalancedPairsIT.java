@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.HttpServer;
+import io.ringdaemon.daemon.harness.Cluster;
+import io.ringdaemon.daemon.harness.DaemonProcess;
 import io.ringdaemon.daemon.process.ProcessGroup;
 import io.ringdaemon.feature.pairs.WriteRequests;
 import io.ringdaemon.feature.pairs.WriteRequests.Series;

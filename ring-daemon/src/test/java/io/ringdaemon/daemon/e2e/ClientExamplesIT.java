@@ -2,6 +2,8 @@ package io.ringdaemon.daemon.e2e;
 
 import io.ringdaemon.FreePorts;
 import io.ringdaemon.client.RingClient;
+import io.ringdaemon.daemon.harness.Cluster;
+import io.ringdaemon.daemon.harness.DaemonProcess;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

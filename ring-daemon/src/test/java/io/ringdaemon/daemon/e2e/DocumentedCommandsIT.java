@@ -3,6 +3,7 @@ package io.ringdaemon.daemon.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.ringdaemon.daemon.harness.Hosts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

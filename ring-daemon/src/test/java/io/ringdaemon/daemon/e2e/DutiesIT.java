@@ -3,6 +3,8 @@ package io.ringdaemon.daemon.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.ringdaemon.daemon.harness.Cluster;
+import io.ringdaemon.daemon.harness.DaemonProcess;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

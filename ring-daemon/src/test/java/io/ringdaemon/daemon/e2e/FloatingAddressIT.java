@@ -2,6 +2,8 @@ package io.ringdaemon.daemon.e2e;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.ringdaemon.daemon.harness.FloatingAddress;
+import io.ringdaemon.daemon.harness.Hosts;
 import io.ringdaemon.daemon.process.ProcessGroup;
 import java.nio.file.Path;
 import java.util.Optional;

@@ -1,6 +1,7 @@
 package io.ringdaemon.daemon.e2e;
 
 import com.google.protobuf.ByteString;
+import io.ringdaemon.daemon.harness.DaemonProcess;
 import io.ringdaemon.daemon.local.NettyLoop;
 import io.ringdaemon.gossip.mesh.Mesh;
 import io.ringdaemon.gossip.mesh.Peer;

@@ -4,6 +4,7 @@ import io.ringdaemon.FreePorts;
 import io.ringdaemon.daemon.assembly.Startup;
 import io.ringdaemon.daemon.config.ConfigSources;
 import io.ringdaemon.daemon.config.ShorthandFlags;
+import io.ringdaemon.daemon.harness.DaemonProcess;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

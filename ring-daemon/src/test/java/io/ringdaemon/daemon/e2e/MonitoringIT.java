@@ -3,6 +3,8 @@ package io.ringdaemon.daemon.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.ringdaemon.daemon.harness.Cluster;
+import io.ringdaemon.daemon.harness.DaemonProcess;
 import io.ringdaemon.daemon.process.ProcessGroup;
 import java.io.IOException;
 import java.net.URI;

@@ -2,6 +2,12 @@ package io.ringdaemon.daemon.e2e;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.ringdaemon.daemon.harness.Cluster;
+import io.ringdaemon.daemon.harness.DaemonProcess;
+import io.ringdaemon.daemon.harness.DelayedCluster;
+import io.ringdaemon.daemon.harness.FiveHosts;
+import io.ringdaemon.daemon.harness.HostDaemon;
+import io.ringdaemon.daemon.harness.Hosts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.HttpServer;
 import io.ringdaemon.FreePorts;
+import io.ringdaemon.daemon.harness.Cluster;
+import io.ringdaemon.daemon.harness.DaemonProcess;
 import io.ringdaemon.text.PercentEncoding;
 import java.io.IOException;
 import java.net.InetAddress;

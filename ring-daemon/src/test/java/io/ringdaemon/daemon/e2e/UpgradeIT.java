@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.FreePorts;
 import io.ringdaemon.Sample;
+import io.ringdaemon.daemon.harness.Cluster;
+import io.ringdaemon.daemon.harness.DaemonProcess;
 import io.ringdaemon.store.etcd.EtcdServer;
 import java.io.IOException;
 import java.net.http.HttpRequest.BodyPublishers;

@@ -1,4 +1,4 @@
-package io.ringdaemon.daemon.e2e;
+package io.ringdaemon.daemon.harness;
 
 import io.ringdaemon.gossip.wire.SnappyBlock;
 import io.ringdaemon.model.RingCodec;
@@ -14,42 +14,42 @@ import java.util.List;
  *
  * @param kind as in {@code kvstore.store}
  */
-record StoreProcess(String kind, RealServer server) implements AutoCloseable {
-  static final String PREFIX = "collectors/";
+public record StoreProcess(String kind, RealServer server) implements AutoCloseable {
+  public static final String PREFIX = "collectors/";
 
   /** Starts one on free ports, with its data and log in {@code folder}. */
-  static StoreProcess start(String kind, Path folder) throws Exception {
+  public static StoreProcess start(String kind, Path folder) throws Exception {
     return new StoreProcess(
         kind, kind.equals("etcd") ? EtcdServer.start(folder) : ConsulServer.start(folder));
   }
 
   /** {@code host:port}. */
-  String address() {
+  public String address() {
     return server.endpoint();
   }
 
   /** The settings of {@code kvstore} that our daemon needs. */
-  List<String> settings() {
+  public List<String> settings() {
     return List.of(
         "store=" + kind,
         kind.equals("etcd") ? "etcd.endpoints=[" + address() + "]" : "consul.host=" + address());
   }
 
   /** The same as the YAML of Loki. */
-  String kvstoreOfLoki() {
+  public String kvstoreOfLoki() {
     return "{store: %s, etcd: {endpoints: [\"%s\"]}, consul: {host: \"%2$s\"}}"
         .formatted(kind, address());
   }
 
   /** Notes what is written to a key from now on. */
-  History follow(String key) throws Exception {
+  public History follow(String key) throws Exception {
     return server instanceof EtcdServer etcd
         ? new EtcdHistory(etcd, key)
         : new ConsulHistory(address(), key);
   }
 
   /** A ring from the bytes of a store. */
-  static RingDesc decode(byte[] value) {
+  public static RingDesc decode(byte[] value) {
     return RingCodec.INSTANCE.decode(SnappyBlock.decompress(value, 1 << 20));
   }
 
@@ -59,7 +59,7 @@ record StoreProcess(String kind, RealServer server) implements AutoCloseable {
   }
 
   /** What was written to a key. */
-  interface History extends AutoCloseable {
+  public interface History extends AutoCloseable {
     /** Every value until now, the oldest first; the first is the one there was at the start. */
     List<RingDesc> values() throws Exception;
 

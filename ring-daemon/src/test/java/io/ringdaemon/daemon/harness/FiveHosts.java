@@ -1,4 +1,4 @@
-package io.ringdaemon.daemon.e2e;
+package io.ringdaemon.daemon.harness;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,15 +12,15 @@ import java.util.concurrent.atomic.AtomicReference;
 import tools.jackson.databind.JsonNode;
 
 /** Five real daemons, each on a host of its own, in a network that can lose packets or a host. */
-final class FiveHosts implements AutoCloseable {
-  static final Duration LIMIT = Duration.ofMinutes(5);
+public final class FiveHosts implements AutoCloseable {
+  public static final Duration LIMIT = Duration.ofMinutes(5);
   private static final int COUNT = 5;
 
-  final Hosts hosts;
-  final List<HostDaemon> daemons = new ArrayList<>();
+  public final Hosts hosts;
+  public final List<HostDaemon> daemons = new ArrayList<>();
 
   /** Starts the daemons in a network that loses so many packets in a hundred. */
-  FiveHosts(int lossPercent, Path folder) throws IOException, InterruptedException {
+  public FiveHosts(int lossPercent, Path folder) throws IOException, InterruptedException {
     hosts = new Hosts(COUNT);
     try {
       hosts.lose(lossPercent);
@@ -34,7 +34,7 @@ final class FiveHosts implements AutoCloseable {
   }
 
   /** Waits until all see all and the owner of the lowest token leads. */
-  HostDaemon settled() throws Exception {
+  public HostDaemon settled() throws Exception {
     await("all see all", this::allSeeAll);
     AtomicReference<String> owner = new AtomicReference<>("");
     await(
@@ -64,12 +64,13 @@ final class FiveHosts implements AutoCloseable {
     return true;
   }
 
-  List<HostDaemon> others(HostDaemon daemon) {
+  public List<HostDaemon> others(HostDaemon daemon) {
     return daemons.stream().filter(one -> one != daemon).toList();
   }
 
   /** The leader that all of them name, with an epoch above this. */
-  static Optional<String> leader(List<HostDaemon> some, long epoch) throws InterruptedException {
+  public static Optional<String> leader(List<HostDaemon> some, long epoch)
+      throws InterruptedException {
     Optional<String> named = Optional.empty();
     for (HostDaemon one : some) {
       JsonNode leader = one.json(HostDaemon.LEADER);
@@ -85,7 +86,7 @@ final class FiveHosts implements AutoCloseable {
   }
 
   /** Whether a daemon shows that an instance is read-only, or that it isn't. */
-  static boolean shows(JsonNode ring, String id, boolean readOnly) {
+  public static boolean shows(JsonNode ring, String id, boolean readOnly) {
     for (JsonNode one : ring.path("instances")) {
       if (one.path("id").asString("").equals(id)) {
         return one.path("readOnly").asBoolean(!readOnly) == readOnly;
@@ -94,7 +95,7 @@ final class FiveHosts implements AutoCloseable {
     return false;
   }
 
-  void await(String what, Callable<Boolean> condition) throws Exception {
+  public void await(String what, Callable<Boolean> condition) throws Exception {
     long until = System.nanoTime() + LIMIT.toNanos();
     while (!condition.call()) {
       if (System.nanoTime() > until) {

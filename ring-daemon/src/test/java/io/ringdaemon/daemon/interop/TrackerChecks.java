@@ -1,8 +1,11 @@
-package io.ringdaemon.daemon.e2e;
+package io.ringdaemon.daemon.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.ringdaemon.daemon.harness.Cluster;
+import io.ringdaemon.daemon.harness.DaemonProcess;
+import io.ringdaemon.daemon.harness.StoreProcess;
 import io.ringdaemon.feature.pairs.WriteRequests;
 import io.ringdaemon.feature.pairs.WriteRequests.Series;
 import java.io.BufferedReader;

@@ -1,5 +1,11 @@
-package io.ringdaemon.daemon.e2e;
+package io.ringdaemon.daemon.bench;
 
+import io.ringdaemon.daemon.harness.Cluster;
+import io.ringdaemon.daemon.harness.DaemonProcess;
+import io.ringdaemon.daemon.harness.DelayedCluster;
+import io.ringdaemon.daemon.harness.FiveHosts;
+import io.ringdaemon.daemon.harness.FloatingAddress;
+import io.ringdaemon.daemon.harness.HostDaemon;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

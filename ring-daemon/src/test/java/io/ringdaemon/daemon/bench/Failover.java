@@ -1,5 +1,7 @@
-package io.ringdaemon.daemon.e2e;
+package io.ringdaemon.daemon.bench;
 
+import io.ringdaemon.daemon.harness.Cluster;
+import io.ringdaemon.daemon.harness.DaemonProcess;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;

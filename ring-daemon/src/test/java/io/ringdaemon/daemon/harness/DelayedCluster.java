@@ -1,4 +1,4 @@
-package io.ringdaemon.daemon.e2e;
+package io.ringdaemon.daemon.harness;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -7,13 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Real daemons whose gossip takes 50 ms in each direction. */
-final class DelayedCluster implements AutoCloseable {
+public final class DelayedCluster implements AutoCloseable {
   private static final Duration DELAY = Duration.ofMillis(50);
 
-  final Cluster cluster;
+  public final Cluster cluster;
   private final List<DelayingRelay> relays = new ArrayList<>();
 
-  DelayedCluster(int count, Path folder) throws IOException {
+  public DelayedCluster(int count, Path folder) throws IOException {
     cluster = new Cluster(folder);
     List<Integer> ports = new ArrayList<>();
     List<String> seeds = new ArrayList<>();

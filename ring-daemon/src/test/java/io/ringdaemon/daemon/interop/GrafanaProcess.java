@@ -1,5 +1,6 @@
-package io.ringdaemon.daemon.e2e;
+package io.ringdaemon.daemon.interop;
 
+import io.ringdaemon.daemon.harness.DaemonProcess;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

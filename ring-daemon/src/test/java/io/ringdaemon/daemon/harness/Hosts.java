@@ -1,4 +1,4 @@
-package io.ringdaemon.daemon.e2e;
+package io.ringdaemon.daemon.harness;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -15,12 +15,12 @@ import java.util.concurrent.TimeUnit;
  * lost by chance or altogether, by nftables, and no end is told. A host's own loopback is spared:
  * through it a host is asked, by curl inside it, even while it is cut off.
  */
-final class Hosts implements AutoCloseable {
+public final class Hosts implements AutoCloseable {
   private final String prefix = "rd-" + ProcessHandle.current().pid() + "-";
   private final List<String> namespaces = new ArrayList<>();
 
   /** Makes {@code count} hosts, numbered from 1. */
-  Hosts(int count) throws IOException, InterruptedException {
+  public Hosts(int count) throws IOException, InterruptedException {
     try {
       add("hub");
       run("ip", "-n", prefix + "hub", "link", "add", "bridge", "type", "bridge");
@@ -38,7 +38,7 @@ final class Hosts implements AutoCloseable {
   }
 
   /** Why there can be no such hosts here; empty if there can. */
-  static Optional<String> obstacle() throws InterruptedException {
+  public static Optional<String> obstacle() throws InterruptedException {
     for (String tool : List.of("ip", "nft", "curl")) {
       if (program(tool).isEmpty()) {
         return Optional.of(tool + " is missing: apt-get install iproute2 nftables curl");
@@ -80,12 +80,12 @@ final class Hosts implements AutoCloseable {
   }
 
   /** Where the others reach host {@code i}. */
-  static String address(int i) {
+  public static String address(int i) {
     return "10.77.0." + i;
   }
 
   /** The command, as it is started in host {@code i}; the process is the command itself. */
-  List<String> in(int i, List<String> command) {
+  public List<String> in(int i, List<String> command) {
     List<String> all =
         new ArrayList<>(List.of(program("ip").orElseThrow().toString(), "netns", "exec"));
     all.add(prefix + i);
@@ -94,18 +94,18 @@ final class Hosts implements AutoCloseable {
   }
 
   /** Of all packets to each host so many in a hundred are lost from now on. */
-  void lose(int percent) throws IOException, InterruptedException {
+  public void lose(int percent) throws IOException, InterruptedException {
     nft("add rule bridge faults wire numgen random mod 100 < " + percent + " drop");
   }
 
   /** Nothing leaves host {@code i} or reaches it any more. */
-  void cutOff(int i) throws IOException, InterruptedException {
+  public void cutOff(int i) throws IOException, InterruptedException {
     String rule = "add rule bridge faults wire %sifname port" + i + " drop; ";
     nft(rule.formatted("i") + rule.formatted("o")); // one transaction: both ways at once
   }
 
   /** Nothing is lost any more. */
-  void heal() throws IOException, InterruptedException {
+  public void heal() throws IOException, InterruptedException {
     nft("flush table bridge faults");
   }
 
@@ -114,7 +114,7 @@ final class Hosts implements AutoCloseable {
   }
 
   /** Runs a command in host {@code i}; what it wrote. */
-  String ask(int i, String... command) throws IOException, InterruptedException {
+  public String ask(int i, String... command) throws IOException, InterruptedException {
     return run(in(i, List.of(command)).toArray(String[]::new));
   }
 

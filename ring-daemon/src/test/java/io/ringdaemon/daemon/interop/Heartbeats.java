@@ -1,4 +1,4 @@
-package io.ringdaemon.daemon.e2e;
+package io.ringdaemon.daemon.interop;
 
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.RingDesc;

@@ -1,5 +1,7 @@
-package io.ringdaemon.daemon.e2e;
+package io.ringdaemon.daemon.interop;
 
+import io.ringdaemon.daemon.harness.Cluster;
+import io.ringdaemon.daemon.harness.DaemonProcess;
 import io.ringdaemon.feature.pairs.WriteRequests;
 import io.ringdaemon.feature.pairs.WriteRequests.Series;
 import java.net.http.HttpRequest.BodyPublishers;

@@ -1,4 +1,4 @@
-package io.ringdaemon.daemon.e2e;
+package io.ringdaemon.daemon.harness;
 
 import io.ringdaemon.model.RingDesc;
 import io.ringdaemon.store.etcd.EtcdServer;

@@ -1,4 +1,4 @@
-package io.ringdaemon.daemon.e2e;
+package io.ringdaemon.daemon.harness;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,26 +18,26 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /** Daemons on loopback that list each other as seeds. */
-final class Cluster implements AutoCloseable {
+public final class Cluster implements AutoCloseable {
   private static final Duration STAYS = Duration.ofSeconds(1);
 
-  final List<DaemonProcess> nodes = new ArrayList<>();
+  public final List<DaemonProcess> nodes = new ArrayList<>();
 
   /** What other programs of the test print, to be shown if it fails. */
-  final List<Path> otherLogs = new ArrayList<>();
+  public final List<Path> otherLogs = new ArrayList<>();
 
   private final Path folder;
 
-  Cluster(Path folder) {
+  public Cluster(Path folder) {
     this.folder = folder;
   }
 
   /** Starts {@code count} daemons that join each other. */
-  static Cluster of(int count, Path folder, String... options) throws IOException {
+  public static Cluster of(int count, Path folder, String... options) throws IOException {
     return of(count, folder, DaemonProcess::freePort, options);
   }
 
-  static Cluster of(int count, Path folder, IntSupplier httpPorts, String... options)
+  public static Cluster of(int count, Path folder, IntSupplier httpPorts, String... options)
       throws IOException {
     Cluster cluster = new Cluster(folder);
     List<Integer> gossip = new ArrayList<>();
@@ -53,18 +53,18 @@ final class Cluster implements AutoCloseable {
     return cluster;
   }
 
-  DaemonProcess add(String name, int gossipPort, List<String> options) throws IOException {
+  public DaemonProcess add(String name, int gossipPort, List<String> options) throws IOException {
     DaemonProcess node =
         new DaemonProcess(name, DaemonProcess.freePort(), gossipPort, folder, options);
     nodes.add(node);
     return node;
   }
 
-  DaemonProcess node(String name) {
+  public DaemonProcess node(String name) {
     return nodes.stream().filter(node -> node.name.equals(name)).findFirst().orElseThrow();
   }
 
-  List<DaemonProcess> others(DaemonProcess one) {
+  public List<DaemonProcess> others(DaemonProcess one) {
     return nodes.stream().filter(node -> node != one).toList();
   }
 
@@ -72,7 +72,7 @@ final class Cluster implements AutoCloseable {
    * Waits until all of {@code some} see exactly each other ACTIVE and agree on a leader that stays:
    * the owner of the lowest token, or one that has led for a second since.
    */
-  Duration settled(List<DaemonProcess> some, Duration limit) {
+  public Duration settled(List<DaemonProcess> some, Duration limit) {
     List<String> ids = some.stream().map(node -> node.name).sorted().toList();
     AtomicReference<@Nullable String> last = new AtomicReference<>();
     AtomicLong since = new AtomicLong();
@@ -105,7 +105,7 @@ final class Cluster implements AutoCloseable {
         });
   }
 
-  static String lowestTokenOwner(JsonNode ring) {
+  public static String lowestTokenOwner(JsonNode ring) {
     String owner = "";
     long lowest = Long.MAX_VALUE;
     for (JsonNode instance : ring.path("instances")) {
@@ -120,7 +120,7 @@ final class Cluster implements AutoCloseable {
   }
 
   /** The leader all of them name, or null. */
-  static String agreedLeader(List<DaemonProcess> some) throws InterruptedException {
+  public static String agreedLeader(List<DaemonProcess> some) throws InterruptedException {
     String leader = some.get(0).leader();
     for (DaemonProcess node : some) {
       if (leader.isEmpty() || !node.leader().equals(leader)) {
@@ -131,7 +131,7 @@ final class Cluster implements AutoCloseable {
   }
 
   /** Whoever all name as the leader, once they do. */
-  DaemonProcess leader() {
+  public DaemonProcess leader() {
     AtomicReference<@Nullable String> found = new AtomicReference<>();
     until(
         Duration.ofMinutes(1),
@@ -147,7 +147,7 @@ final class Cluster implements AutoCloseable {
    * Undoes what a test did to daemons that all tests of a class share: starts those that have
    * ended, continues frozen ones, and waits until all agree.
    */
-  void restore(Duration limit) throws IOException, InterruptedException {
+  public void restore(Duration limit) throws IOException, InterruptedException {
     for (DaemonProcess node : nodes) {
       if (node.running()) {
         node.signal("CONT");
@@ -159,7 +159,7 @@ final class Cluster implements AutoCloseable {
   }
 
   /** Waits until the owner of the lowest token leads. It stays the leader while it is healthy. */
-  DaemonProcess lastingLeader(Duration limit) {
+  public DaemonProcess lastingLeader(Duration limit) {
     Callable<String> leadingOwner =
         () -> {
           String owner = lowestTokenOwner(nodes.get(0).ring());
@@ -170,7 +170,7 @@ final class Cluster implements AutoCloseable {
   }
 
   /** Reads a value until it is as wanted, and returns that value. */
-  <T> T await(Duration limit, String what, Callable<T> read, Predicate<T> wanted) {
+  public <T> T await(Duration limit, String what, Callable<T> read, Predicate<T> wanted) {
     AtomicReference<T> value = new AtomicReference<>();
     until(
         limit,
@@ -183,7 +183,7 @@ final class Cluster implements AutoCloseable {
   }
 
   /** Waits for a condition; how long it took. A failure shows the end of every log. */
-  Duration until(Duration limit, String what, Callable<Boolean> condition) {
+  public Duration until(Duration limit, String what, Callable<Boolean> condition) {
     long began = System.nanoTime();
     try {
       Awaitility.await(what)
@@ -207,7 +207,7 @@ final class Cluster implements AutoCloseable {
    * Waits until something stays so for {@code duration}. On a busy machine a leader can stand still
    * for a second, and then another one leads.
    */
-  void lasting(Duration duration, String what, Callable<Boolean> condition) {
+  public void lasting(Duration duration, String what, Callable<Boolean> condition) {
     AtomicLong since = new AtomicLong(System.nanoTime());
     until(
         Duration.ofMinutes(3),
@@ -222,7 +222,7 @@ final class Cluster implements AutoCloseable {
   }
 
   /** Checks again and again for {@code duration} that something stays so. */
-  void always(Duration duration, String what, Callable<Boolean> condition) {
+  public void always(Duration duration, String what, Callable<Boolean> condition) {
     try {
       Awaitility.await(what)
           .pollDelay(Duration.ZERO)
@@ -235,7 +235,7 @@ final class Cluster implements AutoCloseable {
     }
   }
 
-  String logs() {
+  public String logs() {
     StringBuilder all = new StringBuilder();
     IntStream.range(0, nodes.size()).forEach(i -> all.append(nodes.get(i).tail()));
     otherLogs.forEach(log -> all.append(DaemonProcess.tail(log.getFileName().toString(), log)));

@@ -1,6 +1,9 @@
-package io.ringdaemon.daemon.e2e;
+package io.ringdaemon.daemon.bench;
 
 import com.sun.net.httpserver.HttpServer;
+import io.ringdaemon.daemon.harness.Cluster;
+import io.ringdaemon.daemon.harness.DaemonProcess;
+import io.ringdaemon.daemon.harness.StoreProcess;
 import io.ringdaemon.feature.pairs.WriteRequests;
 import io.ringdaemon.feature.pairs.WriteRequests.Series;
 import java.net.InetAddress;

@@ -1,4 +1,4 @@
-package io.ringdaemon.daemon.e2e;
+package io.ringdaemon.daemon.harness;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  * A long line before a port of loopback: whatever is sent through it arrives so much later, in both
  * directions. Connections are taken up at once, as no relay can delay those.
  */
-final class DelayingRelay implements AutoCloseable {
+public final class DelayingRelay implements AutoCloseable {
   private static final byte[] END = new byte[0];
 
   private final ServerSocket listening;
@@ -33,14 +33,14 @@ final class DelayingRelay implements AutoCloseable {
     void run() throws IOException, InterruptedException;
   }
 
-  DelayingRelay(int target, Duration delay) throws IOException {
+  public DelayingRelay(int target, Duration delay) throws IOException {
     this.target = target;
     this.delayNanos = delay.toNanos();
     listening = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     start(this::accept);
   }
 
-  int port() {
+  public int port() {
     return listening.getLocalPort();
   }
 

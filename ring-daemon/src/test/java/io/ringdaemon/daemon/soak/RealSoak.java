@@ -1,5 +1,7 @@
-package io.ringdaemon.daemon.e2e;
+package io.ringdaemon.daemon.soak;
 
+import io.ringdaemon.daemon.harness.Cluster;
+import io.ringdaemon.daemon.harness.DaemonProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

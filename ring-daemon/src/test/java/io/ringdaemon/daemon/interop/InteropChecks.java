@@ -1,7 +1,10 @@
-package io.ringdaemon.daemon.e2e;
+package io.ringdaemon.daemon.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.daemon.harness.Cluster;
+import io.ringdaemon.daemon.harness.DaemonProcess;
+import io.ringdaemon.daemon.harness.StoreProcess;
 import io.ringdaemon.model.RingDesc;
 import io.ringdaemon.ring.RingOptions;
 import java.net.http.HttpRequest.BodyPublishers;

@@ -1,4 +1,4 @@
-package io.ringdaemon.daemon.e2e;
+package io.ringdaemon.daemon.harness;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,7 +9,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 
 /** The files of docs/examples/floating-address on two hosts, while a third one uses the address. */
-final class FloatingAddress implements AutoCloseable {
+public final class FloatingAddress implements AutoCloseable {
   private static final int CLIENT = 3;
   private static final String FLOATING = "10.77.0.9";
   private static final long LIMIT_SECONDS = 120;
@@ -29,7 +29,8 @@ final class FloatingAddress implements AutoCloseable {
   private final Process client;
 
   /** Starts the daemons, and the client that asks the address again and again. */
-  FloatingAddress(Path folder, String pingInterval) throws IOException, InterruptedException {
+  public FloatingAddress(Path folder, String pingInterval)
+      throws IOException, InterruptedException {
     this.folder = folder;
     this.answers = folder.resolve("answers");
     Path key = Files.writeString(folder.resolve("gossip.keys"), "MDEyMzQ1Njc4OWFiY2RlZg==\n");
@@ -68,7 +69,7 @@ final class FloatingAddress implements AutoCloseable {
    * Cuts off the host that has the address until the client reaches the other one there, and heals
    * the network; how many milliseconds the client had no answer.
    */
-  long cutOffItsHost() throws Exception {
+  public long cutOffItsHost() throws Exception {
     List<Integer> found = new ArrayList<>();
     await(
         "one host has the address",

@@ -1,4 +1,4 @@
-package io.ringdaemon.daemon.e2e;
+package io.ringdaemon.daemon.harness;
 
 import io.ringdaemon.FreePorts;
 import java.io.IOException;
@@ -19,8 +19,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** A real {@code ring-daemon run} on loopback, started by the launcher; its pid is the JVM's. */
-final class DaemonProcess implements AutoCloseable {
-  static final JsonMapper JSON = JsonMapper.builder().build();
+public final class DaemonProcess implements AutoCloseable {
+  public static final JsonMapper JSON = JsonMapper.builder().build();
   private static final Path ROOT = Path.of(System.getProperty("project.root"));
   private static final HttpClient HTTP =
       HttpClient.newBuilder()
@@ -28,15 +28,15 @@ final class DaemonProcess implements AutoCloseable {
           .connectTimeout(Duration.ofSeconds(5))
           .build();
 
-  final String name;
-  final int httpPort;
-  final int gossipPort;
-  final Path dataDir;
-  final Path log;
+  public final String name;
+  public final int httpPort;
+  public final int gossipPort;
+  public final Path dataDir;
+  public final Path log;
   private final List<String> command;
   private Process process;
 
-  DaemonProcess(String name, int httpPort, int gossipPort, Path folder, List<String> options)
+  public DaemonProcess(String name, int httpPort, int gossipPort, Path folder, List<String> options)
       throws IOException {
     this(name, httpPort, gossipPort, folder, options, UnaryOperator.identity());
   }
@@ -46,7 +46,7 @@ final class DaemonProcess implements AutoCloseable {
    *
    * @param started from the command line of {@code ring-daemon run} to that which starts it
    */
-  DaemonProcess(
+  public DaemonProcess(
       String name,
       int httpPort,
       int gossipPort,
@@ -81,12 +81,12 @@ final class DaemonProcess implements AutoCloseable {
   }
 
   /** A port that was free a moment ago. */
-  static int freePort() {
+  public static int freePort() {
     return FreePorts.one();
   }
 
   /** Starts it, anew after {@link #kill}. */
-  void start() throws IOException {
+  public void start() throws IOException {
     process =
         new ProcessBuilder(command)
             .redirectErrorStream(true)
@@ -94,43 +94,44 @@ final class DaemonProcess implements AutoCloseable {
             .start();
   }
 
-  long pid() {
+  public long pid() {
     return process.pid();
   }
 
-  boolean running() {
+  public boolean running() {
     return process.isAlive();
   }
 
   /** SIGTERM, without starting another process for it. */
-  void terminate() {
+  public void terminate() {
     process.destroy();
   }
 
   /** SIGKILL, without waiting. */
-  void killNow() {
+  public void killNow() {
     process.destroyForcibly();
   }
 
-  void kill() throws InterruptedException {
+  public void kill() throws InterruptedException {
     process.destroyForcibly();
     process.waitFor(10, TimeUnit.SECONDS);
   }
 
   /** SIGTERM, STOP or CONT. */
-  void signal(String signal) throws IOException, InterruptedException {
+  public void signal(String signal) throws IOException, InterruptedException {
     new ProcessBuilder("kill", "-" + signal, Long.toString(pid())).start().waitFor();
   }
 
   /** Waits for the end; its exit code. */
-  int end() throws InterruptedException {
+  public int end() throws InterruptedException {
     if (!process.waitFor(60, TimeUnit.SECONDS)) {
       throw new AssertionError(name + " does not end\n" + tail());
     }
     return process.exitValue();
   }
 
-  Optional<HttpResponse<String>> ask(HttpRequest.Builder request) throws InterruptedException {
+  public Optional<HttpResponse<String>> ask(HttpRequest.Builder request)
+      throws InterruptedException {
     try {
       return Optional.of(
           HTTP.send(
@@ -141,32 +142,32 @@ final class DaemonProcess implements AutoCloseable {
     }
   }
 
-  HttpRequest.Builder to(String path) {
+  public HttpRequest.Builder to(String path) {
     return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + httpPort + path));
   }
 
   /** A page's text; empty when it can't be reached. */
-  String page(String path) throws InterruptedException {
+  public String page(String path) throws InterruptedException {
     return ask(to(path).header("Accept", "text/html")).map(HttpResponse::body).orElse("");
   }
 
-  int status(String path) throws InterruptedException {
+  public int status(String path) throws InterruptedException {
     return ask(to(path)).map(HttpResponse::statusCode).orElse(0);
   }
 
   /** The answer as JSON; an empty object when it can't be reached or there is none. */
-  JsonNode json(String path) throws InterruptedException {
+  public JsonNode json(String path) throws InterruptedException {
     return ask(to(path))
         .filter(answer -> answer.statusCode() == 200)
         .map(answer -> JSON.readTree(answer.body()))
         .orElse(JSON.createObjectNode());
   }
 
-  JsonNode ring() throws InterruptedException {
+  public JsonNode ring() throws InterruptedException {
     return json("/api/v1/rings/default?tokens=true");
   }
 
-  Optional<JsonNode> instance(String id) throws InterruptedException {
+  public Optional<JsonNode> instance(String id) throws InterruptedException {
     for (JsonNode instance : ring().path("instances")) {
       if (instance.path("id").asString("").equals(id)) {
         return Optional.of(instance);
@@ -175,36 +176,36 @@ final class DaemonProcess implements AutoCloseable {
     return Optional.empty();
   }
 
-  String state(String id) throws InterruptedException {
+  public String state(String id) throws InterruptedException {
     return instance(id).map(one -> one.path("state").asString("")).orElse("");
   }
 
   /** Who leads as this one says; empty: nobody, or no answer. */
-  String leader() throws InterruptedException {
+  public String leader() throws InterruptedException {
     return json("/api/v1/rings/default/leader").path("leaderId").asString("");
   }
 
-  long epoch() throws InterruptedException {
+  public long epoch() throws InterruptedException {
     return json("/api/v1/rings/default/leader").path("epoch").asLong(0);
   }
 
-  boolean saysItLeads() throws InterruptedException {
+  public boolean saysItLeads() throws InterruptedException {
     return json("/api/v1/rings/default/leader").path("isLeader").asBoolean(false);
   }
 
   /** Makes an instance read-only or not; whether that was done. */
-  boolean readOnly(String id, boolean on) throws InterruptedException {
+  public boolean readOnly(String id, boolean on) throws InterruptedException {
     HttpRequest.Builder change =
         to("/api/v1/rings/default/instances/" + id + "/read-only")
             .PUT(HttpRequest.BodyPublishers.ofString(Boolean.toString(on)));
     return ask(change).filter(answer -> answer.statusCode() / 100 == 2).isPresent();
   }
 
-  HttpResponse<String> forget(String id) throws InterruptedException {
+  public HttpResponse<String> forget(String id) throws InterruptedException {
     return forget("default", id);
   }
 
-  HttpResponse<String> forget(String ring, String id) throws InterruptedException {
+  public HttpResponse<String> forget(String ring, String id) throws InterruptedException {
     return ask(to("/" + ring + "/ring")
             .header("Content-Type", "application/x-www-form-urlencoded")
             .POST(HttpRequest.BodyPublishers.ofString("forget=" + id)))
@@ -212,7 +213,7 @@ final class DaemonProcess implements AutoCloseable {
   }
 
   /** The sum of all samples whose line begins so. */
-  double metric(String name) throws InterruptedException {
+  public double metric(String name) throws InterruptedException {
     return page("/metrics")
         .lines()
         .filter(line -> line.startsWith(name))
@@ -221,7 +222,7 @@ final class DaemonProcess implements AutoCloseable {
   }
 
   /** Resident memory in MiB, as Linux tells. */
-  long residentMegabytes() throws IOException {
+  public long residentMegabytes() throws IOException {
     return Files.readAllLines(Path.of("/proc/" + pid() + "/status")).stream()
         .filter(line -> line.startsWith("VmRSS"))
         .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")) / 1024)
@@ -229,11 +230,11 @@ final class DaemonProcess implements AutoCloseable {
         .orElse(0);
   }
 
-  String tail() {
+  public String tail() {
     return tail(name, log);
   }
 
-  static String tail(String name, Path log) {
+  public static String tail(String name, Path log) {
     try {
       List<String> lines = Files.readAllLines(log);
       return "--- "

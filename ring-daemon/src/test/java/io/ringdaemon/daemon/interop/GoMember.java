@@ -1,4 +1,4 @@
-package io.ringdaemon.daemon.e2e;
+package io.ringdaemon.daemon.interop;
 
 import java.io.IOException;
 import java.nio.file.Files;

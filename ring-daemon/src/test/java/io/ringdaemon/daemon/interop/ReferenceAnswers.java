@@ -1,5 +1,7 @@
-package io.ringdaemon.daemon.e2e;
+package io.ringdaemon.daemon.interop;
 
+import io.ringdaemon.daemon.harness.DaemonProcess;
+import io.ringdaemon.daemon.harness.StoreProcess;
 import io.ringdaemon.daemon.local.NettyLoop;
 import io.ringdaemon.kv.InMemoryKvStore;
 import io.ringdaemon.kv.Key;

@@ -1,4 +1,4 @@
-package io.ringdaemon.daemon.e2e;
+package io.ringdaemon.daemon.harness;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -9,19 +9,19 @@ import java.util.stream.IntStream;
 import tools.jackson.databind.JsonNode;
 
 /** A real {@code ring-daemon run} on a host of its own, asked there through loopback. */
-final class HostDaemon implements AutoCloseable {
+public final class HostDaemon implements AutoCloseable {
   private static final int GOSSIP = 7946;
   private static final int HTTP = 7980;
   private static final String API = "http://127.0.0.1:" + HTTP + "/api/v1/rings/default";
-  static final String LEADER = "/leader";
+  public static final String LEADER = "/leader";
 
-  final int host;
-  final String name;
+  public final int host;
+  public final String name;
   private final Hosts hosts;
   private final DaemonProcess process;
 
   /** Starts one on host {@code i} of {@code count}; the others are its seeds. */
-  HostDaemon(Hosts hosts, int i, int count, Path folder) throws IOException {
+  public HostDaemon(Hosts hosts, int i, int count, Path folder) throws IOException {
     this.hosts = hosts;
     this.host = i;
     this.name = "ring-" + i;
@@ -36,7 +36,7 @@ final class HostDaemon implements AutoCloseable {
   }
 
   /** What it answers at a path of the ring; an empty object when it doesn't. */
-  JsonNode json(String path) throws InterruptedException {
+  public JsonNode json(String path) throws InterruptedException {
     return poll(path, "", Duration.ofSeconds(3)).body;
   }
 
@@ -45,10 +45,10 @@ final class HostDaemon implements AutoCloseable {
    *
    * @param index from where to wait for a change
    */
-  record Answer(JsonNode body, String index) {}
+  public record Answer(JsonNode body, String index) {}
 
   /** Waits for a change after {@code index}, or asks at once if that is empty. */
-  Answer poll(String path, String index, Duration limit) throws InterruptedException {
+  public Answer poll(String path, String index, Duration limit) throws InterruptedException {
     String query = index.isEmpty() ? "" : "?wait=2s&index=" + index;
     try {
       String said =
@@ -73,7 +73,7 @@ final class HostDaemon implements AutoCloseable {
   }
 
   /** Makes an instance read-only or not, through this one; whether that was done. */
-  boolean readOnly(String id, boolean on) throws InterruptedException {
+  public boolean readOnly(String id, boolean on) throws InterruptedException {
     try {
       hosts.ask(
           host,
@@ -95,11 +95,11 @@ final class HostDaemon implements AutoCloseable {
     }
   }
 
-  String leader() throws InterruptedException {
+  public String leader() throws InterruptedException {
     return json(LEADER).path("leaderId").asString("");
   }
 
-  String tail() {
+  public String tail() {
     return process.tail();
   }
 
