@@ -145,9 +145,13 @@ class ChangesIT {
         });
   }
 
-  @Test
-  void changesBasedOnWhatWasReadOverwriteNothingAndAStaleOneIsTold() throws Exception {
-    awaitOneVersion(); // the last change of another test may still be on its way
+  /**
+   * Flips each instance 15 times, and checks that no flip is lost. Returns false if the result
+   * can't be predicted, because a change got no answer or the leader changed.
+   */
+  private boolean flipsAddUp() throws Exception {
+    awaitOneVersion(); // the last change of another test or attempt may still be on its way
+    unanswered.set(0);
     List<Double> before = carriedOut();
     Map<String, Boolean> expected = new TreeMap<>();
     List<Callable<Void>> work = new ArrayList<>();
@@ -162,15 +166,25 @@ class ChangesIT {
     List<Double> after = carriedOut();
     long nodesAtWork =
         IntStream.range(0, after.size()).filter(i -> after.get(i) > before.get(i)).count();
-    if (nodesAtWork == 1 && unanswered.get() == 0) { // the simulation judges the others
-      for (DaemonProcess node : cluster.nodes) {
-        for (Map.Entry<String, Boolean> one : expected.entrySet()) {
-          cluster.until(
-              SOON,
-              one.getKey() + " read-only: " + one.getValue(),
-              () -> isReadOnly(node, one.getKey()) == one.getValue());
-        }
+    if (nodesAtWork != 1 || unanswered.get() > 0) {
+      System.out.println(nodesAtWork + " nodes made changes; " + unanswered + " got no answer.");
+      return false;
+    }
+    for (DaemonProcess node : cluster.nodes) {
+      for (Map.Entry<String, Boolean> one : expected.entrySet()) {
+        cluster.until(
+            SOON,
+            one.getKey() + " read-only: " + one.getValue(),
+            () -> isReadOnly(node, one.getKey()) == one.getValue());
       }
+    }
+    return true;
+  }
+
+  @Test
+  void changesBasedOnWhatWasReadOverwriteNothingAndAStaleOneIsTold() throws Exception {
+    for (int attempt = 1; !flipsAddUp(); attempt++) {
+      assertThat(attempt).as("attempts with a new leader or a missing answer").isLessThan(5);
     }
 
     DaemonProcess asked = cluster.nodes.get(1);

@@ -32,6 +32,8 @@ class LocksIT {
   /** A node that stays away for longer loses its sessions. */
   private static final Duration RESTART = Duration.ofSeconds(10);
 
+  private static final int MAX_RESTARTS = 5;
+
   /** A program whose last line is "held" while it holds its lock. */
   private record Contender(String client, DaemonProcess daemon, Process process, Path output) {
     boolean holds() throws IOException {
@@ -138,8 +140,21 @@ class LocksIT {
         .asString("none");
   }
 
-  /** A restart costs no lock, unless the machine is too busy to do it within {@link #RESTART}. */
+  /** A restart within {@link #RESTART} costs no lock. A slower one is repeated with new locks. */
   private void restart(Cluster cluster, DaemonProcess daemon, DaemonProcess other)
+      throws Exception {
+    for (int attempt = 1; !restartsInTime(cluster, daemon, other); attempt++) {
+      assertThat(attempt).as("restarts slower than %s", RESTART).isLessThan(MAX_RESTARTS);
+      stop();
+      contenders.clear();
+      prefix = "again-" + attempt + "/"; // the old keys are free only after a lock-delay
+      contend(cluster, daemon);
+      cluster.until(SOON, "each client holds its new lock", () -> holdsAll(daemon));
+    }
+  }
+
+  /** Returns false if the restart was too slow to check that the lock is kept. */
+  private boolean restartsInTime(Cluster cluster, DaemonProcess daemon, DaemonProcess other)
       throws Exception {
     cluster.until(SOON, "the session is known", () -> !session(other).equals("none"));
     String session = session(other);
@@ -154,17 +169,14 @@ class LocksIT {
     Duration took = Duration.ofNanos(System.nanoTime() - began);
     System.out.println("The restart took " + took.toMillis() + " ms.");
     cluster.settled(cluster.nodes, SOON);
-    if (took.compareTo(RESTART) < 0) {
-      cluster.always(
-          RESTART.plusSeconds(1),
-          "a restart costs no lock",
-          () -> at(daemon).get(0).holds() && session(other).equals(session));
-    } else {
-      stop();
-      contenders.clear();
-      prefix = "again/"; // the old keys are free only after a lock-delay
-      contend(cluster, daemon);
+    if (took.compareTo(RESTART) >= 0) {
+      return false;
     }
+    cluster.always(
+        RESTART.plusSeconds(1),
+        "a restart costs no lock",
+        () -> at(daemon).get(0).holds() && session(other).equals(session));
+    return true;
   }
 
   @Test

@@ -396,6 +396,7 @@ final class InteropChecks implements AutoCloseable {
     if (!left.isNegative()) {
       cluster.always(left, "Loki runs", loki::running);
     }
+    assertThat(loki.running()).as("Loki runs").isTrue();
     long seconds = Duration.ofNanos(System.nanoTime() - followedSince).toSeconds();
     List<RingDesc> values = history.values();
     Heartbeats heartbeats = new Heartbeats(List.of("ours", loki.id), history.complete());

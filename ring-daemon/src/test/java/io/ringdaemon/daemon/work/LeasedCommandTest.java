@@ -108,6 +108,13 @@ class LeasedCommandTest {
 
   @Test
   void withoutRenewalItGetsKillBeforeItsLeaseIsOver() throws Exception {
+    for (int attempt = 1; !handlesTermBeforeKill(); attempt++) {
+      assertThat(attempt).as("attempts without TERM before KILL").isLessThan(5);
+    }
+  }
+
+  /** A busy host may leave the command no time between the two signals. */
+  private boolean handlesTermBeforeKill() throws Exception {
     try (LeasedCommand command =
         start("trap 'echo TERM' TERM; echo; while :; do sleep 0.1; done")) {
       until("it runs", () -> out().contains("\n"));
@@ -115,16 +122,17 @@ class LeasedCommandTest {
       command.renewed(lease(asked, LeaseTimes.LOCAL));
       assertThat(command.process().waitFor(20, TimeUnit.SECONDS)).isTrue();
       assertThat(asked.age()).isGreaterThan(Duration.ofMillis(1700));
-      assertThat(out()).isIn("\nTERM\n", "\n"); // a busy host may leave no time between the two
+      assertThat(out()).isIn("\nTERM\n", "\n");
       assertThat(command.process().exitValue()).isEqualTo(128 + 9);
       assertThat(command.lapsed()).isTrue();
+      return out().contains("TERM");
     }
   }
 
   @Test
   void renewedItGoesOn() throws Exception {
-    while (!goesOn()) {
-      Thread.onSpinWait(); // this thread stood still for longer than the lease lasts
+    for (int attempt = 1; !goesOn(); attempt++) {
+      assertThat(attempt).as("attempts in which this thread renewed too late").isLessThan(10);
     }
   }
 

@@ -46,7 +46,8 @@ class ConsulLockTest extends LeaderLockContract {
             StandardCharsets.UTF_8);
     otherSession = answer.replaceAll("(?s).*\"ID\": *\"([^\"]+)\".*", "$1");
     String taken = "";
-    while (!taken.contains("true")) { // the holder may write in between
+    for (int tried = 0; !taken.contains("true"); tried++) { // the holder may write in between
+      assertThat(tried).as("attempts to take the lock away").isLessThan(100);
       server.delete(KEY);
       taken =
           new String(
