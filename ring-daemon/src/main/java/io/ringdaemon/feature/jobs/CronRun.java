@@ -17,9 +17,10 @@ import java.util.List;
  * happens to the daemon.
  *
  * @param byHand a refusal is an error; cron would mail every word
+ * @param patience how long to keep asking while no daemon or leader answers
  */
-record CronRun(JobClient job, List<String> command, boolean byHand) {
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+record CronRun(JobClient job, List<String> command, boolean byHand, Duration patience) {
+  static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final Duration RENEWAL = Duration.ofMillis(500);
 
   int run() {
@@ -35,11 +36,11 @@ record CronRun(JobClient job, List<String> command, boolean byHand) {
       while (!LeasedWork.ends(group.process(), RENEWAL)) {
         renew();
       }
-      job.end(group.process().exitValue(), false, "", PATIENCE);
+      job.end(group.process().exitValue(), false, "", patience);
       return group.process().exitValue();
     } catch (IOException failed) {
       String why = "Can't run the command: " + failed.getMessage();
-      job.end(ExitCode.NO, false, why, PATIENCE);
+      job.end(ExitCode.NO, false, why, patience);
       throw new CommandFailure(ExitCode.NO, why);
     }
   }
@@ -63,7 +64,7 @@ record CronRun(JobClient job, List<String> command, boolean byHand) {
         }
         answered = Moment.now();
       } catch (CommandFailure failure) {
-        if (!failure.temporary() || answered.age().compareTo(PATIENCE) >= 0) {
+        if (!failure.temporary() || answered.age().compareTo(patience) >= 0) {
           throw failure;
         }
         JobClient.pause();

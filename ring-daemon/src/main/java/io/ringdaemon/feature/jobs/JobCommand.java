@@ -118,7 +118,7 @@ public final class JobCommand extends CliCommand {
             + now;
     DaemonClient client = daemon.client();
     if (every.isPresent()) {
-      return new CronRun(new JobClient(client, name, terms), command, now).run();
+      return new CronRun(new JobClient(client, name, terms), command, now, CronRun.PATIENCE).run();
     }
     Duration start = duration("start_time", startTime.orElse("1m"));
     Optional<ServiceCheck> checked = check.map(url -> new ServiceCheck(url, start));
