@@ -6,7 +6,11 @@ import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.gossip.mesh.PeerState;
 import io.ringdaemon.gossip.mesh.scalecube.VirtualCluster.Node;
 import io.ringdaemon.node.NodeLife;
+import io.ringdaemon.proto.SwimGossip;
+import io.ringdaemon.proto.SwimRumor;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -125,6 +129,64 @@ class SickNodeTest {
     cluster.schedulers.recover(); // a broken engine's thread still runs tasks
     cluster.time.runFor(Duration.ofSeconds(1));
     assertThat(cluster.schedulers.running()).isEqualTo(2);
+  }
+
+  /** Peers drop a rumor whose number they have already seen from that member. */
+  @Test
+  void gossipSequenceNumbersContinueAfterEachRestart() {
+    cluster.gather(3);
+    List<Long> before = sequenceNumbersWhileJoining("n4");
+    for (String newcomer : List.of("n5", "n6")) {
+      breakEngine();
+      List<Long> after = sequenceNumbersWhileJoining(newcomer);
+      assertThat(Collections.min(after)).isGreaterThan(Collections.max(before));
+      before = after;
+    }
+  }
+
+  /** Lets a node join through n2, and returns the numbers of the rumors that n2 starts. */
+  private List<Long> sequenceNumbersWhileJoining(String newcomer) {
+    String address = VirtualCluster.address("n2");
+    List<Long> numbers = new ArrayList<>();
+    cluster.network.tap =
+        frame -> {
+          SwimGossip gossip = frame.getSwim().getGossip();
+          if (frame.getSwim().getSender().equals(address)) {
+            gossip.getRumorsList().stream()
+                .filter(rumor -> rumor.getGossiper().equals(gossip.getFrom()))
+                .map(SwimRumor::getSequence)
+                .forEach(numbers::add);
+          }
+        };
+    cluster.start(newcomer, address);
+    cluster.time.runFor(Duration.ofSeconds(20));
+    cluster.network.tap = null;
+    assertThat(numbers).as("rumors of n2 while %s joins", newcomer).isNotEmpty();
+    return numbers;
+  }
+
+  @Test
+  void aReplacedEngineThatKeepsRunningSendsNothing() {
+    cluster.gather(2);
+    Node sick = cluster.nodes.get("n2");
+    var restarts = sick.metrics.counter("ring_daemon_mesh_restarts_total", "");
+    cluster.schedulers.runOnlyTimers(sick.loop);
+    cluster.time.runUntil(Duration.ofSeconds(80), () -> restarts.sum() > 0);
+    // The old engine never learns of n3, so its regular SYNC would have another digest.
+    cluster.start("n3", VirtualCluster.address("n1"));
+    cluster.time.runFor(Duration.ofSeconds(30));
+
+    List<Long> digests = new ArrayList<>();
+    cluster.network.tap =
+        frame -> {
+          if (frame.hasMembersDigest()) {
+            digests.add(frame.getMembersDigest());
+          }
+        };
+    cluster.time.runFor(Duration.ofMinutes(1));
+
+    assertThat(cluster.schedulers.running()).as("three engines and the old one").isEqualTo(4);
+    assertThat(digests.stream().distinct()).as("digests of the members").hasSize(1);
   }
 
   @Test

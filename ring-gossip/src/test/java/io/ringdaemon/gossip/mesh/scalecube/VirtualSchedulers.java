@@ -46,6 +46,13 @@ final class VirtualSchedulers implements Schedulers.Factory {
     made.stream().filter(one -> one.loop == loop).forEach(one -> one.deaf = true);
   }
 
+  /**
+   * This node's present scheduler runs only timers: scalecube sends, but doesn't answer or stop.
+   */
+  void runOnlyTimers(Loop loop) {
+    made.stream().filter(one -> one.loop == loop).forEach(one -> one.onlyTimers = true);
+  }
+
   /** Ends {@link #deafen} for tasks that haven't been dropped yet. */
   void recover() {
     made.forEach(one -> one.deaf = false);
@@ -58,6 +65,7 @@ final class VirtualSchedulers implements Schedulers.Factory {
 
   private static final class OnLoop implements Scheduler {
     private boolean deaf;
+    private boolean onlyTimers;
     private final Loop loop;
     private final Disposable.Composite all = Disposables.composite();
 
@@ -74,6 +82,9 @@ final class VirtualSchedulers implements Schedulers.Factory {
     public Disposable schedule(Runnable task, long delay, TimeUnit unit) {
       if (all.isDisposed()) {
         throw Exceptions.failWithRejected();
+      }
+      if (onlyTimers && delay == 0) {
+        return Disposables.disposed();
       }
       Loop.Timer timer =
           loop.after(Duration.ofNanos(unit.toNanos(delay)), () -> runUnlessDisposed(task));
