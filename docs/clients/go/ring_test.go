@@ -11,6 +11,19 @@ import (
 	"time"
 )
 
+func TestTokens(t *testing.T) {
+	text, err := os.ReadFile("../../../ring-core/src/test/resources/client/key-tokens.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, line := range strings.Split(strings.TrimSuffix(string(text), "\n"), "\n")[1:] {
+		token, key, _ := strings.Cut(line, "=")
+		if found := fmt.Sprint(Token(key)); found != token {
+			t.Errorf("%s, found %s", line, found)
+		}
+	}
+}
+
 // The answers of dskit, which the daemon's own lookups are tested with.
 func TestVectors(t *testing.T) {
 	text, err := os.ReadFile("../../../ring-core/src/test/resources/vectors/replica-sets.txt")

@@ -41,9 +41,14 @@ core.register_task(function()
   end
 end)
 
-core.register_action("ring-owner", {"http-req"}, function(txn)
-  local key, ring, hash = tostring(txn:get_var("txn.key") or ""), points, 2166136261
+local function token_of(key) -- FNV-1a, 32 bits
+  local hash = 2166136261
   for i = 1, #key do hash = (hash ~ key:byte(i)) * 16777619 & 0xFFFFFFFF end
+  return hash
+end
+
+core.register_action("ring-owner", {"http-req"}, function(txn)
+  local ring, hash = points, token_of(tostring(txn:get_var("txn.key") or ""))
   local low, high = 1, #ring + 1
   while low < high do
     local middle = (low + high) // 2
@@ -55,3 +60,5 @@ core.register_action("ring-owner", {"http-req"}, function(txn)
     txn:set_var("txn.owner_port", owner.port)
   end
 end)
+
+return {token_of = token_of}

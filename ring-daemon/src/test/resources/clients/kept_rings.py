@@ -1,4 +1,4 @@
-"""Tests how the Python client keeps its last usable ring. KeptRingsIT runs it: kept_rings.py CASES."""
+"""Tests how the Python client keeps its last usable ring. ClientCasesIT runs it: kept_rings.py CASES."""
 
 import json
 import queue

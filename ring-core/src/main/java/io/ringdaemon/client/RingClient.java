@@ -21,7 +21,6 @@ import io.ringdaemon.shard.SubringCache;
 import io.ringdaemon.text.PercentEncoding;
 import io.ringdaemon.time.ExecutorLoop;
 import io.ringdaemon.time.World;
-import io.ringdaemon.token.KeyHash;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.URI;
@@ -89,6 +88,10 @@ public final class RingClient implements AutoCloseable {
    */
   private record InUse(
       RingState state, long confirmed, boolean kept, Optional<RingKeeper.Usable> forQuorums) {
+    int tokenOf(String key) {
+      return state.ring().tokenOf(key);
+    }
+
     ReplicationSet owners(int key, Operation operation) {
       try {
         return state.ring().owners(key, operation);
@@ -258,7 +261,7 @@ public final class RingClient implements AutoCloseable {
    */
   public Instance owner(String key) {
     Ring view = ring();
-    int hash = KeyHash.of(key);
+    int hash = view.tokenOf(key);
     long packed = view.ownersPacked(hash, Operation.LIVE);
     return packed == PackedOwners.NONE
         ? view.owners(hash, Operation.LIVE).instances().get(0)
@@ -276,7 +279,8 @@ public final class RingClient implements AutoCloseable {
    * older view if the key has no quorum while daemons restart.
    */
   public ReplicationSet owners(String key, Operation operation) {
-    return inUse.owners(KeyHash.of(key), operation);
+    InUse view = inUse;
+    return view.owners(view.tokenOf(key), operation);
   }
 
   /**
@@ -390,7 +394,7 @@ public final class RingClient implements AutoCloseable {
     return Batch.start(
         world,
         key -> view.owners(key, operation),
-        keys.stream().mapToInt(KeyHash::of).toArray(),
+        keys.stream().mapToInt(view::tokenOf).toArray(),
         callback,
         new Cancellation(),
         options);

@@ -152,6 +152,11 @@ public final class PartitionRing {
         .toList();
   }
 
+  /** The place of a text key on this ring, as the raw 32-bit pattern that lookups take. */
+  public int tokenOf(String key) {
+    return active.tokenOf(key);
+  }
+
   /**
    * The number of the active partition that {@code key} (a raw 32-bit pattern) belongs to, or
    * {@link #NONE}. Takes nanoseconds and allocates nothing.

@@ -3,6 +3,7 @@ package io.ringdaemon.ring;
 import io.ringdaemon.kv.SharedList;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.model.SortedTokens;
+import io.ringdaemon.token.KeyHash;
 import io.ringdaemon.token.TokenRanges;
 import io.ringdaemon.token.Tokens;
 import java.time.Instant;
@@ -272,6 +273,11 @@ public final class Ring {
       count += instance.zone().equals(zone) ? 1 : 0;
     }
     return count;
+  }
+
+  /** The place of a text key on this ring, as the raw 32-bit pattern that lookups take. */
+  public int tokenOf(String key) {
+    return KeyHash.of(key);
   }
 
   /**

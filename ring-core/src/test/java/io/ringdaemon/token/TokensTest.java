@@ -3,6 +3,10 @@ package io.ringdaemon.token;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -34,9 +38,12 @@ class TokensTest {
   }
 
   @Test
-  void keysAreHashedByFnv1a() {
-    assertThat(KeyHash.of("")).isEqualTo(0x811c9dc5);
-    assertThat(KeyHash.of("a")).isEqualTo(0xe40c292c);
-    assertThat(KeyHash.of("foobar")).isEqualTo(0xbf9cf968);
+  void keysAreHashedByFnv1a() throws IOException {
+    List<String> lines = Files.readAllLines(Path.of("src/test/resources/client/key-tokens.txt"));
+    assertThat(lines).hasSizeGreaterThan(10);
+    for (String line : lines.subList(1, lines.size())) {
+      String[] words = line.split("=", 2);
+      assertThat(Integer.toUnsignedString(KeyHash.of(words[1]))).as(line).isEqualTo(words[0]);
+    }
   }
 }

@@ -7,7 +7,6 @@ import io.ringdaemon.ring.ReplicationSet;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.ring.TooFewHealthyInstancesException;
 import io.ringdaemon.text.PercentEncoding;
-import io.ringdaemon.token.KeyHash;
 import io.ringdaemon.web.RingStatus;
 import io.ringdaemon.web.http.HttpProblem;
 import io.ringdaemon.web.http.Params;
@@ -77,7 +76,7 @@ final class OwnersApi {
           "key", "Give either \"key\" (text) or \"token\" (0 to 4294967295).");
     }
     String key = given.orElse(null);
-    int point = key == null ? Numbers.token(query.text("token")) : KeyHash.of(checked(key));
+    int point = key == null ? Numbers.token(query.text("token")) : ring.tokenOf(checked(key));
     Operation operation = query.first("operation").map(OwnersApi::operation).orElse(Operation.LIVE);
     try {
       Owners owners = found(ring, key, point, operation);
@@ -105,7 +104,7 @@ final class OwnersApi {
             .first("key")
             .orElseThrow(() -> HttpProblem.invalidParameter("key", "Give a \"key\"."));
     RingStatus status = rings.namedOrFirst(request);
-    int point = KeyHash.of(checked(key));
+    int point = status.ring().tokenOf(checked(key));
     boolean owns =
         status.phase().isPresent()
             && rings.knows(status.name())
@@ -169,7 +168,7 @@ final class OwnersApi {
   }
 
   private static Owners foundOrNot(Ring ring, String key, Operation operation) {
-    int point = KeyHash.of(key);
+    int point = ring.tokenOf(key);
     try {
       return found(ring, key, point, operation);
     } catch (EmptyRingException e) {
@@ -193,7 +192,7 @@ final class OwnersApi {
   }
 
   private static Owners failed(Ring ring, String key, Operation operation, Failure failure) {
-    long token = Integer.toUnsignedLong(KeyHash.of(key));
+    long token = Integer.toUnsignedLong(ring.tokenOf(key));
     return new Owners(ring.name(), key, token, operation.name(), List.of(), 0, 0, failure);
   }
 

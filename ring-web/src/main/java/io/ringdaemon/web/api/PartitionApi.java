@@ -9,7 +9,6 @@ import io.ringdaemon.partition.PartitionState;
 import io.ringdaemon.ring.Health;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.shard.Lookback;
-import io.ringdaemon.token.KeyHash;
 import io.ringdaemon.token.Tokens;
 import io.ringdaemon.web.PartitionRingStatus;
 import io.ringdaemon.web.Service;
@@ -166,7 +165,8 @@ final class PartitionApi {
           "key", "Give either \"key\" (text) or \"token\" (0 to 4294967295).");
     }
     Optional<String> key = query.first("key").map(OwnersApi::checked);
-    int point = key.isPresent() ? KeyHash.of(key.get()) : Numbers.token(query.text("token"));
+    int point =
+        key.isPresent() ? status.ring().tokenOf(key.get()) : Numbers.token(query.text("token"));
     Found found = found(status, key.orElse(null), point);
     if (found.partition() == null) {
       throw new HttpProblem(503, "No partition is active.").ofType("no-active-partition");
@@ -178,7 +178,7 @@ final class PartitionApi {
     PartitionRingStatus status = status(request);
     List<Found> results = new ArrayList<>();
     for (String key : OwnersApi.keys(Json.read(request.body().text(), Keys.class).keys())) {
-      results.add(found(status, key, KeyHash.of(key)));
+      results.add(found(status, key, status.ring().tokenOf(key)));
     }
     return Json.response(200, new Results(results));
   }

@@ -8,7 +8,6 @@ import io.ringdaemon.ring.ReplicationSet;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.ring.TooFewHealthyInstancesException;
 import io.ringdaemon.text.PercentEncoding;
-import io.ringdaemon.token.KeyHash;
 import io.ringdaemon.web.RingStatus;
 import io.ringdaemon.web.health.Wording;
 import java.util.List;
@@ -42,7 +41,7 @@ public record KeyBox(
     Ring ring = status.ring();
     String key = query.key();
     Operation operation = query.operation();
-    int hash = KeyHash.of(key);
+    int hash = ring.tokenOf(key);
     List<InstanceRow> owners = List.of();
     String answer = "";
     if (!key.isEmpty()) {
