@@ -225,11 +225,7 @@ final class OwnEntry {
   /** Whether the entry in the ring is correct in this phase. */
   boolean isWritten(RingDesc ring, Phase at) {
     return in(ring)
-        .filter(entry -> entry.origin().equals(origin()) && entry.state() == at.state())
-        .filter(entry -> entry.tokens().equals(at.claimed()))
-        .filter(entry -> entry.addr().equals(config.addr()) && entry.zone().equals(config.zone()))
-        .filter(entry -> entry.readOnly().equals(readOnlyIn(ring)))
-        .filter(entry -> entry.versions().equals(versions))
+        .filter(entry -> entry.sameButForHeartbeat(wanted(ring, at.state(), at.claimed())))
         .isPresent();
   }
 

@@ -8,7 +8,6 @@ import io.ringdaemon.token.Tokens;
 import java.util.Collections;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -19,6 +18,48 @@ import java.util.function.Consumer;
  * <p><b>Threading:</b> immutable but for the remembered hash; any thread.
  */
 final class EntryBody {
+  /** What is gossiped. A record, so that {@code equals} compares every field. */
+  record Fields(
+      String id,
+      String addr,
+      int stateNumber,
+      Tokens tokens,
+      String zone,
+      long registered,
+      ReadOnly readOnly,
+      NavigableMap<Long, Long> versions,
+      Origin origin,
+      ByteString unknown) {
+    private Draft draft() {
+      Draft draft = new Draft(id);
+      draft.addr = addr;
+      draft.stateNumber = stateNumber;
+      draft.tokens = tokens;
+      draft.zone = zone;
+      draft.registered = registered;
+      draft.readOnly = readOnly;
+      draft.versions = versions;
+      draft.origin = origin;
+      draft.unknown = unknown;
+      return draft;
+    }
+
+    private int memory() {
+      int text = id.length() + addr.length() + zone.length();
+      int ofOrigin = origin.node().name().length() + origin.failingCheck().length();
+      return ENTRY
+          + 2 * (text + ofOrigin)
+          + TOKEN * tokens.size()
+          + VERSION * versions.size()
+          + unknown.size();
+    }
+
+    String describe() {
+      return "%s zone=%s tokens=%s registered=%d %s versions=%s %s unknown=%d B"
+          .formatted(addr, zone, tokens, registered, readOnly, versions, origin, unknown.size());
+    }
+  }
+
   /** The fields of a body under construction. */
   static final class Draft {
     final String id;
@@ -43,17 +84,8 @@ final class EntryBody {
   private static final int TOKEN = 16;
   private static final int VERSION = 64;
 
-  final String id;
-  final String addr;
-  final int stateNumber;
+  final Fields fields;
   final InstanceState state;
-  final Tokens tokens;
-  final String zone;
-  final long registered;
-  final ReadOnly readOnly;
-  final NavigableMap<Long, Long> versions;
-  final Origin origin;
-  final ByteString unknown;
   final int memory;
   private int size; // of the canonical bytes; set before the hash
   private volatile long hash; // 0: not worked out yet
@@ -64,41 +96,26 @@ final class EntryBody {
           "an instance id has 1 to %d characters, not %d"
               .formatted(InstanceDesc.MAX_ID, draft.id.length()));
     }
-    this.id = draft.id;
-    this.addr = draft.addr;
-    this.stateNumber = draft.stateNumber;
     this.state = InstanceState.of(draft.stateNumber);
-    this.tokens = state == InstanceState.LEFT ? Tokens.NONE : draft.tokens;
-    this.zone = draft.zone;
-    this.registered = draft.registered;
-    this.readOnly = draft.readOnly;
-    this.versions =
-        draft.versions.isEmpty()
-            ? Collections.emptyNavigableMap()
-            : Collections.unmodifiableNavigableMap(new TreeMap<>(draft.versions));
-    this.origin = draft.origin;
-    this.unknown = draft.unknown;
-    int text = id.length() + addr.length() + zone.length();
-    int ofOrigin = origin.node().name().length() + origin.failingCheck().length();
-    this.memory =
-        ENTRY
-            + 2 * (text + ofOrigin)
-            + TOKEN * tokens.size()
-            + VERSION * versions.size()
-            + unknown.size();
+    this.fields =
+        new Fields(
+            draft.id,
+            draft.addr,
+            draft.stateNumber,
+            state == InstanceState.LEFT ? Tokens.NONE : draft.tokens,
+            draft.zone,
+            draft.registered,
+            draft.readOnly,
+            draft.versions.isEmpty()
+                ? Collections.emptyNavigableMap()
+                : Collections.unmodifiableNavigableMap(new TreeMap<>(draft.versions)),
+            draft.origin,
+            draft.unknown);
+    this.memory = fields.memory();
   }
 
   EntryBody with(Consumer<Draft> change) {
-    Draft draft = new Draft(id);
-    draft.addr = addr;
-    draft.stateNumber = stateNumber;
-    draft.tokens = tokens;
-    draft.zone = zone;
-    draft.registered = registered;
-    draft.readOnly = readOnly;
-    draft.versions = versions;
-    draft.origin = origin;
-    draft.unknown = unknown;
+    Draft draft = fields.draft();
     change.accept(draft);
     return new EntryBody(draft);
   }
@@ -120,29 +137,13 @@ final class EntryBody {
     return size;
   }
 
-  String describe() {
-    return "%s zone=%s tokens=%s registered=%d %s versions=%s %s unknown=%d B"
-        .formatted(addr, zone, tokens, registered, readOnly, versions, origin, unknown.size());
-  }
-
   @Override
   public boolean equals(Object other) {
-    return this == other
-        || (other instanceof EntryBody body
-            && id.equals(body.id)
-            && stateNumber == body.stateNumber
-            && addr.equals(body.addr)
-            && zone.equals(body.zone)
-            && registered == body.registered
-            && readOnly.equals(body.readOnly)
-            && origin.equals(body.origin)
-            && tokens.equals(body.tokens)
-            && versions.equals(body.versions)
-            && unknown.equals(body.unknown));
+    return this == other || (other instanceof EntryBody body && fields.equals(body.fields));
   }
 
   @Override
   public int hashCode() {
-    return Objects.hash(id, addr, stateNumber, tokens, zone, registered, readOnly, origin);
+    return fields.hashCode();
   }
 }

@@ -154,12 +154,12 @@ public final class InstanceDesc implements EntryMap.Entry<InstanceDesc> {
 
   @Override
   public String id() {
-    return body.id;
+    return body.fields.id();
   }
 
   /** Address of the application, {@code host:port}. */
   public String addr() {
-    return body.addr;
+    return body.fields.addr();
   }
 
   /** Unix seconds of the last heartbeat; also the first part of the merge order. */
@@ -179,7 +179,7 @@ public final class InstanceDesc implements EntryMap.Entry<InstanceDesc> {
 
   /** The state's number on the wire. Needed for states that are {@code UNKNOWN} here. */
   public int stateNumber() {
-    return body.stateNumber;
+    return body.fields.stateNumber();
   }
 
   /**
@@ -187,35 +187,35 @@ public final class InstanceDesc implements EntryMap.Entry<InstanceDesc> {
    * tombstone has none.
    */
   public Tokens tokens() {
-    return body.tokens;
+    return body.fields.tokens();
   }
 
   public String zone() {
-    return body.zone;
+    return body.fields.zone();
   }
 
   /** Unix seconds of its registration; 0 if unknown. */
   public long registered() {
-    return body.registered;
+    return body.fields.registered();
   }
 
   public ReadOnly readOnly() {
-    return body.readOnly;
+    return body.fields.readOnly();
   }
 
   /** Versions of the application's components, by an id that the application chooses. */
   public NavigableMap<Long, Long> versions() {
-    return body.versions;
+    return body.fields.versions();
   }
 
   /** The ring-daemon node that keeps the entry. */
   public Origin origin() {
-    return body.origin;
+    return body.fields.origin();
   }
 
   /** Fields that this version doesn't know, passed on unchanged. */
   public ByteString unknown() {
-    return body.unknown;
+    return body.fields.unknown();
   }
 
   @Override
@@ -248,12 +248,12 @@ public final class InstanceDesc implements EntryMap.Entry<InstanceDesc> {
 
   /** Whether a ring-daemon keeps it. Only such instances can lead. */
   public boolean ofRingDaemon() {
-    return body.versions.containsKey(RING_DAEMON);
+    return body.fields.versions().containsKey(RING_DAEMON);
   }
 
   /** Whether a ring-daemon of an earlier {@link #PROTOCOL} keeps it. */
   public boolean ofOlderDaemon() {
-    return body.versions.getOrDefault(RING_DAEMON, PROTOCOL) < PROTOCOL;
+    return body.fields.versions().getOrDefault(RING_DAEMON, PROTOCOL) < PROTOCOL;
   }
 
   public InstanceDesc withTimestamp(long timestamp, long sequence) {
@@ -311,7 +311,7 @@ public final class InstanceDesc implements EntryMap.Entry<InstanceDesc> {
 
   @Override
   public int size() {
-    return body.size() + body.id.length() + 20;
+    return body.size() + body.fields.id().length() + 20;
   }
 
   @Override
@@ -335,6 +335,7 @@ public final class InstanceDesc implements EntryMap.Entry<InstanceDesc> {
 
   @Override
   public String toString() {
-    return "%s{%s %d.%d %s}".formatted(body.id, body.state, timestamp, sequence, body.describe());
+    return "%s{%s %d.%d %s}"
+        .formatted(body.fields.id(), body.state, timestamp, sequence, body.fields.describe());
   }
 }
