@@ -2,7 +2,6 @@ package io.ringdaemon.vote;
 
 import io.ringdaemon.proto.VoteAnswer;
 import io.ringdaemon.proto.VoteRequest;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
@@ -13,9 +12,6 @@ import java.util.Map;
  * is passed in.
  */
 final class Ballot {
-  /** The rest of {@link Voter#GRANT} allows for clocks that run at different speeds. */
-  static final long VALID = Duration.ofMillis(1_500).toNanos();
-
   private final long epoch;
   private final int majority;
   private final long began;
@@ -42,7 +38,8 @@ final class Ballot {
       return;
     }
     if (answer.getGranted()) {
-      validUntil.merge(request.getVoter(), request.getSent() + VALID, Math::max);
+      validUntil.merge(
+          request.getVoter(), request.getSent() + VoteTiming.STANDARD.validity(), Math::max);
       previous.putIfAbsent(request.getVoter(), answer.getPrevious());
     } else if (epoch == 0) {
       validUntil.remove(request.getVoter());

@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Vote implements Majority {
   private static final long MILLI = 1_000_000;
-  private static final long RENEWAL = 500 * MILLI;
+  private static final VoteTiming TIMING = VoteTiming.STANDARD;
   private static final long IDLE_INTERVAL = 5_000 * MILLI;
   private static final long MIN_RETRY = 10 * MILLI;
   private static final long MAX_RETRY = 100 * MILLI;
@@ -115,7 +115,7 @@ public final class Vote implements Majority {
     this.voter = new DurableVoter(world, list, store);
     this.ballot = new Ballot(0, list.majority(), world.nanoTime());
     list.addresses().forEach(address -> contacts.put(address, new Contact()));
-    this.timer = world.loop().after(Duration.ofNanos(RENEWAL), this::tick);
+    this.timer = world.loop().after(Duration.ofNanos(TIMING.renewal()), this::tick);
     courier.receive(topic, this::received);
   }
 
@@ -178,8 +178,9 @@ public final class Vote implements Majority {
           }
         });
     boolean urgent =
-        (state == State.QUESTIONING || state == State.ASKING) && ballot.age(now) < 2 * Voter.GRANT;
-    long pause = urgent ? Math.min(MAX_RETRY, MIN_RETRY + ballot.age(now) / 2) : RENEWAL;
+        (state == State.QUESTIONING || state == State.ASKING)
+            && ballot.age(now) < 2 * TIMING.grant();
+    long pause = urgent ? Math.min(MAX_RETRY, MIN_RETRY + ballot.age(now) / 2) : TIMING.renewal();
     timer.cancel();
     timer = world.loop().after(Duration.ofNanos(pause), this::tick);
   }
@@ -248,7 +249,7 @@ public final class Vote implements Majority {
     boolean won = ballot.isWon(world.nanoTime());
     if (state == State.QUESTIONING && won) {
       highest = Math.max(highest, world.now().getEpochSecond()) + 1;
-      timeout = world.chance().nextLong(RENEWAL, 3 * RENEWAL);
+      timeout = world.chance().nextLong(TIMING.renewal(), 3 * TIMING.renewal());
       begin(State.ASKING, highest);
       tick();
     } else if (state == State.ASKING && outbid) {
@@ -266,7 +267,7 @@ public final class Vote implements Majority {
     contacts.forEach(
         (address, contact) -> {
           if (contact.unansweredSince != null
-              && world.nanoTime() - contact.unansweredSince >= Ballot.VALID) {
+              && world.nanoTime() - contact.unansweredSince >= TIMING.validity()) {
             found.add(
                 new Problem(
                     contact.name,

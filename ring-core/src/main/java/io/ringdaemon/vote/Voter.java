@@ -1,7 +1,6 @@
 package io.ringdaemon.vote;
 
 import io.ringdaemon.node.NodeLife;
-import java.time.Duration;
 
 /**
  * Grants one epoch at a time, to one process. It grants a higher epoch only when the last grant has
@@ -12,9 +11,6 @@ import java.time.Duration;
  * a grant.
  */
 final class Voter {
-  /** A grant lasts this long after its last renewal. */
-  static final long GRANT = Duration.ofSeconds(2).toNanos();
-
   private VoteStore.Saved state;
   private long previous; // the epoch granted before; 0 if that was before this process started
   private boolean released;
@@ -39,7 +35,7 @@ final class Voter {
 
   /** Whether a higher epoch would be granted. */
   boolean isFree(long now) {
-    return released || now - renewed >= GRANT;
+    return released || now - renewed >= VoteTiming.STANDARD.grant();
   }
 
   /** Returns whether the epoch is granted or renewed. */

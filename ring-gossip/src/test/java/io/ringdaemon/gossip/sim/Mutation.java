@@ -112,13 +112,13 @@ record Mutation(String name, String source, String text, String replacement, Str
               "4: a voter that restarts forgets its grant",
               CORE + "vote/Voter.java",
               "this.renewed = now;",
-              "this.renewed = now - GRANT;",
+              "this.renewed = now - VoteTiming.STANDARD.grant();",
               "votes-alone"),
           new Mutation(
               "4: a vote counts for longer than it is kept",
               CORE + "vote/Ballot.java",
-              "request.getSent() + VALID",
-              "request.getSent() + 3 * VALID",
+              "VoteTiming.STANDARD.validity()",
+              "3 * VoteTiming.STANDARD.validity()",
               "vote-storm"),
           new Mutation(
               "4: a node on probation withdraws its abstention",
