@@ -1,0 +1,59 @@
+# Runs what CI only samples: all tests, and each part of scripts/thorough.
+name: Thorough
+
+on:
+  schedule:
+    - cron: "17 2 * * 1,4"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  test:
+    name: ${{ matrix.part }}
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [tests, seeds, nodes, daemons, lead, votes, jobs, targets, routing, fuzz, interop, clients, packages]
+        include:
+          - {part: votes, packages: faketime}
+          - {part: jobs, packages: faketime cron celery}
+          - {part: targets, packages: faketime victoria-metrics}
+          - {part: routing, packages: faketime bind9-dnsutils dnsmasq-base unbound}
+          - {part: packages, packages: systemd-container dbus}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
+    container:
+      image: debian:12
+      options: --privileged --init # tests make network namespaces and mounts
+    steps:
+      - run: >-
+          apt-get update && apt-get install -y --no-install-recommends
+          ca-certificates git maven openjdk-17-jdk-headless ${{ matrix.packages }}
+      - uses: actions/checkout@v4
+        with: {fetch-depth: 0} # earlier releases are built from the history
+      - uses: actions/setup-go@v5
+        with: {go-version: "1.26", check-latest: true, cache: false}
+      - run: |
+          git config --global --add safe.directory '*'
+          .ci/install
+          scripts/partners/build consul
+      - if: matrix.part == 'routing'
+        name: Unpack systemd-resolved, whose package would replace resolv.conf
+        working-directory: /tmp
+        run: |
+          apt-get download systemd-resolved
+          dpkg -x systemd-resolved_*.deb resolved
+          cp resolved/lib/systemd/systemd-resolved /lib/systemd/
+      - if: matrix.part == 'tests'
+        run: scripts/test
+      - if: matrix.part != 'tests'
+        run: scripts/thorough ${{ matrix.part }}
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: ${{ matrix.part }}
+          path: |
+            target/thorough/
+            */target/*-reports/
