@@ -126,6 +126,11 @@ public record RingStore(
     }
 
     @Override
+    public boolean hasHadPeers() {
+      return mesh.hasHadPeers();
+    }
+
+    @Override
     public OptionalLong clockAhead(String node) {
       return mesh.clockAhead(node);
     }
