@@ -255,23 +255,40 @@ final class InteropChecks implements AutoCloseable {
   private String oursComesBack() throws Exception {
     String tokens = ours.instance("ours").orElseThrow().path("tokens").toString();
     long epoch = looker.epoch();
+    String registered = registrationOfOurs();
     equal("Loki's answer", 302, loki.forget("compactor", "ours"));
     cluster.until(
         SOON,
         "it is back",
         () ->
-            looker.epoch() > epoch // it was gone, also as seen from there, and leads again
-                && loki.shards("compactor").containsKey("ours")
+            !List.of("", registered).contains(registrationOfOurs()) // not the entry from before
+                && looker.epoch() > epoch
                 && looker.state("ours").equals("ACTIVE")
                 && looker.instance("ours").get().path("tokens").toString().equals(tokens));
     return "token " + tokens;
   }
 
+  /** As Loki shows it; empty if it doesn't. */
+  private String registrationOfOurs() throws InterruptedException {
+    JsonNode shard = loki.shards("compactor").get("ours");
+    return shard == null ? "" : shard.path("registered_timestamp").asString("");
+  }
+
+  /** dskit and the daemon read the ring at different moments, so they get several attempts. */
   private String alike(String key, RingOptions options, DaemonProcess daemon) throws Exception {
-    ReferenceAnswers answers = ReferenceAnswers.of(store, key, options, folder);
-    int here = answers.compareWithOurCode();
-    int there = answers.compareWithDaemon(daemon, options.name());
-    return "%d answers of our code, %d of the daemon".formatted(here, there);
+    for (int attempt = 1; ; attempt++) {
+      ReferenceAnswers answers = ReferenceAnswers.of(store, key, options, folder);
+      int here = answers.compareWithOurCode();
+      try {
+        int there = answers.compareWithDaemon(daemon, options.name());
+        return "%d answers of our code, %d of the daemon".formatted(here, there);
+      } catch (AssertionError differ) {
+        System.out.printf("# %s%n# dskit read %s%n", differ.getMessage(), answers.value());
+        if (attempt == 5) {
+          throw differ;
+        }
+      }
+    }
   }
 
   private String alikeInACrowd() throws Exception {
