@@ -15,9 +15,10 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [tests, seeds, nodes, daemons, lead, votes, jobs, targets, routing, fuzz, interop, clients, packages]
+        part: [tests, seeds, nodes, daemons, lead, votes, paths, jobs, targets, routing, fuzz, interop, clients, packages]
         include:
           - {part: votes, packages: faketime}
+          - {part: paths, packages: faketime}
           - {part: jobs, packages: faketime cron celery}
           - {part: targets, packages: faketime victoria-metrics}
           - {part: routing, packages: faketime bind9-dnsutils dnsmasq-base unbound}

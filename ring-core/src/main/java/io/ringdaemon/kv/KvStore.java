@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
@@ -76,6 +77,21 @@ public interface KvStore {
    * and Consul an answer. In memory it completes at once.
    */
   CompletionStage<Void> firstContact();
+
+  /**
+   * Why {@link #firstContact} is still to come, although there are peers that have values. Empty
+   * after it, and for a node that is alone.
+   */
+  default Optional<String> awaitedValues() {
+    return Optional.empty();
+  }
+
+  /**
+   * Marks an entry that this node writes before {@link #firstContact} as provisional. In gossip it
+   * would replace an earlier entry that peers have. So when the store finds such peers, it calls
+   * {@code withdraw}, and if that returns true, drops the entry without a tombstone.
+   */
+  default void provisional(Key<?> key, String id, BooleanSupplier withdraw) {}
 
   /** Why the value at {@code key} may be out of date; empty if no problem is known. Any thread. */
   default Optional<StoreTrouble> trouble(String key) {

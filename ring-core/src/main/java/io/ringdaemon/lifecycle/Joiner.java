@@ -11,11 +11,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /**
  * Registers an instance in its ring with all its tokens: as JOINING, or as ACTIVE if they never
  * left the ring ({@link OwnEntry#canResume}). Waits while an earlier process with the same instance
- * id is alive. Confined to the loop. <b>Bounds:</b> one timer.
+ * id is alive, and while peers have a ring that hasn't arrived. Confined to the loop.
+ * <b>Bounds:</b> one timer.
  */
 final class Joiner {
   private static final Duration RETRY = Duration.ofMillis(250);
@@ -28,12 +31,20 @@ final class Joiner {
 
   private final LifecycleContext context;
   private final Restarts restarts;
+  private final Supplier<Optional<String>> awaitedRing;
   private final Runnable onRegistered;
   private int waited;
   private boolean lateFormerRemoved;
+  private boolean wasActive; // before it withdrew its entry
   private boolean knownToRing; // it had an entry or a tombstone before it registered
 
-  Joiner(LifecycleContext context, Restarts restarts, Runnable onRegistered) {
+  /** {@code awaitedRing}: see {@code KvStore.awaitedValues}. */
+  Joiner(
+      LifecycleContext context,
+      Restarts restarts,
+      Supplier<Optional<String>> awaitedRing,
+      Runnable onRegistered) {
+    this.awaitedRing = awaitedRing;
     this.context = context;
     this.restarts = restarts;
     this.onRegistered = onRegistered;
@@ -41,6 +52,12 @@ final class Joiner {
 
   void register() {
     if (!(context.status().phase() instanceof Pending)) {
+      return;
+    }
+    Optional<String> awaited = awaitedRing.get();
+    if (awaited.isPresent()) {
+      context.status().pending(PendingReason.Kind.LOOKING_FOR_PEERS, awaited.get());
+      retry();
       return;
     }
     Optional<String> rival = rival();
@@ -58,6 +75,7 @@ final class Joiner {
         .write(
             ring -> {
               formerIds.clear();
+              knownToRing = ring.entry(context.config().instanceId()).isPresent();
               waits[0] =
                   waited < MAX_WAITS
                       && (restarts.missesEntry(ring)
@@ -65,12 +83,11 @@ final class Joiner {
               if (waits[0]) {
                 return ring;
               }
-              knownToRing = ring.entry(context.config().instanceId()).isPresent();
               RingDesc others = withoutFormer(ring, formerIds);
+              Tokens tokens = own.completed(others, own.kept(others));
+              boolean observed = own.canResume(others) || (wasActive && own.hasSaved(tokens));
               return own.put(
-                  others,
-                  own.canResume(others) ? InstanceState.ACTIVE : InstanceState.JOINING,
-                  own.completed(others, own.kept(others)));
+                  others, observed ? InstanceState.ACTIVE : InstanceState.JOINING, tokens);
             },
             ring -> {
               if (waits[0]) {
@@ -89,6 +106,14 @@ final class Joiner {
                       "can't write its entry: " + Failures.message(failure));
               retry();
             });
+  }
+
+  /** Registers an instance that has withdrawn its entry, as soon as {@code ring} has arrived. */
+  void registerAgain(boolean active, CompletionStage<Void> ring) {
+    wasActive = active;
+    context.status().pending(PendingReason.Kind.LOOKING_FOR_PEERS, "waiting for its peers' ring");
+    ring.thenRun(this::register);
+    retry(); // the peers may disappear again
   }
 
   boolean knownToRing() {
@@ -145,21 +170,24 @@ final class Joiner {
 
   /**
    * Whether this is the instance's entry from before its host was renamed. It has the instance's
-   * address and saved tokens, or one of them if its node is dead.
+   * address and saved tokens, or one of them if its node is dead. If its node is alive, this host
+   * is a copy of that one.
    */
   private boolean isFormer(InstanceDesc entry) {
     Liveness.State node = context.liveness().of(entry.origin().node()).state();
     boolean dead = node == Liveness.State.DEAD || node == Liveness.State.LEFT;
-    return similarity(entry) >= (dead ? 1 : 2);
+    return node != Liveness.State.ALIVE && similarity(entry) >= (dead ? 1 : 2);
   }
 
   /**
    * Whether this may be such an entry, while peers haven't reported yet whether its node is dead.
    */
   private boolean mayBeFormer(InstanceDesc entry) {
-    return similarity(entry) == 1
+    int similarity = similarity(entry);
+    Liveness.State undecided = similarity == 1 ? Liveness.State.UNKNOWN : Liveness.State.ALIVE;
+    return similarity > 0
         && context.liveness().replacesHeartbeats()
-        && context.liveness().of(entry.origin().node()).state() == Liveness.State.UNKNOWN;
+        && context.liveness().of(entry.origin().node()).state() == undecided;
   }
 
   /** How many of address and saved tokens another instance shares with this one. */
@@ -167,8 +195,21 @@ final class Joiner {
     if (entry.id().equals(context.config().instanceId()) || !entry.ofRingDaemon()) {
       return 0;
     }
-    return (entry.addr().equals(context.config().addr()) ? 1 : 0)
-        + (context.own().hasSaved(entry.tokens()) ? 1 : 0);
+    boolean address = entry.addr().equals(context.config().addr());
+    if (context.own().hasSaved(entry.tokens())) {
+      return address ? 2 : 1;
+    }
+    return address && addressNamesThisHost() ? 1 : 0;
+  }
+
+  /** All hosts may have the same address, such as 127.0.0.1:9000. Then it identifies none. */
+  private boolean addressNamesThisHost() {
+    return !knownToRing
+        && context.watcher().desc().instances().stream()
+                .filter(entry -> !entry.id().equals(context.config().instanceId()))
+                .filter(entry -> entry.addr().equals(context.config().addr()))
+                .count()
+            <= 1;
   }
 
   private void retry() {
@@ -178,6 +219,15 @@ final class Joiner {
   private void registered(InstanceDesc entry) {
     if (context.status().phase() instanceof Pending pending) {
       Tokens tokens = entry.tokens();
+      wasActive = false;
+      if (!context.own().hasSaved(tokens)
+          && context.own().othersHoldSavedTokens(context.watcher().desc())) {
+        context
+            .journal()
+            .accept(
+                "conflict",
+                "took new tokens, because another instance has its saved ones. Is data_dir a copy?");
+      }
       context.own().remember(tokens);
       context.status().save(context.own().toSave());
       context

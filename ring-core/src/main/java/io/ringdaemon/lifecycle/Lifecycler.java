@@ -109,7 +109,8 @@ public final class Lifecycler {
         new LifecycleContext(world, config, watcher, liveness, own, writer, status, journal);
     heartbeats = new Heartbeats(context, metrics);
     restarts = new Restarts(context, this::rewrite);
-    joiner = new Joiner(context, restarts, this::registered);
+    joiner = new Joiner(context, restarts, store::awaitedValues, this::registered);
+    store.provisional(key, config.instanceId(), this::withdraw);
     departure = new Departure(context, this::stopTimers);
     metrics.gauge(
         "ring_member_tokens_owned",
@@ -185,6 +186,21 @@ public final class Lifecycler {
       watcher.listen(this::onRing);
       joiner.register();
     }
+  }
+
+  /**
+   * The instance registered alone, and now there is a ring. It registers again when that is here.
+   */
+  private boolean withdraw() {
+    Phase phase = status.phase();
+    if (!(phase instanceof Joining || phase instanceof Active)) {
+      return false;
+    }
+    status.become(new Pending());
+    stopTimers();
+    journal.accept("joining", "has found peers, and registers again when their ring has arrived");
+    joiner.registerAgain(phase instanceof Active, store.firstContact());
+    return true;
   }
 
   /**

@@ -15,8 +15,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
 
 /**
  * The entry that an instance writes about itself. Address, zone and versions come from the
@@ -179,10 +181,30 @@ final class OwnEntry {
     return in(ring).filter(this::isOurs).isPresent() ? ring.without(config.instanceId()) : ring;
   }
 
-  /** The tokens in its entry, or the saved ones if it has none. */
+  /**
+   * The tokens in its entry. If it has none, the saved ones that are free: a newcomer leaves tokens
+   * to the instance that has them, even if it would win a conflict.
+   */
   Tokens kept(RingDesc ring) {
     Tokens claimed = in(ring).map(InstanceDesc::tokens).orElse(Tokens.NONE);
-    return claimed.isEmpty() ? remembered : claimed;
+    return claimed.isEmpty() ? freeSavedTokens(ring) : claimed;
+  }
+
+  /** Whether other instances hold some of the saved tokens. */
+  boolean othersHoldSavedTokens(RingDesc ring) {
+    return freeSavedTokens(ring).size() < remembered.size();
+  }
+
+  private Tokens freeSavedTokens(RingDesc ring) {
+    Set<Integer> taken =
+        ring.entries().stream()
+            .filter(other -> !other.id().equals(config.instanceId()))
+            .filter(other -> other.state() != InstanceState.LEAVING)
+            .flatMapToInt(other -> other.tokens().ints())
+            .filter(remembered::contains)
+            .boxed()
+            .collect(Collectors.toSet());
+    return remembered.filter(token -> !taken.contains(token));
   }
 
   /** Adds or removes random tokens until their number is the configured one. */

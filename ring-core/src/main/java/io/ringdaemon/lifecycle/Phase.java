@@ -17,6 +17,9 @@ import io.ringdaemon.token.Tokens;
  *
  * <p>A restart takes two shortcuts. Active becomes Left when it announces one, and its entry stays
  * ACTIVE. Pending becomes Active if its tokens never left the ring.
+ *
+ * <p>An instance that registered alone is Pending again from when it finds its peers until their
+ * ring has arrived.
  */
 public sealed interface Phase {
   /** The state in its entry, or the one it would have in an entry. */

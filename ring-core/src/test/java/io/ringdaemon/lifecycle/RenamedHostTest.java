@@ -15,6 +15,8 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A host that crashed and came back with another name and the same disk. */
 class RenamedHostTest {
@@ -24,12 +26,16 @@ class RenamedHostTest {
   private final SharedRing ring = new SharedRing(time);
 
   private void write(String id, String address) {
+    write(id, address, TOKENS);
+  }
+
+  private void write(String id, String address, Tokens tokens) {
     ring.change(
         all ->
             all.with(
                 InstanceDesc.of(id, address, "")
                     .withState(ACTIVE)
-                    .withTokens(TOKENS)
+                    .withTokens(tokens)
                     .withVersions(Map.of(InstanceDesc.RING_DAEMON, 1L))
                     .withOrigin(new Origin(new NodeLife(id, 1), ""))
                     .withTimestamp(all.timestampFor(id, time.now()), 1)));
@@ -67,6 +73,30 @@ class RenamedHostTest {
     assertThat(ring.value().instance("another")).isPresent();
     assertThat(life.present().tokens().size()).isEqualTo(TOKENS.size());
     assertThat(life.present().tokens()).isNotEqualTo(TOKENS);
+  }
+
+  @Test
+  void aCopyLeavesTheTokensToTheRunningOriginalEvenWithTheSameAddress() {
+    write("original", "copy:80");
+
+    Life life = start("copy", node -> new Liveness.Report(Liveness.State.ALIVE, Instant.EPOCH));
+    life.runUntil(ACTIVE);
+
+    assertThat(life.watcher.ring().instance("original").orElseThrow().owned()).isEqualTo(TOKENS);
+    assertThat(life.present().tokens().size()).isEqualTo(TOKENS.size());
+    assertThat(life.disk.tokens).contains(life.present().tokens());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"new", "third"})
+  void anAddressThatSeveralInstancesShareIdentifiesNoHost(String other) {
+    write("crashed", "new:80");
+    write(other, "new:80", Tokens.of(5, 6, 7, 8));
+    Liveness dead = node -> new Liveness.Report(Liveness.State.DEAD, Instant.EPOCH);
+
+    new Life(time, ring, "new", new Life.Disk(), dead, config -> config).runUntil(JOINING);
+
+    assertThat(ring.value().instance("crashed")).isPresent();
   }
 
   /** The mesh will tell soon whether the node of the other entry is dead. */

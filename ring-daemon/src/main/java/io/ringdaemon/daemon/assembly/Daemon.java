@@ -76,6 +76,7 @@ public final class Daemon implements Service {
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
   private volatile String refusedReload = "";
   private volatile String hiddenRings = "";
+  private volatile boolean startsAgain;
   private boolean leaving;
 
   /** On the loop. {@code config}: in effect; a reload changes it. */
@@ -100,6 +101,15 @@ public final class Daemon implements Service {
     this.forgetCheck =
         node.gossip()
             .map(it -> new ForgetCheck(node.world(), it.mesh(), it.store().courier(), this::view));
+    node.gossip().ifPresent(it -> it.mesh().addressOutdated().thenAccept(this::startAgain));
+  }
+
+  private void startAgain(String why) {
+    if (!leaving) {
+      LOG.log(Level.WARNING, "{0}: starting again", why);
+      startsAgain = true;
+      var unused = leave(true);
+    }
   }
 
   /**
@@ -209,7 +219,7 @@ public final class Daemon implements Service {
 
   private NodeStatus status() {
     List<String> alerts = new ArrayList<>();
-    node.gossip().ifPresent(it -> alerts.addAll(it.mesh().problems()));
+    node.gossip().ifPresent(it -> alerts.addAll(it.problems()));
     alerts.addAll(credentials.alerts(node.world().now()));
     if (!node.dataDir().trouble().isEmpty()) {
       alerts.add(
@@ -339,7 +349,7 @@ public final class Daemon implements Service {
     List<String> reasons = new ArrayList<>();
     rings.values().forEach(ring -> reasons.addAll(ring.notReady()));
     if (!reasons.isEmpty()) { // it may be why
-      node.gossip().ifPresent(it -> reasons.addAll(it.mesh().problems()));
+      node.gossip().ifPresent(it -> reasons.addAll(it.problems()));
     }
     return reasons;
   }
@@ -445,6 +455,7 @@ public final class Daemon implements Service {
   /** Leaves every ring and the mesh, then stops. Idempotent; completes when stopped. */
   @Override
   public CompletionStage<Void> leave() {
+    startsAgain = false;
     return leave(false);
   }
 
@@ -491,9 +502,13 @@ public final class Daemon implements Service {
     stopped.complete(null);
   }
 
-  /** Blocks until {@link #leave} has done its work. */
-  public void awaitStop() {
+  /**
+   * Blocks until {@link #leave} has done its work. If the daemon stopped because it needs another
+   * address, returns the configuration with which to start the next one.
+   */
+  public Optional<DaemonConfig> awaitStop() {
     stopped.join();
+    return startsAgain ? Optional.of(config()) : Optional.empty();
   }
 
   private <T> CompletionStage<T> onLoop(Supplier<CompletionStage<T>> work) {

@@ -42,6 +42,12 @@ final class ReloadOnSignal {
     }
   }
 
+  /** The daemon has stopped. A signal takes effect when another has started. */
+  synchronized void awaitNext() {
+    daemon = null;
+    pending = false;
+  }
+
   synchronized void reload() {
     if (daemon == null) {
       pending = true;

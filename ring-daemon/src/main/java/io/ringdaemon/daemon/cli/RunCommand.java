@@ -100,10 +100,14 @@ final class RunCommand extends CliCommand {
     stop.watch();
     var reload = new ReloadOnSignal(configuration);
     reload.watch();
-    Daemon daemon = start(resolved, bootstrap);
-    stop.started(daemon);
-    reload.started(daemon);
-    daemon.awaitStop();
+    Optional<DaemonConfig> next = Optional.of(resolved);
+    while (next.isPresent()) {
+      Daemon daemon = start(next.get(), bootstrap);
+      stop.started(daemon);
+      reload.started(daemon);
+      next = daemon.awaitStop().filter(any -> stop.awaitNext());
+      reload.awaitNext();
+    }
     return ExitCode.OK;
   }
 

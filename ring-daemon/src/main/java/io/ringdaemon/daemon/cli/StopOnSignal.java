@@ -38,7 +38,7 @@ final class StopOnSignal {
   private static final String SIGINT_VARIABLE = "RING_DAEMON_SIGINT";
 
   private final AtomicReference<@Nullable Long> firstAt = new AtomicReference<>();
-  private final CompletableFuture<Daemon> daemon = new CompletableFuture<>();
+  private volatile CompletableFuture<Daemon> daemon = new CompletableFuture<>();
   private final Set<String> restartSignals;
   private final boolean hasRestartGrace;
 
@@ -54,6 +54,12 @@ final class StopOnSignal {
 
   void started(Daemon running) {
     daemon.complete(running);
+  }
+
+  /** The daemon has stopped and another will start. Returns false if a signal forbids that. */
+  boolean awaitNext() {
+    daemon = new CompletableFuture<>();
+    return firstAt.get() == null;
   }
 
   private void onSignal(String name) {

@@ -19,6 +19,9 @@ public final class PeersFile implements PeerMemory {
   private static final String CLUSTER = "cluster "; // then the label; no address has a space
   private static final String NODE = "node "; // then the address, a space, and the name
 
+  private static final String FORMER = "former "; // the same
+  private static final String SEEDS = "seeds "; // then the seeds, separated by spaces
+
   private final DataDir dir;
   private final Path file;
 
@@ -31,22 +34,32 @@ public final class PeersFile implements PeerMemory {
   public Saved load() {
     try {
       List<String> lines = dir.readNow(file).orElse("").lines().toList();
-      Map<String, String> names = new LinkedHashMap<>();
-      lines.stream()
-          .filter(line -> line.startsWith(NODE))
-          .map(line -> line.split(" ", 3))
-          .filter(words -> words.length == 3)
-          .forEach(words -> names.put(words[1], words[2]));
       return new Saved(
-          lines.stream()
-              .filter(line -> line.startsWith(CLUSTER))
-              .map(line -> line.substring(CLUSTER.length()))
-              .findFirst(),
+          after(CLUSTER, lines).findFirst(),
           lines.stream().filter(line -> !line.isBlank() && !line.contains(" ")).toList(),
-          names);
+          names(NODE, lines),
+          after(SEEDS, lines)
+              .findFirst()
+              .map(seeds -> seeds.isEmpty() ? List.of() : List.of(seeds.split(" ", -1))),
+          names(FORMER, lines));
     } catch (IOException unreadable) {
       throw new UncheckedIOException(DataDir.text(unreadable), unreadable);
     }
+  }
+
+  private static Stream<String> after(String prefix, List<String> lines) {
+    return lines.stream()
+        .filter(line -> line.startsWith(prefix))
+        .map(line -> line.substring(prefix.length()));
+  }
+
+  private static Map<String, String> names(String prefix, List<String> lines) {
+    Map<String, String> names = new LinkedHashMap<>();
+    after(prefix, lines)
+        .map(line -> line.split(" ", 2))
+        .filter(words -> words.length == 2)
+        .forEach(words -> names.put(words[0], words[1]));
+    return names;
   }
 
   /**
@@ -58,7 +71,9 @@ public final class PeersFile implements PeerMemory {
     if (saved.cluster().equals(Optional.of(label))) {
       return false;
     }
-    save(new Saved(Optional.of(label), saved.addresses(), saved.names()));
+    save(
+        new Saved(
+            Optional.of(label), saved.addresses(), saved.names(), saved.seeds(), saved.former()));
     return true;
   }
 
@@ -69,10 +84,15 @@ public final class PeersFile implements PeerMemory {
         saved.addresses().stream()
             .filter(saved.names()::containsKey)
             .map(address -> NODE + address + " " + saved.names().get(address));
+    Stream<String> seeds = saved.seeds().stream().map(all -> SEEDS + String.join(" ", all));
+    Stream<String> former =
+        saved.former().entrySet().stream()
+            .map(peer -> FORMER + peer.getKey() + " " + peer.getValue())
+            .sorted();
     try {
       dir.writeNow(
           file,
-          Stream.of(cluster, saved.addresses().stream(), names)
+          Stream.of(cluster, saved.addresses().stream(), names, seeds, former)
               .flatMap(lines -> lines)
               .collect(Collectors.joining("\n", "", "\n")));
     } catch (IOException unwritable) {

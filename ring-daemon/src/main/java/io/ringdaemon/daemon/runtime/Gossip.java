@@ -20,6 +20,7 @@ import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /** The gossip of a daemon: mesh and store, made from its configuration. */
 public record Gossip(PeerMesh mesh, GossipKvStore store) {
@@ -94,12 +95,26 @@ public record Gossip(PeerMesh mesh, GossipKvStore store) {
     if (!removed.isEmpty()) {
       LOG.log(Level.INFO, "seeds {0} are tried until a restart", String.join(",", removed));
     }
+    boolean replaced = !removed.isEmpty() && removed.size() == running.joinMembers().size();
     return mesh.secure(next.clusterLabel(), next.security())
         .thenRun(
             () -> {
-              if (!added.isEmpty()) {
+              if (added.isEmpty()) {
+                return;
+              }
+              if (replaced && mesh.peers().stream().anyMatch(peer -> peer.state().reachable())) {
+                LOG.log(
+                    Level.WARNING,
+                    "seeds {0} are used after a restart: they may belong to another cluster",
+                    String.join(",", added));
+              } else {
                 var unused = mesh.join(added);
               }
             });
+  }
+
+  /** Problems with peers, one line each. Any thread. */
+  public List<String> problems() {
+    return Stream.concat(mesh.problems().stream(), store.problems().stream()).toList();
   }
 }

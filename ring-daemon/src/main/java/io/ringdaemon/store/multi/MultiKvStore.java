@@ -174,6 +174,11 @@ public final class MultiKvStore implements KvStore {
   }
 
   @Override
+  public Optional<String> awaitedValues() {
+    return primary().awaitedValues();
+  }
+
+  @Override
   public Optional<String> clusterTrouble() {
     return primary().clusterTrouble();
   }

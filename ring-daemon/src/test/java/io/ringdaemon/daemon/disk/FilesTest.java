@@ -195,6 +195,27 @@ class FilesTest {
     }
   }
 
+  /** Earlier versions take each line without a space for an address. */
+  @Test
+  void peersFileHoldsSeedsAndFormerPeers() {
+    try (DataDir dir = DataDir.open(folder, loop)) {
+      PeersFile peers = new PeersFile(dir, folder.resolve("peers"));
+      for (List<String> seeds : List.of(List.<String>of(), List.of("a:1", "dns+b:2"))) {
+        Saved saved =
+            new Saved(
+                Optional.empty(),
+                List.of(),
+                Map.of(),
+                Optional.of(seeds),
+                Map.of("10.0.0.1:1", "old node"));
+        peers.save(saved);
+        assertThat(peers.load()).isEqualTo(saved);
+      }
+      assertThat(folder.resolve("peers"))
+          .hasContent("seeds a:1 dns+b:2\nformer 10.0.0.1:1 old node\n");
+    }
+  }
+
   @Test
   void bootstrapRecordsTheClusterOnce() {
     try (DataDir dir = DataDir.open(folder, loop)) {

@@ -88,6 +88,9 @@ public interface Mesh {
    */
   void send(NodeLife to, byte[] message);
 
+  /** Makes {@link #send} use a new connection to the peer, because the old one may be broken. */
+  default void reconnect(NodeLife peer) {}
+
   /**
    * Asks a peer directly whether it is alive. Completes with true if it answered within {@code
    * timeout}, and with false if it refused, didn't answer, or is unknown.

@@ -241,7 +241,9 @@ final class AntiEntropy {
     long nanos = at.nanos();
     Optional<Slot<?>> slot = slots.named(theirs.key());
     if (slot.filter(own -> !own.key.codec().id().equals(theirs.codec())).isPresent()) {
-      return List.of();
+      exchanges.onStamps(
+          theirs.exchange(), from, theirs.key(), theirs.piece(), theirs.messages(), List.of());
+      return contacted(); // values of different types can't be merged
     }
     long generation = slot.map(Slot::generation).orElse(0L);
     List<String> newerThere = new ArrayList<>();

@@ -15,7 +15,7 @@ public sealed interface Directive {
   /** There are new changes: broadcast soon, without waiting for the next gossip round. */
   record BroadcastSoon() implements Directive {}
 
-  /** The first state exchange is complete: everything newer on the peer has arrived. */
+  /** A state exchange is complete: everything newer on the peer has arrived. */
   record Contacted(NodeLife peer) implements Directive {}
 
   /** A peer sent entries with timestamps more than a day ahead; they were refused. */

@@ -2,6 +2,7 @@ package io.ringdaemon.gossip.replica;
 
 import io.ringdaemon.collect.BoundedMap;
 import io.ringdaemon.node.NodeLife;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -12,12 +13,13 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * State exchanges that this replica started. Measures round trips, and finds out when the first
- * exchange is complete. Confined to its replica. <b>Bounds:</b> {@link #MAX} exchanges; the oldest
- * are dropped.
+ * State exchanges that this replica started. Measures round trips, and finds out when an exchange
+ * is complete. Confined to its replica. <b>Bounds:</b> {@link #MAX} exchanges, each for a minute;
+ * the oldest are dropped.
  */
 final class Exchanges {
   private static final int MAX = 64;
+  private static final long MAX_AGE = Duration.ofMinutes(1).toNanos();
 
   /** The number of messages about a key is unknown until the first one arrives. */
   private static final Set<Integer> UNKNOWN = Set.of(-1);
@@ -41,10 +43,10 @@ final class Exchanges {
 
   private final Map<Long, Exchange> open = BoundedMap.fifo(MAX);
   private long last;
-  private boolean contacted;
 
   /** Starts an exchange and returns its id. */
   long start(NodeLife peer, long nanos) {
+    open.values().removeIf(exchange -> nanos - exchange.startedAt > MAX_AGE);
     open.put(++last, new Exchange(peer, nanos));
     return last;
   }
@@ -59,9 +61,6 @@ final class Exchanges {
     }
     exchange.answered = true;
     differing.forEach(key -> exchange.due.putIfAbsent(key, UNKNOWN));
-    if (contacted) {
-      open.remove(number);
-    }
     return nanos - exchange.startedAt;
   }
 
@@ -71,7 +70,7 @@ final class Exchanges {
    */
   void onStamps(
       long number, NodeLife peer, String key, int piece, int messages, List<String> wanted) {
-    Exchange exchange = contacted ? null : open.get(number);
+    Exchange exchange = open.get(number);
     if (exchange == null || !exchange.peer.equals(peer)) {
       return;
     }
@@ -86,24 +85,21 @@ final class Exchanges {
 
   /** Entries arrived, from any peer. */
   void onEntries(String key, Collection<String> ids) {
-    if (!contacted && !open.isEmpty()) {
+    if (open.values().stream().anyMatch(exchange -> !exchange.entries.isEmpty())) {
       Set<BroadcastQueue.Name> names =
           ids.stream().map(id -> new BroadcastQueue.Name(key, id)).collect(Collectors.toSet());
       open.values().forEach(exchange -> exchange.entries.removeAll(names));
     }
   }
 
-  /** Peers whose newer entries have all arrived. Reports only the first time. */
+  /** Peers whose newer entries have all arrived. Their exchanges end. */
   List<NodeLife> completed() {
-    if (contacted) {
+    if (open.isEmpty()) {
       return List.of();
     }
     List<NodeLife> peers =
         open.values().stream().filter(Exchange::completed).map(exchange -> exchange.peer).toList();
-    if (!peers.isEmpty()) {
-      contacted = true;
-      open.clear();
-    }
+    open.values().removeIf(exchange -> peers.contains(exchange.peer));
     return peers;
   }
 }

@@ -154,6 +154,12 @@ public final class Replica {
     return change.get().content();
   }
 
+  /** Drops an entry as if it had never been written. */
+  public List<Directive> withdraw(String key, String id, Instant now) {
+    slots.named(key).ifPresent(slot -> slot.drop(id, now));
+    return List.of(new NotifyWatchers(key));
+  }
+
   /** Deletes the key on this node. */
   public List<Directive> onLocalDelete(Key<?> key, Instant now) {
     Optional<Slot<?>> slot = slots.named(key.name()).filter(found -> !found.neverUsed());
@@ -305,7 +311,7 @@ public final class Replica {
     return List.of(antiEntropy.root(peer));
   }
 
-  /** Exchanges state with a peer. The first exchange that completes yields {@code Contacted}. */
+  /** Exchanges state with a peer. An exchange that completes yields {@code Contacted}. */
   public List<Directive> exchange(NodeLife peer, long nanos) {
     return List.of(antiEntropy.summary(peer, nanos));
   }

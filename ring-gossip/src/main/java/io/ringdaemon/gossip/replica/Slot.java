@@ -53,6 +53,11 @@ final class Slot<V extends Mergeable<V>> {
     memory = before < 0 ? before : before - replaced + change.memory();
   }
 
+  /** Drops an entry without a tombstone. */
+  void drop(String id, Instant now) {
+    set(value.only(value.content().stream().filter(other -> !other.equals(id)).toList()), now);
+  }
+
   /** The approximate memory that the value takes. */
   long memory() {
     if (memory < 0) {

@@ -47,6 +47,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -91,6 +92,8 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
   private final Routing routing;
   private final GossipMetrics metrics;
   private final GossipDelay delay;
+  private final ExchangeMonitor monitor;
+  private final FirstContact firstContact;
   private final MessageHistory history = new MessageHistory();
   private final Map<String, WatchedKey<?>> watched = new TreeMap<>();
   private final List<Consumer<Peer>> peerListeners = new ArrayList<>();
@@ -101,7 +104,6 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
   /** Keys whose entries with impossible timestamps will be removed again soon. */
   private final Set<String> scheduledRemovals = new HashSet<>();
 
-  private final CompletableFuture<Void> firstContact = new CompletableFuture<>();
   private final Set<NodeLife> newPeers = new LinkedHashSet<>();
   private volatile Collection<Replica.KeyValue<?>> keyValues = List.of();
   private boolean broadcastScheduled;
@@ -156,6 +158,14 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
     this.courier =
         new MeshCourier(
             world, mesh, liveness, (to, message) -> send(to, encoded(message)), metrics);
+    this.monitor = new ExchangeMonitor(world, mesh, courier, this::repeatExchange);
+    this.firstContact =
+        new FirstContact(
+            mesh,
+            routing,
+            monitor,
+            replica,
+            (key, id) -> execute(replica.withdraw(key, id, clocks.instant())));
   }
 
   /** Starts the mesh; completes when it is bound. */
@@ -163,6 +173,7 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
     return mesh.start(this)
         .thenRun(
             () -> {
+              monitor.start();
               timers.add(
                   PeriodicTask.start(
                       world, config.pullPushInterval(), 0.2, this::exchangeWithRandomPeer));
@@ -181,6 +192,7 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
 
   private void stopTimers() {
     stopped = true;
+    monitor.stop();
     timers.forEach(PeriodicTask::stop);
     Stream.of(broadcasts, comparisons).filter(Objects::nonNull).forEach(PeriodicTask::stop);
   }
@@ -211,6 +223,11 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
   /** The most recent messages. Any thread. */
   public MessageHistory history() {
     return history;
+  }
+
+  /** Peers with which values can't be exchanged, one line for each problem. Any thread. */
+  public List<String> problems() {
+    return monitor.problems();
   }
 
   /** Changes waiting to be broadcast. Any thread. */
@@ -383,7 +400,22 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
 
   @Override
   public CompletionStage<Void> firstContact() {
-    return firstContact;
+    return firstContact.stage();
+  }
+
+  @Override
+  public Optional<String> awaitedValues() {
+    return firstContact.awaited();
+  }
+
+  @Override
+  public void provisional(Key<?> key, String id, BooleanSupplier withdraw) {
+    firstContact.provisional(key, id, withdraw);
+  }
+
+  private void repeatExchange(NodeLife peer) {
+    firstContact.beforeSending();
+    execute(replica.exchange(peer, world.nanoTime()));
   }
 
   @Override
@@ -416,6 +448,7 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
   public void peerChanged(Peer peer) {
     assert world.loop().inside() : "outside the loop";
     routing.changed();
+    firstContact.beforeSending();
     if (peer.state() == PeerState.ALIVE) {
       liveness.removeReport(peer.id());
       if (!Mesh.isOtherProgram(peer.id())) {
@@ -426,6 +459,7 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
       startComparisons();
     } else if (!peer.state().reachable()) {
       newPeers.remove(peer.id());
+      monitor.onEnded(peer.id());
     }
     peerListeners.forEach(listener -> listener.accept(peer));
     livenessChanged(peer.id().name());
@@ -451,6 +485,7 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
       livenessChanged(from.name());
     }
     metrics.received(message.kind(), bytes.length);
+    monitor.onMessage(from, bytes.length);
     if (message instanceof Updates updates) {
       for (Message.RestartAge age : updates.restarts()) { // before the entries that need them
         if (restarts.add(age, world.nanoTime())) {
@@ -458,8 +493,9 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
         }
       }
     }
+    boolean handled = firstContact.onMessage(from, message);
     List<Directive> todo =
-        message instanceof Message.Direct
+        message instanceof Message.Direct || !handled
             ? List.of()
             : replica.onMessage(from, message, eventTime());
     history.received(world.now(), from, bytes.length, message, changed(todo));
@@ -499,6 +535,7 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
   @Override
   public void receivedState(NodeLife from, byte[] state, boolean first) {
     Updates received = dskit.decodeState(state, refused -> unreadable(from, refused));
+    firstContact.onState(received);
     merge(
         from,
         first
@@ -624,6 +661,8 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
     if (comparisons != null && (settled || routing.reachable().isEmpty())) {
       comparisons.stop();
       comparisons = null;
+    } else if (contacted && monitor.idle()) { // a digest has no answer, so its loss isn't noticed
+      exchangeWithRandomPeer();
     } else if (contacted) {
       routing.randomPeer().ifPresent(peer -> execute(replica.compare(peer)));
     } else {
@@ -683,10 +722,14 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
       if (directive instanceof Send send) {
         last = last != null && last.message == send.message() ? last : encoded(send.message());
         send(send.to(), last);
+        if (send.message() instanceof Message.Summary summary && !summary.answer()) {
+          monitor.onStarted(send.to());
+        }
       } else if (directive instanceof BroadcastSoon) {
         broadcastSoon();
-      } else if (directive instanceof Contacted) {
-        contacted = true;
+      } else if (directive instanceof Contacted complete) {
+        contacted |= firstContact.counts(complete.peer());
+        monitor.onEnded(complete.peer());
       } else if (directive instanceof Delayed delayed) {
         delay.record(delayed.delay(), world.nanoTime());
       } else if (directive instanceof RefusedDates refused) {
@@ -714,7 +757,7 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
   private void completeFirstContact() {
     if (!firstContact.isDone()) {
       watched.values().stream().filter(key -> key.scheduled).toList().forEach(this::notifyWatchers);
-      firstContact.complete(null);
+      firstContact.complete();
     }
   }
 

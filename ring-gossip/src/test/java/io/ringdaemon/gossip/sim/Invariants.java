@@ -178,6 +178,8 @@ final class Invariants {
     for (SimNode node : sim.running()) {
       noTokenTwice(node);
       queuesAreBounded(node);
+      check(
+          node.store().problems().isEmpty(), "views: %s reports %s", node, node.store().problems());
       for (Instance one : node.ring().instances()) {
         check(
             one.owned().size() == sim.config().tokens(),

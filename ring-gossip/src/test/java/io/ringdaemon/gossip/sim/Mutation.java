@@ -153,6 +153,12 @@ record Mutation(String name, String source, String text, String replacement, Str
               "",
               "rolling-restart"),
           new Mutation(
+              "7: an entry that was written alone replaces the one in the ring",
+              CORE + "lifecycle/Lifecycler.java",
+              "store.provisional(key, config.instanceId(), this::withdraw);",
+              "",
+              "lost-disk-meets-peers-late"),
+          new Mutation(
               "restarts: a late node begins the grace again",
               GOSSIP + "store/RestartAges.java",
               "nanos / MILLISECOND - age.millis()",

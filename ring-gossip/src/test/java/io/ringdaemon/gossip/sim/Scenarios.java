@@ -48,6 +48,7 @@ public final class Scenarios {
     return Stream.of(
             LARGE,
             Stories.ALL,
+            NewcomerStories.ALL,
             PartitionStories.ALL,
             Elections.ALL,
             RareFaults.ALL,
@@ -368,10 +369,14 @@ public final class Scenarios {
                 .limit(sim.config().tokens())
                 .sorted());
     Simulation.names(count).forEach(name -> sim.disk(name).put(same));
-    sim.startAll(count);
+    List<String> names = Simulation.names(count);
+    sim.mesh().split(List.of(names.subList(0, count / 2), names.subList(count / 2, count)));
+    sim.startAll(count); // on each side one keeps the tokens, and these two have a conflict
+    sim.runFor(Duration.ofMillis(sim.chance().nextInt(2_000)));
+    sim.mesh().heal();
     sim.runUntil(MINUTE, "settled", sim::settled);
     sim.endsWell();
-    assertThat(sim.node("n-0").view("n-0").owned()).isEqualTo(same);
+    assertThat(sim.node("n-0").ring().instances()).anyMatch(one -> one.owned().equals(same));
   }
 
   private static void oneWayLinks(Simulation sim, int count) {

@@ -35,6 +35,7 @@ public final class SimulatedMesh {
   private final List<MeshEnd> present = new ArrayList<>();
   private final Map<NodeLife, MeshEnd> ends = new HashMap<>();
   private Conditions conditions = Conditions.CALM;
+  private int maxMessage = Integer.MAX_VALUE;
   private boolean doubting;
   private long changedAt;
   private long cutSince = -1;
@@ -66,6 +67,11 @@ public final class SimulatedMesh {
       doubting = true;
       time.after(ROUND, this::doubtSomebody);
     }
+  }
+
+  /** Larger messages are lost until {@link #heal}. Pings pass. */
+  public void losesMessagesAbove(int size) {
+    maxMessage = size;
   }
 
   public Conditions conditions() {
@@ -116,6 +122,7 @@ public final class SimulatedMesh {
   }
 
   public void heal() {
+    maxMessage = Integer.MAX_VALUE;
     cuts.mendAll();
     changed();
   }
@@ -317,7 +324,7 @@ public final class SimulatedMesh {
     if (to == null || to.gone() || !cuts.open(from.number(), to.number())) {
       return;
     }
-    if (conditions.loses(chance)) {
+    if (message.length > maxMessage || conditions.loses(chance)) {
       return;
     }
     for (int copies = conditions.copies(chance); copies > 0; copies--) {

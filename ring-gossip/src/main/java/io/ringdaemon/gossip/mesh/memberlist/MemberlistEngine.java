@@ -581,6 +581,16 @@ public final class MemberlistEngine implements MeshEngine {
         .build();
   }
 
+  private boolean admits(StreamMessage.KnownNode known) {
+    return known.state().gone()
+        || known
+            .node()
+            .endpoint()
+            .address()
+            .map(at -> mesh.admits(at.toString(), introduction(known.node(), at).getName()))
+            .orElse(true);
+  }
+
   /** Other programs expect slower probes, and more time to refute a suspicion. */
   private void choosePace() {
     SwimSettings usual = packets == Packets.TCP ? SwimSettings.DSKIT : SwimSettings.LAN;
@@ -596,7 +606,7 @@ public final class MemberlistEngine implements MeshEngine {
       onUser(user, () -> from.address().map(it -> peerAt(it.toString())).orElse(NodeLife.UNKNOWN));
     } else if (message instanceof Ack ack && pings.containsKey(ack.sequence())) {
       pings.get(ack.sequence()).complete(true);
-    } else {
+    } else if (from.address().map(it -> mesh.admits(it.toString(), "")).orElse(true)) {
       follow(swim().received(message, from, now()));
     }
   }
@@ -683,6 +693,10 @@ public final class MemberlistEngine implements MeshEngine {
       if (own.isPresent()) {
         joining.remove(own.get());
         mesh.onConnectedToSelf(own.get());
+        answer.accept(Optional.empty());
+        return;
+      }
+      if (!state.nodes().stream().allMatch(MemberlistEngine.this::admits)) {
         answer.accept(Optional.empty());
         return;
       }

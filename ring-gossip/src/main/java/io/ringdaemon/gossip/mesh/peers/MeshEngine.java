@@ -54,6 +54,9 @@ public interface MeshEngine {
   /** Sends a message of the application. */
   void send(String address, byte[] message);
 
+  /** Makes {@link #send} use a new connection, if this engine keeps connections open. */
+  default void reconnect(String address) {}
+
   /** Completes with whether this process answers at the address in time. */
   CompletionStage<Boolean> probe(NodeLife peer, String address, Duration timeout);
 

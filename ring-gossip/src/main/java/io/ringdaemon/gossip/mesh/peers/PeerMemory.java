@@ -16,13 +16,26 @@ public interface PeerMemory {
    * @param cluster see {@link ClusterMembership#record}
    * @param addresses {@code host:port} of peers; at most 256, sorted
    * @param names the node names of these peers, by address. Earlier versions saved none
+   * @param seeds with which this node found these peers. Earlier versions saved none
+   * @param former the names of the peers in the cluster that this node has left, by address
    */
-  record Saved(Optional<String> cluster, List<String> addresses, Map<String, String> names) {
+  record Saved(
+      Optional<String> cluster,
+      List<String> addresses,
+      Map<String, String> names,
+      Optional<List<String>> seeds,
+      Map<String, String> former) {
     public static final Saved NOTHING = new Saved(Optional.empty(), List.of(), Map.of());
 
     public Saved {
       addresses = List.copyOf(addresses);
       names = Map.copyOf(names);
+      former = Map.copyOf(former);
+    }
+
+    /** Without seeds and former peers. */
+    public Saved(Optional<String> cluster, List<String> addresses, Map<String, String> names) {
+      this(cluster, addresses, names, Optional.empty(), Map.of());
     }
   }
 

@@ -86,6 +86,9 @@ public final class PeerMesh implements Mesh {
   private final NameConflicts nameConflicts;
   private final SavedPeers savedPeers;
   private final ClusterMembership membership;
+  private final FormerPeers former;
+  private final AddressWatch addressWatch;
+  private final LogLimiter logLimiter = new LogLimiter();
   private final SuspicionsOfSelf suspicionsOfSelf = new SuspicionsOfSelf();
   private final CompletableFuture<Void> started = new CompletableFuture<>();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -126,6 +129,7 @@ public final class PeerMesh implements Mesh {
             new WatchedFiles.Content<>(config.security().protection(), new Credentials.None(), ""));
     resolver = new Resolver(world, services);
     problems = new Problems(world, config);
+    former = new FormerPeers(config.seeds());
     engine =
         protocol.apply(
             new MeshEngine.Context(config, world, metrics, tasks, peers, problems, new Events()));
@@ -139,6 +143,7 @@ public final class PeerMesh implements Mesh {
             new Rejoin.Contacts() {
               @Override
               public void seed(String address) {
+                former.onSeed(address);
                 engine.contact(address, Wire.Delivery.IGNORED);
               }
 
@@ -151,10 +156,14 @@ public final class PeerMesh implements Mesh {
     nameConflicts = new NameConflicts(peers, engine::probe);
     savedPeers = new SavedPeers(world, services, memory);
     membership = new ClusterMembership(config.clusterLabel());
+    addressWatch = new AddressWatch(world, network, services, tasks, problems);
     self = selfAt(config.bindHost() + ":" + config.bindPort());
   }
 
   private void contactAgain(String address, String name) {
+    if (former.contains(address, name)) {
+      return;
+    }
     engine
         .hasName(address, name, RECOGNITION_TIMEOUT)
         .thenAccept(
@@ -192,7 +201,17 @@ public final class PeerMesh implements Mesh {
 
   @Override
   public Optional<String> clusterTrouble() {
-    return membership.trouble(rejoin.hasSeeds(self.address()), problems.excludedBySeed());
+    return membership
+        .trouble(rejoin.hasSeeds(self.address()), problems.excludedBySeed())
+        .or(former::trouble);
+  }
+
+  /**
+   * Completes on the loop, with the reason, if a new mesh would advertise a better address. Peers
+   * know a process by its address, so that of this one can't change.
+   */
+  public CompletionStage<String> addressOutdated() {
+    return addressWatch.outdated();
   }
 
   @Override
@@ -231,6 +250,11 @@ public final class PeerMesh implements Mesh {
                 .filter(address -> running())
                 .ifPresentOrElse(
                     address -> engine.send(address, copy), () -> metrics.dropped("unreachable")));
+  }
+
+  @Override
+  public void reconnect(NodeLife peer) {
+    onLoop(() -> peers.reachableAddress(peer).ifPresent(engine::reconnect));
   }
 
   @Override
@@ -396,7 +420,13 @@ public final class PeerMesh implements Mesh {
     int shown = config.advertisePort() == 0 ? port : config.advertisePort();
     if (!config.advertiseHost().isEmpty()) {
       offLoop(
-          () -> resolve(config.advertiseHost(), ip -> begin(Address.of(ip, shown), meshListener)));
+          () ->
+              resolve(
+                  config.advertiseHost(),
+                  ip -> {
+                    addressWatch.watchConfigured(config.advertiseHost(), ip);
+                    begin(Address.of(ip, shown), meshListener);
+                  }));
     } else if (AdvertiseAddress.needed(bound)) {
       onLoop(
           () ->
@@ -405,22 +435,22 @@ public final class PeerMesh implements Mesh {
                   .thenAccept(
                       seeds -> offLoop(() -> advertiseByRoute(bound, shown, seeds, meshListener))));
     } else {
-      begin(Address.of(bound, shown), meshListener);
+      offLoop(
+          () -> {
+            addressWatch.watchBound(bound);
+            begin(Address.of(bound, shown), meshListener);
+          });
     }
   }
 
   private void advertiseByRoute(
       InetAddress bound, int port, Map<String, Resolver.Resolved> seeds, Listener meshListener) {
-    List<Address> addresses =
-        seeds.values().stream()
-            .flatMap(resolved -> resolved.addresses().stream())
-            .flatMap(address -> Address.canonical(address).stream())
-            .toList();
-    AdvertiseAddress.choose(bound, addresses, network)
+    AdvertiseAddress.choose(bound, Resolver.addresses(seeds), network)
         .ifPresentOrElse(
             chosen -> {
               Address address = Address.of(chosen.ip(), port);
               LOG.info("node={} advertises {}: {}", config.nodeName(), address, chosen.why());
+              addressWatch.watchChosen(bound, chosen);
               begin(address, meshListener);
             },
             () ->
@@ -437,28 +467,26 @@ public final class PeerMesh implements Mesh {
       fail("peers can't connect to " + address, new IllegalArgumentException());
       return;
     }
-    onLoop(
-        () -> {
+    savedPeers.load(
+        loaded -> {
           if (phase != Phase.NEW) {
             return; // stopped meanwhile
           }
           phase = Phase.RUNNING;
           listener = meshListener;
           self = selfAt(address.toString());
+          former.load(loaded); // before the first call is answered
           engine.introduce(address);
           engine.label(config.clusterLabel(), config.security().anyLabel());
           lastCheck = world.nanoTime();
           checks = PeriodicTask.start(world, CHECK_INTERVAL, 0, this::checkEverySecond);
-          savedPeers.load(this::findPeers);
+          findPeers(loaded);
           LOG.info("node={} life={} address={} mesh started", id.name(), id.life(), address);
           started.complete(null);
         });
   }
 
   private void findPeers(PeerMemory.Saved loaded) {
-    if (!running()) {
-      return;
-    }
     membership.load(loaded.cluster());
     savedNames =
         loaded.names().values().stream()
@@ -488,6 +516,7 @@ public final class PeerMesh implements Mesh {
     Set<String> seeds = new LinkedHashSet<>();
     found.values().forEach(resolved -> seeds.addAll(resolved.addresses()));
     seeds.remove(self.address());
+    seeds.forEach(former::onSeed);
     List<String> sampled = Resolver.sample(seeds, Resolver.SAMPLE, world.chance());
     if (running()) {
       engine.start(sampled);
@@ -515,8 +544,12 @@ public final class PeerMesh implements Mesh {
       lastCredentialCheck = now;
       tasks.offLoop(this::checkCredentials);
     }
+    if (!rejoin.hasSeeds(self.address())) {
+      former.stayed();
+    }
+    addressWatch.check(!peers.alone() && unreachable().isEmpty(), rejoin.seedAddresses());
     problems.refresh(peers, self.address(), rejoin.interval(), clusterTrouble().isEmpty());
-    savedPeers.save(() -> rejoin.toSave(membership.record()));
+    savedPeers.save(() -> former.toSave(rejoin.toSave(membership.record())));
   }
 
   /** Whether the mesh has started and isn't leaving. */
@@ -607,9 +640,19 @@ public final class PeerMesh implements Mesh {
       return PeerMesh.this.running();
     }
 
+    /** Whether to accept what the node at this address sends unasked; its name may be empty. */
+    public boolean admits(String address, String name) {
+      boolean ignored = former.contains(address, name);
+      if (ignored && logLimiter.allows(address, world.nanoTime())) {
+        LOG.info("peer={} is ignored: it belongs to this node's former cluster", address);
+      }
+      return !ignored;
+    }
+
     /** A peer that was reached at {@code address} has introduced itself. */
     public void onHello(Hello peer, String address) {
       hasChanges = true;
+      former.onContact(peer.getAddress(), peer.getName());
       peers.onHello(peer);
       problems.answered(address);
     }
@@ -649,6 +692,7 @@ public final class PeerMesh implements Mesh {
     /** A member answers. Returns other members at the same address, which are now DEAD. */
     public List<Member> onAdded(Member member) {
       membership.met();
+      former.onMet();
       nameConflicts.onContact(member);
       List<Member> replaced = peers.onContact(member);
       rejoin.onSettled(member.address());

@@ -1,6 +1,7 @@
 package io.ringdaemon.gossip.mesh.peers;
 
 import io.ringdaemon.collect.BoundedMap;
+import io.ringdaemon.gossip.mesh.wire.Address;
 import io.ringdaemon.time.Loop;
 import io.ringdaemon.time.World;
 import java.time.Duration;
@@ -140,6 +141,11 @@ final class Rejoin {
                 found.isEmpty()
                     || found.stream()
                         .anyMatch(it -> !it.equals(ownAddress) && !ownAddresses.containsKey(it)));
+  }
+
+  /** The addresses that the seeds had at the last attempt. */
+  List<Address> seedAddresses() {
+    return Resolver.addresses(resolvedSeeds);
   }
 
   /** What to save for the next start: the current and the lost peers. */

@@ -263,4 +263,12 @@ public final class Resolver {
       }
     }
   }
+
+  /** All addresses of these seeds, in their order. */
+  static List<Address> addresses(Map<String, Resolved> seeds) {
+    return seeds.values().stream()
+        .flatMap(resolved -> resolved.addresses().stream())
+        .flatMap(address -> Address.canonical(address).stream())
+        .toList();
+  }
 }

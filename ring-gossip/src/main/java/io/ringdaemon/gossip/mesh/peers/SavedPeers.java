@@ -88,7 +88,9 @@ final class SavedPeers {
       return new PeerMemory.Saved(
           saved.cluster(),
           saved.addresses().stream().filter(text -> Address.canonical(text).isPresent()).toList(),
-          saved.names());
+          saved.names(),
+          saved.seeds(),
+          saved.former());
     } catch (RuntimeException e) {
       LOG.warn("saved peers can't be read; continuing without them: {}", e.getMessage());
       return PeerMemory.Saved.NOTHING;

@@ -3,6 +3,7 @@ package io.ringdaemon.gossip.mesh.scalecube;
 import io.ringdaemon.gossip.mesh.Mesh;
 import io.ringdaemon.gossip.mesh.peers.HealthScore;
 import io.ringdaemon.gossip.mesh.wire.Wire;
+import io.ringdaemon.proto.Hello;
 import io.ringdaemon.time.Loop;
 import io.ringdaemon.time.World;
 import io.scalecube.cluster.Member;
@@ -26,8 +27,8 @@ import reactor.core.publisher.Sinks;
 
 /**
  * Pings the members, and tells scalecube which of them don't answer. A member that doesn't answer
- * within {@link MeshTiming#pingTimeout} is pinged through three others. Without any answer within
- * {@link MeshTiming#pingInterval} it is a suspect.
+ * within {@link MeshTiming#pingTimeout} is pinged through three others, and on a new connection.
+ * Without any answer within {@link MeshTiming#pingInterval} it is a suspect.
  *
  * <p><b>One ping is enough for two members</b>, because whoever pings is alive. In each round,
  * which takes {@link MeshTiming#pingInterval} times the number of members, the one with the lower
@@ -47,6 +48,11 @@ import reactor.core.publisher.Sinks;
 final class PeerPings implements FailureDetector {
   private static final int HELPERS = 3;
   private static final int MAX_AT_ONCE = 8;
+
+  /**
+   * A new connection takes up to five round trips. It is still of use after the ping has failed.
+   */
+  private static final int SPARE_PATIENCE = 5;
 
   /** A node pings each peer itself at least once in so many rounds. */
   private static final int OWN_ROUNDS = 5;
@@ -294,8 +300,14 @@ final class PeerPings implements FailureDetector {
       List<Member> others = new ArrayList<>();
       targets.values().forEach(target -> others.add(target.member));
       others.remove(member);
+      boolean probing =
+          !refusing.contains(member.id())
+              && probes.probeAnew(
+                  member.address(),
+                  wait.multipliedBy(SPARE_PATIENCE),
+                  hello -> hello.map(Hello::getMemberId).ifPresent(this::onAnswer));
       end.cancel();
-      end = world.loop().after(others.isEmpty() ? Duration.ZERO : wait, this::fail);
+      end = world.loop().after(others.isEmpty() && !probing ? Duration.ZERO : wait, this::fail);
       for (int i = 0; i < HELPERS && !others.isEmpty(); i++) {
         Member helper = others.remove(world.chance().nextInt(others.size()));
         unanswered++;

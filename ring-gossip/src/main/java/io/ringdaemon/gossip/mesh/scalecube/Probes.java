@@ -53,7 +53,40 @@ public final class Probes {
 
   /** Calls {@code answer} with the node that answers at this address; empty on timeout. */
   public void probe(String address, Duration timeout, Consumer<Optional<Hello>> answer) {
-    ask(address, "", timeout, reply -> answer.accept(reply.map(Answer::from)));
+    ask(
+        address,
+        Link.Lane.MEMBERSHIP,
+        "",
+        timeout,
+        reply -> answer.accept(reply.map(Answer::from)));
+  }
+
+  /**
+   * Probes on a new connection, because the open one doesn't answer: a firewall may have forgotten
+   * it. If the new one answers first, the old connections are closed. They stay until then, since a
+   * slow peer or network would take even longer on new ones. Returns false, and does nothing, if no
+   * connection is open or such a probe is running.
+   */
+  boolean probeAnew(String address, Duration timeout, Consumer<Optional<Hello>> answer) {
+    Link old = links.connection(address, Link.Lane.MEMBERSHIP).filter(Link::isOpen).orElse(null);
+    if (old == null || links.connection(address, Link.Lane.SPARE).isPresent()) {
+      return false;
+    }
+    long frames = old.framesReceived();
+    ask(
+        address,
+        Link.Lane.SPARE,
+        "",
+        timeout,
+        reply -> {
+          links.drop(address, Link.Lane.SPARE);
+          boolean forgotten = reply.isPresent() && old.isOpen() && old.framesReceived() == frames;
+          answer.accept(reply.map(Answer::from));
+          if (forgotten) {
+            links.drop(address);
+          }
+        });
+    return true;
   }
 
   /**
@@ -64,13 +97,18 @@ public final class Probes {
       String helper, String target, Duration timeout, Consumer<Optional<String>> answer) {
     ask(
         helper,
+        Link.Lane.MEMBERSHIP,
         target,
         timeout,
         reply -> answer.accept(reply.map(given -> given.reply().getMemberId())));
   }
 
   private void ask(
-      String receiver, String target, Duration timeout, Consumer<Optional<Answer>> answer) {
+      String receiver,
+      Link.Lane lane,
+      String target,
+      Duration timeout,
+      Consumer<Optional<Answer>> answer) {
     if (open.size() >= MAX_OPEN) {
       answer.accept(Optional.empty());
       return;
@@ -80,7 +118,7 @@ public final class Probes {
     open.put(id, new PendingProbe(receiver, answer, timer));
     links.send(
         receiver,
-        Link.Lane.MEMBERSHIP,
+        lane,
         Frame.newBuilder().setProbe(Probe.newBuilder().setId(id).setAddress(target)).build(),
         Wire.Delivery.of(
             () -> {}, why -> world.loop().execute(() -> complete(id, Optional.empty()))));

@@ -161,6 +161,11 @@ public final class ScalecubeEngine implements MeshEngine {
   }
 
   @Override
+  public void reconnect(String address) {
+    links.drop(address, Link.Lane.GOSSIP);
+  }
+
+  @Override
   public Optional<String> unreachable() {
     return dialBack.unreachable(mesh.self().address());
   }
@@ -247,6 +252,11 @@ public final class ScalecubeEngine implements MeshEngine {
 
   /** Handles what happens on connections to peers. */
   private final class Connections implements Links.Events {
+    @Override
+    public boolean admits(Hello caller) {
+      return mesh.admits(caller.getAddress(), caller.getName());
+    }
+
     @Override
     public void opened(Link link, Hello peer) {
       Optional<Member> other =

@@ -13,8 +13,16 @@ import java.util.Optional;
  * loopback and there is no other address. Link-local addresses are never used. Pure.
  */
 public final class AdvertiseAddress {
-  /** An address, and how it was found, for the log. */
-  public record Chosen(InetAddress ip, String why) {}
+  /** How an address was found, from the worst way to the best. */
+  public enum Source {
+    LOOPBACK,
+    INTERFACE,
+    DEFAULT_ROUTE,
+    SEED_ROUTE
+  }
+
+  /** An address and how it was found; {@code why} says that for the log. */
+  public record Chosen(InetAddress ip, Source source, String why) {}
 
   // Addresses reserved for documentation: no packet is sent, the route is that of everything else.
   private static final List<InetAddress> ANYWHERE =
@@ -44,7 +52,12 @@ public final class AdvertiseAddress {
           network
               .sourceAddress(seed.ip())
               .filter(ip -> fits(ip, onlyIpv4))
-              .map(ip -> new Chosen(ip, "by route to seed " + seed));
+              .map(
+                  ip ->
+                      new Chosen(
+                          ip,
+                          ip.isLoopbackAddress() ? Source.LOOPBACK : Source.SEED_ROUTE,
+                          "by route to seed " + seed));
       if (found.isPresent() && !found.get().ip().isLoopbackAddress()) {
         return found;
       }
@@ -53,7 +66,7 @@ public final class AdvertiseAddress {
     for (InetAddress elsewhere : ANYWHERE) {
       Optional<InetAddress> ip = network.sourceAddress(elsewhere);
       if (ip.filter(one -> fits(one, onlyIpv4) && !one.isLoopbackAddress()).isPresent()) {
-        return ip.map(one -> new Chosen(one, "by the default route"));
+        return ip.map(one -> new Chosen(one, Source.DEFAULT_ROUTE, "by the default route"));
       }
     }
     List<HostNetwork.InterfaceAddress> addresses =
@@ -66,8 +79,27 @@ public final class AdvertiseAddress {
         .or(() -> addresses.stream().findFirst())
         .map(
             address ->
-                new Chosen(address.ip(), "the address of interface " + address.interfaceName()))
+                new Chosen(
+                    address.ip(),
+                    Source.INTERFACE,
+                    "the address of interface " + address.interfaceName()))
         .or(() -> loopback.stream().findFirst());
+  }
+
+  /**
+   * The address to use instead of {@code old}, now that the network may have changed. Empty if the
+   * new choice is a worse guess, as while a link is down.
+   */
+  public static Optional<Chosen> better(
+      Chosen old, InetAddress bound, List<Address> seeds, HostNetwork network) {
+    boolean stillRouted =
+        old.source() == Source.DEFAULT_ROUTE
+            ? network.has(old.ip())
+            : seeds.stream()
+                .anyMatch(seed -> network.sourceAddress(seed.ip()).equals(Optional.of(old.ip())));
+    return choose(bound, seeds, network)
+        .filter(now -> !now.ip().equals(old.ip()))
+        .filter(now -> now.source().compareTo(old.source()) >= (stillRouted ? 1 : 0));
   }
 
   private static boolean fits(InetAddress ip, boolean onlyIpv4) {

@@ -20,6 +20,11 @@ public interface HostNetwork {
   /** Addresses of all interfaces that are up and not loopback, in the order of their index. */
   List<InterfaceAddress> interfaceAddresses();
 
+  /** Whether an interface that is up has this address. */
+  default boolean has(InetAddress ip) {
+    return interfaceAddresses().stream().anyMatch(address -> address.ip().equals(ip));
+  }
+
   /** An address and the interface that has it. */
   record InterfaceAddress(String interfaceName, InetAddress ip) {}
 

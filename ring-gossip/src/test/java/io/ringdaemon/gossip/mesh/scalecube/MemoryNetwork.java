@@ -49,6 +49,7 @@ final class MemoryNetwork {
   private Weather weather = Weather.FAIR;
   private BiPredicate<String, String> cut = (from, to) -> false;
   private String closed = "";
+  private final Set<String> poweredOff = new LinkedHashSet<>();
 
   /** Every frame that was sent, for tests that look at the wire. */
   @Nullable Consumer<Frame> tap;
@@ -125,6 +126,11 @@ final class MemoryNetwork {
     closed = address;
   }
 
+  /** A firewall forgets the open connections and drops their packets. New ones work. */
+  void forgetConnections() {
+    listening.values().forEach(wire -> wire.ends.forEach(end -> end.other = null));
+  }
+
   /** One node's part of the network. */
   final class MemoryWire implements Wire {
     private final VirtualTime.Node loop;
@@ -144,6 +150,7 @@ final class MemoryNetwork {
         return CompletableFuture.failedFuture(new BindException("Address already in use"));
       }
       acceptor = accepted;
+      poweredOff.remove(address);
       listening.put(address, this);
       return CompletableFuture.completedFuture(port);
     }
@@ -156,7 +163,10 @@ final class MemoryNetwork {
         Consumer<String> failed) {
       String target = to.toString();
       dialed.add(target);
-      if (cut.test(address, target) || cut.test(target, address) || closed.equals(target)) {
+      if (cut.test(address, target)
+          || cut.test(target, address)
+          || closed.equals(target)
+          || poweredOff.contains(target)) {
         time.after(timeout, () -> failed.accept("no answer within " + timeout.toMillis() + " ms"));
         return;
       }
@@ -251,6 +261,7 @@ final class MemoryNetwork {
 
     /** The host is gone: nobody closes anything. */
     void vanish() {
+      poweredOff.add(address);
       listening.remove(address, this);
       ends.forEach(end -> end.other = null);
       ends.clear();

@@ -97,6 +97,25 @@ class NetworkFaultsTest {
     assertThat(cluster.nodes.get("n5").in(PeerState.ALIVE)).hasSize(5);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3, 6})
+  void connectionsThatAFirewallHasForgottenAreReplacedBeforeAnybodyIsSuspected(int size) {
+    cluster.gather(size);
+    Node sender = cluster.nodes.get("n1");
+    Node receiver = cluster.nodes.get("n2");
+    forget();
+
+    for (int round = 1; round <= 5; round++) {
+      cluster.network.forgetConnections();
+      cluster.time.runFor(Duration.ofMillis(20_000 + 130 * round));
+      sender.mesh.send(receiver.id(), new byte[] {1});
+      cluster.time.runFor(Duration.ofSeconds(1));
+      assertThat(receiver.seen.messages).hasSize(round);
+    }
+
+    assertThat(ever(PeerState.SUSPECT)).isEmpty();
+  }
+
   @Test
   void aLinkCutOneWayHarmsNobody() {
     cluster.gather(5);

@@ -40,6 +40,9 @@ final class VirtualCluster implements AutoCloseable {
   /** What nodes started from now on remember with. */
   PeerMemory memory = PeerMemory.NONE;
 
+  /** The addresses and routes of nodes started from now on. */
+  HostNetwork host = HostNetwork.SYSTEM;
+
   VirtualCluster(long seed) {
     time = new VirtualTime(seed);
     network = new MemoryNetwork(time, schedulers);
@@ -59,11 +62,11 @@ final class VirtualCluster implements AutoCloseable {
         VirtualTime.Node loop,
         MemoryNetwork.MemoryWire wire,
         MeshConfig config,
-        PeerMemory memory) {
+        PeerMemory memory,
+        HostNetwork host) {
       this.loop = loop;
       this.wire = wire;
-      this.mesh =
-          ScalecubeEngine.mesh(config, loop.world(), metrics, memory, wire, HostNetwork.SYSTEM);
+      this.mesh = ScalecubeEngine.mesh(config, loop.world(), metrics, memory, wire, host);
     }
 
     NodeLife id() {
@@ -102,7 +105,7 @@ final class VirtualCluster implements AutoCloseable {
   Node startAt(String name, String ip, UnaryOperator<TestMeshConfig> settings) {
     VirtualTime.Node loop = time.node();
     MeshConfig config = settings.apply(TestMeshConfig.of(name, lives++, ip, 7946)).build();
-    Node node = new Node(loop, network.wire(ownThread ? time.node() : loop), config, memory);
+    Node node = new Node(loop, network.wire(ownThread ? time.node() : loop), config, memory, host);
     nodes.put(nodes.containsKey(name) && !nodes.get(name).gone ? name + "'" : name, node);
     node.mesh.start(node.seen);
     return node;

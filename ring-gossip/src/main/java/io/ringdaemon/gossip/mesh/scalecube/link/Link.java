@@ -31,6 +31,8 @@ public final class Link {
   public enum Lane {
     MEMBERSHIP,
     GOSSIP,
+    /** For one probe, which shows whether the peer or only the connection has stopped answering. */
+    SPARE,
     INBOUND
   }
 
@@ -67,6 +69,7 @@ public final class Link {
   @Nullable Hello peer; // known from OPEN on
   Loop.@Nullable Timer deadline; // of the handshake
   long lastUsed;
+  long framesReceived;
   private final Deque<Waiting> waiting = new ArrayDeque<>();
   private long waitingBytes;
   private final String host;
@@ -91,6 +94,11 @@ public final class Link {
   /** Whether both sides have introduced themselves, and neither has closed the connection. */
   public boolean isOpen() {
     return state == State.OPEN;
+  }
+
+  /** The number of frames that have arrived. */
+  public long framesReceived() {
+    return framesReceived;
   }
 
   Optional<Hello> peer() {

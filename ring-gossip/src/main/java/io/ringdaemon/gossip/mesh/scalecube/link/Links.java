@@ -48,6 +48,11 @@ public final class Links {
 
   /** Called on the loop. */
   public interface Events {
+    /** Whether a caller that belongs to the cluster in all other respects may connect. */
+    default boolean admits(Hello caller) {
+      return true;
+    }
+
     /** A handshake succeeded. */
     void opened(Link link, Hello peer);
 
@@ -143,12 +148,18 @@ public final class Links {
 
   /** Closes our connections to an address, because its host may have disappeared. */
   public void drop(String address) {
-    for (Link.Lane lane : List.of(Link.Lane.MEMBERSHIP, Link.Lane.GOSSIP)) {
-      Link link = outbound.get(new Key(address, lane));
-      if (link != null) {
-        close(link);
-      }
-    }
+    drop(address, Link.Lane.MEMBERSHIP);
+    drop(address, Link.Lane.GOSSIP);
+  }
+
+  /** Closes one of our connections to an address. The next frame opens another. */
+  public void drop(String address, Link.Lane lane) {
+    connection(address, lane).ifPresent(this::close);
+  }
+
+  /** Our connection of this lane to an address, whether or not it is open yet. */
+  public Optional<Link> connection(String address, Link.Lane lane) {
+    return Optional.ofNullable(outbound.get(new Key(address, lane)));
   }
 
   /** The peer sent something invalid. */
@@ -362,6 +373,7 @@ public final class Links {
       return;
     }
     link.lastUsed = world.nanoTime();
+    link.framesReceived++;
     if (frame == null || frame.getKindCase() == Frame.KindCase.KIND_NOT_SET) {
       malformed(link, "no frame of ours");
       return;
@@ -408,6 +420,10 @@ public final class Links {
     Optional<String> others = link.certificateMismatch(theirs.getAddress());
     if (others.isPresent()) {
       impostor(link, theirs, "its certificate is for " + others.get());
+      return;
+    }
+    if (!link.outbound() && !events.admits(theirs)) {
+      close(link); // without a refusal, which the caller would report as a fault
       return;
     }
     link.introduced(); // before the answer, after which the peer may send anything

@@ -1,0 +1,139 @@
+package io.ringdaemon.gossip.mesh.peers;
+
+import io.ringdaemon.gossip.mesh.wire.Address;
+import io.ringdaemon.gossip.mesh.wire.AdvertiseAddress;
+import io.ringdaemon.gossip.mesh.wire.HostNetwork;
+import io.ringdaemon.gossip.mesh.wire.NetworkServices;
+import io.ringdaemon.gossip.mesh.wire.TaskRunner;
+import io.ringdaemon.time.World;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * Checks whether the address that this node advertises is still right. The network may have come up
+ * after the start, or the host may have a new address. An address that was chosen by route is given
+ * up for a better one. A configured one is reported.
+ *
+ * <p><b>Threading:</b> confined to the loop, except the {@code watch} methods, which may block and
+ * are called before the mesh starts.
+ */
+final class AddressWatch {
+  private static final long INTERVAL = Duration.ofSeconds(5).toNanos();
+  private static final String PROBLEM = "own address";
+
+  /** What is wrong with the address, and whether a new start of the mesh repairs it. */
+  private record Finding(String text, boolean outdated) {}
+
+  private final World world;
+  private final HostNetwork network;
+  private final NetworkServices services;
+  private final TaskRunner tasks;
+  private final Problems problems;
+  private final CompletableFuture<String> outdated = new CompletableFuture<>();
+  private volatile Optional<Function<List<Address>, Optional<Finding>>> rule = Optional.empty();
+  private long lastCheck;
+
+  AddressWatch(
+      World world,
+      HostNetwork network,
+      NetworkServices services,
+      TaskRunner tasks,
+      Problems problems) {
+    this.world = world;
+    this.network = network;
+    this.services = services;
+    this.tasks = tasks;
+    this.problems = problems;
+    this.lastCheck = world.nanoTime();
+  }
+
+  /** Completes on the loop, with the reason, when there is a better address than the chosen one. */
+  CompletionStage<String> outdated() {
+    return outdated;
+  }
+
+  /** The address was chosen by route. */
+  void watchChosen(InetAddress bound, AdvertiseAddress.Chosen chosen) {
+    rule =
+        Optional.of(
+            seeds ->
+                AdvertiseAddress.better(chosen, bound, seeds, network)
+                    .map(
+                        better ->
+                            new Finding(
+                                "this node advertises %s, but should use %s, %s"
+                                    .formatted(
+                                        chosen.ip().getHostAddress(),
+                                        better.ip().getHostAddress(),
+                                        better.why()),
+                                true))
+                    .or(() -> missing(chosen.ip())));
+  }
+
+  /** The node advertises the address that it listens on. */
+  void watchBound(InetAddress bound) {
+    if (!bound.isLoopbackAddress() && network.has(bound)) {
+      rule = Optional.of(seeds -> missing(bound));
+    }
+  }
+
+  /** The node advertises the address that {@code host} had at the start. */
+  void watchConfigured(String host, InetAddress ip) {
+    if (Address.literal(host, 1).isPresent()) {
+      watchBound(ip);
+    } else {
+      rule = Optional.of(seeds -> renamed(host, ip));
+    }
+  }
+
+  private Optional<Finding> missing(InetAddress ip) {
+    String text =
+        "this host no longer has the address %s, which the node advertises: restore it, or restart"
+            + " the daemon";
+    return network.has(ip) || ip.isLoopbackAddress()
+        ? Optional.empty()
+        : Optional.of(new Finding(text.formatted(ip.getHostAddress()), false));
+  }
+
+  private Optional<Finding> renamed(String host, InetAddress ip) {
+    try {
+      String text = "%s no longer resolves to %s, which this node advertises: restart the daemon";
+      return List.of(services.lookup(host)).contains(ip)
+          ? Optional.empty()
+          : Optional.of(new Finding(text.formatted(host, ip.getHostAddress()), false));
+    } catch (UnknownHostException unknown) {
+      return Optional.empty();
+    }
+  }
+
+  /** Must be called regularly. An address that peers reach is right, whatever the routes say. */
+  void check(boolean reached, List<Address> seeds) {
+    if (reached) {
+      problems.solved(PROBLEM);
+    } else if (rule.isPresent() && world.nanoTime() - lastCheck >= INTERVAL) {
+      lastCheck = world.nanoTime();
+      tasks.offLoop(
+          () -> {
+            Optional<Finding> finding = rule.flatMap(it -> it.apply(seeds));
+            world
+                .loop()
+                .execute(
+                    () -> finding.ifPresentOrElse(this::report, () -> problems.solved(PROBLEM)));
+          });
+    }
+  }
+
+  private void report(Finding finding) {
+    if (finding.outdated()) {
+      outdated.complete(finding.text());
+    } else {
+      problems.report(PROBLEM, finding.text());
+    }
+  }
+}
