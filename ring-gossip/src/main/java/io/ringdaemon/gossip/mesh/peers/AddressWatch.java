@@ -38,6 +38,7 @@ final class AddressWatch {
   private final CompletableFuture<String> outdated = new CompletableFuture<>();
   private volatile Optional<Function<List<Address>, Optional<Finding>>> rule = Optional.empty();
   private long lastCheck;
+  private boolean inDoubt; // until a check finds nothing wrong
 
   AddressWatch(
       World world,
@@ -112,21 +113,28 @@ final class AddressWatch {
     }
   }
 
+  /** Makes it check the address although there are peers: they may not reach this node. */
+  void doubt() {
+    inDoubt = true;
+  }
+
   /** Must be called regularly. An address that peers reach is right, whatever the routes say. */
   void check(boolean reached, List<Address> seeds) {
-    if (reached) {
+    if (reached && !inDoubt) {
       problems.solved(PROBLEM);
     } else if (rule.isPresent() && world.nanoTime() - lastCheck >= INTERVAL) {
       lastCheck = world.nanoTime();
       tasks.offLoop(
           () -> {
             Optional<Finding> finding = rule.flatMap(it -> it.apply(seeds));
-            world
-                .loop()
-                .execute(
-                    () -> finding.ifPresentOrElse(this::report, () -> problems.solved(PROBLEM)));
+            world.loop().execute(() -> finding.ifPresentOrElse(this::report, this::confirm));
           });
     }
+  }
+
+  private void confirm() {
+    inDoubt = false;
+    problems.solved(PROBLEM);
   }
 
   private void report(Finding finding) {

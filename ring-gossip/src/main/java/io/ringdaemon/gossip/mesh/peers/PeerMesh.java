@@ -683,6 +683,11 @@ public final class PeerMesh implements Mesh {
       }
     }
 
+    /** Open connections stopped working, but new ones work. This host may have a new address. */
+    public void onConnectionsBroken() {
+      addressWatch.doubt();
+    }
+
     /** An address leads to this node. */
     public void onConnectedToSelf(String address) {
       rejoin.addOwnAddress(address);

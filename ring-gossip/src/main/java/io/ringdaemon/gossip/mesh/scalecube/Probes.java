@@ -34,9 +34,12 @@ public final class Probes {
 
   private final World world;
   private final Links links;
+  private final Runnable onReplaced;
   private final Map<Long, PendingProbe> open = new HashMap<>();
 
-  public Probes(World world, Links links) {
+  /** {@code onReplaced} is called when {@link #probeAnew} has closed connections. */
+  public Probes(World world, Links links, Runnable onReplaced) {
+    this.onReplaced = onReplaced;
     this.world = world;
     this.links = links;
   }
@@ -84,6 +87,7 @@ public final class Probes {
           answer.accept(reply.map(Answer::from));
           if (forgotten) {
             links.drop(address);
+            onReplaced.run();
           }
         });
     return true;

@@ -108,7 +108,7 @@ public final class ScalecubeEngine implements MeshEngine {
     this.wire = wire;
     memberId = new UUID(world.chance().nextLong(), world.chance().nextLong()).toString();
     links = new Links(world, wire, metrics, new Connections());
-    probes = new Probes(world, links);
+    probes = new Probes(world, links, mesh::onConnectionsBroken);
     dialBack = new DialBack(world, links, probes, peers, context.problems());
     records = new RecordWatch(peers, memberId);
     suspicions = new SuspicionTracker(peers, records::suspects);

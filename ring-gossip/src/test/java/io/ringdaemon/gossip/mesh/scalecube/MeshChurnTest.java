@@ -158,7 +158,7 @@ class MeshChurnTest {
       MeshMetrics metrics = new MeshMetrics(Metrics.noop(), List::of);
       ScalecubeMetrics counters = new ScalecubeMetrics(Metrics.noop());
       Links links = new Links(world, wire, metrics, this);
-      probes = new Probes(world, links);
+      probes = new Probes(world, links, () -> {});
       transport =
           new MeshTransport(
               new EngineSupervisor.Parts(

@@ -101,6 +101,19 @@ class OwnAddressTest {
     assertThat(node.mesh.problems()).isEmpty();
   }
 
+  /** With its new address it still reaches its peers, but they don't reach it. */
+  @Test
+  void brokenConnectionsMakeItCheckTheAddress() {
+    network("//10.0.0.2");
+    cluster.gather(2);
+
+    network("//10.0.0.3");
+    cluster.network.forgetConnections();
+    cluster.time.runFor(Duration.ofSeconds(15));
+
+    assertThat(cluster.nodes.get("n2").mesh.problems().toString()).contains("no longer has");
+  }
+
   @Test
   void anAdvertisedNameThatLeadsElsewhereIsReported() {
     cluster.network.name("me", "10.0.0.2");

@@ -36,7 +36,7 @@ class PeerPingsTest {
   private final TestWire wire = new TestWire();
   private final Links links =
       new Links(node.world(), wire, new MeshMetrics(Metrics.noop(), List::of), new Replies());
-  private final Probes probes = new Probes(node.world(), links);
+  private final Probes probes = new Probes(node.world(), links, () -> {});
   private final MeshTiming timing = new MeshTiming(Duration.ofSeconds(1));
   private final PeerPings pings =
       new PeerPings(node.world(), timing, "me", wire, probes, id -> false, new HealthScore());
