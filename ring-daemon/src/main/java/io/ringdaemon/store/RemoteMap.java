@@ -43,6 +43,10 @@ final class RemoteMap<V> implements StoredMap<V> {
   private final ValueCodec<V> form;
   private final long maxMemory;
   private final Map<String, Entry<V>> entries = new HashMap<>();
+
+  /** When entries were removed, as long as that is after {@link #asOf}. */
+  private final Map<String, Long> removed = new HashMap<>();
+
   private final Watchers<Map<String, Optional<V>>> watchers;
   private final Contact contact;
   private final KeyFollower<Contents> follower;
@@ -140,7 +144,7 @@ final class RemoteMap<V> implements StoredMap<V> {
                     return;
                   }
                   contact.writeSucceeded();
-                  applyStates(Map.of(prefix + name, outcome.current()), false);
+                  applyAnswer(name, outcome.current());
                   if (outcome.written()) {
                     done.complete(after);
                   } else if (attempts < MAX_ATTEMPTS) {
@@ -158,9 +162,22 @@ final class RemoteMap<V> implements StoredMap<V> {
 
   @Override
   public CompletionStage<Void> remove(String name) {
-    return link.requests()
-        .delete(prefix + name)
-        .thenAccept(gone -> applyStates(Map.of(prefix + name, gone), false));
+    return link.requests().delete(prefix + name).thenAccept(gone -> applyAnswer(name, gone));
+  }
+
+  /**
+   * An answer may be older than what the watch has reported. If the entry is unknown then, it was
+   * removed meanwhile, or the backend was restored; a read tells which.
+   */
+  private void applyAnswer(String name, Stored state) {
+    if (state.bytes().isPresent() && state.asOf() < asOf && !entries.containsKey(name)) {
+      follower.readNow();
+      return;
+    }
+    if (state.bytes().isEmpty() && state.asOf() > asOf) {
+      removed.merge(name, state.asOf(), Math::max);
+    }
+    applyStates(Map.of(prefix + name, state), false);
   }
 
   private String unreadable(String name) {
@@ -181,8 +198,9 @@ final class RemoteMap<V> implements StoredMap<V> {
               changes.put(name, Optional.empty());
             }
           } else if (known == null
-              || stored.revision() > known.revision
-              || (allowOlder && stored.revision() != known.revision)) {
+              ? stored.revision() > removed.getOrDefault(name, 0L)
+              : stored.revision() > known.revision
+                  || (allowOlder && stored.revision() != known.revision)) {
             putEntry(name, stored.bytes().get(), stored.revision(), changes);
           }
         });
@@ -271,8 +289,12 @@ final class RemoteMap<V> implements StoredMap<V> {
           }
         }
       }
+      if (wasReset) {
+        removed.clear();
+      }
       applyStates(states, wasReset);
       asOf = state.asOf();
+      removed.values().removeIf(at -> at <= asOf);
       loaded = true;
     }
 

@@ -31,6 +31,8 @@ final class MemoryBackend implements Backend {
   boolean down;
   boolean deaf;
   boolean refusesWrites;
+  Duration answerDelay = WAY;
+  Duration watchDelay = WAY;
   long revision = 1;
   int writes;
 
@@ -72,7 +74,7 @@ final class MemoryBackend implements Backend {
                 new StoreException(StoreException.Reason.UNREACHABLE, "it is down"));
           } else {
             T now = request.get();
-            time.after(WAY, () -> answer.complete(now));
+            time.after(answerDelay, () -> answer.complete(now));
           }
         });
     return answer;
@@ -89,7 +91,7 @@ final class MemoryBackend implements Backend {
     if (!deaf) {
       watches.stream()
           .filter(one -> one.covers(key))
-          .forEach(one -> time.after(WAY, () -> one.changed.accept(key, now)));
+          .forEach(one -> time.after(watchDelay, () -> one.changed.accept(key, now)));
     }
   }
 

@@ -16,11 +16,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * The shell of stores that hold whole values, at moments that no real backend can be brought to.
@@ -53,6 +56,28 @@ class RemoteKvStoreTest extends RemoteStoreContract {
   @Override
   protected OptionalInt largestValue() {
     return OptionalInt.of(backend.largestValue());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"500, 1, true", "500, 1, false", "1, 500, true"})
+  void aLateAnswerOrEventBringsNoRemovedEntryBack(int answer, int event, boolean removesItself) {
+    Follower writer = new Follower("writer");
+    Follower remover = removesItself ? writer : new Follower("remover");
+    time.runFor(Duration.ofSeconds(1));
+    backend.answerDelay = Duration.ofMillis(answer);
+    backend.watchDelay = Duration.ofMillis(event);
+    var added = writer.add("a", 1);
+    time.runFor(Duration.ofMillis(100));
+    assertThat(writer.seen()).containsKey("a");
+    backend.answerDelay = Duration.ofMillis(1);
+    on(remover.client, () -> remover.map.remove("a"));
+    for (int step = 0; step < 100; step++) {
+      time.runFor(Duration.ofMillis(10));
+      assertThat(writer.seen()).isEmpty();
+    }
+    assertThat(added).isCompletedWithValue(Optional.of(1));
+    var unused = writer.add("a", 2);
+    until("it can be added again", () -> remover.seen().equals(Map.of("a", 2)));
   }
 
   private CompletableFuture<RingDesc> put(Client client, String id, long... tokens) {
