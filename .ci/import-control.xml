@@ -33,6 +33,7 @@
   </subpackage>
   <subpackage name="token">
     <allow pkg="io.ringdaemon.token"/>
+    <allow class="io.ringdaemon.kv.Hashes"/>
   </subpackage>
   <subpackage name="model">
     <allow pkg="io.ringdaemon.model"/>

@@ -3,7 +3,6 @@ import com.sun.net.httpserver.HttpServer;
 import io.ringdaemon.client.RingClient;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.KeyMove;
-import io.ringdaemon.token.KeyHash;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
@@ -32,8 +31,8 @@ import java.util.concurrent.Executors;
  * curl http://127.0.0.1:8980/user-17
  * </pre>
  *
- * <p>docs/clients.md says what CLASSPATH is. The cache listens on the daemon's port plus 1000. A real
- * application sets the daemon's option {@code instance_port} to its own port instead.
+ * <p>docs/clients.md says what CLASSPATH is. The cache listens on the daemon's port plus 1000. A
+ * real application sets the daemon's option {@code instance_port} to its own port instead.
  */
 public final class ShardedCache {
   private static final Duration PATIENCE = Duration.ofSeconds(2);
@@ -106,12 +105,14 @@ public final class ShardedCache {
   private void onKeysMoved(List<KeyMove> moves) {
     Map<String, Double> shares = new TreeMap<>();
     for (KeyMove move : moves) {
-      String hosts = name(move.from().map(Instance::id)) + " -> " + name(move.to().map(Instance::id));
+      String hosts =
+          name(move.from().map(Instance::id)) + " -> " + name(move.to().map(Instance::id));
       shares.merge(hosts, move.share(), Double::sum);
     }
     shares.forEach(
         (hosts, share) ->
-            System.out.println(String.format(Locale.ROOT, "moved %s: %.1f %% of all keys", hosts, share * 100)));
+            System.out.println(
+                String.format(Locale.ROOT, "moved %s: %.1f %% of all keys", hosts, share * 100)));
 
     int before = entries.size();
     entries.keySet().removeIf(key -> moves.stream().anyMatch(move -> isLost(move, key)));
@@ -119,7 +120,7 @@ public final class ShardedCache {
   }
 
   private boolean isLost(KeyMove move, String key) {
-    return move.contains(KeyHash.of(key))
+    return move.contains(ring.ring().tokenOf(key))
         && move.to().filter(owner -> owner.id().equals(ring.selfId())).isEmpty();
   }
 

@@ -28,6 +28,9 @@ const (
 	maxPause   = 2 * time.Second
 )
 
+// keyHashes are those that [Ring.Token] knows. A daemon refuses rings with others.
+var keyHashes = []string{"fnv1a", "mixed"}
+
 var (
 	errKeptForOwners  = errors.New("no instance can serve; using the last usable ring")
 	errKeptForQuorums = errors.New("too few instances for a quorum; using the last usable ring")
@@ -66,7 +69,8 @@ func Follow(ctx context.Context, ring string, options Options) *Client {
 	if len(options.URLs) == 0 {
 		options.URLs = []string{cmp.Or(os.Getenv("RING_DAEMON_URL"), "http://127.0.0.1:7980")}
 	}
-	c := &Client{options: options, path: "/api/v1/rings/" + url.PathEscape(ring) + "?tokens=true", known: make(chan struct{})}
+	path := "/api/v1/rings/" + url.PathEscape(ring) + "?tokens=true&keyHashes=" + strings.Join(keyHashes, ",")
+	c := &Client{options: options, path: path, known: make(chan struct{})}
 	c.http.Transport = &http.Transport{TLSClientConfig: options.TLS, DisableKeepAlives: true, DisableCompression: true}
 	c.sent, c.owners.isUsable, c.quorums.isUsable = &Ring{}, hasOwners, hasQuorums
 	c.choose(true)
@@ -209,6 +213,10 @@ func (c *Client) receive(data []byte, whole, first bool) error {
 		return err
 	}
 	before, after := c.sent, &event.Ring
+	after.KeyHash = cmp.Or(after.KeyHash, "fnv1a") // older daemons don't name it
+	if !slices.Contains(keyHashes, after.KeyHash) {
+		return fmt.Errorf("the ring has key_hash %s, which this client doesn't know: upgrade it", after.KeyHash)
+	}
 	moved := whole || len(event.Removed) > 0
 	if !whole {
 		all := slices.DeleteFunc(slices.Clone(before.Instances), func(one Instance) bool { return slices.Contains(event.Removed, one.ID) })
@@ -225,6 +233,7 @@ func (c *Client) receive(data []byte, whole, first bool) error {
 			all[at] = one
 		}
 		after.Instances, after.ReplicationFactor, after.ZoneAware, after.points = all, before.ReplicationFactor, before.ZoneAware, before.points
+		after.KeyHash = before.KeyHash
 	}
 	if !whole || !first {
 		after.SelfID = before.SelfID

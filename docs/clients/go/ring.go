@@ -53,6 +53,7 @@ type Ring struct {
 	Instances         []Instance // sorted by ID
 	ReplicationFactor int
 	ZoneAware         bool
+	KeyHash           string // fnv1a or mixed
 	SelfID            string // the instance of the first daemon, so of this host
 	LeaderID          string // empty if nobody leads
 	Epoch             int64
@@ -76,8 +77,31 @@ func (r *Ring) sortTokens() {
 	slices.SortFunc(r.points, func(a, b point) int { return cmp.Compare(a.token, b.token) })
 }
 
-// Token is the place of a key on the circle: its 32-bit FNV-1a.
-func Token(key string) uint32 {
+// Token is the place of a key on the circle of this ring.
+func (r *Ring) Token(key string) uint32 {
+	if r.KeyHash == "mixed" {
+		return mixed(key)
+	}
+	return fnv1a(key)
+}
+
+// Token is the 32-bit FNV-1a of a key.
+//
+// Deprecated: That is wrong for a ring with another key_hash. Use [Ring.Token].
+func Token(key string) uint32 { return fnv1a(key) }
+
+// mixed is FNV-1a 64, the last step of MurmurHash3, and of that the lower 32 bits.
+func mixed(key string) uint32 {
+	hash := uint64(0xcbf29ce484222325)
+	for i := range len(key) {
+		hash = (hash ^ uint64(key[i])) * 0x100000001b3
+	}
+	hash = (hash ^ hash>>33) * 0xff51afd7ed558ccd
+	hash = (hash ^ hash>>33) * 0xc4ceb9fe1a85ec53
+	return uint32(hash ^ hash>>33)
+}
+
+func fnv1a(key string) uint32 {
 	hash := uint32(2166136261)
 	for i := range len(key) {
 		hash = (hash ^ uint32(key[i])) * 16777619
@@ -91,7 +115,7 @@ func (r *Ring) successor(token uint32) int {
 
 // Owner returns the instance that handles a key now.
 func (r *Ring) Owner(key string) (Instance, error) {
-	first := r.successor(Token(key))
+	first := r.successor(r.Token(key))
 	for step := range r.points {
 		if one := r.Instances[r.points[(first+step)%len(r.points)].owner]; one.State == "ACTIVE" && one.Healthy() {
 			return one, nil
@@ -100,11 +124,11 @@ func (r *Ring) Owner(key string) (Instance, error) {
 	return Instance{}, ErrNoOwners
 }
 
-// Owners returns the instances to ask about the [Token] of a key.
+// Owners returns the instances to ask about the [Ring.Token] of a key.
 // If the key has no quorum while daemons restart, they come from an older view.
 func (r *Ring) Owners(token uint32, operation Operation) (Owners, error) {
 	owners, err := r.walk(token, operation)
-	if err != nil && !operation.live && r.forQuorums != nil {
+	if err != nil && !operation.live && r.forQuorums != nil && r.forQuorums.ring.KeyHash == r.KeyHash {
 		r.forQuorums.needed.Store(true)
 		return r.forQuorums.ring.walk(token, operation)
 	}

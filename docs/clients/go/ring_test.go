@@ -17,9 +17,28 @@ func TestTokens(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, line := range strings.Split(strings.TrimSuffix(string(text), "\n"), "\n")[1:] {
-		token, key, _ := strings.Cut(line, "=")
-		if found := fmt.Sprint(Token(key)); found != token {
+		tokens, key, _ := strings.Cut(line, "=")
+		if found := fmt.Sprint(Token(key), (&Ring{KeyHash: "mixed"}).Token(key)); found != tokens {
 			t.Errorf("%s, found %s", line, found)
+		}
+	}
+}
+
+func TestTokensAreThoseOfTheRingsHash(t *testing.T) {
+	stopped, stop := context.WithCancel(context.Background())
+	stop()
+	client := Follow(stopped, "r", Options{})
+	instances := `"instances": [{"id": "a", "state": "ACTIVE", "status": "healthy", "tokens": [2000000000]},
+		{"id": "b", "state": "ACTIVE", "status": "healthy", "tokens": [4294967295]}]}`
+	for _, step := range []struct{ head, owner, problem string }{
+		{`"replicationFactor": 1,`, "a", "<nil>"},
+		{`"keyHash": "mixed",`, "b", "<nil>"},
+		{``, "b", "<nil>"}, // a change
+		{`"keyHash": "later",`, "b", "key_hash later"},
+	} {
+		err := client.receive([]byte("{"+step.head+instances), step.head != "", true)
+		if owner, _ := client.Ring().Owner("hello"); owner.ID != step.owner || !strings.Contains(fmt.Sprint(err), step.problem) {
+			t.Errorf("%v: found %s, %v", step, owner.ID, err)
 		}
 	}
 }
@@ -96,7 +115,7 @@ func TestFollowsDaemons(t *testing.T) {
 			key := fmt.Sprint(i, "ü")
 			expected := call("GET", fmt.Sprint(urls[1], "/api/v1/rings/default/owners?key=", i, "%C3%BC"))
 			owner, _ := client.Ring().Owner(key)
-			if len(expected.Instances) == count && owner.ID == expected.Instances[0].ID && describe(client.Ring().Owners(Token(key), Live)) == describe(expected, nil) {
+			if len(expected.Instances) == count && owner.ID == expected.Instances[0].ID && describe(client.Ring().Owners(client.Ring().Token(key), Live)) == describe(expected, nil) {
 				i++
 			} else {
 				time.Sleep(firstPause)

@@ -74,20 +74,44 @@ class Move(NamedTuple):
 
 
 def token(key: str) -> int:
-    """The place of a key on the circle: FNV-1a 32 of its UTF-8 bytes."""
+    """FNV-1a 32 of a key's UTF-8 bytes. That is wrong for a ring with another key_hash, so use Ring.token_of."""
     value = 0x811C9DC5
     for byte in key.encode():
         value = (value ^ byte) * 0x01000193 & 0xFFFFFFFF
     return value
 
 
+def _mixed(key: str) -> int:
+    """FNV-1a 64, the last step of MurmurHash3, and of that the lower 32 bits."""
+    value = 0xCBF29CE484222325
+    for byte in key.encode():
+        value = (value ^ byte) * 0x100000001B3 & 0xFFFFFFFFFFFFFFFF
+    for factor in (0xFF51AFD7ED558CCD, 0xC4CEB9FE1A85EC53):
+        value = (value ^ value >> 33) * factor & 0xFFFFFFFFFFFFFFFF
+    return (value ^ value >> 33) & 0xFFFFFFFF
+
+
+_KEY_HASHES = {"fnv1a": token, "mixed": _mixed}
+_KNOWN_HASHES = "keyHashes=" + ",".join(_KEY_HASHES)  # a daemon refuses rings with other hashes
+
+
 class Ring:
     """A ring at one moment. It never changes."""
 
-    def __init__(self, instances: Dict[str, Instance], tokens: Sequence[int], holders: Sequence[str], replicas: int, zone_aware: bool):
+    def __init__(
+        self,
+        instances: Dict[str, Instance],
+        tokens: Sequence[int],
+        holders: Sequence[str],
+        replicas: int,
+        zone_aware: bool,
+        key_hash: str = "fnv1a",
+    ):
         self.instances = instances
         self.replicas = replicas
         self.zone_aware = zone_aware
+        self.key_hash = key_hash
+        self.token_of = _KEY_HASHES[key_hash]  # the place of a key on the circle
         self._tokens = tokens
         self._holders = holders  # the instance that has each token
         holding = set(holders)
@@ -97,11 +121,11 @@ class Ring:
 
     def owner(self, key: str) -> Instance:
         """The instance that handles the key now."""
-        return self.owners_of(token(key)).instances[0]
+        return self.owners_of(self.token_of(key)).instances[0]
 
     def owners(self, key: str, operation: str = "live") -> Owners:
         """The instances that handle the key now, or those to ask for another operation."""
-        return self.owners_of(token(key), operation)
+        return self.owners_of(self.token_of(key), operation)
 
     def owners_of(self, key: int, operation: str = "live") -> Owners:
         """The same for a place on the circle."""
@@ -142,6 +166,8 @@ class Ring:
 
     def moves_since(self, before: "Ring") -> Iterator[Move]:
         """The keys that another instance handles than before. Slow in large rings: 1 s for 100,000 tokens."""
+        if before.key_hash != self.key_hash:  # every range has other keys now
+            before = Ring({}, [], [], 1, False)
         bounds = sorted(set(before._tokens) | set(self._tokens))
         last = None
         for i, start in enumerate(bounds):
@@ -299,7 +325,7 @@ class RingClient:
         """Follows a daemon until the connection ends; returns whether it has sent the ring."""
         answered = False
         try:
-            request = urllib.request.Request(url.rstrip("/") + self._path + "?tokens=true", headers=self._headers)
+            request = urllib.request.Request(url.rstrip("/") + self._path + "?tokens=true&" + _KNOWN_HASHES, headers=self._headers)
             with self._openers[url].open(request, timeout=25) as response:  # something comes every 10 s
                 event = ""
                 tried = time.monotonic()
@@ -331,7 +357,7 @@ class RingClient:
     def _first_answers(self) -> bool:
         """Asks for the stream, because a daemon that is starting refuses only that."""
         url = self._urls[0]
-        request = urllib.request.Request(url.rstrip("/") + self._path, headers=self._headers)
+        request = urllib.request.Request(url.rstrip("/") + self._path + "?" + _KNOWN_HASHES, headers=self._headers)
         try:
             self._openers[url].open(request, timeout=2).close()
             return True
@@ -341,6 +367,9 @@ class RingClient:
     def _receive(self, event: str, data: dict, first: bool) -> None:
         before = self._sent
         whole = event == "ring"
+        key_hash = data.get("keyHash", "fnv1a") if whole else before.key_hash  # older daemons don't name it
+        if key_hash not in _KEY_HASHES:
+            raise ValueError(f"the ring has key_hash {key_hash}, which this client doesn't know: upgrade it")
         instances = {} if whole else dict(before.instances)
         if whole:
             self._tokens, self._failing = {}, set()
@@ -365,7 +394,7 @@ class RingClient:
             tokens, holders = [pair[0] for pair in pairs], [pair[1] for pair in pairs]
         replicas = data["replicationFactor"] if whole else before.replicas
         zone_aware = data["zoneAware"] if whole else before.zone_aware
-        self._sent = Ring(instances, tokens, holders, replicas, zone_aware)
+        self._sent = Ring(instances, tokens, holders, replicas, zone_aware, key_hash)
         in_use = self.ring
         self.leader = (data["leaderId"], data["epoch"]) if data["leaderId"] else None
         self._choose_view(whole)
@@ -385,7 +414,7 @@ class RingClient:
         older = self._quorums_keeper.update(self._sent, self._failing, first_of_connection, now)
         with self._lock:
             self.ring, self._confirmed = (kept.ring, kept.confirmed) if kept else (self._sent, now)
-            self._for_quorums = older
+            self._for_quorums = older = older if older and older.ring.key_hash == self.ring.key_hash else None
             self.problem = _NO_OWNERS if kept else _NO_QUORUM if older and older.needed else ""
 
     def _announce(self, before: Ring) -> None:

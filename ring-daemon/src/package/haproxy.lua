@@ -1,20 +1,38 @@
 -- Follows a ring inside HAProxy, so that a request needs no call to the daemon. See docs/routing.md.
 -- The action lua.ring-owner reads txn.key, and sets txn.owner_ip and txn.owner_port. Environment: RING, RING_DAEMON_PORT, RING_DAEMON_TOKEN.
-local points = {} -- the tokens of all healthy ACTIVE instances, sorted
+local points = {} -- the tokens of all healthy ACTIVE instances, sorted, and the ring's token_of
+
+local hashes = {} -- by the ring's key_hash
+
+function hashes.fnv1a(key) -- 32 bits
+  local hash = 2166136261
+  for i = 1, #key do hash = (hash ~ key:byte(i)) * 16777619 & 0xFFFFFFFF end
+  return hash
+end
+
+function hashes.mixed(key) -- FNV-1a 64, the last step of MurmurHash3, and of that the lower 32 bits
+  local hash = 0xcbf29ce484222325
+  for i = 1, #key do hash = (hash ~ key:byte(i)) * 0x100000001b3 end
+  hash = (hash ~ hash >> 33) * 0xff51afd7ed558ccd
+  hash = (hash ~ hash >> 33) * 0xc4ceb9fe1a85ec53
+  return (hash ~ hash >> 33) & 0xFFFFFFFF
+end
 
 local function get(index)
   local socket, token = core.tcp(), os.getenv("RING_DAEMON_TOKEN")
   socket:settimeout(15)
   local answer = socket:connect("127.0.0.1", tonumber(os.getenv("RING_DAEMON_PORT") or 7980))
-    and socket:send(("GET /api/v1/rings/%s?tokens=true&wait=10s&index=%s HTTP/1.0\r\nHost: 127.0.0.1\r\n%s\r\n"):format(
+    and socket:send(("GET /api/v1/rings/%s?tokens=true&keyHashes=fnv1a,mixed&wait=10s&index=%s HTTP/1.0\r\nHost: 127.0.0.1\r\n%s\r\n"):format(
       os.getenv("RING") or "default", index, token and "Authorization: Bearer " .. token .. "\r\n" or ""))
     and socket:receive("*a")
   socket:close()
   return answer or ""
 end
 
-local function read(json)
-  local found = {}
+local function read(json) -- the points, or nil and why not
+  local name = json:match('"keyHash":"(.-)"') or "fnv1a" -- older daemons don't name it
+  if not hashes[name] then return nil, "The ring has key_hash " .. name .. ", which this file doesn't know: upgrade it." end
+  local found = {token_of = hashes[name]}
   for address, state, status, tokens in json:gmatch('"address":"(.-)".-"state":"(.-)".-"status":"(.-)".-"tokens":%[(.-)%]') do
     if state == "ACTIVE" and (status == "healthy" or status == "suspect") then
       local ip, port = address:match("^%[?(.-)%]?:(%d+)$")
@@ -26,39 +44,35 @@ local function read(json)
 end
 
 core.register_task(function()
-  local index, reported = "", false
+  local index, reported = "", nil
   while true do
     local answer = get(index)
     local latest = answer:match("^HTTP/1.. 200") and answer:match("%]}%s*$") and answer:lower():match("x%-ring%-index: (%d+)")
-    if latest and latest ~= index then
-      local found = read(answer)
-      if #found > 0 then points = found end -- a daemon that starts knows nobody yet
-    elseif not latest and not reported then
-      core.Warning("ring-daemon doesn't send the ring; the last one stays in use. " .. answer:match("[^\r]*"))
+    local found, problem = nil, not latest and answer:match("[^\r]*") or nil
+    if latest and latest ~= index then found, problem = read(answer) end
+    if found and #found > 0 then points = found end -- a daemon that starts knows nobody yet
+    if problem and problem ~= reported then
+      core.Warning("ring-daemon doesn't send the ring; the last one stays in use. " .. problem)
     end
-    index, reported = latest or "", not latest
-    core.msleep(latest and 20 or 500)
+    index, reported = problem and "" or latest, problem
+    core.msleep(problem and 500 or 20)
   end
 end)
 
-local function token_of(key) -- FNV-1a, 32 bits
-  local hash = 2166136261
-  for i = 1, #key do hash = (hash ~ key:byte(i)) * 16777619 & 0xFFFFFFFF end
-  return hash
-end
-
 core.register_action("ring-owner", {"http-req"}, function(txn)
-  local ring, hash = points, token_of(tostring(txn:get_var("txn.key") or ""))
+  local ring = points
+  if #ring == 0 then return end
+  local hash = ring.token_of(tostring(txn:get_var("txn.key") or ""))
   local low, high = 1, #ring + 1
   while low < high do
     local middle = (low + high) // 2
     if ring[middle].token > hash then high = middle else low = middle + 1 end
   end
   local owner = ring[low] or ring[1]
-  if owner and owner.ip and core.parse_addr(owner.ip) then
+  if owner.ip and core.parse_addr(owner.ip) then
     txn:set_var("txn.owner_ip", owner.ip)
     txn:set_var("txn.owner_port", owner.port)
   end
 end)
 
-return {token_of = token_of}
+return {read = read}

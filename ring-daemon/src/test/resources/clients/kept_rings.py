@@ -44,6 +44,19 @@ class KeptRings(unittest.TestCase):
                 found = serving(client.ring), serving(older.ring) if older else "-"
                 self.assertEqual(found, (in_use, for_quorums), f"{head}, second {second}")
 
+    def test_keys_have_the_hash_that_the_ring_names(self) -> None:
+        with mock.patch("threading.Thread"):
+            client = ringdaemon.RingClient()
+        data = view(1, False, "", ["a:ACTIVE:healthy:-"])
+        client._receive("ring", data, True)
+        before = client.ring
+        client._receive("ring", {**data, "keyHash": "mixed"}, True)
+        client._receive("change", {**data, "removed": []}, True)
+        with self.assertRaisesRegex(ValueError, "key_hash later"):
+            client._receive("ring", {**data, "keyHash": "later"}, True)
+        self.assertEqual((before.token_of("hello"), client.ring.token_of("hello")), (1335831723, 4256313924))
+        self.assertEqual([(move.share, move.before) for move in client.ring.moves_since(before)], [(1, None)])
+
     def test_a_kept_ring_ages_and_is_reported_with_the_latest_leader(self) -> None:
         changes: queue.Queue[Any] = queue.Queue()
         with socket.create_server(("127.0.0.1", 0)) as server:

@@ -79,6 +79,9 @@ public final class RingClient implements AutoCloseable {
   private static final long MAX_PAUSE = 2_000;
   private static final int SHARD_TOKENS = 1 << 20;
 
+  /** Without it, a daemon refuses a ring that has another hash of keys than the default. */
+  private static final String KNOWN_HASHES = "keyHashes=fnv1a,mixed";
+
   /**
    * What lookups use.
    *
@@ -451,7 +454,11 @@ public final class RingClient implements AutoCloseable {
   private boolean firstAnswers() {
     try (DaemonResponse response =
         DaemonResponse.of(
-            daemons.get(0), "GET", path, "text/event-stream", Duration.ofSeconds(2))) {
+            daemons.get(0),
+            "GET",
+            path + "?" + KNOWN_HASHES,
+            "text/event-stream",
+            Duration.ofSeconds(2))) {
       response.check();
       return true;
     } catch (IOException unreachable) {
@@ -472,7 +479,11 @@ public final class RingClient implements AutoCloseable {
     boolean answered = false;
     try (DaemonResponse response =
         DaemonResponse.of(
-            address, "GET", path + "?tokens=true", "text/event-stream", CONNECT_TIMEOUT)) {
+            address,
+            "GET",
+            path + "?tokens=true&" + KNOWN_HASHES,
+            "text/event-stream",
+            CONNECT_TIMEOUT)) {
       stream = response;
       response.check();
       response.setTimeout(READ_TIMEOUT);
@@ -555,12 +566,16 @@ public final class RingClient implements AutoCloseable {
   private void chooseView(boolean firstOfConnection) {
     long now = System.nanoTime();
     Optional<RingKeeper.Usable> kept = ownersKeeper.update(sent.ring(), firstOfConnection, now);
+    RingState state = kept.map(older -> sent.withRing(older.ring)).orElse(sent);
     inUse =
         new InUse(
-            kept.map(older -> sent.withRing(older.ring)).orElse(sent),
+            state,
             kept.map(older -> older.confirmed).orElse(now),
             kept.isPresent(),
-            quorumsKeeper.update(sent.ring(), firstOfConnection, now));
+            quorumsKeeper
+                .update(sent.ring(), firstOfConnection, now)
+                .filter(
+                    older -> older.ring.options().keyHash() == state.ring().options().keyHash()));
   }
 
   private void announce(Ring before) {

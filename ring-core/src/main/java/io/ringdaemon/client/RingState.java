@@ -6,6 +6,7 @@ import io.ringdaemon.ring.Health;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.ring.RingOptions;
+import io.ringdaemon.token.HashFunction;
 import io.ringdaemon.token.Tokens;
 import java.io.IOException;
 import java.time.DateTimeException;
@@ -42,7 +43,8 @@ record RingState(Ring ring, Optional<Leader> leader, String selfId) {
       throw new IOException("the daemon's response has no valid \"replicationFactor\"");
     }
     RingOptions options =
-        new RingOptions(ring.name(), (int) replicas, fields.flag("zoneAware"), UNUSED_TIMEOUT);
+        new RingOptions(ring.name(), (int) replicas, fields.flag("zoneAware"), UNUSED_TIMEOUT)
+            .withKeyHash(keyHash(fields));
     TreeMap<String, Instance> instances = new TreeMap<>();
     for (Object one : fields.list("instances")) {
       Instance instance = instance(Json.fields(one), null);
@@ -54,6 +56,21 @@ record RingState(Ring ring, Optional<Leader> leader, String selfId) {
             ? ring.next(fields.text("hash"), now, all)
             : Ring.of(options, fields.text("hash"), now, all);
     return new RingState(next, leader(fields), fields.text("selfId"));
+  }
+
+  /** Older daemons don't name it. */
+  private static HashFunction keyHash(Json.Fields fields) throws IOException {
+    if (!fields.has("keyHash")) {
+      return HashFunction.FNV1A;
+    }
+    String name = fields.text("keyHash");
+    return HashFunction.named(name)
+        .orElseThrow(
+            () ->
+                new IOException(
+                    "the ring has key_hash "
+                        + name
+                        + ", which this client doesn't know: upgrade it"));
   }
 
   private List<Instance> shared(TreeMap<String, Instance> instances) {

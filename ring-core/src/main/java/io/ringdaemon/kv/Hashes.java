@@ -29,8 +29,8 @@ public final class Hashes {
   }
 
   /**
-   * A point on a ring. Unlike with the hash of keys, names that differ only at the end, such as
-   * {@code job-1} and {@code job-2}, aren't close to each other.
+   * A point on a ring. Unlike with FNV-1a alone, names that differ only at the end, such as {@code
+   * job-1} and {@code job-2}, aren't close to each other.
    */
   public static int scattered(String name) {
     return (int) mixed(fnv64(name.getBytes(StandardCharsets.UTF_8)));

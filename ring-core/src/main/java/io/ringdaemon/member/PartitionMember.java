@@ -14,7 +14,10 @@ import io.ringdaemon.partition.PartitionDesc;
 import io.ringdaemon.partition.PartitionRing;
 import io.ringdaemon.partition.PartitionRingCodec;
 import io.ringdaemon.partition.PartitionRingDesc;
+import io.ringdaemon.ring.AnnouncedHashes;
+import io.ringdaemon.ring.Ring;
 import io.ringdaemon.time.World;
+import io.ringdaemon.token.HashFunction;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -53,6 +56,8 @@ public final class PartitionMember {
 
   private final World world;
   private final RingMember instances;
+  private final long keyHashComponent;
+  private final boolean followsKeyHash;
   private final Journal journal;
   private final List<Runnable> listeners = new ArrayList<>();
   private final AtomicLong index = new AtomicLong(1);
@@ -61,8 +66,24 @@ public final class PartitionMember {
   private final KvStore.Watch watch;
   private volatile PartitionRing ring;
 
+  /** With the default hash of keys. */
+  public PartitionMember(
+      World world,
+      String name,
+      KvStore store,
+      String key,
+      Optional<Ownership> ownership,
+      RingMember instances,
+      @Nullable Courier courier,
+      Metrics metrics,
+      Consumer<Event> log) {
+    this(world, name, store, key, HashFunction.FNV1A, ownership, instances, courier, metrics, log);
+  }
+
   /**
    * @param key of the partition ring in the store
+   * @param keyHash an owner's instance must announce it ({@link AnnouncedHashes}). An observer uses
+   *     it only until the owners announce another
    * @param ownership empty to only observe
    * @param instances this node's part in the ring of the instances that own partitions
    * @param courier null if nodes can't send messages to each other; each node then executes the
@@ -74,6 +95,7 @@ public final class PartitionMember {
       String name,
       KvStore store,
       String key,
+      HashFunction keyHash,
       Optional<Ownership> ownership,
       RingMember instances,
       @Nullable Courier courier,
@@ -81,8 +103,10 @@ public final class PartitionMember {
       Consumer<Event> log) {
     this.world = world;
     this.instances = instances;
+    this.keyHashComponent = AnnouncedHashes.partitionComponent(key);
+    this.followsKeyHash = ownership.isEmpty();
     this.journal = new Journal(log);
-    this.ring = PartitionRing.of(name, PartitionRingDesc.EMPTY, world.now());
+    this.ring = PartitionRing.of(name, PartitionRingDesc.EMPTY, world.now(), keyHash);
     Key<PartitionRingDesc> at = new Key<>(key, PartitionRingCodec.INSTANCE);
     this.changes =
         instances.commands(
@@ -98,6 +122,9 @@ public final class PartitionMember {
                 new PartitionOwnership(
                     world, store, at, config, instances::ring, this::leadsInstances));
     this.watch = store.watch(at, this::onValue);
+    if (followsKeyHash) {
+      instances.listen(() -> onValue(ring.desc()));
+    }
   }
 
   private boolean leadsInstances() {
@@ -151,6 +178,23 @@ public final class PartitionMember {
     return journal.events();
   }
 
+  /** Says so if an owner has another hash of keys than this node. Any thread. */
+  public Optional<String> keyHashDiffers() {
+    PartitionRing view = ring;
+    return announcedHashes(view.desc()).difference(view.keyHash());
+  }
+
+  private AnnouncedHashes announcedHashes(PartitionRingDesc value) {
+    Ring view = instances.ring();
+    return new AnnouncedHashes(
+        value.owners().stream()
+            .map(OwnerDesc::instance)
+            .distinct()
+            .flatMap(id -> view.instance(id).stream())
+            .toList(),
+        keyHashComponent);
+  }
+
   /** Calls {@code listener} on the loop each time {@link #index} has increased. */
   public void listen(Runnable listener) {
     listeners.add(listener);
@@ -164,8 +208,10 @@ public final class PartitionMember {
 
   private void onValue(PartitionRingDesc value) {
     PartitionRing before = ring;
-    if (!value.version().equals(before.version())) {
-      ring = PartitionRing.of(before.name(), value, world.now());
+    HashFunction keyHash =
+        followsKeyHash ? announcedHashes(value).mostCommon(before.keyHash()) : before.keyHash();
+    if (!value.version().equals(before.version()) || keyHash != before.keyHash()) {
+      ring = PartitionRing.of(before.name(), value, world.now(), keyHash);
       compare(before, ring);
       index.incrementAndGet();
       List.copyOf(listeners).forEach(Runnable::run);

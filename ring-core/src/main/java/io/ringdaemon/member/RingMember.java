@@ -32,6 +32,7 @@ import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.Liveness;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.node.Prober;
+import io.ringdaemon.ring.AnnouncedHashes;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.InstanceChange;
 import io.ringdaemon.ring.Ring;
@@ -157,7 +158,9 @@ public final class RingMember {
         context.lock() instanceof Majority votes ? Optional.of(votes) : Optional.empty();
     this.key = new Key<>(config.key(), RingCodec.INSTANCE);
     this.journal = new Journal(context.log());
-    this.watcher = new RingWatcher(world, config.options(), store, key, context.liveness());
+    this.watcher =
+        new RingWatcher(
+            world, config.options(), store, key, context.liveness(), config.lifecycle().isEmpty());
     this.seenRing = watcher.ring();
     this.lifecycler =
         config.lifecycle().map(settings -> lifecycler(settings, context)).orElse(null);
@@ -220,6 +223,8 @@ public final class RingMember {
         .election()
         .ifPresent(rules -> versions.put(InstanceDesc.LEADER_POLICY, rules.policy().number()));
     versions.put(InstanceDesc.REPLICATION, replication(config.options()));
+    versions.putAll(
+        AnnouncedHashes.announcement(InstanceDesc.KEY_HASH, config.options().keyHash()));
     majority.ifPresent(votes -> versions.put(InstanceDesc.VOTERS, votes.list()));
     return settings.withVersions(versions);
   }
@@ -553,8 +558,13 @@ public final class RingMember {
               .formatted(users(policies, Policy::word), policies.firstKey().word()));
     }
     replicationDiffers(watcher.ring()).ifPresent(alerts::add);
+    keyHashDiffers(watcher.ring()).ifPresent(alerts::add);
     majority.ifPresent(votes -> alerts.addAll(votes.alerts(watcher.ring())));
     return alerts;
+  }
+
+  private static Optional<String> keyHashDiffers(Ring ring) {
+    return AnnouncedHashes.of(ring).difference(ring.options().keyHash());
   }
 
   /** Nodes with other settings name other owners for the same key. */
@@ -620,7 +630,7 @@ public final class RingMember {
     if (moreThanHeartbeats) {
       othersDiffer |= changes.stream().flatMap(it -> it.after().stream()).anyMatch(this::differs);
       if (othersDiffer) {
-        Optional<String> difference = replicationDiffers(ring);
+        Optional<String> difference = replicationDiffers(ring).or(() -> keyHashDiffers(ring));
         if (!replicationDiffered) {
           difference.ifPresent(text -> note("settings-differ", text));
         }
@@ -631,10 +641,11 @@ public final class RingMember {
     }
   }
 
-  /** Whether an instance has other settings for replication than this node. */
+  /** Whether an instance has other settings for replication or keys than this node. */
   private boolean differs(Instance instance) {
     Long settings = instance.desc().versions().get(InstanceDesc.REPLICATION);
-    return settings != null && settings != replication(config.options());
+    return (settings != null && settings != replication(config.options()))
+        || AnnouncedHashes.differs(instance, seenRing.options().keyHash());
   }
 
   private void onLeadership(Leadership now) {

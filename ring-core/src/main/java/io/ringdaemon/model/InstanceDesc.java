@@ -104,6 +104,18 @@ public final class InstanceDesc implements EntryMap.Entry<InstanceDesc> {
   public static final long VOTERS = 0x766f7465L;
 
   /**
+   * Component id in {@code versions} whose value is the number of the hash function for keys, left
+   * out if it is 0: "hash".
+   */
+  public static final long KEY_HASH = 0x68617368L;
+
+  /**
+   * The upper half of the component ids that say the same as {@link #KEY_HASH} about a partition
+   * ring: "part". The lower half is a hash of that ring's key in the store.
+   */
+  public static final long PARTITION_KEY_HASH = 0x70617274L;
+
+  /**
    * Decides which of two versions of an entry wins: the later timestamp, then LEFT before other
    * states, then the higher sequence, then the greater bytes. This is a total order, so merging is
    * idempotent, commutative and associative.

@@ -10,6 +10,7 @@ import io.ringdaemon.ring.Ring;
 import io.ringdaemon.ring.RingOptions;
 import io.ringdaemon.shard.Lookback;
 import io.ringdaemon.shard.ShuffleShard;
+import io.ringdaemon.token.HashFunction;
 import io.ringdaemon.token.TokenRanges;
 import java.time.Duration;
 import java.time.Instant;
@@ -47,7 +48,7 @@ public final class PartitionRing {
   private final Ring active;
   private final int[] activeNumbers;
 
-  private PartitionRing(String name, PartitionRingDesc desc, Instant asOf) {
+  private PartitionRing(String name, PartitionRingDesc desc, Instant asOf, HashFunction keyHash) {
     this.name = name;
     this.desc = desc;
     this.asOf = asOf;
@@ -58,7 +59,7 @@ public final class PartitionRing {
                 owners.computeIfAbsent(owner.partition(), any -> new ArrayList<>()).add(owner));
     this.all =
         Ring.of(
-            new RingOptions(name, 1, false, Duration.ofMinutes(1)),
+            new RingOptions(name, 1, false, Duration.ofMinutes(1)).withKeyHash(keyHash),
             desc.version(),
             asOf,
             partitions.stream()
@@ -69,8 +70,14 @@ public final class PartitionRing {
     this.activeNumbers = active.instances().stream().mapToInt(PartitionRing::number).toArray();
   }
 
+  /** With the default hash of keys. */
   public static PartitionRing of(String name, PartitionRingDesc desc, Instant asOf) {
-    return new PartitionRing(name, desc, asOf);
+    return of(name, desc, asOf, HashFunction.FNV1A);
+  }
+
+  public static PartitionRing of(
+      String name, PartitionRingDesc desc, Instant asOf, HashFunction keyHash) {
+    return new PartitionRing(name, desc, asOf, keyHash);
   }
 
   /**
@@ -152,6 +159,10 @@ public final class PartitionRing {
         .toList();
   }
 
+  public HashFunction keyHash() {
+    return all.options().keyHash();
+  }
+
   /** The place of a text key on this ring, as the raw 32-bit pattern that lookups take. */
   public int tokenOf(String key) {
     return active.tokenOf(key);
@@ -199,7 +210,7 @@ public final class PartitionRing {
         entries.add(entry);
       }
     }
-    return new PartitionRing(name, PartitionRingDesc.of(entries), asOf);
+    return new PartitionRing(name, PartitionRingDesc.of(entries), asOf, keyHash());
   }
 
   /** The keys that belong to a partition if all partitions are active; none if it is unknown. */

@@ -20,9 +20,13 @@ public record KeyMove(long start, long end, Optional<Instance> from, Optional<In
 
   /**
    * The keys that moved, in ascending order of {@code start}. Takes milliseconds in a ring with
-   * 100,000 tokens.
+   * 100,000 tokens. If the hash of keys has changed, every range has other keys now, so all of them
+   * come from nobody.
    */
   public static List<KeyMove> between(Ring before, Ring after) {
+    if (before.options().keyHash() != after.options().keyHash()) {
+      return between(Ring.of(after.options(), "", before.asOf(), List.of()), after);
+    }
     long[] bounds = bounds(before, after);
     List<KeyMove> moves = new ArrayList<>();
     Owners owners = new Owners();

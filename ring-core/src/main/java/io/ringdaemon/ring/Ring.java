@@ -3,7 +3,7 @@ package io.ringdaemon.ring;
 import io.ringdaemon.kv.SharedList;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.model.SortedTokens;
-import io.ringdaemon.token.KeyHash;
+import io.ringdaemon.token.HashFunction;
 import io.ringdaemon.token.TokenRanges;
 import io.ringdaemon.token.Tokens;
 import java.time.Instant;
@@ -125,6 +125,11 @@ public final class Ring {
             : new KeyOwners(options, topology.roster(), index, states);
     Topology now = sameTokens ? topology : Topology.of(options, topology.roster(), index);
     return new Ring(options, version, asOf, instances, now, states, same);
+  }
+
+  /** The same view with another hash of keys. */
+  Ring withKeyHash(HashFunction hash) {
+    return new Ring(options.withKeyHash(hash), version, asOf, instances, topology, states, lookup);
   }
 
   /**
@@ -277,7 +282,7 @@ public final class Ring {
 
   /** The place of a text key on this ring, as the raw 32-bit pattern that lookups take. */
   public int tokenOf(String key) {
-    return KeyHash.of(key);
+    return options.keyHash().tokenOf(key);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.ringdaemon.ring;
 
+import io.ringdaemon.token.HashFunction;
 import java.time.Duration;
 
 /**
@@ -9,13 +10,15 @@ import java.time.Duration;
  * @param heartbeatTimeout an instance with an older heartbeat is unhealthy
  * @param learnsTimeouts whether instances of other programs have longer timeouts if they send
  *     heartbeats less often
+ * @param keyHash maps text keys to the circle
  */
 public record RingOptions(
     String name,
     int replicationFactor,
     boolean zoneAware,
     Duration heartbeatTimeout,
-    boolean learnsTimeouts) {
+    boolean learnsTimeouts,
+    HashFunction keyHash) {
   public RingOptions {
     if (replicationFactor < 1) {
       throw new IllegalArgumentException(
@@ -27,10 +30,25 @@ public record RingOptions(
     }
   }
 
+  /** With the default hash of keys. */
+  public RingOptions(
+      String name,
+      int replicationFactor,
+      boolean zoneAware,
+      Duration heartbeatTimeout,
+      boolean learnsTimeouts) {
+    this(name, replicationFactor, zoneAware, heartbeatTimeout, learnsTimeouts, HashFunction.FNV1A);
+  }
+
   /** With the same timeout for all instances. */
   public RingOptions(
       String name, int replicationFactor, boolean zoneAware, Duration heartbeatTimeout) {
     this(name, replicationFactor, zoneAware, heartbeatTimeout, false);
+  }
+
+  public RingOptions withKeyHash(HashFunction hash) {
+    return new RingOptions(
+        name, replicationFactor, zoneAware, heartbeatTimeout, learnsTimeouts, hash);
   }
 
   /** How many instances must be able to serve a key, if {@code found} are responsible for it. */

@@ -10,6 +10,7 @@ import io.ringdaemon.model.TokenConflicts;
 import io.ringdaemon.node.Liveness;
 import io.ringdaemon.time.Loop;
 import io.ringdaemon.time.World;
+import io.ringdaemon.token.HashFunction;
 import io.ringdaemon.token.Tokens;
 import java.time.Duration;
 import java.time.Instant;
@@ -46,6 +47,7 @@ public final class RingWatcher {
 
   private final World world;
   private final RingOptions options;
+  private final boolean followsKeyHash;
   private final Liveness liveness;
   private final HealthRule rule;
   private final List<Consumer<Ring>> listeners = new ArrayList<>();
@@ -54,6 +56,7 @@ public final class RingWatcher {
   private long checkDue;
   private long contactChecked;
   private boolean expiring; // time alone can change how an instance is seen
+  private boolean otherKeyHash; // an instance may announce another one than the view has
   private long seenClock;
   private boolean often; // the next check is soon
   private RingDesc desc = RingDesc.EMPTY;
@@ -71,8 +74,23 @@ public final class RingWatcher {
 
   public RingWatcher(
       World world, RingOptions options, KvStore store, Key<RingDesc> key, Liveness liveness) {
+    this(world, options, store, key, liveness, false);
+  }
+
+  /**
+   * {@code followsKeyHash}: whether views have the hash of keys that most instances announce. That
+   * of {@code options} is then only the first one.
+   */
+  public RingWatcher(
+      World world,
+      RingOptions options,
+      KvStore store,
+      Key<RingDesc> key,
+      Liveness liveness,
+      boolean followsKeyHash) {
     this.world = world;
     this.options = options;
+    this.followsKeyHash = followsKeyHash;
     this.liveness = liveness;
     this.rule = new HealthRule(options, liveness, world.nanoTime());
     this.ring = Ring.of(options, RingDesc.EMPTY.version(), world.now(), List.of());
@@ -125,6 +143,7 @@ public final class RingWatcher {
   private Instance judge(
       @Nullable Instance before, InstanceDesc entry, Tokens owned, HealthRule.Note note) {
     Instance judged = rule.judge(before, entry, owned, note, world.now(), world.nanoTime());
+    otherKeyHash |= followsKeyHash && AnnouncedHashes.differs(judged, ring.options().keyHash());
     expiring |= HealthRule.expires(note);
     if (expiring && !often) {
       check.cancel();
@@ -306,10 +325,17 @@ public final class RingWatcher {
     }
     notes = kept.toArray(new HealthRule.Note[0]);
     byNode = null;
-    show(Ring.of(options, desc::version, now, instances, claims));
+    show(Ring.of(ring.options(), desc::version, now, instances, claims));
   }
 
-  private void show(Ring view) {
+  private Ring withAnnouncedKeyHash(Ring view) {
+    HashFunction hash = AnnouncedHashes.of(view).mostCommon(view.options().keyHash());
+    otherKeyHash = view.instances().stream().anyMatch(one -> AnnouncedHashes.differs(one, hash));
+    return view.withKeyHash(hash);
+  }
+
+  private void show(Ring next) {
+    Ring view = otherKeyHash ? withAnnouncedKeyHash(next) : next;
     ring = view;
     List.copyOf(listeners).forEach(listener -> listener.accept(view));
   }

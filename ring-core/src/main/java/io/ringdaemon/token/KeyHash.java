@@ -1,17 +1,17 @@
 package io.ringdaemon.token;
 
-import java.nio.charset.StandardCharsets;
-
-/** Maps text keys to the circle: 32-bit FNV-1a of the UTF-8 bytes. */
+/** Maps text keys to the circle of a ring with {@link HashFunction#FNV1A}. */
 public final class KeyHash {
   private KeyHash() {}
 
-  /** The point as a raw 32-bit pattern. */
+  /**
+   * The point as a raw 32-bit pattern.
+   *
+   * @deprecated wrong for a ring with another {@code key_hash}; use {@code Ring.tokenOf}
+   */
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester") // inlining would keep the mistake
   public static int of(String key) {
-    int hash = 0x811c9dc5;
-    for (byte b : key.getBytes(StandardCharsets.UTF_8)) {
-      hash = (hash ^ (b & 0xFF)) * 0x01000193;
-    }
-    return hash;
+    return HashFunction.FNV1A.tokenOf(key);
   }
 }

@@ -18,8 +18,10 @@ import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.Liveness;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.partition.PartitionRingCodec;
+import io.ringdaemon.ring.AnnouncedHashes;
 import io.ringdaemon.ring.RingOptions;
 import io.ringdaemon.time.VirtualTime;
+import io.ringdaemon.token.HashFunction;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -47,8 +49,15 @@ final class TestMembers {
 
   TestMembers(String... names) {
     for (String name : names) {
-      nodes.put(name, new Node(name));
+      add(name, HashFunction.FNV1A, false);
     }
+  }
+
+  /** Starts a node whose ring and partition ring have this hash of keys. */
+  Node add(String name, HashFunction keyHash, boolean observes) {
+    Node node = new Node(name, keyHash, observes);
+    nodes.put(name, node);
+    return node;
   }
 
   Node leader() {
@@ -88,12 +97,12 @@ final class TestMembers {
           }
         };
 
-    private Node(String name) {
+    private Node(String name, HashFunction keyHash, boolean observes) {
       this.name = name;
-      loop.enter(this::start);
+      loop.enter(() -> start(keyHash, observes));
     }
 
-    private void start() {
+    private void start(HashFunction keyHash, boolean observes) {
       NodeLife self = new NodeLife(name, 1);
       LifecyclerConfig lifecycle =
           new LifecyclerConfig(
@@ -105,14 +114,16 @@ final class TestMembers {
               Duration.ofSeconds(1),
               Duration.ofSeconds(5),
               Duration.ZERO,
-              true);
+              true,
+              AnnouncedHashes.announcement(
+                  AnnouncedHashes.partitionComponent("partitions"), keyHash));
       member =
           new RingMember(
               new RingMember.Config(
-                  new RingOptions("test", 3, false, Duration.ofMinutes(1)),
+                  new RingOptions("test", 3, false, Duration.ofMinutes(1)).withKeyHash(keyHash),
                   "ring",
                   name,
-                  Optional.of(lifecycle),
+                  observes ? Optional.empty() : Optional.of(lifecycle),
                   Optional.of(RingMember.ElectionRules.DEFAULTS),
                   new AutoForget(true, Duration.ofMinutes(1), false, /* dryRun= */ true)),
               new RingMember.Context(
@@ -144,9 +155,12 @@ final class TestMembers {
               "partitions",
               store,
               "partitions",
-              Optional.of(
-                  new PartitionMember.Ownership(
-                      name, List.of(1), 1, Duration.ZERO, Duration.ZERO, true)),
+              keyHash,
+              observes
+                  ? Optional.empty()
+                  : Optional.of(
+                      new PartitionMember.Ownership(
+                          name, List.of(1), 1, Duration.ZERO, Duration.ZERO, true)),
               member,
               this,
               Metrics.noop(),

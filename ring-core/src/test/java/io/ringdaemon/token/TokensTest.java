@@ -38,12 +38,23 @@ class TokensTest {
   }
 
   @Test
-  void keysAreHashedByFnv1a() throws IOException {
+  void keysAreHashedAsInAllClients() throws IOException {
     List<String> lines = Files.readAllLines(Path.of("src/test/resources/client/key-tokens.txt"));
     assertThat(lines).hasSizeGreaterThan(10);
     for (String line : lines.subList(1, lines.size())) {
       String[] words = line.split("=", 2);
-      assertThat(Integer.toUnsignedString(KeyHash.of(words[1]))).as(line).isEqualTo(words[0]);
+      assertThat(
+              Integer.toUnsignedString(HashFunction.FNV1A.tokenOf(words[1]))
+                  + " "
+                  + Integer.toUnsignedString(HashFunction.MIXED.tokenOf(words[1])))
+          .as(line)
+          .isEqualTo(words[0]);
     }
+  }
+
+  @Test
+  @SuppressWarnings("deprecation")
+  void theReleasedHashOfKeysStaysFnv1a() {
+    assertThat(KeyHash.of("hello")).isEqualTo(1335831723);
   }
 }

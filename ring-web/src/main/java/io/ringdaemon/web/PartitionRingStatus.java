@@ -7,6 +7,7 @@ import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A partition ring as this node sees it at one moment.
@@ -17,6 +18,7 @@ import java.util.List;
  * @param store type of the store that holds it
  * @param events newest first, at most 50
  * @param alerts problems with the store, a sentence each
+ * @param keyHashDiffers says which owners have another hash of keys than this node
  */
 public record PartitionRingStatus(
     PartitionRing ring,
@@ -25,7 +27,8 @@ public record PartitionRingStatus(
     long index,
     String store,
     List<RingStatus.Event> events,
-    List<String> alerts) {
+    List<String> alerts,
+    Optional<String> keyHashDiffers) {
   public String name() {
     return ring.name();
   }

@@ -202,7 +202,14 @@ public final class FakeService implements Service {
     partitionRings.put(
         ring.name(),
         new PartitionRingStatus(
-            ring, instances, Views.NOW, index, "memberlist", List.of(), List.of()));
+            ring,
+            instances,
+            Views.NOW,
+            index,
+            "memberlist",
+            List.of(),
+            List.of(),
+            Optional.empty()));
     return this;
   }
 

@@ -8,7 +8,6 @@ import io.ringdaemon.ring.Operation;
 import io.ringdaemon.ring.ReplicationSet;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.ring.RingOptions;
-import io.ringdaemon.token.KeyHash;
 import io.ringdaemon.web.api.PrometheusMetrics;
 import io.ringdaemon.web.api.WebRoutes;
 import io.ringdaemon.web.http.CsrfGuard;
@@ -81,6 +80,11 @@ final class PythonClientTest {
       service.with(ring(instances));
 
       compare(ring(instances), in, out);
+
+      instances.remove(0);
+      service.with(Views.mixed(ring(instances)));
+
+      compare(Views.mixed(ring(instances)), in, out);
     } finally {
       process.destroyForcibly();
       server.stop().toCompletableFuture().join();
@@ -108,7 +112,7 @@ final class PythonClientTest {
 
   private static String owners(Ring ring, String key, Operation operation) {
     try {
-      ReplicationSet set = ring.owners(KeyHash.of(key), operation);
+      ReplicationSet set = ring.owners(ring.tokenOf(key), operation);
       return set.instances().stream().map(Instance::id).collect(Collectors.joining(" "))
           + " "
           + set.maxErrors();

@@ -15,7 +15,7 @@ import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.KeyMove;
 import io.ringdaemon.ring.Operation;
 import io.ringdaemon.ring.Ring;
-import io.ringdaemon.token.KeyHash;
+import io.ringdaemon.token.HashFunction;
 import io.ringdaemon.token.Tokens;
 import io.ringdaemon.web.api.PrometheusMetrics;
 import io.ringdaemon.web.api.WebRoutes;
@@ -25,6 +25,8 @@ import io.ringdaemon.web.http.PlainHttp;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -114,6 +116,38 @@ final class RingClientTest {
   }
 
   @Test
+  void aClientFollowsAChangeOfTheHashAndReportsAllKeysAsMoved() throws Exception {
+    Ring ring = Views.ring("default", 1, Views.many("pod", 5, 64));
+    Ring mixed = Views.mixed(ring);
+    service.with(ring);
+    try (RingClient client = RingClient.builder("default").daemon(serve()).connect()) {
+      client.await(SOON);
+      service.with(mixed);
+      until(() -> client.ring().options().keyHash() == HashFunction.MIXED);
+
+      for (int i = 0; i < 100; i++) {
+        assertThat(client.owner("user-" + i).id())
+            .isEqualTo(mixed.liveOwners(HashFunction.MIXED.tokenOf("user-" + i)).get(0).id());
+      }
+      assertThat(KeyMove.between(ring, client.ring()).stream().mapToDouble(KeyMove::share).sum())
+          .isEqualTo(1);
+    }
+  }
+
+  @Test
+  void aClientThatOnlyReportsTheStatusLineIsToldWhyItIsRefused() throws Exception {
+    service.with(Views.mixed(Views.ring("a:ACTIVE:1")));
+    URI url = URI.create(serve());
+    try (Socket socket = new Socket(url.getHost(), url.getPort())) {
+      String request =
+          "GET /api/v1/rings/default?tokens=true&wait=10s&index= HTTP/1.0\r\nHost: 127.0.0.1\r\n\r\n";
+      socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+      assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+          .startsWith("HTTP/1.1 406 Upgrade this client: the ring has key_hash mixed\r\n");
+    }
+  }
+
+  @Test
   void lookupsGiveTheSameResultsAsTheDaemonAfterEachChange() throws Exception {
     SplittableRandom random = new SplittableRandom(3);
     List<Instance> instances = Views.many("pod", 50, 64, "a", "b", "c");
@@ -141,7 +175,7 @@ final class RingClientTest {
           for (int i = 0; i < 1_000; i++) {
             String key = "user-" + i;
             assertThat(client.owner(key).id())
-                .isEqualTo(owners(expected, KeyHash.of(key), Operation.LIVE).get(0));
+                .isEqualTo(owners(expected, expected.tokenOf(key), Operation.LIVE).get(0));
           }
         }
       }

@@ -14,6 +14,7 @@ import io.ringdaemon.ring.Health;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.ring.RingOptions;
+import io.ringdaemon.token.HashFunction;
 import io.ringdaemon.token.SpreadMinimizingTokens;
 import io.ringdaemon.token.Tokens;
 import java.time.Duration;
@@ -65,6 +66,12 @@ public final class Views {
                         one.stateSince(),
                         one.clockOff()))
             .toList());
+  }
+
+  /** The same ring with {@code key_hash: mixed}. */
+  public static Ring mixed(Ring ring) {
+    return Ring.of(
+        ring.options().withKeyHash(HashFunction.MIXED), ring.version(), NOW, ring.instances());
   }
 
   public static List<Instance> instances(String line) {

@@ -1,6 +1,7 @@
 package io.ringdaemon.daemon.config;
 
 import io.ringdaemon.partition.PartitionDesc;
+import io.ringdaemon.token.HashFunction;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -21,6 +22,7 @@ public record PartitionRingConfig(
     String key,
     boolean register,
     List<Integer> partitions,
+    HashFunction keyHash,
     int minPartitionOwnersCount,
     Duration minPartitionOwnersDuration,
     Duration deleteInactivePartitionAfter) {

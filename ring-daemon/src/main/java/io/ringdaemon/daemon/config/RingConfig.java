@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.config;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.ringdaemon.time.GoDuration;
+import io.ringdaemon.token.HashFunction;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -24,6 +25,7 @@ public record RingConfig(
     String key,
     boolean register,
     int numTokens,
+    HashFunction keyHash,
     Duration tokensObservePeriod,
     Duration heartbeatPeriod,
     Duration heartbeatTimeout,

@@ -52,6 +52,7 @@ public final class PartitionRuntime {
             store.ring(),
             store.store(),
             store.key(),
+            options.keyHash(),
             ownership,
             instances,
             courier,
@@ -74,6 +75,7 @@ public final class PartitionRuntime {
         index,
         store.kvstore().store().word(),
         RingRuntime.events(member.events()),
-        store.alert().stream().toList());
+        store.alert().stream().toList(),
+        member.keyHashDiffers());
   }
 }

@@ -18,6 +18,7 @@ import io.ringdaemon.member.Event;
 import io.ringdaemon.member.RingMember;
 import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.NodeLife;
+import io.ringdaemon.ring.AnnouncedHashes;
 import io.ringdaemon.ring.RingOptions;
 import io.ringdaemon.web.LastContact;
 import io.ringdaemon.web.RingStatus;
@@ -26,7 +27,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.Set;
@@ -110,7 +113,8 @@ public final class RingRuntime {
             ring.tokensObservePeriod(),
             gossips && !othersNeedHeartbeats(node) ? Duration.ZERO : ring.heartbeatPeriod(),
             ALONE_AFTER,
-            ring.unregisterOnShutdown());
+            ring.unregisterOnShutdown(),
+            partitionKeyHashes(node, name));
     RingMember.Config config =
         new RingMember.Config(
             new RingOptions(
@@ -118,7 +122,8 @@ public final class RingRuntime {
                 ring.replicationFactor(),
                 ring.zoneAwarenessEnabled(),
                 ring.heartbeatTimeout(),
-                found),
+                found,
+                ring.keyHash()),
             store.key(),
             id,
             ring.register() ? Optional.of(lifecycle) : Optional.empty(),
@@ -150,6 +155,21 @@ public final class RingRuntime {
                 : Voters.start(node, store, ring.leaderElection().voters()),
             node.metrics(),
             event -> log(node, name, event)));
+  }
+
+  /** What the instance announces about the partition rings in which it is an owner. */
+  private static Map<Long, Long> partitionKeyHashes(NodeContext node, String ring) {
+    Map<Long, Long> versions = new HashMap<>();
+    node.config()
+        .partitionRings()
+        .forEach(
+            (name, partitions) -> {
+              if (partitions.register() && partitions.ring().equals(ring)) {
+                long component = AnnouncedHashes.partitionComponent(partitions.storeKey(name));
+                versions.putAll(AnnouncedHashes.announcement(component, partitions.keyHash()));
+              }
+            });
+    return versions;
   }
 
   private static Optional<RingMember.ElectionRules> electionRules(

@@ -107,6 +107,7 @@ class ConfigValuesTest {
           key: admin
           register: false
           num_tokens: 1
+          key_hash: mixed
           tokens_observe_period: 7s
           heartbeat_period: 6s
           heartbeat_timeout: 2m
@@ -158,6 +159,7 @@ class ConfigValuesTest {
           key: k
           register: false
           partitions: [3, 4]
+          key_hash: mixed
           min_partition_owners_count: 2
           min_partition_owners_duration: 3s
           delete_inactive_partition_after: 1h

@@ -44,23 +44,26 @@ class ClientCasesIT {
         """
         import sys, ringdaemon
         for line in open(sys.argv[1], encoding="utf-8").read().splitlines()[1:]:
-          print(f"token {ringdaemon.token(line.split('=', 1)[1])}")
+          rings = [ringdaemon.Ring({}, [], [], 1, False, name) for name in ("fnv1a", "mixed")]
+          print("token", *(ring.token_of(line.split("=", 1)[1]) for ring in rings))
         """;
 
     assertThat(run("python3", "-c", program, TOKENS.toString())).isEqualTo(expectedTokens());
   }
 
   @Test
-  void luaHashesKeys(@TempDir Path folder) throws Exception {
+  void luaHashesKeysAndRefusesAnUnknownHash(@TempDir Path folder) throws Exception {
     Path program =
         Files.writeString(
             folder.resolve("tokens.lua"),
             """
             local client = dofile("ring-daemon/src/package/haproxy.lua")
+            local older, mixed = client.read('{}'), client.read('{"keyHash":"mixed"}')
             for line in io.lines("%s") do
-              local key = line:match("^%%d+=(.*)")
-              if key then print("token " .. client.token_of(key)) end
+              local key = line:match("^[%%d ]+=(.*)")
+              if key then print("token " .. older.token_of(key) .. " " .. mixed.token_of(key)) end
             end
+            print(client.read('{"keyHash":"later"}'))
             """
                 .formatted(TOKENS));
     Path config =
@@ -69,7 +72,8 @@ class ClientCasesIT {
             "global\n lua-load %s\nfrontend unused\n bind %s\n"
                 .formatted(program, folder.resolve("socket")));
 
-    assertThat(run("haproxy", "-c", "-f", config.toString())).contains(expectedTokens());
+    assertThat(run("haproxy", "-c", "-f", config.toString()))
+        .contains(expectedTokens(), "nil\tThe ring has key_hash later");
   }
 
   private static String expectedTokens() throws IOException {

@@ -20,7 +20,6 @@ import io.ringdaemon.ring.RingWatcher;
 import io.ringdaemon.ring.TooFewHealthyInstancesException;
 import io.ringdaemon.shard.ShuffleShard;
 import io.ringdaemon.time.World;
-import io.ringdaemon.token.KeyHash;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -100,7 +99,7 @@ record ReferenceAnswers(RingOptions options, RingDesc value, List<String> lines)
       String[] words = question.split(" ", -1);
       String ours =
           switch (words[0]) {
-            case "owners" -> set(() -> ring.owners(KeyHash.of(words[1]), operation(words[2])));
+            case "owners" -> set(() -> ring.owners(ring.tokenOf(words[1]), operation(words[2])));
             case "shard" -> {
               shards.clear();
               Ring shard = shuffle.pick(words[1], Integer.parseInt(words[2]));
@@ -108,7 +107,7 @@ record ReferenceAnswers(RingOptions options, RingDesc value, List<String> lines)
               yield ids(shard.instances());
             }
             case "sharded" ->
-                set(() -> shards.get(words[1]).owners(KeyHash.of(words[1]), Operation.READ));
+                set(() -> shards.get(words[1]).owners(ring.tokenOf(words[1]), Operation.READ));
             case "ranges" -> ranges(ring, words[1]);
             default -> throw new AssertionError("unknown question: " + line);
           };

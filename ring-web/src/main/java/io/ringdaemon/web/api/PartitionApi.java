@@ -51,7 +51,11 @@ final class PartitionApi {
       List<Owner> owners) {}
 
   private record Ring(
-      String partitionRing, String hash, String instanceRing, List<Partition> partitions) {}
+      String partitionRing,
+      String hash,
+      String instanceRing,
+      String keyHash,
+      List<Partition> partitions) {}
 
   private record Found(
       String partitionRing,
@@ -127,6 +131,7 @@ final class PartitionApi {
                 status.name(),
                 status.ring().version(),
                 status.instances().name(),
+                status.ring().keyHash().toString(),
                 status.ring().partitions().stream()
                     .map(one -> partition(status, one, shares.getOrDefault(one.number(), 0.0)))
                     .toList()))

@@ -42,6 +42,7 @@ final class RingApi {
 
   private final DaemonState state;
   private final RingPoll poll;
+  private final KeyHashGuard keyHashes = new KeyHashGuard();
   private final SharedAnswers<String> summaries;
   private final SharedAnswers<Body.Bytes> rings;
   private final Map<String, RingFeed> feeds = new ConcurrentHashMap<>(); // two for each ring
@@ -84,16 +85,19 @@ final class RingApi {
       String name = poll.view(request).name();
       RingFeed feed =
           feeds.computeIfAbsent(form + " " + name, any -> new RingFeed(tokens(request)));
-      return Response.events(new RingStream(state, poll.ring(request), feed)).now();
+      RingStatus first = poll.ring(request);
+      keyHashes.check(request, first.ring());
+      return Response.events(new RingStream(state, first, feed)).now();
     }
     if (tokens(request) || request.query().text("loaded").equals("true")) {
-      var unused = poll.view(request); // such clients route by the answer
+      var unusedView = poll.view(request); // such clients route by the answer
     }
+    var unused = checked(request, poll.ring(request)); // before a long poll waits, and after it
     return poll.answer(
         request,
         status ->
             tagged(
-                status,
+                checked(request, status),
                 Response.of(
                     200,
                     "application/json",
@@ -104,8 +108,16 @@ final class RingApi {
                             Body.Bytes.of(Json.write(RingJson.of(now, tokens(request))) + "\n")))));
   }
 
+  /** Whoever asks for tokens computes owners. */
+  private RingStatus checked(Request request, RingStatus status) {
+    if (tokens(request)) {
+      keyHashes.check(request, status.ring());
+    }
+    return status;
+  }
+
   Response instances(Request request) {
-    RingStatus status = poll.ring(request);
+    RingStatus status = checked(request, poll.ring(request));
     return tagged(
         status, Json.response(200, new Instances(status.name(), instances(status, request))));
   }
@@ -126,7 +138,7 @@ final class RingApi {
   }
 
   Response instance(Request request) {
-    RingStatus status = poll.ring(request);
+    RingStatus status = checked(request, poll.ring(request));
     String id = request.pathParam("id");
     Instance instance = status.ring().instance(id).orElseThrow(() -> unknown(status.name(), id));
     return tagged(

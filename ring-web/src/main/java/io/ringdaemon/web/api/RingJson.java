@@ -19,6 +19,7 @@ record RingJson(
     String selfId,
     int replicationFactor,
     boolean zoneAware,
+    String keyHash,
     List<InstanceJson> instances) {
 
   static RingJson of(RingStatus status, boolean withTokens) {
@@ -39,11 +40,12 @@ record RingJson(
         status.selfId(),
         ring.options().replicationFactor(),
         ring.options().zoneAware(),
+        ring.options().keyHash().toString(),
         instances);
   }
 
   RingJson with(List<InstanceJson> instances) {
     return new RingJson(
-        ring, hash, leaderId, epoch, selfId, replicationFactor, zoneAware, instances);
+        ring, hash, leaderId, epoch, selfId, replicationFactor, zoneAware, keyHash, instances);
   }
 }

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends one client a whole ring, and then what changes. A client that reads slowly gets several
- * changes as one.
+ * changes as one. The stream ends if the ring's hash of keys changes, because the client may not
+ * know the new one.
  */
 final class RingStream implements EventStream {
   private static final Duration MAX_SILENCE = Duration.ofMinutes(5);
@@ -31,8 +32,12 @@ final class RingStream implements EventStream {
             state,
             MAX_SILENCE,
             status -> {
-              RingFeed.State now = feed.state(status);
-              sink.sendLatest(() -> client.next(now));
+              if (status.ring().options().keyHash() == first.ring().options().keyHash()) {
+                RingFeed.State now = feed.state(status);
+                sink.sendLatest(() -> client.next(now));
+              } else {
+                sink.end();
+              }
             })
         .from(first);
   }

@@ -48,6 +48,9 @@ public final class PartitionFindings {
     for (String alert : status.alerts()) {
       add(Level.ALARM, "store problem", Wording.stop(Wording.sentence(alert)), "", "");
     }
+    status
+        .keyHashDiffers()
+        .ifPresent(text -> add(Level.ALARM, "settings differ", Wording.sentence(text), "", ""));
     if (findings.isEmpty()) {
       long active = in(PartitionState.ACTIVE).size();
       add(

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  * connection is closed and counted. A client that is sent only the latest state is dropped if it
  * reads nothing between two heartbeats.
  *
- * <p><b>Threading:</b> confined to the channel's event loop, except {@link #send} and {@link
- * #sendLatest}. <b>Bounds:</b> for each client, the channel's high water mark and one event. Long
- * events of {@link #sendLatest} are shared by all clients and count once in {@link
+ * <p><b>Threading:</b> confined to the channel's event loop, except {@link #send}, {@link
+ * #sendLatest} and {@link #end}. <b>Bounds:</b> for each client, the channel's high water mark and
+ * one event. Long events of {@link #sendLatest} are shared by all clients and count once in {@link
  * SharedState#reserve}.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // failed writes close the connection
@@ -176,8 +176,15 @@ final class EventConnection implements EventStream.Sink {
   }
 
   /** Ends the response, then closes the connection. */
-  void end() {
-    if (!closed) {
+  @Override
+  public void end() {
+    if (!ctx.executor().inEventLoop()) {
+      try {
+        ctx.executor().execute(this::end);
+      } catch (RejectedExecutionException stopped) {
+        return; // the server has stopped and closed all connections
+      }
+    } else if (!closed) {
       close();
       ctx.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT)
           .addListener(ChannelFutureListener.CLOSE);

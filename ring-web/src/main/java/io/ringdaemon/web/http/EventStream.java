@@ -19,7 +19,7 @@ public non-sealed interface EventStream extends Body {
    */
   Runnable open(Sink sink);
 
-  /** Receives the events. A stream uses only one of the two methods. Any thread. */
+  /** Receives the events. A stream uses only one of the two ways to send. Any thread. */
   @FunctionalInterface
   interface Sink {
     /** Sends an event, unless the client has disconnected. Never blocks. */
@@ -33,6 +33,9 @@ public non-sealed interface EventStream extends Body {
     default void sendLatest(Supplier<Optional<EncodedEvent>> next) {
       next.get().ifPresent(encoded -> send(encoded.event()));
     }
+
+    /** Ends the response, if this sink has one. The client then connects again. */
+    default void end() {}
   }
 
   /** An encoded event. Clients that are sent the same object share its memory. */

@@ -74,7 +74,7 @@ final class HttpWriter {
     text.append("HTTP/1.1 ")
         .append(status)
         .append(' ')
-        .append(Response.reason(status))
+        .append(status < 400 ? Response.reason(status) : reason(response))
         .append("\r\n");
     boolean overrides = false;
     for (Map.Entry<String, String> header : response.headers().entrySet()) {
@@ -96,6 +96,11 @@ final class HttpWriter {
         .writeBytes(own)
         .writeBytes(common)
         .writeBytes(body);
+  }
+
+  private static String reason(Response error) {
+    return printable(
+        error.headers().getOrDefault(Response.REASON, Response.reason(error.status())));
   }
 
   private static byte[] commonLinesBesides(Response response) {

@@ -8,6 +8,11 @@ import java.util.concurrent.CompletionStage;
 
 /** A response. Immutable. */
 public record Response(int status, Map<String, String> headers, Body body) {
+  /**
+   * A header of errors that is also the phrase of the status line: some clients only report that.
+   */
+  public static final String REASON = "X-Ring-Reason";
+
   public Response {
     headers = Map.copyOf(headers);
   }

@@ -115,6 +115,8 @@ public record InstancePage(
         versions.entrySet().stream()
             .filter(entry -> entry.getKey() != InstanceDesc.LEADER_POLICY)
             .filter(entry -> entry.getKey() != InstanceDesc.REPLICATION)
+            .filter(entry -> entry.getKey() != InstanceDesc.KEY_HASH)
+            .filter(entry -> entry.getKey() >>> 32 != InstanceDesc.PARTITION_KEY_HASH)
             .map(
                 entry ->
                     (entry.getKey() == InstanceDesc.RING_DAEMON ? "" : entry.getKey() + ": ")

@@ -6,6 +6,7 @@ import io.ringdaemon.partition.PartitionRing;
 import io.ringdaemon.partition.PartitionRingDesc;
 import io.ringdaemon.partition.PartitionState;
 import io.ringdaemon.ring.Instance;
+import io.ringdaemon.token.HashFunction;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.PartitionRingStatus;
 import io.ringdaemon.web.health.PartitionFindings;
@@ -25,6 +26,7 @@ import java.util.Optional;
  *
  * @param action the URL that its forms post to
  * @param mayChange whether the reader may change partitions
+ * @param clustersKeys whether to say that its hash puts similar keys into one partition
  * @param question asks for confirmation of a change; empty if none was chosen
  */
 public record PartitionPage(
@@ -33,6 +35,7 @@ public record PartitionPage(
     String action,
     boolean mayChange,
     List<Finding> findings,
+    boolean clustersKeys,
     Optional<Question> question,
     List<Row> rows,
     String instancesName,
@@ -79,12 +82,19 @@ public record PartitionPage(
             path,
             data.mayChange(),
             findings,
+            clustersKeys(status),
             changed.map(to -> question(status, to.getKey(), to.getValue())),
             ring.partitions().stream().map(one -> row(status, one, shares)).toList(),
             Wording.shown(status.instances().name()),
             Paths.ring(status.instances().name()),
             RingPage.rows("", status.events(), status.now()));
     return Templates.render(data, "partitions", page);
+  }
+
+  /** The producers of other programs hash keys in their own way. */
+  private static boolean clustersKeys(PartitionRingStatus status) {
+    return status.ring().keyHash() == HashFunction.FNV1A
+        && status.instances().instances().stream().anyMatch(one -> one.desc().ofRingDaemon());
   }
 
   private static Row row(

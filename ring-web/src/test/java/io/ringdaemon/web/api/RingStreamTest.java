@@ -27,6 +27,7 @@ final class RingStreamTest {
   private static final class Client implements EventStream.Sink {
     private final List<EncodedEvent> read = new ArrayList<>();
     private Optional<Supplier<Optional<EncodedEvent>>> waiting = Optional.empty();
+    private boolean ended;
 
     @Override
     public void send(EventStream.Event event) {
@@ -36,6 +37,11 @@ final class RingStreamTest {
     @Override
     public void sendLatest(Supplier<Optional<EncodedEvent>> next) {
       waiting = Optional.of(next);
+    }
+
+    @Override
+    public void end() {
+      ended = true;
     }
 
     private String read() {
@@ -117,6 +123,15 @@ final class RingStreamTest {
     service.with(service.view("default").orElseThrow(), "b");
 
     assertThat(client.read()).startsWith("change {").contains("\"leaderId\":\"b\"");
+  }
+
+  @Test
+  void theStreamEndsInsteadOfSendingARingWithAnotherHashOfKeys() {
+    Client client = follow("?tokens=true");
+    client.read();
+    service.with(Views.mixed(Views.ring("a:ACTIVE:10")), "a");
+    assertThat(client.read()).isEmpty();
+    assertThat(client.ended).isTrue();
   }
 
   @Test

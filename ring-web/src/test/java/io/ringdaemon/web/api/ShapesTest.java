@@ -58,7 +58,7 @@ final class ShapesTest {
         .startsWith(
             """
             {"ring":"default","hash":"%s","leaderId":"a","epoch":7,"selfId":"a",\
-            "replicationFactor":3,"zoneAware":false,"instances":["""
+            "replicationFactor":3,"zoneAware":false,"keyHash":"fnv1a","instances":["""
                 .formatted(service.rings().get(0).ring().version()))
         .contains(
             """

@@ -6,7 +6,6 @@ import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Operation;
 import io.ringdaemon.ring.Ring;
-import io.ringdaemon.token.KeyHash;
 import io.ringdaemon.web.FakeService;
 import io.ringdaemon.web.Views;
 import io.ringdaemon.web.api.PrometheusMetrics;
@@ -183,7 +182,7 @@ final class ClientBench {
           "Java: hash of a key alone",
           50_000_000,
           100,
-          i -> sum[0] += KeyHash.of(keys[i & 0xFFFF]));
+          i -> sum[0] += client.ring().tokenOf(keys[i & 0xFFFF]));
       System.out.printf(
           "  %-40s %14.1f MB%s%n", "memory of a Java client", memory / 1e6, sum[0] == 0 ? " " : "");
     }

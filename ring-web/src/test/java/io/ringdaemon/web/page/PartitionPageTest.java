@@ -3,8 +3,11 @@ package io.ringdaemon.web.page;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.change.PartitionChange;
+import io.ringdaemon.partition.PartitionRing;
 import io.ringdaemon.partition.PartitionState;
+import io.ringdaemon.token.HashFunction;
 import io.ringdaemon.web.FakeService;
+import io.ringdaemon.web.PartitionRingStatus;
 import io.ringdaemon.web.Site;
 import io.ringdaemon.web.TextResponse;
 import io.ringdaemon.web.Views;
@@ -23,6 +26,21 @@ final class PartitionPageTest {
   private void partitions(String line) {
     service.with(
         Views.partitions("parts", line), Views.ring("a:ACTIVE:1 b:ACTIVE:2 c:ACTIVE:3::dead"));
+  }
+
+  @Test
+  void itNamesTheTrapOfFnv1aWhichMixedDoesNotHave() {
+    partitions("0:ACTIVE:a 1:ACTIVE:b");
+    assertThat(site.page("/partition-ring").body()).contains("Healthy.", "key_hash: mixed");
+
+    PartitionRingStatus before = service.partitionRing("parts").orElseThrow();
+    service.with(
+        PartitionRing.of("parts", before.ring().desc(), Views.NOW, HashFunction.MIXED),
+        before.instances());
+    assertThat(site.page("/partition-ring").body()).doesNotContain("key_hash");
+    assertThat(site.get("/api/v1/partition-rings/parts").body()).contains("\"keyHash\":\"mixed\"");
+    assertThat(site.get("/api/v1/partition-rings/parts/partition?key=hello").body())
+        .contains("\"token\":4256313924");
   }
 
   @Test
