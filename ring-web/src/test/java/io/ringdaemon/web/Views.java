@@ -102,7 +102,7 @@ public final class Views {
             ? Duration.ofMinutes(-2)
             : late ? Duration.ofSeconds(61) : Duration.ofSeconds(4);
     InstanceDesc desc =
-        InstanceDesc.of(id, "10.0.0." + (1 + (id.hashCode() & 127)) + ":9095", zone)
+        InstanceDesc.of(id, address(id), zone)
             .withState(state)
             .withTokens(tokens)
             .withTimestamp(NOW.minus(age).getEpochSecond(), 1)
@@ -110,6 +110,12 @@ public final class Views {
             .withVersions(Map.of(InstanceDesc.RING_DAEMON, 1L));
     Instant since = NOW.minus(Duration.ofMinutes(3));
     return new Instance(desc, tokens, health(health, since), since, health.equals("ahead"));
+  }
+
+  /** Differs for different ids, as a rule. */
+  private static String address(String id) {
+    int hash = id.hashCode();
+    return "10.%d.%d.%d:9095".formatted(hash >> 15 & 255, hash >> 7 & 255, 1 + (hash & 127));
   }
 
   private static Health health(String word, Instant since) {

@@ -75,6 +75,7 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
     private final int size;
     private final List<Instance> down;
     private final Replicas replicas;
+    private final Layout layout;
     private final List<Finding> findings = new ArrayList<>();
 
     Judge(RingStatus status, NodeStatus node) {
@@ -85,6 +86,7 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
       this.size = ring.instances().size();
       this.down = with(Status.DOWN);
       this.replicas = Replicas.of(ring);
+      this.layout = new Layout(ring);
     }
 
     Verdict verdict() {
@@ -110,6 +112,7 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
         unheard();
         clocks();
         moving();
+        findings.addAll(layout.findings());
       }
       hooks();
       alerts();
@@ -162,6 +165,9 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
                   : "Restarted instances rejoin on their own. Forget only those that aren't coming"
                       + " back.";
       String action = cutOff() ? "First check this node's network. " + restart : restart;
+      if (forget && status.leadership().isEmpty() && down.get(0).desc().ofRingDaemon()) {
+        action += " Without leader_election, auto_forget doesn't do that.";
+      }
       findings.add(
           new Finding(
               Level.ALARM,
@@ -386,7 +392,7 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
             "Only %s running.".formatted(Wording.count(size, "instance is", "instances are")),
             "Key lookups work, but replicated reads and writes need " + replicas.needed() + ".",
             more);
-      } else if (replicas.lost() > 0 && replicas.wanted() > 1) {
+      } else if (replicas.lost() > 0 && replicas.wanted() > 1 && !layout.lacksZonesForQuorum()) {
         add(
             Level.WARNING,
             "too few replicas",
