@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Refuses valid values that would be insecure, would not work, or would isolate this node. */
 public final class ConfigCheck {
@@ -24,9 +25,9 @@ public final class ConfigCheck {
 
   /** What works, but probably not as intended. */
   public static List<String> warnings(DaemonConfig config) {
-    return config
-        .features()
-        .flatMap(feature -> feature.warning(config).stream())
+    return Stream.concat(
+            ConfigWarnings.of(config).stream(),
+            config.features().flatMap(feature -> feature.warning(config).stream()))
         .distinct()
         .toList();
   }

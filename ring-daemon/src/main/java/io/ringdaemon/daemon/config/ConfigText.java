@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.config;
 
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -21,6 +22,11 @@ public final class ConfigText {
 
   /** Only what differs from the defaults; rings are named even if nothing in them differs. */
   public static String difference(DaemonConfig config) {
+    return shown(differenceTree(config));
+  }
+
+  /** The same as a tree, in which secrets aren't hidden yet. */
+  static ObjectNode differenceTree(DaemonConfig config) {
     ObjectNode whole = ConfigMapper.tree(config);
     ObjectNode defaults = ConfigMapper.tree(Defaults.CONFIG);
     ObjectNode ringDefaults = ConfigMapper.tree(Defaults.RING);
@@ -44,12 +50,19 @@ public final class ConfigText {
                   .withObjectProperty("partition_rings")
                   .set(name, difference(ConfigMapper.tree(ring), usual));
             });
-    return shown(difference);
+    return difference;
   }
 
   private static String shown(ObjectNode config) {
     Redaction.hide(config);
     return ConfigMapper.YAML.writeValueAsString(config);
+  }
+
+  /** The defaults of a partition ring are still the texts that were read. */
+  private static boolean same(JsonNode value, @Nullable JsonNode usual) {
+    return (usual != null && usual.isString() && value.isValueNode())
+        ? usual.asString().equals(value.asString())
+        : value.equals(usual);
   }
 
   private static ObjectNode difference(ObjectNode from, ObjectNode defaults) {
@@ -62,7 +75,7 @@ public final class ConfigText {
             if (!below.isEmpty()) {
               difference.set(name, below);
             }
-          } else if (!value.equals(usual)) {
+          } else if (!same(value, usual)) {
             difference.set(name, value);
           }
         });
