@@ -117,13 +117,18 @@ final class Candidacy {
   private long lastRelease;
   private int lockFailures; // in a row
 
-  /** {@code needsLock}: whether a {@link LeaderLock} must be held to lead. */
-  Candidacy(Election.Config config, boolean needsLock, ElectionView view) {
+  /**
+   * Starts to watch.
+   *
+   * @param needsLock whether a {@link LeaderLock} must be held to lead
+   * @param patience see {@link Majority#patience}
+   */
+  Candidacy(Election.Config config, boolean needsLock, int patience, ElectionView view) {
     this.config = config;
     this.needsLock = needsLock;
     this.eligibility = new Eligibility(config, view.ring());
     this.monitor = new LeaderMonitor(eligibility);
-    this.detector = new DisruptionDetector(view.nanoTime(), view.wall());
+    this.detector = new DisruptionDetector(view.nanoTime(), view.wall(), patience);
     this.lastRelease = view.nanoTime();
   }
 

@@ -13,7 +13,10 @@ import java.util.Optional;
  * it must wait longer each time before it leads again. Pure.
  */
 final class DisruptionDetector {
-  /** A longer pause between two ticks is a disruption: other nodes suspect this one sooner. */
+  /**
+   * A longer pause between two ticks is a disruption: other nodes suspect this one sooner. Patience
+   * multiplies it, but not for a suspended host, whose votes age unnoticed.
+   */
   static final Duration MAX_PAUSE = Duration.ofSeconds(1);
 
   private static final Duration LONG_PAUSE = Duration.ofSeconds(5);
@@ -25,6 +28,7 @@ final class DisruptionDetector {
   private record Tick(long at, int others) {}
 
   private final Deque<Tick> recent = new ArrayDeque<>(); // those of the last 3 s
+  private final long maxPause;
   private long lastTick;
   private Instant lastWall;
   private int pauses; // in a row, each soon after the one before
@@ -32,7 +36,8 @@ final class DisruptionDetector {
   private int othersBeforeLoss; // 0: most other nodes are reachable
   private long lastLoss;
 
-  DisruptionDetector(long nanoTime, Instant wall) {
+  DisruptionDetector(long nanoTime, Instant wall, int patience) {
+    maxPause = MAX_PAUSE.toNanos() * patience;
     lastTick = nanoTime;
     lastWall = wall;
   }
@@ -46,9 +51,9 @@ final class DisruptionDetector {
   record Disruption(String reason, Duration probation, boolean isolated) {}
 
   /**
-   * The time of the last tick, in elapsed time. For one second after it, a leader may report that
-   * it leads. That second doesn't start now, because a loop that was blocked may run other tasks
-   * before its next tick.
+   * The time of the last tick, in elapsed time. For a while after it, a leader may report that it
+   * leads. That time doesn't start now, because a loop that was blocked may run other tasks before
+   * its next tick.
    */
   long lastTick() {
     return lastTick;
@@ -66,7 +71,7 @@ final class DisruptionDetector {
   boolean inTime(long nanoTime, Instant wall) {
     long elapsed = nanoTime - lastTick;
     long ahead = Duration.between(lastWall, wall).toNanos() - elapsed;
-    if (elapsed > MAX_PAUSE.toNanos() || Math.abs(ahead) > MAX_PAUSE.toNanos()) {
+    if (elapsed > maxPause || Math.abs(ahead) > MAX_PAUSE.toNanos()) {
       return false;
     }
     lastTick = nanoTime;
@@ -79,21 +84,21 @@ final class DisruptionDetector {
     long elapsed = nanoTime - lastTick;
     long ahead = Duration.between(lastWall, wall).toNanos() - elapsed;
     // Elapsed time stands still while a host is suspended, the wall clock does not.
-    long pause = ahead > MAX_PAUSE.toNanos() ? elapsed + ahead : elapsed;
+    boolean suspended = ahead > MAX_PAUSE.toNanos();
+    long pause = suspended ? elapsed + ahead : elapsed;
     lastTick = nanoTime;
     lastWall = wall;
     recent.addLast(new Tick(nanoTime, othersReachable));
     while (recent.getFirst().at < nanoTime - LOSS_WINDOW.toNanos()) {
       recent.removeFirst();
     }
-    if (pause > MAX_PAUSE.toNanos()) {
+    if (suspended || pause > maxPause) {
       recent.clear();
       recent.addLast(new Tick(nanoTime, othersReachable));
       return Optional.of(
           new Disruption(
               "this process stood still%s for %.1f s"
-                  .formatted(
-                      ahead > MAX_PAUSE.toNanos() ? ", or its clock jumped," : "", pause / 1e9),
+                  .formatted(suspended ? ", or its clock jumped," : "", pause / 1e9),
               probationAfter(pause, nanoTime),
               false));
     }

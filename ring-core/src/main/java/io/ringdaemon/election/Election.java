@@ -136,7 +136,7 @@ public final class Election {
     this.lock = context.lock();
     this.journal = context.journal();
     this.topic = Courier.topic("lead", key.name());
-    this.candidacy = new Candidacy(config, lock != null, view());
+    this.candidacy = new Candidacy(config, lock != null, patience(), view());
     this.lastStorageCheck = world.nanoTime();
     this.lastChange = lastStorageCheck;
     this.publisher =
@@ -299,6 +299,10 @@ public final class Election {
     return lock instanceof Majority votes ? Optional.of(votes) : Optional.empty();
   }
 
+  private int patience() {
+    return majority().map(Majority::patience).orElse(1);
+  }
+
   private void onRecord(LeaderRecord value) {
     leaderRecord = value;
     onChange();
@@ -306,6 +310,7 @@ public final class Election {
       epochs.onEpoch(value.epoch());
     }
     execute(candidacy.onRecord(view()));
+    majority().ifPresent(votes -> votes.onRecord(value));
   }
 
   private void onHandOver(NodeLife node, byte[] message) {
@@ -515,13 +520,13 @@ public final class Election {
   }
 
   /**
-   * Valid for a second by both clocks, because elapsed time stands still while the host is
-   * suspended, and the wall clock may be set back.
+   * Valid for a second times the patience, and while the lock is held. Both clocks count, because
+   * elapsed time stands still while the host is suspended, and the wall clock may be set back.
    */
   private LongPredicate confirmation() {
-    long confirmed = candidacy.lastTick() + CONFIRMATION.toNanos();
+    long confirmed = candidacy.lastTick() + CONFIRMATION.toNanos() * patience();
     long until = lock == null || lock.heldUntil() - confirmed > 0 ? confirmed : lock.heldUntil();
-    Instant wallUntil = candidacy.lastWall().plus(CONFIRMATION);
+    Instant wallUntil = candidacy.lastWall().plusNanos(until - candidacy.lastTick());
     return nanoTime -> until - nanoTime > 0 && world.now().isBefore(wallUntil);
   }
 }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class LeaderObserver {
   private final World world;
   private final RingWatcher watcher;
-  private final boolean voted;
+  private final Optional<Majority> majority;
   private final LeadershipPublisher publisher;
   private final KvStore.Watch watch;
   private LeaderRecord leaderRecord = LeaderRecord.EMPTY;
@@ -31,7 +31,7 @@ public final class LeaderObserver {
       @Nullable LeaderLock lock) {
     this.world = world;
     this.watcher = watcher;
-    this.voted = lock instanceof Majority;
+    this.majority = lock instanceof Majority votes ? Optional.of(votes) : Optional.empty();
     this.publisher = new LeadershipPublisher(policy, lock, "", world.now());
     this.watch = store.watch(key, this::onRecord);
     watcher.listen(ring -> publish());
@@ -53,13 +53,19 @@ public final class LeaderObserver {
 
   private void onRecord(LeaderRecord changed) {
     leaderRecord = changed;
+    majority.ifPresent(votes -> votes.onRecord(changed));
     publish();
   }
 
   private void publish() {
     ElectionView view =
         new ElectionView(
-            watcher.ring(), leaderRecord, Optional.empty(), world.nanoTime(), world.now(), voted);
+            watcher.ring(),
+            leaderRecord,
+            Optional.empty(),
+            world.nanoTime(),
+            world.now(),
+            majority.isPresent());
     publisher.publish(view, view.held().filter(view::leads), time -> false, Optional.empty());
   }
 }

@@ -6,8 +6,8 @@ import java.util.function.LongPredicate;
 
 /**
  * The leader of a ring as this node sees it. Callers must pass the current time: a node's own lead
- * is confirmed for one second at a time, so that a process that was frozen never answers "I lead"
- * from an old view.
+ * is confirmed for one second at a time (times {@link Majority#patience}), so that a process that
+ * was frozen never answers "I lead" from an old view.
  *
  * <p><b>Threading:</b> immutable; any thread. Times are elapsed nanoseconds of this node ({@code
  * World.nanoTime}).

@@ -28,6 +28,12 @@ public interface Majority extends LeaderLock {
   /** Whether the voters granted nothing between {@code earlier} and {@link #epoch}. */
   boolean follows(long earlier);
 
+  /**
+   * The leader record changed. A released claim frees this node's vote, in case the leader's own
+   * message was lost.
+   */
+  default void onRecord(LeaderRecord record) {}
+
   /** Hash of the list of voters. Any thread. */
   long list();
 
@@ -37,7 +43,7 @@ public interface Majority extends LeaderLock {
   /** The voters that are reachable, which may include this node. */
   List<NodeLife> voters();
 
-  /** What is wrong with each voter that doesn't vote. Any thread. */
+  /** What is wrong with each voter that couldn't elect a new leader. Any thread. */
   List<String> problems();
 
   /**
@@ -49,6 +55,39 @@ public interface Majority extends LeaderLock {
 
   /** Why this node can't win a vote; empty if most voters answer. Any thread. */
   Optional<Obstacle> obstacle();
+
+  /**
+   * The factor on the times for which votes last, and for which a leader may stand still. Any
+   * thread.
+   */
+  default int patience() {
+    return 1;
+  }
+
+  /** What to do about leaders that keep losing their votes; empty if they don't. Any thread. */
+  default Optional<String> advice() {
+    return Optional.empty();
+  }
+
+  /**
+   * What the voters say about turning this node off.
+   *
+   * @param undecided whether answers are outstanding, or voters are starting
+   * @param warnings why it isn't safe; each continues "The ring needs 2 voters, and"
+   */
+  record Departure(boolean undecided, List<String> warnings) {}
+
+  /** Tells other nodes whether this one may soon be turned off. */
+  default void drain(boolean on) {}
+
+  /**
+   * Whether a majority is left without this node, which is {@linkplain #drain drained}.
+   *
+   * @param leaving names of nodes that the ring shows as drained or restarting
+   */
+  default Departure departure(Set<String> leaving) {
+    return new Departure(false, problems());
+  }
 
   /** Stops voting and asking. */
   void stop();
@@ -82,6 +121,7 @@ public interface Majority extends LeaderLock {
                 alerts.add(
                     "Voter %s. A leader needs %d voters, see docs/voters.md."
                         .formatted(problem, needed())));
+    advice().ifPresent(alerts::add);
     List<String> others = differing(ring);
     if (!others.isEmpty()) {
       alerts.add(

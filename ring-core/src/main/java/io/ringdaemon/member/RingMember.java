@@ -417,6 +417,7 @@ public final class RingMember {
    */
   public void drain(boolean on) {
     drained = on;
+    majority.ifPresent(votes -> votes.drain(on));
     publishHealth();
   }
 

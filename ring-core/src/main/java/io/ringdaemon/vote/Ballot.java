@@ -39,7 +39,7 @@ final class Ballot {
     }
     if (answer.getGranted()) {
       validUntil.merge(
-          request.getVoter(), request.getSent() + VoteTiming.STANDARD.validity(), Math::max);
+          request.getVoter(), request.getSent() + VoteTiming.validityOf(answer), Math::max);
       previous.putIfAbsent(request.getVoter(), answer.getPrevious());
     } else if (epoch == 0) {
       validUntil.remove(request.getVoter());

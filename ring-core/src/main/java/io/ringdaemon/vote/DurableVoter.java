@@ -5,32 +5,40 @@ import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.proto.VoteAnswer;
 import io.ringdaemon.proto.VoteRequest;
 import io.ringdaemon.text.Failures;
+import io.ringdaemon.time.Loop;
 import io.ringdaemon.time.World;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers for a {@link Voter}, and reports a grant only when it is on disk. Confined to the loop.
+ * Answers for a {@link Voter}, and reports a grant only when it is on disk. It also writes
+ * regularly, so that a broken disk is known before the next election. Confined to the loop.
  * <b>Bounds:</b> one write at a time.
  */
 final class DurableVoter {
   private static final Duration RETRY = Duration.ofSeconds(1);
+  private static final Duration DISK_CHECK = Duration.ofSeconds(30);
+
+  /** Candidates wait for a write this long. */
+  private static final Duration MAX_WRITE = Duration.ofSeconds(10);
 
   private final World world;
   private final VoterList voters;
   private final VoteStore store;
+  private final long grant;
   private @Nullable Voter voter; // null until the disk was read
-  private VoteStore.@Nullable Saved onDisk;
+  private long savedEpoch = -1; // until this process has saved its list and its grant
   private boolean writing;
   private Runnable afterWrite = () -> {};
   private String problem = "is starting";
   private boolean stopped;
 
-  DurableVoter(World world, VoterList voters, VoteStore store) {
+  DurableVoter(World world, VoterList voters, VoteStore store, long grant) {
     this.world = world;
     this.voters = voters;
     this.store = store;
+    this.grant = grant;
     load();
   }
 
@@ -45,10 +53,7 @@ final class DurableVoter {
               }
               VoteStore.Saved last = found.orElse(new VoteStore.Saved(0, NodeLife.UNKNOWN, voters));
               if (voters.isOneStepFrom(last.voters())) {
-                voter =
-                    new Voter(
-                        new VoteStore.Saved(last.epoch(), last.holder(), voters), world.nanoTime());
-                save(voter);
+                start(new VoteStore.Saved(last.epoch(), last.holder(), voters, last.grant()));
               } else {
                 retry(
                     "refuses a list that differs in more than one address from its last one ("
@@ -59,35 +64,64 @@ final class DurableVoter {
             });
   }
 
+  private void start(VoteStore.Saved last) {
+    Voter started = new Voter(last, grant, world.nanoTime());
+    voter = started;
+    save(started);
+    later(Duration.ofNanos(started.startWait(world.nanoTime())), () -> checkDisk(started));
+  }
+
+  private void checkDisk(Voter current) {
+    current.forgetEarlierGrant(world.nanoTime());
+    if (!writing) {
+      save(current);
+    }
+    later(DISK_CHECK, () -> checkDisk(current));
+  }
+
   private void save(Voter current) {
     VoteStore.Saved state = current.state();
     writing = true;
+    Loop.Timer hangs =
+        later(
+            MAX_WRITE,
+            () ->
+                problem =
+                    "can't save its vote: no answer from the disk for %d s"
+                        .formatted(MAX_WRITE.toSeconds()));
     store
         .save(state)
         .whenComplete(
             (done, failure) -> {
+              hangs.cancel();
               if (failure != null) {
                 retry("can't save its vote: " + Failures.message(failure), () -> save(current));
               } else if (!state.equals(current.state())) {
                 save(current);
               } else {
                 writing = false;
-                onDisk = state;
+                savedEpoch = state.epoch();
                 problem = "";
-                afterWrite.run();
+                Runnable waiting = afterWrite;
+                afterWrite = () -> {};
+                waiting.run();
               }
             });
   }
 
   private void retry(String why, Runnable again) {
     problem = why;
-    world
+    later(RETRY, again);
+  }
+
+  private Loop.Timer later(Duration delay, Runnable task) {
+    return world
         .loop()
         .after(
-            RETRY,
+            delay,
             () -> {
               if (!stopped) {
-                again.run();
+                task.run();
               }
             });
   }
@@ -96,13 +130,17 @@ final class DurableVoter {
     stopped = true;
   }
 
+  void release(long epoch, NodeLife holder) {
+    if (voter != null) {
+      voter.release(epoch, holder);
+    }
+  }
+
   void onRequest(NodeLife candidate, VoteRequest request, Consumer<VoteAnswer.Builder> reply) {
     Voter current = voter;
     String refusal = refusal(request);
     if (request.getKind() == VoteRequest.Kind.RELEASE) {
-      if (current != null) {
-        current.release(request.getEpoch(), candidate);
-      }
+      release(request.getEpoch(), candidate);
     } else if (current == null || !refusal.isEmpty()) {
       reply.accept(VoteAnswer.newBuilder().setProblem(refusal));
     } else {
@@ -115,8 +153,12 @@ final class DurableVoter {
           VoteAnswer.newBuilder()
               .setGranted(granted)
               .setHighest(current.state().epoch())
-              .setPrevious(current.previous());
-      if (asks && granted && !current.state().equals(onDisk)) {
+              .setPrevious(current.previous())
+              .setGrantMillis((int) Duration.ofNanos(grant).toMillis())
+              .setStarting(current.startWait(world.nanoTime()) > 0)
+              .setWarning(problem);
+      if (asks && granted && request.getEpoch() != savedEpoch) {
+        reply.accept(answer.clone().setGranted(false).setSaving(true));
         afterWrite = () -> reply.accept(answer);
         if (!writing) {
           save(current);
@@ -131,8 +173,11 @@ final class DurableVoter {
     if (request.getList() != voters.hash()) {
       return "has another list of voters (" + voters + ")";
     }
-    return request.getEpoch() > DateLimit.seconds(world.now())
-        ? "refuses an epoch more than a day ahead of its clock"
-        : problem;
+    if (request.getEpoch() > DateLimit.seconds(world.now())) {
+      return "refuses an epoch more than a day ahead of its clock";
+    }
+    boolean needsNoWrite =
+        request.getKind() == VoteRequest.Kind.ASK && request.getEpoch() == savedEpoch;
+    return needsNoWrite ? "" : problem;
   }
 }

@@ -1,5 +1,7 @@
 package io.ringdaemon.vote;
 
+import io.ringdaemon.election.LeaderRecord;
+import io.ringdaemon.election.LeaderRecord.Claim;
 import io.ringdaemon.election.Majority;
 import io.ringdaemon.election.Obstacle;
 import io.ringdaemon.kv.DateLimit;
@@ -14,6 +16,7 @@ import io.ringdaemon.time.Loop;
 import io.ringdaemon.time.World;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -39,7 +42,8 @@ import org.jspecify.annotations.Nullable;
  *
  * A question stores nothing, so a node that was cut off doesn't depose the leader when it returns.
  * An idle node asks it too, less often, to know which voters answer. No epoch is asked for twice: a
- * late release would free a vote that counts.
+ * late release would free a vote that counts. A candidate waits for voters that are saving its
+ * epoch, because a new epoch would only need another write.
  *
  * <p><b>Guarantees:</b> {@link #heldUntil} is never in the future on two nodes, unless elapsed time
  * stood still on one of them.
@@ -48,7 +52,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Vote implements Majority {
   private static final long MILLI = 1_000_000;
-  private static final VoteTiming TIMING = VoteTiming.STANDARD;
   private static final long IDLE_INTERVAL = 5_000 * MILLI;
   private static final long MIN_RETRY = 10 * MILLI;
   private static final long MAX_RETRY = 100 * MILLI;
@@ -68,35 +71,38 @@ public final class Vote implements Majority {
     private long asked;
     private @Nullable Long unansweredSince;
     private String refusal = "";
+    private VoteAnswer answer = VoteAnswer.getDefaultInstance(); // the last to arrive
+    private long answered; // when the request of that answer was sent
   }
 
-  private record Problem(String node, String text) {}
+  /** {@code renews}: the voter still renews the leader's vote, but can't elect another. */
+  private record Problem(String node, String text, boolean renews) {}
 
   private final World world;
   private final NodeLife self;
   private final VoterList list;
   private final long hash;
+  private final int patience;
+  private final VoteTiming timing;
   private final Function<String, Optional<NodeLife>> nodeAt;
   private final Courier courier;
   private final String topic;
   private final DurableVoter voter;
   private final Map<String, Contact> contacts = new TreeMap<>();
+  private final Timeouts timeouts = new Timeouts();
   private State state = State.IDLE;
   private Ballot ballot;
   private long highest; // of all epochs known, or asked for
-  private long
-      timeout; // in ASKING; random, so that candidates that split the votes don't meet again
+  private long deadline; // of ASKING
+  private long renewed; // in HOLDING: when the majority was last extended
+  private @Nullable Long drainedSince;
   private CompletableFuture<Void> acquired = new CompletableFuture<>();
   private Runnable lost = () -> {};
   private Loop.Timer timer;
   private volatile List<Problem> problems = List.of();
+  private volatile Optional<String> advice = Optional.empty();
 
-  /**
-   * Starts to vote.
-   *
-   * @param key of the ring
-   * @param nodeAt the reachable node at an address of the list
-   */
+  /** Starts to vote, with a patience of 1. */
   public Vote(
       World world,
       String key,
@@ -105,17 +111,38 @@ public final class Vote implements Majority {
       Function<String, Optional<NodeLife>> nodeAt,
       Courier courier,
       VoteStore store) {
+    this(world, key, self, list, 1, nodeAt, courier, store);
+  }
+
+  /**
+   * Starts to vote.
+   *
+   * @param key of the ring
+   * @param patience see {@link Majority#patience}; nodes may differ in it
+   * @param nodeAt the reachable node at an address of the list
+   */
+  public Vote(
+      World world,
+      String key,
+      NodeLife self,
+      VoterList list,
+      int patience,
+      Function<String, Optional<NodeLife>> nodeAt,
+      Courier courier,
+      VoteStore store) {
     this.world = world;
     this.self = self;
     this.list = list;
     this.hash = list.hash();
+    this.patience = patience;
+    this.timing = VoteTiming.of(patience);
     this.nodeAt = nodeAt;
     this.courier = courier;
     this.topic = Courier.topic("vote", key);
-    this.voter = new DurableVoter(world, list, store);
+    this.voter = new DurableVoter(world, list, store, timing.grant());
     this.ballot = new Ballot(0, list.majority(), world.nanoTime());
     list.addresses().forEach(address -> contacts.put(address, new Contact()));
-    this.timer = world.loop().after(Duration.ofNanos(TIMING.renewal()), this::tick);
+    this.timer = world.loop().after(Duration.ofNanos(timing.renewal()), this::tick);
     courier.receive(topic, this::received);
   }
 
@@ -138,11 +165,15 @@ public final class Vote implements Majority {
 
   /** Gives back the votes of the last ballot, and begins the next. */
   private void begin(State next, long epoch) {
+    long now = world.nanoTime();
+    if (state == State.HOLDING && (!ballot.isWon(now) || now - renewed > timing.validity() / 2)) {
+      timeouts.add(now);
+    }
     if (ballot.epoch() > 0) {
       contacts.keySet().forEach(address -> send(address, VoteRequest.Kind.RELEASE));
     }
     state = next;
-    ballot = new Ballot(epoch, list.majority(), world.nanoTime());
+    ballot = new Ballot(epoch, list.majority(), now);
   }
 
   /** The election must stop saying that this node leads before the votes go back. */
@@ -158,7 +189,7 @@ public final class Vote implements Majority {
     long now = world.nanoTime();
     if (state == State.HOLDING && !ballot.isWon(now)) {
       lose();
-    } else if (state == State.ASKING && ballot.age(now) > timeout) {
+    } else if (state == State.ASKING && now - deadline > 0) {
       begin(State.QUESTIONING, 0);
     }
     updateProblems();
@@ -170,7 +201,8 @@ public final class Vote implements Majority {
                   && node.equals(contact.node)
                   && contact.unansweredSince == null
                   && contact.refusal.isEmpty();
-          if (state != State.IDLE || !answers || now - contact.asked >= IDLE_INTERVAL) {
+          boolean idle = state == State.IDLE && drainedSince == null;
+          if (!idle || !answers || now - contact.asked >= IDLE_INTERVAL) {
             contact.node = node;
             contact.asked = now;
             contact.unansweredSince = Objects.requireNonNullElse(contact.unansweredSince, now);
@@ -179,8 +211,8 @@ public final class Vote implements Majority {
         });
     boolean urgent =
         (state == State.QUESTIONING || state == State.ASKING)
-            && ballot.age(now) < 2 * TIMING.grant();
-    long pause = urgent ? Math.min(MAX_RETRY, MIN_RETRY + ballot.age(now) / 2) : TIMING.renewal();
+            && ballot.age(now) < 2 * timing.grant();
+    long pause = urgent ? Math.min(MAX_RETRY, MIN_RETRY + ballot.age(now) / 2) : timing.renewal();
     timer.cancel();
     timer = world.loop().after(Duration.ofNanos(pause), this::tick);
   }
@@ -214,8 +246,10 @@ public final class Vote implements Majority {
       return;
     }
     Consumer<VoteAnswer.Builder> reply =
-        answer ->
-            courier.send(from, topic, message.toBuilder().setAnswer(answer).build().toByteArray());
+        answer -> {
+          answer.setDrained(drainedSince != null).setTimeouts(timeouts.recent(world.nanoTime()));
+          courier.send(from, topic, message.toBuilder().setAnswer(answer).build().toByteArray());
+        };
     if (request.getList() != hash || ownAddress().equals(request.getVoter())) {
       voter.onRequest(from, request, reply);
     } else {
@@ -235,6 +269,8 @@ public final class Vote implements Majority {
 
   private void onAnswer(Contact contact, VoteRequest request, VoteAnswer answer) {
     contact.unansweredSince = null;
+    contact.answer = answer;
+    contact.answered = request.getSent();
     contact.refusal =
         Math.max(highest, answer.getHighest()) > DateLimit.seconds(world.now())
             ? "would need an epoch more than a day ahead of this node's clock"
@@ -244,12 +280,19 @@ public final class Vote implements Majority {
       return;
     }
     exceed(answer.getHighest());
+    long wonUntil = ballot.wonUntil();
     ballot.count(request, answer);
+    if (ballot.wonUntil() != wonUntil) {
+      renewed = world.nanoTime();
+    }
+    if (answer.getSaving() && request.getEpoch() == ballot.epoch()) {
+      setDeadline();
+    }
     boolean outbid = answer.getHighest() > ballot.epoch();
     boolean won = ballot.isWon(world.nanoTime());
     if (state == State.QUESTIONING && won) {
       highest = Math.max(highest, world.now().getEpochSecond()) + 1;
-      timeout = world.chance().nextLong(TIMING.renewal(), 3 * TIMING.renewal());
+      setDeadline();
       begin(State.ASKING, highest);
       tick();
     } else if (state == State.ASKING && outbid) {
@@ -262,29 +305,113 @@ public final class Vote implements Majority {
     }
   }
 
+  /** It is random, so that candidates that split the votes don't meet again. */
+  private void setDeadline() {
+    deadline = world.nanoTime() + world.chance().nextLong(timing.renewal(), 3 * timing.renewal());
+  }
+
   private void updateProblems() {
     List<Problem> found = new ArrayList<>();
     contacts.forEach(
         (address, contact) -> {
           if (contact.unansweredSince != null
-              && world.nanoTime() - contact.unansweredSince >= TIMING.validity()) {
+              && world.nanoTime() - contact.unansweredSince
+                  >= VoteTiming.validityOf(contact.answer)) {
             found.add(
                 new Problem(
                     contact.name,
                     address
                         + (contact.node.isEmpty()
                             ? " doesn't answer (no reachable node advertises this address)"
-                            : " doesn't answer")));
+                            : " doesn't answer"),
+                    false));
           } else if (!contact.refusal.isEmpty()) {
-            found.add(new Problem(contact.name, address + " " + contact.refusal));
+            found.add(new Problem(contact.name, address + " " + contact.refusal, false));
+          } else if (!contact.answer.getWarning().isEmpty()) {
+            String warning = Printable.text(contact.answer.getWarning(), MAX_PROBLEM, '?');
+            found.add(new Problem(contact.name, address + " " + warning, true));
           }
         });
     problems = List.copyOf(found);
+    long ofOthers =
+        contacts.values().stream()
+            .filter(this::isOtherNode)
+            .mapToLong(contact -> contact.answer.getTimeouts())
+            .sum();
+    advice = Timeouts.advice(timeouts.recent(world.nanoTime()) + ofOthers, patience);
+  }
+
+  private boolean isOtherNode(Contact contact) {
+    return contact.node.filter(node -> !node.equals(self)).isPresent();
+  }
+
+  @Override
+  public void drain(boolean on) {
+    drainedSince = on ? Objects.requireNonNullElse(drainedSince, world.nanoTime()) : null;
+  }
+
+  /**
+   * Only answers to requests since this node was drained count. So of two nodes that are drained at
+   * the same time, at least one knows of the other.
+   */
+  @Override
+  public Departure departure(Set<String> leaving) {
+    List<String> warnings = new ArrayList<>();
+    Set<String> missing = new HashSet<>();
+    for (Problem problem : problems) {
+      if (!problem.node.equals(self.name())) {
+        missing.add(problem.node);
+        warnings.add(problem.text);
+      }
+    }
+    List<String> going = new ArrayList<>();
+    int staying = 0;
+    int undecided = 0;
+    for (Map.Entry<String, Contact> entry : contacts.entrySet()) {
+      Contact contact = entry.getValue();
+      if (entry.getKey().equals(ownAddress()) || missing.contains(contact.name)) {
+        continue;
+      }
+      if (drainedSince == null || contact.name.isEmpty() || contact.answered - drainedSince < 0) {
+        undecided++;
+      } else if (contact.answer.getDrained() || leaving.contains(contact.name)) {
+        going.add(entry.getKey() + " is drained or restarting");
+      } else if (contact.answer.getStarting()) {
+        undecided++;
+      } else {
+        staying++;
+      }
+    }
+    boolean safe = ownAddress().isEmpty() || staying >= needed();
+    boolean waits = !safe && staying + undecided >= needed();
+    if (!safe && !waits) {
+      warnings.addAll(going);
+      warnings.add("has too few without this host. Leave it on");
+    }
+    return new Departure(waits, warnings);
+  }
+
+  @Override
+  public int patience() {
+    return patience;
+  }
+
+  @Override
+  public Optional<String> advice() {
+    return advice;
   }
 
   @Override
   public void exceed(long epoch) {
     highest = Math.max(highest, epoch);
+  }
+
+  @Override
+  public void onRecord(LeaderRecord record) {
+    record
+        .claim()
+        .filter(Claim::released)
+        .ifPresent(claim -> voter.release(claim.epoch(), new NodeLife(claim.node(), claim.life())));
   }
 
   @Override
@@ -334,7 +461,7 @@ public final class Vote implements Majority {
 
   @Override
   public Optional<Obstacle> obstacle() {
-    List<String> now = problems();
+    List<String> now = problems.stream().filter(it -> !it.renews).map(Problem::text).toList();
     int voters = list.addresses().size();
     return voters - now.size() >= needed()
         ? Optional.empty()

@@ -1,5 +1,6 @@
 package io.ringdaemon.vote;
 
+import io.ringdaemon.proto.VoteAnswer;
 import java.time.Duration;
 
 /**
@@ -10,8 +11,13 @@ import java.time.Duration;
  * @param grant a voter refuses other candidates this long after the request arrived
  */
 record VoteTiming(long renewal, long validity, long grant) {
-  /** All nodes must use the same times, also during an upgrade. */
+  /** The times without patience. Older daemons know no others. */
   static final VoteTiming STANDARD = ofMillis(500, 1_500, 2_000);
+
+  /** With more, an election would outlast a service's default lease. */
+  static final int MAX_PATIENCE = 5;
+
+  static final VoteTiming LONGEST = of(MAX_PATIENCE);
 
   VoteTiming {
     if (renewal <= 0 || validity <= 2 * renewal) {
@@ -20,6 +26,22 @@ record VoteTiming(long renewal, long validity, long grant) {
     if (3 * grant < 4 * validity) { // allows for clocks that run at different speeds
       throw new IllegalArgumentException("a grant must last a third longer than its vote counts");
     }
+  }
+
+  /** Renewals stay as frequent, because other voters may be less patient. */
+  static VoteTiming of(int patience) {
+    if (patience < 1 || patience > MAX_PATIENCE) {
+      throw new IllegalArgumentException(
+          "patience must be 1 to %d, is %d".formatted(MAX_PATIENCE, patience));
+    }
+    return new VoteTiming(
+        STANDARD.renewal, patience * STANDARD.validity, patience * STANDARD.grant);
+  }
+
+  /** How long the vote in an answer counts: three quarters of the grant that it names. */
+  static long validityOf(VoteAnswer answer) {
+    long grant = nanos(Integer.toUnsignedLong(answer.getGrantMillis()));
+    return grant == 0 ? STANDARD.validity : Math.min(grant, LONGEST.grant) / 4 * 3;
   }
 
   static VoteTiming ofMillis(long renewal, long validity, long grant) {

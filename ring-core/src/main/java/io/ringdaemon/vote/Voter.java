@@ -1,6 +1,7 @@
 package io.ringdaemon.vote;
 
 import io.ringdaemon.node.NodeLife;
+import java.time.Duration;
 
 /**
  * Grants one epoch at a time, to one process. It grants a higher epoch only when the last grant has
@@ -11,18 +12,40 @@ import io.ringdaemon.node.NodeLife;
  * a grant.
  */
 final class Voter {
+  private final long grant;
+  private final long startedUntil; // grants from before this process may count until then
   private VoteStore.Saved state;
   private long previous; // the epoch granted before; 0 if that was before this process started
   private boolean released;
-  private long renewed;
+  private long keptUntil;
 
   /**
-   * Renewals aren't saved, and a disk may be new. So a grant counts as just renewed, even if none
-   * is known.
+   * Renewals aren't saved, so the last grant counts as just renewed. If none is known, the disk may
+   * be new, and the grant may have been the longest possible.
    */
-  Voter(VoteStore.Saved saved, long now) {
-    this.state = saved;
-    this.renewed = now;
+  Voter(VoteStore.Saved saved, long grant, long now) {
+    long longer = Math.max(saved.grant().toNanos(), grant);
+    this.grant = grant;
+    this.state = withGrant(saved, longer);
+    this.startedUntil = now + (saved.epoch() == 0 ? VoteTiming.LONGEST.grant() : longer);
+    this.keptUntil = startedUntil;
+  }
+
+  private static VoteStore.Saved withGrant(VoteStore.Saved saved, long grant) {
+    return new VoteStore.Saved(
+        saved.epoch(), saved.holder(), saved.voters(), Duration.ofNanos(grant));
+  }
+
+  /** How long grants from before this process may still count; 0 afterwards. */
+  long startWait(long now) {
+    return Math.max(0, startedUntil - now);
+  }
+
+  /** A longer grant stays in {@link #state} until it has expired, in case of another restart. */
+  void forgetEarlierGrant(long now) {
+    if (startWait(now) == 0) {
+      state = withGrant(state, grant);
+    }
   }
 
   VoteStore.Saved state() {
@@ -35,19 +58,19 @@ final class Voter {
 
   /** Whether a higher epoch would be granted. */
   boolean isFree(long now) {
-    return released || now - renewed >= VoteTiming.STANDARD.grant();
+    return released || now - keptUntil >= 0;
   }
 
   /** Returns whether the epoch is granted or renewed. */
   boolean ask(long epoch, NodeLife candidate, long now) {
     if (epoch > state.epoch() && isFree(now)) {
       previous = state.epoch();
-      state = new VoteStore.Saved(epoch, candidate, state.voters());
+      state = new VoteStore.Saved(epoch, candidate, state.voters(), state.grant());
       released = false;
     } else if (released || !isGrant(epoch, candidate)) {
       return false;
     }
-    renewed = now;
+    keptUntil = now + Math.max(grant, startWait(now));
     return true;
   }
 

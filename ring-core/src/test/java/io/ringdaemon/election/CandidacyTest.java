@@ -32,7 +32,7 @@ class CandidacyTest {
     Election.Config config =
         new Election.Config(
             "me", new NodeLife("me", 1), policy, Duration.ofSeconds(delaySeconds), minVisible);
-    me = new Candidacy(config, locked, view());
+    me = new Candidacy(config, locked, 1, view());
     obey(me.onEpochLoaded(view()));
   }
 

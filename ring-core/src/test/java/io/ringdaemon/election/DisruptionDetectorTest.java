@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class DisruptionDetectorTest {
   private static final Instant START = Instant.ofEpochSecond(1_000);
-  private final DisruptionDetector detector = new DisruptionDetector(0, START);
+  private DisruptionDetector detector = new DisruptionDetector(0, START, 1);
   private long millis;
   private long wallAhead;
 
@@ -59,6 +59,15 @@ class DisruptionDetectorTest {
     wallAhead = 2_000;
     assertThat(after(250, 4)).isPresent();
     assertThat(after(250, 4)).isEmpty();
+  }
+
+  @Test
+  void patienceAllowsALongerPauseButNoLongerSuspension() {
+    detector = new DisruptionDetector(0, START, 4);
+    assertThat(after(4_000, 4)).isEmpty();
+    assertThat(after(4_001, 4)).isPresent();
+    wallAhead = 1_100;
+    assertThat(after(250, 4)).isPresent();
   }
 
   @Test

@@ -85,7 +85,7 @@ class VoteTest {
 
   private void mendDisks() {
     diskFails = false;
-    time.runFor(ofSeconds(4));
+    time.runFor(ofSeconds(12)); // voters without a file wait 10 s
     assertThat(a.vote.problems()).isEmpty();
   }
 
@@ -121,6 +121,28 @@ class VoteTest {
     assertThat(a.vote.heldUntil() - time.nanoTime()).isEqualTo(ofMillis(1_300).toNanos());
     cut = true;
     time.runUntil(ofSeconds(3), () -> !a.holds);
+  }
+
+  @Test
+  void repeatedLossesOfTheLeadAreAReasonForPatienceButHandOversAreNot() {
+    mendDisks();
+    for (int losses = 0; losses < 3; losses++) {
+      assertThat(b.vote.advice()).isEmpty();
+      cut = false;
+      a.acquire();
+      time.runUntil(ofSeconds(5), () -> a.holds);
+      a.vote.release();
+      a.holds = false;
+      a.acquire();
+      time.runUntil(ofSeconds(5), () -> a.holds);
+      cut = true;
+      time.runUntil(ofSeconds(3), () -> !a.holds);
+    }
+    cut = false;
+    time.runUntil(ofSeconds(6), () -> b.vote.advice().isPresent());
+    assertThat(b.vote.advice().orElseThrow())
+        .contains("3 times", "Raise leader_election.patience (1 here)");
+    time.runUntil(Duration.ofMinutes(6), () -> b.vote.advice().isEmpty());
   }
 
   @Test

@@ -118,6 +118,7 @@ public record RingConfig(
    * @param minVisible fewest instances, its own among them, a node must see to lead; 0: any
    * @param voters {@code HOST} or {@code HOST:PORT} of the nodes of which most must confirm the
    *     leader; empty: nobody votes
+   * @param patience factor on the times of a vote, for hosts that stall
    * @param onLeaderStart done in order when this node's instance begins to lead
    * @param onLeaderStop done in order when it ceases to
    */
@@ -127,6 +128,7 @@ public record RingConfig(
       Duration takeOverDelay,
       int minVisible,
       List<String> voters,
+      int patience,
       List<HookConfig> onLeaderStart,
       List<HookConfig> onLeaderStop) {
     private static final int MAX_HOOKS = 16;
@@ -158,6 +160,12 @@ public record RingConfig(
           "min_visible",
           minVisible,
           "0, because voters replace it");
+      InvalidSetting.unlessWithin("patience", patience, 1, 5);
+      InvalidSetting.unless(
+          !voters.isEmpty() || patience == 1,
+          "patience",
+          patience,
+          "1 without voters, because only they keep a stalled leader from being replaced");
       InvalidSetting.unless(voters.isEmpty() || enabled, "enabled", enabled, "true, or no voters");
       onLeaderStart = List.copyOf(onLeaderStart);
       onLeaderStop = List.copyOf(onLeaderStop);

@@ -4,6 +4,7 @@ import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.vote.VoteStore;
 import io.ringdaemon.vote.VoterList;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -11,10 +12,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A voter's last grant, as one line of words (docs/dev/formats.md, "Votes"). */
+/**
+ * A voter's last grant, as one line of words (docs/dev/formats.md, "Votes"). A longer grant than
+ * the standard one comes first, so that an older daemon refuses the file: it would end that grant
+ * early.
+ */
 public record VoteFile(DataDir dir, String name) implements VoteStore {
   private static final Pattern LINE =
-      Pattern.compile("epoch=(\\d{1,18}) holder=(\\S*)@(\\d{1,18}) voters=(\\S+).*");
+      Pattern.compile(
+          "(?:grant=(\\d{1,5})ms )?epoch=(\\d{1,18}) holder=(\\S*)@(\\d{1,18}) voters=(\\S+).*");
 
   /** Without the directory's lock, an earlier process may still be voting. */
   @Override
@@ -30,9 +36,10 @@ public record VoteFile(DataDir dir, String name) implements VoteStore {
       throw new IllegalArgumentException(dir.resolve(name) + " is damaged; remove it");
     }
     return new Saved(
-        Long.parseLong(line.group(1)),
-        new NodeLife(line.group(2), Long.parseLong(line.group(3))),
-        new VoterList(List.of(line.group(4).split(",", -1))));
+        Long.parseLong(line.group(2)),
+        new NodeLife(line.group(3), Long.parseLong(line.group(4))),
+        new VoterList(List.of(line.group(5).split(",", -1))),
+        line.group(1) == null ? STANDARD_GRANT : Duration.ofMillis(Long.parseLong(line.group(1))));
   }
 
   @Override
@@ -40,7 +47,10 @@ public record VoteFile(DataDir dir, String name) implements VoteStore {
     return dir.write(
         dir.resolve(name),
         () ->
-            "epoch="
+            (saved.grant().equals(STANDARD_GRANT)
+                    ? ""
+                    : "grant=" + saved.grant().toMillis() + "ms ")
+                + "epoch="
                 + saved.epoch()
                 + " holder="
                 + saved.holder()

@@ -152,7 +152,8 @@ public final class RingRuntime {
             courier,
             ring.leaderElection().voters().isEmpty()
                 ? store.lock(id)
-                : Voters.start(node, store, ring.leaderElection().voters()),
+                : Voters.start(
+                    node, store, ring.leaderElection().voters(), ring.leaderElection().patience()),
             node.metrics(),
             event -> log(node, name, event)));
   }

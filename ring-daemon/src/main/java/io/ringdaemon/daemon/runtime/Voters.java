@@ -39,7 +39,7 @@ final class Voters {
   }
 
   /** Starts this node's part in the votes. On the loop. */
-  static Vote start(NodeContext node, RingStore store, List<String> configured) {
+  static Vote start(NodeContext node, RingStore store, List<String> configured, int patience) {
     Gossip gossip = node.gossip().orElseThrow();
     Voters voters = new Voters(node.world(), gossip.mesh());
     VoterList list = new VoterList(configured.stream().map(voters::add).toList());
@@ -49,6 +49,7 @@ final class Voters {
             store.key(),
             node.self(),
             list,
+            patience,
             voters::nodeAt,
             gossip.store().courier(),
             new VoteFile(node.dataDir(), store.ring() + ".vote"));

@@ -2,7 +2,9 @@ package io.ringdaemon.feature.drain;
 
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.RingRuntime;
+import io.ringdaemon.election.Majority;
 import io.ringdaemon.member.RingMember;
+import io.ringdaemon.model.InstanceDesc.Origin;
 import io.ringdaemon.ring.Operation;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.text.Failures;
@@ -16,11 +18,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -106,6 +110,7 @@ public final class Drain implements Feature {
 
   private Response status(List<String> more) {
     List<String> warnings = new ArrayList<>(more);
+    List<String> remaining = new ArrayList<>(work.get().toList());
     for (RingMember member : drained ? members : List.<RingMember>of()) {
       Ring ring = member.ring();
       if (member.lifecycler().isPresent()
@@ -115,19 +120,29 @@ public final class Drain implements Feature {
                       one.serves(Operation.LIVE) && !one.id().equals(member.config().selfId()))) {
         warnings.add("No other instance of the ring " + ring.name() + " can take over.");
       }
-      member
-          .majority()
-          .ifPresent(
-              votes ->
-                  votes
-                      .problems()
-                      .forEach(
-                          problem ->
-                              warnings.add(
-                                  "The ring %s needs %d voters, and %s."
-                                      .formatted(ring.name(), votes.needed(), problem))));
+      if (member.majority().isPresent()) {
+        Majority votes = member.majority().get();
+        Majority.Departure departure = votes.departure(leaving(ring));
+        if (departure.undecided()) {
+          remaining.add("The other voters of the ring " + ring.name() + " aren't ready yet.");
+        }
+        for (String warning : departure.warnings()) {
+          warnings.add(
+              "The ring %s needs %d voters, and %s."
+                  .formatted(ring.name(), votes.needed(), warning));
+        }
+      }
     }
-    return Json.response(200, new Status(drained, work.get().toList(), warnings));
+    return Json.response(200, new Status(drained, remaining, warnings));
+  }
+
+  /** The nodes that are restarting or drained. Older voters don't say so in their answers. */
+  private static Set<String> leaving(Ring ring) {
+    return ring.instances().stream()
+        .map(one -> one.desc().origin())
+        .filter(it -> it.restart().isPresent() || it.failingCheck().equals(Origin.DRAINED))
+        .map(it -> it.node().name())
+        .collect(Collectors.toSet());
   }
 
   @Override

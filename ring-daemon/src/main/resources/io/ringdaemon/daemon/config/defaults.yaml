@@ -345,6 +345,10 @@ rings:
       # leader, so there are never two. Without a port: that of this node. See docs/voters.md.
       voters: []
 
+      # For how many seconds a host may stall without costing the leader its lead, 1 to 5. Needs voters. After a crash, the next
+      # leader takes twice this time. It can be changed host by host. See docs/voters.md.
+      patience: 1
+
       # Hooks to run in order when this node's instance becomes the leader, at most 16. Each is a command or a webhook.
       #   name: ""         # Shown in logs and events, at most 64 characters. Empty: the program, or the host of the webhook.
       #   command: []      # Program and arguments, for example [touch, /var/lib/ring-daemon/leader].

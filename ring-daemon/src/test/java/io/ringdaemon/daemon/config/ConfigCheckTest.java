@@ -203,6 +203,9 @@ class ConfigCheckTest {
         "leader_election: {voters: [a]} | three or five",
         "leader_election: {voters: [a, A, b]} | only once",
         "leader_election: {voters: [a, b, c d]} | HOST or HOST:PORT",
+        "leader_election: {patience: 2} | 1 without voters",
+        "leader_election: {voters: [a, b, c], patience: 6} | 1 to 5",
+        "leader_election: {voters: [a, b, c], patience: 0} | 1 to 5",
         "leader_election: {voters: [a, b, c], min_visible: 2} | voters replace it",
         "leader_election: {voters: [a, b, c]}, kvstore: {store: consul} | only rings in gossip"
       })

@@ -206,6 +206,7 @@ class ConfigValuesTest {
         .containsExactly(
             "ring.kvstore.consul.acl_token_file",
             "ring.kvstore.etcd.password_file",
+            "ring.leader_election.patience",
             "ring.leader_election.voters");
   }
 

@@ -11,6 +11,7 @@ import io.ringdaemon.vote.VoterList;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -39,6 +40,21 @@ class VoteFileTest {
       Files.writeString(folder.resolve("r.vote"), "epoch=");
       assertThatThrownBy(() -> file.load().toCompletableFuture().join())
           .hasMessageContaining("r.vote is damaged");
+    }
+  }
+
+  @Test
+  void anOlderDaemonRefusesALongerGrant() throws IOException {
+    try (DataDir dir = DataDir.open(folder, loop)) {
+      VoteFile file = new VoteFile(dir, "r.vote");
+      var saved =
+          new VoteStore.Saved(
+              7, new NodeLife("a", 5), new VoterList(List.of("b:1")), Duration.ofSeconds(8));
+      file.save(saved).toCompletableFuture().join();
+      assertThat(file.load().toCompletableFuture().join()).contains(saved);
+      assertThat(folder.resolve("r.vote"))
+          .as("older daemons accept only a line that begins with the epoch")
+          .hasContent("grant=8000ms epoch=7 holder=a@5 voters=b:1");
     }
   }
 

@@ -38,6 +38,7 @@ class JobsIT {
             List.of(
                 "--join=" + voters,
                 "--set=rings.default.leader_election.voters=[" + voters + "]",
+                "--set=rings.default.leader_election.patience=" + (i + 1),
                 "--set=rings.default.register=" + (i < 2)));
       }
       List<DaemonProcess> hosts = cluster.nodes.subList(0, 2);
@@ -61,6 +62,10 @@ class JobsIT {
           SOON,
           "drained",
           () -> programs.run(one, "ring-daemon drain").contains("may be turned off"));
+      assertThat(programs.run(witness, "ring-daemon drain"))
+          .startsWith("1 ")
+          .contains("Leave it on");
+      assertThat(programs.run(witness, "ring-daemon drain --undo")).startsWith("0 ");
       cluster.until(SOON, "the service has moved", () -> Files.exists(folder.resolve("two")));
       cluster.until(
           SOON,

@@ -66,6 +66,7 @@ class HooksTest {
             usual.takeOverDelay(),
             usual.minVisible(),
             List.of(),
+            1,
             List.of(onStart),
             List.of(hook(NOTE + folder.resolve("notes") + afterStopNote)));
     loop.execute(

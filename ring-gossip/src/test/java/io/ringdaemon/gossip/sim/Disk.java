@@ -26,6 +26,20 @@ public final class Disk {
   private final Set<String> peers = new TreeSet<>();
   private boolean broken;
   private boolean lost;
+  private Loop host;
+  private Duration fsync = Duration.ZERO;
+  private long busyUntil;
+
+  /** Each write takes two of these from now on, and waits for the writes before it. */
+  void slow(Duration perFsync) {
+    fsync = perFsync;
+  }
+
+  /** The process that writes from now on. Its unfinished writes are lost with it. */
+  void mount(Loop loop) {
+    host = loop;
+    busyUntil = 0;
+  }
 
   /** Writing fails from now on. */
   public void breakDown() {
@@ -86,6 +100,16 @@ public final class Disk {
   }
 
   private CompletionStage<Void> write(Runnable change) {
+    if (fsync.isZero()) {
+      return writeNow(change);
+    }
+    busyUntil = Math.max(busyUntil, host.nanoTime()) + 2 * fsync.toNanos();
+    CompletableFuture<Void> flushed = new CompletableFuture<>();
+    host.after(Duration.ofNanos(busyUntil - host.nanoTime()), () -> flushed.complete(null));
+    return flushed.thenCompose(now -> writeNow(change));
+  }
+
+  private CompletionStage<Void> writeNow(Runnable change) {
     if (broken) {
       return CompletableFuture.failedFuture(new IOException("disk full"));
     }

@@ -1,6 +1,7 @@
 package io.ringdaemon.gossip.sim;
 
 import io.ringdaemon.election.Leadership;
+import io.ringdaemon.election.Majority;
 import io.ringdaemon.kv.DateLimit;
 import io.ringdaemon.lifecycle.Phase;
 import io.ringdaemon.model.InstanceDesc;
@@ -39,7 +40,7 @@ final class Invariants {
 
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
 
-  /** How long an answer "this node leads" stays valid. */
+  /** How long an answer "this node leads" stays valid, without patience. */
   private static final long VALID = SECOND;
 
   /** Enough for a claim to reach everybody, be the network as bad as it may. */
@@ -79,7 +80,7 @@ final class Invariants {
     }
     Memory memory = node.memory;
     long now = sim.time().nanoTime();
-    if (now - memory.lastEvent > VALID && memory.lastEvent > 0) {
+    if (now - memory.lastEvent > valid(node) && memory.lastEvent > 0) {
       memory.woke = now;
     }
     memory.lastEvent = now;
@@ -274,6 +275,10 @@ final class Invariants {
     }
   }
 
+  private static long valid(SimNode node) {
+    return VALID * node.member().majority().map(Majority::patience).orElse(1);
+  }
+
   private static void wokeWithoutTheLead(SimNode node, long now) {
     check(
         now - node.memory.woke >= VALID || node.memory.woke == Long.MIN_VALUE,
@@ -298,7 +303,7 @@ final class Invariants {
 
   private static void frozenDoNotLead(SimNode node, long now) {
     check(
-        now - node.memory.lastEvent <= VALID || !node.leads(),
+        now - node.memory.lastEvent <= valid(node) || !node.leads(),
         "promise 4: %s has stood still for %s and would say that it leads",
         node,
         Duration.ofNanos(now - node.memory.lastEvent));

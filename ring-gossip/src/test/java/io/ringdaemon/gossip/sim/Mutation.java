@@ -81,7 +81,7 @@ record Mutation(String name, String source, String text, String replacement, Str
           new Mutation(
               "4: standing still is not noticed",
               CORE + "election/DisruptionDetector.java",
-              "if (pause > MAX_PAUSE.toNanos()) {",
+              "if (suspended || pause > maxPause) {",
               "if (pause < 0) {",
               "leader-frozen"),
           new Mutation(
@@ -111,14 +111,68 @@ record Mutation(String name, String source, String text, String replacement, Str
           new Mutation(
               "4: a voter that restarts forgets its grant",
               CORE + "vote/Voter.java",
-              "this.renewed = now;",
-              "this.renewed = now - VoteTiming.STANDARD.grant();",
+              "this.keptUntil = startedUntil;",
+              "this.keptUntil = now;",
               "votes-alone"),
+          new Mutation(
+              "4: a voter that restarts with less patience forgets its longer grant",
+              CORE + "vote/Voter.java",
+              "Math.max(saved.grant().toNanos(), grant)",
+              "grant",
+              "patience-lowered-in-a-partition"),
+          new Mutation(
+              "4: a shorter grant is saved before the longer one has expired",
+              CORE + "vote/Voter.java",
+              "withGrant(saved, longer)",
+              "withGrant(saved, grant)",
+              "patience-lowered-in-a-partition"),
+          new Mutation(
+              "4: a voter with a new disk waits only for its own grant",
+              CORE + "vote/Voter.java",
+              "saved.epoch() == 0 ? VoteTiming.LONGEST.grant() : longer",
+              "longer",
+              "patience-lowered-in-a-partition"),
+          new Mutation(
+              "4: a patient voter keeps a shorter grant than it names",
+              CORE + "vote/Voter.java",
+              "Math.max(grant, startWait(now))",
+              "VoteTiming.STANDARD.grant()",
+              "patient-leader-suspended"),
+          new Mutation(
+              "4: patience hides that a host was suspended",
+              CORE + "election/DisruptionDetector.java",
+              "suspended || pause > maxPause",
+              "pause > maxPause",
+              "patient-leader-suspended"),
+          new Mutation(
+              "4: a patient leader's votes don't expire by the wall clock",
+              CORE + "election/Election.java",
+              "plusNanos(until - candidacy.lastTick())",
+              "plusNanos(confirmed - candidacy.lastTick())",
+              "patient-leader-suspended"),
+          new Mutation(
+              "4: a claim that isn't released frees a vote",
+              CORE + "vote/Vote.java",
+              ".filter(Claim::released)",
+              "",
+              "vote-storm"),
+          new Mutation(
+              "votes: a candidate doesn't wait for a slow disk",
+              CORE + "vote/Vote.java",
+              "answer.getSaving() &&",
+              "false &&",
+              "vote-on-slow-disks"),
+          new Mutation(
+              "votes: a drained voter trusts earlier answers",
+              CORE + "vote/Vote.java",
+              "contact.answered - drainedSince < 0",
+              "false",
+              "voters-drained"),
           new Mutation(
               "4: a vote counts for longer than it is kept",
               CORE + "vote/Ballot.java",
-              "VoteTiming.STANDARD.validity()",
-              "3 * VoteTiming.STANDARD.validity()",
+              "VoteTiming.validityOf(answer)",
+              "3 * VoteTiming.validityOf(answer)",
               "vote-storm"),
           new Mutation(
               "4: a node on probation withdraws its abstention",

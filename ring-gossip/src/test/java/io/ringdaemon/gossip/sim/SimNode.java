@@ -92,6 +92,7 @@ public final class SimNode {
     diedWithTokens = disk.tokens();
     loop = sim.time().node();
     loop.skew(skew);
+    disk.mount(loop);
     mesh = sim.mesh().join(name, loop, seeds, disk);
     store =
         new GossipKvStore(
@@ -168,6 +169,7 @@ public final class SimNode {
         RING.name(),
         mesh.self().id(),
         new VoterList(sim.voters),
+        sim.patience,
         voter ->
             Stream.concat(Stream.of(mesh.self()), mesh.peers().stream())
                 .filter(peer -> peer.id().name().equals(voter) && peer.state().reachable())

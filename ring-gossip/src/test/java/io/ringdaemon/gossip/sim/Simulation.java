@@ -57,6 +57,8 @@ public final class Simulation {
 
   Set<String> witnesses = Set.of();
 
+  int patience = 1;
+
   Duration restartGrace = Duration.ZERO;
 
   private Simulation(long seed) {

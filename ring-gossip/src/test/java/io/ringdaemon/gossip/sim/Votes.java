@@ -19,7 +19,12 @@ final class Votes {
   static final List<Scenario> ALL =
       List.of(
           new Scenario("vote-storm", 5, Votes::storm),
-          new Scenario("votes-alone", 3, VotesAlone::run),
+          new Scenario("votes-alone", 3, (sim, count) -> VotesAlone.run(sim, count, 1)),
+          new Scenario(
+              "votes-alone-with-patience", 3, (sim, count) -> VotesAlone.run(sim, count, 5)),
+          new Scenario("vote-on-slow-disks", 3, Votes::slowDisks),
+          new Scenario("voters-disk-full", 3, Votes::diskFull),
+          new Scenario("voters-drained", 5, Votes::drained),
           new Scenario("vote-with-a-witness", 3, Votes::witness),
           new Scenario("vote-after-a-cut", 5, Votes::cut),
           new Scenario("vote-switched-on", 3, Votes::switchedOn),
@@ -50,6 +55,7 @@ final class Votes {
     List<String> names = Simulation.names(count);
     sim.configured(SimConfig.DEFAULTS.autoForget(new AutoForget(false, MINUTE, false, false)));
     sim.voters = names.subList(0, sim.chance().nextBoolean() ? 3 : Math.min(count, 5));
+    int maxPatience = sim.chance().nextBoolean() ? 1 : 5;
     sim.startAll(count);
     Set<String> oldList = new TreeSet<>();
     Set<Long> epochs = new HashSet<>();
@@ -63,7 +69,7 @@ final class Votes {
               sim.chance().nextBoolean()
                   ? mixed.get(0)
                   : sim.leading().stream().findFirst().orElse(mixed.get(0)));
-      int fault = sim.chance().nextInt(14);
+      int fault = sim.chance().nextInt(15);
       sim.tell("fault " + fault + " at " + node);
       switch (fault) {
         case 0 ->
@@ -77,6 +83,7 @@ final class Votes {
         case 3 -> node.freeze(Duration.ofMillis(sim.chance().nextInt(5_000)));
         case 4 -> node.skew(node.loop().skew().plusSeconds(sim.chance().nextInt(30)));
         case 5 -> node.disk().breakDown();
+        case 11 -> node.disk().slow(Duration.ofMillis(sim.chance().nextInt(1_500)));
         case 6 -> node.loop().execute(() -> node.member().election().orElseThrow().resign());
         case 7, 8, 9 -> {
           String name = oldList.stream().findFirst().orElse(node.name());
@@ -88,6 +95,7 @@ final class Votes {
             sim.disk(mixed.get(1)).copyTo(sim.disk(name));
           }
           sim.disk(name).mend();
+          sim.patience = sim.chance().nextInt(1, maxPatience + 1);
           restart(sim, name);
           sim.runFor(Duration.ofMillis(50));
         }
@@ -112,6 +120,107 @@ final class Votes {
     sim.mesh().heal();
     sim.mesh().conditions(Conditions.CALM);
     sim.running().forEach(node -> node.disk().mend());
+    sim.running().forEach(node -> node.disk().slow(Duration.ZERO));
+  }
+
+  /** Three voters, of which the last may be a witness. Returns the leader. */
+  private static SimNode threeVoters(Simulation sim, int count) {
+    sim.voters = Simulation.names(count).subList(0, 3);
+    sim.witnesses = sim.chance().nextBoolean() ? Set.of(sim.voters.get(2)) : Set.of();
+    sim.startAll(count);
+    return steadyLeader(sim);
+  }
+
+  private static void slowDisks(Simulation sim, int count) {
+    SimNode first = threeVoters(sim, count);
+    List<String> slow = Scenarios.shuffled(sim, sim.voters).subList(0, sim.chance().nextInt(2, 4));
+    slow.forEach(name -> sim.disk(name).slow(Duration.ofSeconds(1)));
+    sim.runFor(Duration.ofMillis(sim.chance().nextInt(60_000)));
+    assertThat(first.leads()).isTrue();
+    first.kill();
+    long epoch = leader(sim, Duration.ofSeconds(15)).leadership().epoch();
+    sim.runFor(MINUTE);
+    assertThat(steadyLeader(sim).leadership().epoch()).isEqualTo(epoch);
+  }
+
+  /** All nodes report a voter whose disk is full or hangs, while the leader keeps its vote. */
+  private static void diskFull(Simulation sim, int count) {
+    SimNode leader = threeVoters(sim, count);
+    long epoch = leader.leadership().epoch();
+    List<String> others = new ArrayList<>(sim.voters);
+    others.remove(leader.name());
+    Disk disk = sim.disk(others.get(1));
+    if (sim.chance().nextBoolean()) {
+      disk.breakDown();
+    } else {
+      disk.slow(MINUTE);
+    }
+    String alert = "Voter " + others.get(1) + " can't save its vote";
+    sim.runUntil(
+        MINUTE,
+        "all report it",
+        () ->
+            sim.running().stream().allMatch(it -> it.member().alerts().toString().contains(alert)));
+    sim.node(others.get(0)).kill();
+    assertThat(steadyLeader(sim).leadership().epoch()).isEqualTo(epoch);
+    calm(sim);
+    sim.start(others.get(0));
+    sim.runUntil(
+        MINUTE.multipliedBy(2),
+        "the report ends",
+        () -> sim.running().stream().allMatch(it -> it.member().alerts().isEmpty()));
+  }
+
+  /**
+   * Voters are drained, often at the same moment, and perhaps one has failed. Those that may be
+   * turned off leave a majority, and one after the other all that can be spared may.
+   */
+  private static void drained(Simulation sim, int count) {
+    sim.voters = Simulation.names(count).subList(0, sim.chance().nextBoolean() ? 3 : 5);
+    sim.witnesses = Set.of(sim.voters.get(1), sim.voters.get(2));
+    sim.startAll(count);
+    steadyLeader(sim);
+    List<String> order = new ArrayList<>(Scenarios.shuffled(sim, sim.voters));
+    Set<String> gone = new TreeSet<>();
+    int fault = sim.chance().nextInt(6);
+    if (fault < 3) {
+      SimNode failed = sim.node(order.remove(0));
+      gone.add(failed.name());
+      if (fault == 0) {
+        failed.disk().breakDown();
+        sim.runFor(MINUTE);
+      } else {
+        failed.kill();
+      }
+      if (fault == 2) { // it votes again only after 10 s
+        failed.disk().lose();
+        restart(sim, failed.name());
+      }
+    }
+    boolean race = sim.chance().nextBoolean();
+    for (String name : order) {
+      SimNode node = sim.node(name);
+      node.loop().enter(() -> node.member().drain(true));
+      sim.always(
+          () -> {
+            var departure = node.member().majority().orElseThrow().departure(Set.of());
+            if (!departure.undecided() && departure.warnings().isEmpty()) {
+              gone.add(name);
+            }
+          });
+      sim.runFor(Duration.ofMillis(race ? sim.chance().nextInt(3) : 1_000));
+      if (!race) {
+        Set<String> restarting = Set.copyOf(sim.voters);
+        assertThat(node.member().majority().orElseThrow().departure(restarting).warnings())
+            .as("the ring shows what older voters don't say")
+            .anyMatch(it -> it.contains("Leave it on"));
+      }
+    }
+    sim.runFor(Duration.ofSeconds(4));
+    assertThat(gone).hasSizeLessThanOrEqualTo(sim.voters.size() / 2);
+    if (!race && gone.size() < sim.voters.size() / 2) {
+      assertThat(fault).as("a voter is missing, or %s would be more", gone).isLessThan(2);
+    }
   }
 
   private static void witness(Simulation sim, int count) {

@@ -29,16 +29,19 @@ final class VotesAlone {
   private final VoterList list;
   private final Map<String, Node> nodes = new TreeMap<>();
   private final Map<NodeLife, String> addresses = new HashMap<>();
+  private final int maxPatience;
   private int wins;
 
-  private VotesAlone(Simulation sim, int count) {
+  private VotesAlone(Simulation sim, int count, int maxPatience) {
+    this.maxPatience = maxPatience;
     this.sim = sim;
     this.chance = sim.chance();
     this.list = new VoterList(Simulation.names(count));
   }
 
-  static void run(Simulation sim, int count) {
-    new VotesAlone(sim, count).play();
+  /** Each process has a random patience, up to {@code maxPatience}. */
+  static void run(Simulation sim, int count, int maxPatience) {
+    new VotesAlone(sim, count, maxPatience).play();
   }
 
   private void play() {
@@ -59,7 +62,7 @@ final class VotesAlone {
         }
       }
     }
-    assertThat(wins).isGreaterThan(10);
+    assertThat(wins).isGreaterThan(10 / maxPatience);
   }
 
   private final class Node implements Courier {
@@ -80,6 +83,7 @@ final class VotesAlone {
               "ring",
               id,
               list,
+              chance.nextInt(1, maxPatience + 1),
               voter -> Optional.of(nodes.get(voter).id),
               this,
               sim.disk(name).voteStore(loop));
