@@ -18,15 +18,21 @@ function hashes.mixed(key) -- FNV-1a 64, the last step of MurmurHash3, and of th
   return (hash ~ hash >> 33) & 0xFFFFFFFF
 end
 
-local function get(index)
-  local socket, token = core.tcp(), os.getenv("RING_DAEMON_TOKEN")
+local function get(index) -- the status line, the ring's index and the body
+  local port, token = tonumber(os.getenv("RING_DAEMON_PORT") or 7980), os.getenv("RING_DAEMON_TOKEN")
+  local path = ("/api/v1/rings/%s?tokens=true&keyHashes=fnv1a,mixed&wait=10s&index=%s"):format(os.getenv("RING") or "default", index)
+  if core.httpclient then -- since HAProxy 2.5. A socket of 2.6 stalls at answers that are larger than its buffer, 16 KiB.
+    local answer = core.httpclient():get{url = "http://127.0.0.1:" .. port .. path, timeout = 15000, headers = {authorization = token and {"Bearer " .. token}}}
+    local latest = answer.headers and answer.headers["x-ring-index"]
+    return ("HTTP/1.1 %s %s"):format(answer.status, answer.reason), latest and latest[0], answer.body or ""
+  end
+  local socket = core.tcp()
   socket:settimeout(15)
-  local answer = socket:connect("127.0.0.1", tonumber(os.getenv("RING_DAEMON_PORT") or 7980))
-    and socket:send(("GET /api/v1/rings/%s?tokens=true&keyHashes=fnv1a,mixed&wait=10s&index=%s HTTP/1.0\r\nHost: 127.0.0.1\r\n%s\r\n"):format(
-      os.getenv("RING") or "default", index, token and "Authorization: Bearer " .. token .. "\r\n" or ""))
-    and socket:receive("*a")
+  local answer = socket:connect("127.0.0.1", port)
+    and socket:send(("GET %s HTTP/1.0\r\nHost: 127.0.0.1\r\n%s\r\n"):format(path, token and "Authorization: Bearer " .. token .. "\r\n" or ""))
+    and socket:receive("*a") or ""
   socket:close()
-  return answer or ""
+  return answer:match("[^\r]*"), answer:lower():match("x%-ring%-index: (%d+)"), answer
 end
 
 local function read(json) -- the points, or nil and why not
@@ -46,10 +52,13 @@ end
 core.register_task(function()
   local index, reported = "", nil
   while true do
-    local answer = get(index)
-    local latest = answer:match("^HTTP/1.. 200") and answer:match("%]}%s*$") and answer:lower():match("x%-ring%-index: (%d+)")
-    local found, problem = nil, not latest and answer:match("[^\r]*") or nil
-    if latest and latest ~= index then found, problem = read(answer) end
+    local status, latest, body = get(index)
+    local found, problem
+    if not (latest and status:match("^HTTP/1.. 200") and body:match("%]}%s*$")) then
+      problem = status
+    elseif latest ~= index then
+      found, problem = read(body)
+    end
     if found and #found > 0 then points = found end -- a daemon that starts knows nobody yet
     if problem and problem ~= reported then
       core.Warning("ring-daemon doesn't send the ring; the last one stays in use. " .. problem)

@@ -54,6 +54,8 @@ class RoutingIT {
             i == 1 ? seed : FreePorts.one(),
             List.of(
                 "--join=127.0.0.1:" + seed,
+                "--set=rings.default.key_hash=mixed",
+                "--set=rings.default.num_tokens=2048", // more than fits into a buffer of HAProxy
                 "--set=rings.default.instance_port=" + server("ring-" + i)));
       }
       DaemonProcess node = cluster.node("ring-2");
