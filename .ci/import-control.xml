@@ -125,7 +125,7 @@
   </subpackage>
 
   <subpackage name="table">
-    <allow pkg="io.ringdaemon.(time|node|kv|ring|election|proto)" regex="true"/>
+    <allow pkg="io.ringdaemon.(table|time|node|kv|ring|election|command|proto)" regex="true"/>
     <allow pkg="com.google.protobuf"/>
   </subpackage>
   <subpackage name="lock">

@@ -2,7 +2,6 @@ package io.ringdaemon.job;
 
 import io.ringdaemon.collect.BoundedMap;
 import io.ringdaemon.command.CommandForwarder;
-import io.ringdaemon.command.CommandProtocol;
 import io.ringdaemon.command.Request;
 import io.ringdaemon.command.Result;
 import io.ringdaemon.election.Election;
@@ -21,11 +20,10 @@ import io.ringdaemon.proto.JobResult.Decision;
 import io.ringdaemon.proto.JobRun;
 import io.ringdaemon.proto.JobRun.State;
 import io.ringdaemon.ring.Instance;
-import io.ringdaemon.table.LeaderTable;
+import io.ringdaemon.table.SharedTable;
 import io.ringdaemon.time.LeaseTimes;
 import io.ringdaemon.time.World;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -37,9 +35,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies {@link JobRules}: in gossip on the ring's leader ({@link LeaderTable}), in etcd and
- * Consul on any node, by compare-and-set. Prefers the owner of a job's name, and ends runs that are
- * no longer renewed.
+ * Applies {@link JobRules} to a {@link SharedTable}. Prefers the owner of a job's name, and ends
+ * runs that are no longer renewed.
  *
  * <p><b>Guarantees:</b> a service is given to another host only after its holder has reported its
  * end, or its lease and stop time are over ({@link RunTimers}). Without voters or a store, a run
@@ -69,7 +66,7 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
   private final KvStore store;
   private final Key<JobTable> key;
   private final RingMember member;
-  private final @Nullable LeaderTable<JobTable> gossiped;
+  private final SharedTable<JobTable> shared;
   private final long started;
   private final RunTimers timers = new RunTimers();
 
@@ -93,21 +90,10 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
     this.key = key;
     this.member = member;
     this.started = millis();
-    this.gossiped =
-        courier == null
-            ? null
-            : new LeaderTable<>(
-                new LeaderTable.Context(
-                    world,
-                    store,
-                    self,
-                    member::ring,
-                    member::leadership,
-                    courier,
-                    member.majority()),
-                "jobs",
-                key,
-                this::onLeading);
+    var context =
+        new SharedTable.Context(
+            world, store, self, member::ring, member::leadership, member.majority());
+    this.shared = SharedTable.open(context, courier, "jobs", key, this::onLeading);
   }
 
   private void onLeading() {
@@ -117,9 +103,12 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
 
   void stop() {
     stopped = true;
-    if (gossiped != null) {
-      gossiped.stop();
-    }
+    shared.stop();
+  }
+
+  /** How often a run with this lease is renewed. */
+  Duration renewalInterval(Duration lease) {
+    return LeaseTimes.renewalInterval(lease, shared.hasManyWriters());
   }
 
   @Override
@@ -177,9 +166,9 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
     if (result.getDecision() == Decision.GRANTED
         && (request.getVerb() == Verb.RENEW || request.getVerb() == Verb.BEGIN)) {
       timers.renewed(job, millis());
-      // In a store, other nodes see a renewal only as a change. In gossip a leader's first one
-      // replaces a mark that an earlier leader may have left on other nodes.
-      if (gossiped == null || (JobRules.hasLease(job) && renewed.add(job.getName()))) {
+      // Other writers see a renewal only as a change. A leader's first one replaces a mark that an
+      // earlier leader may have left on other nodes.
+      if (shared.hasManyWriters() || (JobRules.hasLease(job) && renewed.add(job.getName()))) {
         return result.toBuilder()
             .setJob(result.getJob().toBuilder().setIndex(job.getIndex() + 1))
             .build();
@@ -195,11 +184,9 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
   private boolean mayRunUnknown(JobRequest request) {
     JobRun run = request.getRun();
     long longest = run.getStopTime() + Math.max(0, WITHOUT_LEASE - run.getLease());
-    return gossiped != null
-        && member.majority().isEmpty()
-        && request.getEvery() == 0
+    return request.getEvery() == 0
         && millis() - started <= longest
-        && member.missesNodes(gossiped.leading().map(term -> term.nodesHeard()).orElse(Set.of()));
+        && shared.limitedTo().filter(member::missesNodes).isPresent();
   }
 
   /**
@@ -238,50 +225,18 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
   }
 
   private CompletionStage<Result<JobResult>> change(Function<JobTable, JobResult> rule) {
-    if (gossiped == null) {
-      List<JobResult> attempts = new ArrayList<>();
-      return store
-          .latest(key)
-          .thenCompose(
-              known ->
-                  store.cas(
-                      key,
-                      table -> {
-                        JobResult result = dated(table, rule.apply(table), 0);
-                        attempts.add(0, result);
-                        return changes(table, result)
-                            ? table.with(new JobEntry(result.getJob()))
-                            : table;
-                      }))
-          .thenApply(stored -> Result.done("", attempts.get(0)));
-    }
-    Result<JobResult> refusal = Result.refused("", CommandProtocol.NO_LEADER);
-    return gossiped
-        .whenLeading()
-        .thenCompose(
-            leading -> {
-              if (leading.isEmpty()) {
-                return CompletableFuture.completedFuture(refusal);
-              }
-              JobTable table = leading.get().table();
-              JobResult result =
-                  dated(
-                      table,
-                      rule.apply(table),
-                      member.majority().isPresent() ? leading.get().epoch() : 0);
-              if (changes(table, result)) {
-                leading
-                    .get()
-                    .commit(
-                        table.with(new JobEntry(result.getJob())),
-                        JobTable.of(List.of(result.getJob())),
-                        Map.of());
-              }
-              return leading
-                  .get()
-                  .stored()
-                  .thenApply(stored -> stored ? Result.done("", result) : refusal);
-            });
+    return shared.apply(
+        state -> {
+          JobTable table = state.table();
+          JobResult result = dated(table, rule.apply(table), state.votedEpoch());
+          return changes(table, result)
+              ? new SharedTable.Outcome<>(
+                  result,
+                  table.with(new JobEntry(result.getJob())),
+                  JobTable.of(List.of(result.getJob())),
+                  Map.of())
+              : SharedTable.Outcome.unchanged(result, state);
+        });
   }
 
   private static boolean changes(JobTable table, JobResult result) {
@@ -327,18 +282,10 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
     if (member.ring().instances().stream().anyMatch(one -> one.desc().ofOlderDaemon())) {
       timers.seeOlderDaemon(millis());
     }
-    if (gossiped != null) {
-      store.get(key).jobs().forEach(job -> timers.see(job, millis()));
-      gossiped.tick();
-      gossiped
-          .leading()
-          .ifPresent(
-              term -> {
-                term.limitTombstones();
-                sweep(term.table());
-              });
-    } else if (leads) {
-      sweep(store.get(key));
+    store.get(key).jobs().forEach(job -> timers.see(job, millis()));
+    shared.tick();
+    if (leads) {
+      shared.current().ifPresent(this::sweep);
     } else {
       store.get(key).jobs().forEach(this::silence);
     }
@@ -371,9 +318,9 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
     return needsMark(job) ? JobRules.marked(job, true) : JobRules.result(Decision.WAIT, job, "");
   }
 
-  /** In a store every node sees each renewal, and counts from there. */
+  /** With many writers every node sees each renewal, and counts from there. */
   private boolean needsMark(Job job) {
-    return gossiped != null && timers.needsMark(job, millis());
+    return !shared.hasManyWriters() && timers.needsMark(job, millis());
   }
 
   private boolean isLost(Job job) {
@@ -390,8 +337,7 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
     }
     return silence > WITHOUT_LEASE
         || (silence > SILENT
-            && gossiped != null
-            && member.majority().isEmpty()
+            && shared.limitedTo().isPresent()
             && member.ring().instances().stream()
                 .noneMatch(one -> nodeOf(one).equals(run.getNode()) && !one.health().down()));
   }

@@ -70,7 +70,6 @@ public final class JobMember {
   private final JobKeeper keeper;
   private final LeaderCommands<LeaderRequest, JobResult> commands;
   private final KvStore.Watch watch;
-  private final boolean inStore;
   private final Map<String, Lease> leases = new ConcurrentHashMap<>(); // by job and holder
   private volatile JobTable table = JobTable.EMPTY;
 
@@ -81,7 +80,6 @@ public final class JobMember {
     this.world = world;
     this.self = self;
     this.member = member;
-    this.inStore = courier == null;
     this.keeper = new JobKeeper(world, store, key, self, member, courier);
     // Renewals aren't changes of the ring, so they aren't counted as such.
     this.commands =
@@ -239,8 +237,7 @@ public final class JobMember {
   private JobResult renew(Lease lease) {
     long now = millis();
     lease.asked = now;
-    if (now - lease.sent
-        >= LeaseTimes.renewalInterval(Duration.ofMillis(lease.length), inStore).toMillis()) {
+    if (now - lease.sent >= keeper.renewalInterval(Duration.ofMillis(lease.length)).toMillis()) {
       lease.sent = now;
       send(lease.renewal)
           .thenAccept(

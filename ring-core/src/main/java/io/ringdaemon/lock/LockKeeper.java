@@ -1,6 +1,7 @@
 package io.ringdaemon.lock;
 
 import io.ringdaemon.command.CommandForwarder;
+import io.ringdaemon.command.CommandProtocol;
 import io.ringdaemon.command.Request;
 import io.ringdaemon.command.Result;
 import io.ringdaemon.election.Leadership;
@@ -11,12 +12,11 @@ import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.ring.Health;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
-import io.ringdaemon.table.LeaderTable;
+import io.ringdaemon.table.SharedTable;
 import io.ringdaemon.time.PeriodicTask;
 import io.ringdaemon.time.World;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -32,14 +32,10 @@ import org.jspecify.annotations.Nullable;
  * Manages the locks of a ring: executes commands according to {@link LockRules}, and ends sessions
  * that expired or whose node failed.
  *
- * <p><b>In gossip</b> only the ring's leader does this. See {@link LeaderTable}.
- *
- * <p><b>Guarantees:</b> no two sessions hold a key at the same time, as long as the nodes can reach
- * each other and no two of them fail at the same moment. <b>Not guaranteed:</b> during a network
- * partition, each side has a leader, which can grant the same key.
- *
- * <p><b>In etcd and Consul</b> each node executes commands by compare-and-set, so that a key has at
- * most one holder even during a partition.
+ * <p><b>Guarantees:</b> in gossip, no two sessions hold a key at the same time, as long as the
+ * nodes can reach each other and no two of them fail at the same moment. <b>Not guaranteed:</b>
+ * during a network partition, each side has a leader, which can grant the same key. In etcd and
+ * Consul a key has at most one holder even then.
  *
  * <p><b>Threading:</b> confined to the loop. <b>Bounds:</b> {@code maxMemory} for the table; {@code
  * CommandProtocol} limits how many commands wait.
@@ -80,8 +76,7 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
   private final NodeLife self;
   private final Supplier<Ring> ring;
 
-  private final @Nullable LeaderTable<LockTable> gossiped; // null in etcd and Consul
-
+  private final SharedTable<LockTable> shared;
   private final LockRules rules;
   private final SessionTimers timers = new SessionTimers();
 
@@ -106,7 +101,7 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
   private @Nullable SavedLocks saved; // null once merged, or if there were none
   private long endsSessionsFrom;
 
-  private final class TableOwner implements LeaderTable.Owner<LockTable> {
+  private final class TableOwner implements SharedTable.Owner<LockTable> {
     @Override
     public void onLeading() {
       restore();
@@ -121,7 +116,7 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
     }
 
     @Override
-    public void onClaimAnswered() {
+    public void onPrepared() {
       var unused = store.firstContact().thenRun(() -> loaded.complete(null));
     }
 
@@ -159,15 +154,8 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
     boolean anySession = !saved.table().sessions().stream().allMatch(LockEntry::isTombstone);
     this.endsSessionsFrom = sweptAt + (anySession ? LATE_NETWORK : 0);
     // Not with a majority: a witness keeps no locks.
-    this.gossiped =
-        courier == null
-            ? null
-            : new LeaderTable<>(
-                new LeaderTable.Context(
-                    world, store, self, ring, leadership, courier, Optional.empty()),
-                "locks",
-                key,
-                new TableOwner());
+    var context = new SharedTable.Context(world, store, self, ring, leadership, Optional.empty());
+    this.shared = SharedTable.open(context, courier, "locks", key, new TableOwner());
     this.ticks = PeriodicTask.start(world, TICK, 0, this::tick);
     var unused = store.firstContact().thenRun(this::onFirstContact);
   }
@@ -201,9 +189,7 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
   /** Stops all timers and no longer answers other nodes. */
   public void stop() {
     ticks.stop();
-    if (gossiped != null) {
-      gossiped.stop();
-    }
+    shared.stop();
   }
 
   /** How many milliseconds a session has left; 0 if this node doesn't know. */
@@ -234,50 +220,48 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
 
   @Override
   public CompletionStage<Result<LockResult>> execute(Request<LockCommand> request) {
-    if (gossiped == null) {
-      return executeInStore(request.command()).thenApply(result -> Result.done("", result));
-    }
-    return gossiped
-        .whenLeading()
-        .thenCompose(
-            term -> term.isPresent() ? execute(term.get(), request.command()) : refusal(NO_LEADER));
+    return shared
+        .apply(state -> execute(state, request.command()))
+        .thenApply(
+            result ->
+                result.effect().isPresent()
+                    ? result
+                    : Result.refused(
+                        "",
+                        result.why().equals(CommandProtocol.NO_LEADER)
+                            ? NO_LEADER
+                            : LEADERSHIP_LOST));
   }
 
-  private static CompletionStage<Result<LockResult>> refusal(String why) {
-    return CompletableFuture.completedFuture(Result.refused("", why));
-  }
-
-  @SuppressWarnings("ReferenceEquality") // the rules return the same table if nothing changed
-  private CompletionStage<Result<LockResult>> execute(
-      LeaderTable<LockTable>.Term current, LockCommand command) {
+  private SharedTable.Outcome<LockTable, LockResult> execute(
+      SharedTable.State<LockTable> state, LockCommand command) {
     long id = command instanceof LockCommand.Transaction transaction ? transaction.id() : 0;
-    if (current.executed(id)) {
-      LockResult result = rules.executedBefore(current.table(), (LockCommand.Transaction) command);
-      return CompletableFuture.completedFuture(answered(command, result));
+    if (state.executed().test(id)) {
+      LockResult result = rules.executedBefore(state.table(), (LockCommand.Transaction) command);
+      return SharedTable.Outcome.unchanged(answered(command, result), state);
     }
+    long now = world.now().toEpochMilli();
     LockRules.Outcome outcome =
-        rules.apply(current.table(), command, nextIndex(), world.now().toEpochMilli());
-    Result<LockResult> result = answered(command, outcome.result());
-    if (outcome.table() != current.table()) {
-      commit(current, outcome, id);
-    }
-    // The result may depend on earlier changes, so they must be stored, too.
-    return current
-        .stored()
-        .thenApply(stored -> stored ? result : Result.refused("", LEADERSHIP_LOST));
+        shared.hasManyWriters()
+            ? rules.applyInStore(state.table(), command, nextIndex(), now)
+            : rules.apply(state.table(), command, nextIndex(), now);
+    LockTable changes = outcome.result().entries();
+    return new SharedTable.Outcome<>(
+        answered(command, outcome.result()),
+        outcome.table(),
+        changes,
+        id == 0 ? Map.of() : Map.of(changes.index(), id));
   }
 
-  private Result<LockResult> answered(LockCommand command, LockResult result) {
+  private LockResult answered(LockCommand command, LockResult result) {
     if (command instanceof LockCommand.RenewSession && result.done()) {
       LockEntry entry = result.results().get(0);
       timers.renew(entry.name(), (Session) entry.content(), world.nanoTime());
     }
-    return Result.done(
-        "",
-        result.size() <= LockRules.MAX_RESULTS
-            ? result
-            : new LockResult( // entries arrive by gossip
-                result.failures(), result.results(), LockTable.EMPTY, result.repeated()));
+    return result.size() <= LockRules.MAX_RESULTS
+        ? result
+        : new LockResult( // the store has the entries
+            result.failures(), result.results(), LockTable.EMPTY, result.repeated());
   }
 
   private long nextIndex() {
@@ -285,20 +269,9 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
     return lastIndex;
   }
 
-  private static void commit(
-      LeaderTable<LockTable>.Term current, LockRules.Outcome outcome, long transaction) {
-    LockTable changes = outcome.result().entries();
-    current.commit(
-        outcome.table(),
-        changes,
-        transaction == 0 ? Map.of() : Map.of(changes.index(), transaction));
-  }
-
   private void tick() {
     long now = world.nanoTime();
-    if (gossiped != null) {
-      gossiped.tick();
-    }
+    shared.tick();
     if (now - sweptAt >= SWEEP) {
       if (now - sweptAt > 4 * SWEEP) {
         timers.stoodStill(now - sweptAt);
@@ -310,34 +283,24 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
   }
 
   private void sweep() {
-    if (gossiped == null) {
-      troubledAt = store.trouble(key.name()).isPresent() ? world.nanoTime() : troubledAt;
-      if (world.nanoTime() - troubledAt < STORE_SETTLES) {
-        return;
-      }
-      countOthers();
-      LockTable seen = store.get(key);
-      List<String> ended = ended(seen);
-      if (!ended.isEmpty()) {
-        var unused =
-            inStore(
-                (table, index, now) ->
-                    rules.invalidate(table, notRenewed(ended, seen, table), index, now));
-      }
+    long now = world.nanoTime();
+    troubledAt = store.trouble(key.name()).isPresent() ? now : troubledAt;
+    if (shared.hasManyWriters() && now - troubledAt < STORE_SETTLES) {
       return;
     }
     countOthers();
-    var current = gossiped.leading().orElse(null);
-    if (current != null) {
-      current.limitTombstones();
-      List<String> ended = ended(current.table());
-      if (!ended.isEmpty() && world.nanoTime() - endsSessionsFrom >= 0) {
-        commit(
-            current,
-            rules.invalidate(current.table(), ended, nextIndex(), world.now().toEpochMilli()),
-            0);
-      }
+    LockTable seen = shared.current().orElse(null);
+    List<String> ended = seen == null ? List.of() : ended(seen);
+    if (seen != null && !ended.isEmpty() && now - endsSessionsFrom >= 0) {
+      var unused =
+          shared.apply(state -> end(state.table(), notRenewed(ended, seen, state.table())));
     }
+  }
+
+  private SharedTable.Outcome<LockTable, LockResult> end(LockTable table, List<String> sessions) {
+    var outcome = rules.invalidate(table, sessions, nextIndex(), world.now().toEpochMilli());
+    return new SharedTable.Outcome<>(
+        outcome.result(), outcome.table(), outcome.result().entries(), Map.of());
   }
 
   private static List<String> notRenewed(List<String> ended, LockTable seen, LockTable now) {
@@ -415,46 +378,5 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
     long now = world.nanoTime();
     needed.removeIf(node -> now - missing.computeIfAbsent(node, any -> now) < RESTART);
     return needed;
-  }
-
-  private interface Step {
-    LockRules.Outcome apply(LockTable table, long index, long now);
-  }
-
-  /**
-   * Executes a command by compare-and-set. A command that changes nothing isn't written, so the
-   * store can't detect that the table known here is outdated. Such a command is executed again with
-   * the latest table.
-   */
-  private CompletionStage<LockResult> executeInStore(LockCommand command) {
-    Step step = (table, index, now) -> rules.applyInStore(table, command, index, now);
-    return inStore(step)
-        .thenCompose(
-            result ->
-                result.changed()
-                    ? CompletableFuture.completedFuture(result)
-                    : store.latest(key).thenCompose(table -> inStore(step)))
-        .thenApply(Written::result);
-  }
-
-  /** The result of a step, and whether the store was changed. */
-  private record Written(LockResult result, boolean changed) {}
-
-  /** Changes the table by compare-and-set. */
-  @SuppressWarnings("ReferenceEquality") // the rules return the same table if nothing changed
-  private CompletionStage<Written> inStore(Step step) {
-    List<Written> last = new ArrayList<>();
-    return store
-        .cas(
-            key,
-            table -> {
-              long now = world.now().toEpochMilli();
-              long index = Math.max(table.index() + 1, now * 1_000);
-              LockRules.Outcome outcome = step.apply(table, index, now);
-              last.clear();
-              last.add(new Written(outcome.result(), outcome.table() != table));
-              return outcome.table();
-            })
-        .thenApply(done -> last.get(0));
   }
 }

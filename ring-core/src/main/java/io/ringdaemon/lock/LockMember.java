@@ -35,7 +35,6 @@ public final class LockMember {
   private final LeaderCommands<LockCommand, LockResult> commands;
   private final KvStore.Watch watch;
   private final Consumer<LockView.Step> listener;
-  private final boolean forwards;
   private LockView view = LockView.EMPTY;
 
   /**
@@ -59,7 +58,6 @@ public final class LockMember {
       Consumer<LockView.Step> listener) {
     this.world = world;
     this.listener = listener;
-    this.forwards = courier != null;
     Key<LockTable> at = new Key<>(key, LockTableCodec.INSTANCE);
     this.keeper =
         new LockKeeper(
@@ -114,13 +112,8 @@ public final class LockMember {
         command instanceof LockCommand.Transaction transaction
             ? transaction.identified(world.chance().nextLong())
             : command;
-    submit(once, newId(), actor, world.nanoTime() + HOLD.toNanos(), answer);
+    submit(once, commands.retryId(), actor, world.nanoTime() + HOLD.toNanos(), answer);
     return answer;
-  }
-
-  /** A store executes a command at once, so its result needn't be remembered. */
-  private String newId() {
-    return forwards ? commands.newId() : "";
   }
 
   private void submit(
@@ -137,7 +130,7 @@ public final class LockMember {
                   failure == null ? result.outcome() == Result.Outcome.REFUSED : isTimeout(failure);
               if (again && world.nanoTime() - deadline < 0) {
                 // A leader that has executed it answers the same id with the same result.
-                String next = failure == null ? newId() : id;
+                String next = failure == null ? commands.retryId() : id;
                 world
                     .loop()
                     .after(RETRY_INTERVAL, () -> submit(command, next, actor, deadline, answer));

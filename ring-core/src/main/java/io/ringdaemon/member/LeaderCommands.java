@@ -91,8 +91,15 @@ public final class LeaderCommands<C extends Command, T> {
     return execution;
   }
 
-  /** An id for a command that is sent again if nobody answers. */
-  public String newId() {
+  /**
+   * An id for a command that is sent again if nobody answers. Empty if this node executes it at
+   * once, so that its result needn't be remembered.
+   */
+  public String retryId() {
+    return forwarder == null ? "" : newId();
+  }
+
+  private String newId() {
     HexFormat hex = HexFormat.of();
     return hex.toHexDigits(world.chance().nextLong()) + hex.toHexDigits(world.chance().nextLong());
   }

@@ -1,4 +1,6 @@
-/** A table in gossip that only a ring's leader changes, for locks and jobs. */
+/**
+ * The table under locks and jobs: {@link io.ringdaemon.table.SharedTable}, in gossip and in stores.
+ */
 @NullMarked
 package io.ringdaemon.table;
 

@@ -233,7 +233,7 @@ record Mutation(String name, String source, String text, String replacement, Str
           new Mutation(
               "leases: each leader counts anew",
               CORE + "job/JobKeeper.java",
-              "gossiped != null && timers.needsMark(job, millis())",
+              "!shared.hasManyWriters() && timers.needsMark(job, millis())",
               "false",
               "service-moves-while-leaders-change"),
           new Mutation(
@@ -242,6 +242,30 @@ record Mutation(String name, String source, String text, String replacement, Str
               "millis() - started <= longest",
               "false",
               "lone-starter-waits"),
+          new Mutation(
+              "tables: a change counts before another node has it",
+              CORE + "table/TableProtocol.java",
+              "others.isEmpty() && view.quorum().isEmpty()",
+              "true",
+              "keys-outlive-their-leader"),
+          new Mutation(
+              "tables: a new leader doesn't wait for the others' tables",
+              CORE + "table/TableProtocol.java",
+              "current.awaited.isEmpty() || now - current.since >= TIMEOUT",
+              "true",
+              "keys-outlive-their-leader"),
+          new Mutation(
+              "locks: the next leader executes a transaction again",
+              CORE + "lock/LockKeeper.java",
+              "state.executed().test(id)",
+              "false",
+              "keys-outlive-their-leader"),
+          new Mutation(
+              "jobs: a turn isn't remembered",
+              CORE + "job/JobRules.java",
+              "next.setTurn(Math.max(0, now - request.getWaited()));",
+              "",
+              "jobs-without-voters"),
           new Mutation(
               "views: a token lost to another is not replaced",
               CORE + "lifecycle/Lifecycler.java",

@@ -56,6 +56,7 @@ public final class Scenarios {
             Votes.ALL,
             PatienceStories.ALL,
             JobStories.ALL,
+            TableStories.ALL,
             RestartStories.ALL,
             LeaseStories.ALL)
         .flatMap(List::stream)

@@ -1,0 +1,118 @@
+package io.ringdaemon.table;
+
+import io.ringdaemon.command.Result;
+import io.ringdaemon.election.Leadership;
+import io.ringdaemon.election.Majority;
+import io.ringdaemon.kv.EntryMap;
+import io.ringdaemon.kv.Key;
+import io.ringdaemon.kv.KvStore;
+import io.ringdaemon.node.Courier;
+import io.ringdaemon.node.NodeLife;
+import io.ringdaemon.ring.Ring;
+import io.ringdaemon.time.World;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongPredicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A table that the nodes of a ring change by rules: in gossip on the leader ({@link LeaderTable}),
+ * in etcd and Consul on any node ({@link StoreTable}).
+ *
+ * <p><b>Guarantees</b> ({@code SharedTableContract}): a rule sees all changes that were answered
+ * before it, and is answered once its changes and all that it saw are stored. A rule that is
+ * refused or fails may have taken effect.
+ *
+ * <p><b>Threading:</b> confined to the loop. <b>Bounds:</b> the rules limit the table.
+ */
+public interface SharedTable<V> {
+  /** What a table needs from its environment. */
+  record Context(
+      World world,
+      KvStore store,
+      NodeLife self,
+      Supplier<Ring> ring,
+      Supplier<Optional<Leadership>> leadership,
+      Optional<Majority> voters) {}
+
+  /** Whoever applies rules to the table. */
+  interface Owner<V> {
+    /** This node is about to make its first change as the leader. */
+    void onLeading();
+
+    /** Whether the store has what this node had saved. Until then, leaders aren't sent it. */
+    default boolean restored() {
+      return true;
+    }
+
+    default void onPrepared() {}
+
+    /** From now on rules see these entries, which other nodes may have written. */
+    default void onMerged(V entries) {}
+  }
+
+  /** Decides what a request does. It may be applied again, to a later table. */
+  interface Rule<V, R> {
+    Outcome<V, R> apply(State<V> state);
+  }
+
+  /**
+   * What a rule decides on.
+   *
+   * @param votedEpoch the epoch that voters granted this node; 0 without voters
+   * @param executed whether a transaction is known to have been executed
+   */
+  record State<V>(V table, long votedEpoch, LongPredicate executed) {}
+
+  /**
+   * What a rule has decided.
+   *
+   * @param table the same object as in the state if nothing changed
+   * @param changes the entries that differ; may contain others
+   * @param transactions ids of the transactions that made them, by a number that grows
+   */
+  record Outcome<V, R>(R result, V table, V changes, Map<Long, Long> transactions) {
+    public static <V, R> Outcome<V, R> unchanged(R result, State<V> state) {
+      return new Outcome<>(result, state.table, state.table, Map.of());
+    }
+  }
+
+  /**
+   * Starts to take part.
+   *
+   * @param courier null if the store itself orders changes, as etcd and Consul do
+   * @param kind the beginning of the topic of its messages
+   */
+  static <V extends EntryMap<?, V>> SharedTable<V> open(
+      Context context, @Nullable Courier courier, String kind, Key<V> key, Owner<V> owner) {
+    return courier == null
+        ? new StoreTable<>(context.store(), key, owner)
+        : new LeaderTable<>(context, courier, kind, key, owner);
+  }
+
+  /** Applies a rule. Refuses if this node may not change the table; fails if the store does. */
+  <R> CompletionStage<Result<R>> apply(Rule<V, R> rule);
+
+  /** The table as the next rule would probably see it; empty unless this node may change it. */
+  Optional<V> current();
+
+  /**
+   * Whether all nodes apply rules. Then they learn of signs of life, such as renewals, only from
+   * the store. Otherwise the leader can keep these in its memory.
+   */
+  boolean hasManyWriters();
+
+  /**
+   * If a partition can hide changes from this node: the names of the other nodes whose changes it
+   * has. Empty if it has all changes.
+   */
+  Optional<Set<String>> limitedTo();
+
+  /** Must be called several times a second while the table is in use. */
+  void tick();
+
+  void stop();
+}

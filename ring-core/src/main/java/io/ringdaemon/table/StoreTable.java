@@ -1,0 +1,70 @@
+package io.ringdaemon.table;
+
+import io.ringdaemon.command.Result;
+import io.ringdaemon.kv.Key;
+import io.ringdaemon.kv.KvStore;
+import io.ringdaemon.kv.Mergeable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** A table in a store that orders changes itself: each node applies rules by compare-and-set. */
+record StoreTable<V extends Mergeable<V>>(KvStore store, Key<V> key, Owner<V> owner)
+    implements SharedTable<V> {
+  private record Attempt<R>(R result, boolean changed) {}
+
+  /**
+   * A rule that changes nothing isn't written, so the store can't detect that the table known here
+   * is outdated. Such a rule is applied again to the latest table.
+   */
+  @Override
+  public <R> CompletionStage<Result<R>> apply(Rule<V, R> rule) {
+    return attempt(rule)
+        .thenCompose(
+            first ->
+                first.changed()
+                    ? CompletableFuture.completedFuture(first)
+                    : store.latest(key).thenCompose(table -> attempt(rule)))
+        .thenApply(last -> Result.done("", last.result()));
+  }
+
+  @SuppressWarnings("ReferenceEquality") // rules return the same table if nothing changed
+  private <R> CompletionStage<Attempt<R>> attempt(Rule<V, R> rule) {
+    List<Attempt<R>> last = new ArrayList<>();
+    return store
+        .cas(
+            key,
+            table -> {
+              owner.onMerged(table);
+              Outcome<V, R> outcome = rule.apply(new State<>(table, 0, id -> false));
+              last.clear();
+              last.add(new Attempt<>(outcome.result(), outcome.table() != table));
+              return outcome.table();
+            })
+        .thenApply(done -> last.get(0));
+  }
+
+  @Override
+  public Optional<V> current() {
+    return Optional.of(store.get(key));
+  }
+
+  @Override
+  public boolean hasManyWriters() {
+    return true;
+  }
+
+  @Override
+  public Optional<Set<String>> limitedTo() {
+    return Optional.empty();
+  }
+
+  @Override
+  public void tick() {}
+
+  @Override
+  public void stop() {}
+}

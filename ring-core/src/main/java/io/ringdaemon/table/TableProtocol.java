@@ -1,0 +1,383 @@
+package io.ringdaemon.table;
+
+import com.google.protobuf.ByteString;
+import io.ringdaemon.kv.MalformedValueException;
+import io.ringdaemon.node.NodeLife;
+import io.ringdaemon.proto.TableMessage;
+import io.ringdaemon.proto.TableState;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when a leader may change a table in gossip, and when a change counts. Pure: it takes
+ * events and returns directives, which {@link LeaderTable} executes. It never sees the entries.
+ *
+ * <pre>
+ *   a new leader ──prepare (claim)───▶ all others, which refuse earlier leaders from then on
+ *                ◀─their tables (state)      enough of them: the term is settled
+ *                ──replicate (copy)──▶ some others
+ *                ◀─stored                    enough of them: the batch is committed
+ * </pre>
+ *
+ * <p>Without voters, a term needs the tables of all reachable nodes, and a batch one other node, so
+ * that it survives a failure of the leader. With voters both need most of them. Then the next
+ * leader knows every change, also in a partition.
+ *
+ * <p><b>Time:</b> elapsed nanoseconds, passed in. <b>Bounds:</b> one batch at a time.
+ */
+final class TableProtocol {
+  private static final long RETRY = Duration.ofMillis(300).toNanos();
+
+  /** Reachable nodes that don't answer within this time are assumed not to keep this table. */
+  private static final long TIMEOUT = Duration.ofSeconds(3).toNanos();
+
+  private static final int COPIES = 2;
+  private static final int MAX_PARTS = 1_000;
+
+  /** What this node currently knows. */
+  interface View {
+    /** The epoch with which this node leads; 0 if it doesn't. */
+    long epoch();
+
+    /** The highest epoch that a leader can have. */
+    long maxEpoch();
+
+    /** The voters, or else the nodes of the ring, that may be alive. Without this node. */
+    List<NodeLife> others();
+
+    Optional<Quorum> quorum();
+
+    /** Hash of the stored table. */
+    long digest();
+  }
+
+  /** How many voters are a majority, and whether this node is one. */
+  record Quorum(int needed, boolean votes) {
+    int othersNeeded() {
+      return needed - (votes ? 1 : 0);
+    }
+  }
+
+  /** An action that the caller must execute. */
+  sealed interface Directive {
+    record Send(NodeLife to, TableMessage message) implements Directive {}
+
+    /** The term is over, and its batches have failed. The next one may have begun. */
+    record EndTerm() implements Directive {}
+
+    /** Rules may be applied from now on. */
+    record Settle() implements Directive {}
+
+    /** The batch counts. {@code receivers} were sent all of it. */
+    record Commit(Set<NodeLife> receivers) implements Directive {}
+
+    /** Send this node's table to a new leader. */
+    record AnswerPrepare(NodeLife leader, TableMessage prepare) implements Directive {}
+
+    /** Store the leader's changes, then call {@link #onStored}. */
+    record Store(NodeLife leader, TableMessage replicate) implements Directive {}
+
+    /** Merge a part of another node's table, then call {@link #onMerged}. */
+    record Merge(NodeLife from, TableMessage answer) implements Directive {}
+  }
+
+  /** This node's leadership under one epoch. */
+  private static final class Term {
+    private final long epoch;
+    private final long since;
+    private final long prepareId;
+
+    /** Reachable nodes whose tables have arrived. Only they are sent changes. */
+    private final Set<NodeLife> heard = new HashSet<>();
+
+    /** All other reachable nodes, and which parts of their tables have arrived. */
+    private final Map<NodeLife, BitSet> awaited = new HashMap<>();
+
+    private long preparedAt;
+    private boolean settled;
+    private @Nullable Batch batch; // sent, but not committed
+
+    private Term(long epoch, long since, long prepareId) {
+      this.epoch = epoch;
+      this.since = since;
+      this.prepareId = prepareId;
+    }
+  }
+
+  private static final class Batch {
+    /** The pieces that too few nodes have stored, by the id of their message. */
+    private final Map<Long, Piece> pieces = new TreeMap<>();
+
+    /** Nodes that were sent all pieces. */
+    private final Set<NodeLife> receivers = new HashSet<>();
+
+    private long sentAt;
+    private int attempts;
+  }
+
+  /** {@code storedBy}: names, because a node that restarts must not count twice. */
+  private record Piece(TableMessage message, Set<String> storedBy) {}
+
+  private final NodeLife self;
+  private final View view;
+  private long promised; // epoch of the latest leader; earlier ones are refused
+  private NodeLife promisedTo = NodeLife.UNKNOWN; // of two with the same epoch, the smaller name
+  private long refused; // this node's latest epoch that others refused
+  private long lastId;
+  private @Nullable Term term;
+
+  TableProtocol(NodeLife self, View view) {
+    this.self = self;
+    this.view = view;
+  }
+
+  /** The epoch of this node's term; 0 if it has none. */
+  long epoch() {
+    return term == null ? 0 : term.epoch;
+  }
+
+  boolean isSettled() {
+    return term != null && term.settled;
+  }
+
+  /** The names of the reachable nodes whose tables this leader has. */
+  Set<String> nodesHeard() {
+    return term == null
+        ? Set.of()
+        : term.heard.stream().map(NodeLife::name).collect(Collectors.toSet());
+  }
+
+  /** Begins or ends a term if the lead has changed. */
+  List<Directive> checkLead(long now) {
+    List<Directive> todo = new ArrayList<>();
+    long epoch = view.epoch();
+    if (epoch == 0 || epoch <= refused || !isLatest(epoch, self)) {
+      endTerm(todo);
+    } else if (epoch != epoch()) {
+      endTerm(todo);
+      promised = epoch;
+      promisedTo = self;
+      Term begun = new Term(epoch, now, ++lastId);
+      term = begun;
+      prepare(begun, now, todo);
+      settle(begun, now, todo);
+    }
+    return todo;
+  }
+
+  List<Directive> onTick(long now) {
+    List<Directive> todo = checkLead(now);
+    Term current = term;
+    if (current != null) {
+      prepare(current, now, todo);
+      settle(current, now, todo);
+      if (current.batch != null && now - current.batch.sentAt >= RETRY) {
+        send(current, current.batch, now, todo);
+      }
+    }
+    return todo;
+  }
+
+  List<Directive> stop() {
+    List<Directive> todo = new ArrayList<>();
+    endTerm(todo);
+    return todo;
+  }
+
+  private void endTerm(List<Directive> todo) {
+    if (term != null) {
+      term = null;
+      todo.add(new Directive.EndTerm());
+    }
+  }
+
+  /** Asks new nodes for their tables, and again those that haven't answered. */
+  private void prepare(Term current, long now, List<Directive> todo) {
+    Set<NodeLife> others = new HashSet<>(view.others());
+    current.awaited.keySet().retainAll(others);
+    current.heard.retainAll(others);
+    boolean anyNew = false;
+    for (NodeLife node : others) {
+      anyNew |=
+          !current.heard.contains(node) && current.awaited.putIfAbsent(node, new BitSet()) == null;
+    }
+    List<NodeLife> asked = new ArrayList<>(current.awaited.keySet());
+    long pause = current.settled ? TIMEOUT : RETRY;
+    if (!asked.isEmpty() && (anyNew || now - current.preparedAt >= pause)) {
+      current.preparedAt = now;
+      var prepare = message(current.epoch, current.prepareId).setClaim(view.digest()).build();
+      asked.forEach(node -> todo.add(new Directive.Send(node, prepare)));
+    }
+  }
+
+  private void settle(Term current, long now, List<Directive> todo) {
+    if (current.settled) {
+      return;
+    }
+    boolean waited = current.awaited.isEmpty() || now - current.since >= TIMEOUT;
+    if (view.quorum().map(it -> current.heard.size() >= it.othersNeeded()).orElse(waited)) {
+      current.settled = true;
+      todo.add(new Directive.Settle());
+    }
+  }
+
+  /** Sends a batch. The term must be settled, and the last batch committed. */
+  List<Directive> replicate(List<ByteString> pieces, Map<Long, Long> transactions, long now) {
+    Term current = term;
+    if (current == null || !current.settled || current.batch != null) {
+      throw new IllegalStateException("no term, or a batch is under way");
+    }
+    Batch batch = new Batch();
+    current.batch = batch;
+    for (ByteString piece : pieces) {
+      TableMessage.Builder replicate = message(current.epoch, ++lastId).setCopy(piece);
+      // A node with only some of the pieces must not treat the transactions as executed.
+      replicate.putAllTransactions(pieces.size() == 1 ? transactions : Map.of());
+      batch.pieces.put(lastId, new Piece(replicate.build(), new HashSet<>()));
+    }
+    List<Directive> todo = new ArrayList<>();
+    send(current, batch, now, todo);
+    return todo;
+  }
+
+  /** Each attempt goes to other nodes. */
+  private void send(Term current, Batch batch, long now, List<Directive> todo) {
+    List<NodeLife> others = view.others().stream().filter(current.heard::contains).toList();
+    if (batch.pieces.isEmpty() || (others.isEmpty() && view.quorum().isEmpty())) {
+      commit(current, batch, todo);
+      return;
+    }
+    for (int i = 0; i < Math.min(COPIES * othersNeeded(), others.size()); i++) {
+      NodeLife to = others.get((batch.attempts + i) % others.size());
+      batch.pieces.values().forEach(piece -> todo.add(new Directive.Send(to, piece.message)));
+      if (batch.attempts == 0) {
+        batch.receivers.add(to);
+      }
+    }
+    batch.sentAt = now;
+    batch.attempts++;
+  }
+
+  private int othersNeeded() {
+    return view.quorum().map(Quorum::othersNeeded).orElse(1);
+  }
+
+  private static void commit(Term current, Batch batch, List<Directive> todo) {
+    current.batch = null;
+    todo.add(new Directive.Commit(batch.receivers));
+  }
+
+  List<Directive> onMessage(NodeLife from, TableMessage message, long now) {
+    return switch (message.getKindCase()) {
+      case CLAIM -> fromLeader(from, message, new Directive.AnswerPrepare(from, message));
+      case COPY -> fromLeader(from, message, new Directive.Store(from, message));
+      case STATE, STORED, REFUSED -> onAnswer(from, message, now);
+      case KIND_NOT_SET -> throw new MalformedValueException("an unknown kind of message");
+    };
+  }
+
+  /** Obeys the latest leader known here, and refuses earlier ones from then on. */
+  private List<Directive> fromLeader(NodeLife from, TableMessage message, Directive obey) {
+    if (message.getEpoch() > view.maxEpoch()) {
+      return List.of(); // there could be no valid epoch after it
+    }
+    if (!isLatest(message.getEpoch(), from)) {
+      return List.of(
+          new Directive.Send(from, message(promised, message.getId()).setRefused(true).build()));
+    }
+    promised = message.getEpoch();
+    promisedTo = from;
+    refused = Math.max(refused, epoch());
+    List<Directive> todo = stop();
+    todo.add(obey);
+    return todo;
+  }
+
+  /** Whether this node knows no leader later than {@code leader}. */
+  private boolean isLatest(long epoch, NodeLife leader) {
+    return epoch > promised
+        || (epoch == promised && (!promisedTo.known() || leader.compareTo(promisedTo) <= 0));
+  }
+
+  List<Directive> onStored(NodeLife leader, TableMessage replicate) {
+    var answer = message(replicate.getEpoch(), replicate.getId()).setStored(true);
+    return List.of(new Directive.Send(leader, answer.build()));
+  }
+
+  private List<Directive> onAnswer(NodeLife from, TableMessage answer, long now) {
+    // A voter that restarted has forgotten its promise, so its answer counts only while the votes
+    // do.
+    List<Directive> todo =
+        term != null && view.quorum().isPresent() ? checkLead(now) : new ArrayList<>();
+    Term current = term;
+    if (current == null) {
+      return todo;
+    }
+    if (answer.hasRefused()) {
+      if (answer.getEpoch() >= current.epoch) {
+        refused = current.epoch;
+        endTerm(todo);
+      }
+    } else if (answer.getEpoch() == current.epoch) {
+      if (answer.hasStored()) {
+        count(current, from, answer.getId(), todo);
+      } else if (answer.getId() == current.prepareId && isValid(answer.getState())) {
+        todo.add(new Directive.Merge(from, answer));
+      }
+    }
+    return todo;
+  }
+
+  private static boolean isValid(TableState state) {
+    return state.getPart() >= 0
+        && state.getPart() <= state.getParts()
+        && state.getParts() <= MAX_PARTS;
+  }
+
+  private void count(Term current, NodeLife from, long id, List<Directive> todo) {
+    Batch batch = current.batch;
+    Piece piece = batch == null ? null : batch.pieces.get(id);
+    if (batch != null && piece != null) {
+      piece.storedBy.add(from.name());
+      if (piece.storedBy.size() >= othersNeeded()) {
+        batch.pieces.remove(id);
+      }
+      if (batch.pieces.isEmpty()) {
+        commit(current, batch, todo);
+      }
+    }
+  }
+
+  List<Directive> onMerged(NodeLife from, TableMessage answer, long now) {
+    List<Directive> todo = new ArrayList<>();
+    Term current = term;
+    if (current == null || answer.getId() != current.prepareId) {
+      return todo;
+    }
+    TableState state = answer.getState();
+    BitSet parts = current.awaited.get(from);
+    if (parts != null) {
+      parts.set(state.getPart());
+      if (parts.cardinality() >= state.getParts()) {
+        current.awaited.remove(from);
+        current.heard.add(from);
+        settle(current, now, todo);
+      }
+    }
+    return todo;
+  }
+
+  static TableMessage.Builder message(long epoch, long id) {
+    return TableMessage.newBuilder().setEpoch(epoch).setId(id);
+  }
+}

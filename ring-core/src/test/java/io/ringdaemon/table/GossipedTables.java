@@ -1,0 +1,212 @@
+package io.ringdaemon.table;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringdaemon.election.Leadership;
+import io.ringdaemon.election.Majority;
+import io.ringdaemon.election.Obstacle;
+import io.ringdaemon.kv.FailingStore;
+import io.ringdaemon.kv.InMemoryKvStore;
+import io.ringdaemon.model.InstanceDesc;
+import io.ringdaemon.model.RingDesc;
+import io.ringdaemon.node.Courier;
+import io.ringdaemon.node.NodeLife;
+import io.ringdaemon.ring.Health;
+import io.ringdaemon.ring.Instance;
+import io.ringdaemon.ring.Ring;
+import io.ringdaemon.ring.RingOptions;
+import io.ringdaemon.time.PeriodicTask;
+import io.ringdaemon.time.VirtualTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Nodes with a {@link LeaderTable} each, and no gossip. A test decides who leads, and which
+ * messages arrive.
+ */
+abstract class GossipedTables extends SharedTableContract {
+  final List<Node> nodes = new ArrayList<>();
+
+  /** Nodes that the others take for dead. */
+  final Set<Integer> down = new HashSet<>();
+
+  /** Nodes that get no messages. */
+  final Set<Integer> deaf = new HashSet<>();
+
+  int leader = -1;
+  private final boolean vote;
+  private long epoch;
+
+  GossipedTables(int count, boolean vote) {
+    this.vote = vote;
+    for (int i = 0; i < count; i++) {
+      nodes.add(new Node(i, 1));
+    }
+  }
+
+  @Override
+  Writer writer(int node) {
+    leader = node;
+    epoch++;
+    return new Writer(nodes.get(node).loop, nodes.get(node).table);
+  }
+
+  @Override
+  void delayStoring(Duration duration) {
+    deaf.add(leader);
+    time.after(duration, deaf::clear);
+  }
+
+  @Override
+  void failStore(int node, boolean fails) {
+    nodes.get(node).store.fails = fails;
+  }
+
+  @Test
+  void onlyTheLeaderAppliesRules() {
+    Writer deposed = writer(0);
+    done(writer(1).apply(READ));
+    assertThat(deposed.apply(add(1)).join().effect()).isEmpty();
+  }
+
+  private Ring ring() {
+    List<Instance> instances = new ArrayList<>();
+    for (Node node : nodes) {
+      InstanceDesc desc =
+          InstanceDesc.of(node.self.name(), "host:80", "")
+              .withOrigin(new InstanceDesc.Origin(node.self, ""));
+      boolean dead = down.contains(node.number);
+      var reason = Optional.of(Health.Reason.DEAD).filter(any -> dead);
+      var health = new Health(!dead, reason, time.now(), "");
+      if (node.registered) {
+        instances.add(new Instance(desc, desc.tokens(), health, Instant.EPOCH, false));
+      }
+    }
+    var options = new RingOptions("test", 3, false, Duration.ofMinutes(1));
+    return Ring.of(options, "0", time.now(), instances);
+  }
+
+  final class Node implements Courier {
+    final VirtualTime.Node loop = time.node();
+    final FailingStore store = new FailingStore(new InMemoryKvStore(loop.world()));
+    boolean registered = true;
+    private final int number;
+    private final NodeLife self;
+    private SharedTable<RingDesc> table;
+    private Receiver receiver;
+
+    private Node(int number, long life) {
+      this.number = number;
+      this.self = new NodeLife("" + number, life);
+      loop.enter(this::start);
+    }
+
+    private void start() {
+      Optional<Majority> voters = vote ? Optional.of(new AllVote()) : Optional.empty();
+      var context =
+          new SharedTable.Context(
+              loop.world(), store, self, () -> ring(), this::leadership, voters);
+      table = SharedTable.open(context, this, "test", KEY, () -> {});
+      PeriodicTask.start(loop.world(), Duration.ofMillis(100), 0, table::tick);
+    }
+
+    private Optional<Leadership> leadership() {
+      return Optional.of(
+          new Leadership(
+              Optional.of(new Leadership.Leader("" + leader, "", epoch)),
+              epoch,
+              Instant.EPOCH,
+              Leadership.Rules.DEFAULTS,
+              Optional.empty(),
+              self.name(),
+              nanos -> true,
+              Optional.empty()));
+    }
+
+    @Override
+    public void send(NodeLife to, String topic, byte[] message) {
+      Node other = nodes.get(Integer.parseInt(to.name()));
+      if (other.self.equals(to) && !deaf.contains(other.number)) {
+        other.loop.after(Duration.ofMillis(2), () -> other.receiver.received(self, message));
+      }
+    }
+
+    @Override
+    public void receive(String topic, Receiver next) {
+      receiver = next;
+    }
+
+    @Override
+    public void stopReceiving(String topic) {}
+  }
+
+  /** Tables only ask who the voters are. */
+  private final class AllVote implements Majority {
+    @Override
+    public int needed() {
+      return nodes.size() / 2 + 1;
+    }
+
+    @Override
+    public List<NodeLife> voters() {
+      return nodes.stream().filter(it -> !down.contains(it.number)).map(it -> it.self).toList();
+    }
+
+    @Override
+    public void exceed(long least) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public long epoch() {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public boolean follows(long earlier) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public long list() {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public List<String> problems() {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Optional<Obstacle> obstacle() {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void stop() {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletionStage<Void> acquire(Runnable onLost) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletionStage<Void> release() {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public long heldUntil() {
+      throw new UnsupportedOperationException();
+    }
+  }
+}
