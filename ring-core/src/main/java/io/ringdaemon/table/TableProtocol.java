@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>Without voters, a term needs the tables of all reachable nodes, and a batch one other node, so
- * that it survives a failure of the leader. With voters both need most of them. Then the next
- * leader knows every change, also in a partition.
+ * that it survives a failure of the leader. Nodes that don't answer count as down. With voters both
+ * need most of them. Then the next leader knows every change, also in a partition.
  *
  * <p><b>Time:</b> elapsed nanoseconds, passed in. <b>Bounds:</b> one batch at a time.
  */
@@ -40,6 +40,9 @@ final class TableProtocol {
 
   /** Reachable nodes that don't answer within this time are assumed not to keep this table. */
   private static final long TIMEOUT = Duration.ofSeconds(3).toNanos();
+
+  /** Counted instead of timed, so that a pause of the leader doesn't count against the others. */
+  private static final int MAX_ATTEMPTS = (int) (TIMEOUT / RETRY);
 
   private static final int COPIES = 2;
   private static final int MAX_PARTS = 1_000;
@@ -120,6 +123,11 @@ final class TableProtocol {
 
     /** Nodes that were sent all pieces. */
     private final Set<NodeLife> receivers = new HashSet<>();
+
+    /**
+     * Nodes that were sent something since the attempts were last counted to {@link #MAX_ATTEMPTS}.
+     */
+    private final Set<NodeLife> tried = new HashSet<>();
 
     private long sentAt;
     private int attempts;
@@ -252,6 +260,11 @@ final class TableProtocol {
 
   /** Each attempt goes to other nodes. */
   private void send(Term current, Batch batch, long now, List<Directive> todo) {
+    if (view.quorum().isEmpty() && batch.attempts % MAX_ATTEMPTS == 0) {
+      // Only their link to this node may be cut, so that they never count as down.
+      current.heard.removeAll(batch.tried);
+      batch.tried.clear();
+    }
     List<NodeLife> others = view.others().stream().filter(current.heard::contains).toList();
     if (batch.pieces.isEmpty() || (others.isEmpty() && view.quorum().isEmpty())) {
       commit(current, batch, todo);
@@ -260,6 +273,7 @@ final class TableProtocol {
     for (int i = 0; i < Math.min(COPIES * othersNeeded(), others.size()); i++) {
       NodeLife to = others.get((batch.attempts + i) % others.size());
       batch.pieces.values().forEach(piece -> todo.add(new Directive.Send(to, piece.message)));
+      batch.tried.add(to);
       if (batch.attempts == 0) {
         batch.receivers.add(to);
       }

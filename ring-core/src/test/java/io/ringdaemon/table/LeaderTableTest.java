@@ -2,12 +2,32 @@ package io.ringdaemon.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Three nodes without voters. {@code LockKeeperTest} has more faults. */
 class LeaderTableTest extends GossipedTables {
   LeaderTableTest() {
     super(3, false);
+  }
+
+  @Test
+  void nodesThatSeemUpButStoreNothingAreLeftOutUntilTheyAnswer() {
+    Writer writer = writer(0);
+    done(writer.apply(add(1)));
+    deaf.addAll(List.of(1, 2));
+    var first = writer.apply(add(1));
+    runFor(2.9);
+    assertThat(first).isNotDone();
+    assertThat(done(first)).isEqualTo(2);
+    var second = writer.apply(add(1));
+    runFor(0.01);
+    assertThat(second).isDone();
+
+    deaf.clear();
+    runFor(4);
+    done(writer.apply(add(1)));
+    assertThat(nodes.get(1).store.get(KEY).entry("entry-3")).isPresent();
   }
 
   @Test
