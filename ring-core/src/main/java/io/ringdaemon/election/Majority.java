@@ -37,6 +37,9 @@ public interface Majority extends LeaderLock {
   /** Hash of the list of voters. Any thread. */
   long list();
 
+  /** How many voters there are. Any thread. */
+  int size();
+
   /** How many voters are a majority. Any thread. */
   int needed();
 

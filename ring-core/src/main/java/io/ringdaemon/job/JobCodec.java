@@ -12,6 +12,7 @@ import io.ringdaemon.proto.Job;
 import io.ringdaemon.proto.JobList;
 import io.ringdaemon.proto.JobRequest;
 import io.ringdaemon.proto.JobResult;
+import io.ringdaemon.table.TableDisk;
 import java.time.Instant;
 import java.util.stream.LongStream;
 
@@ -44,8 +45,14 @@ public final class JobCodec implements Codec<JobTable> {
 
   @Override
   public byte[] encode(JobTable table) {
+    return encodeCopy(new TableDisk.Copy<>(table, true));
+  }
+
+  /** The form on disk. */
+  public static byte[] encodeCopy(TableDisk.Copy<JobTable> copy) {
     return JobList.newBuilder()
-        .addAllJobs(table.entries().stream().map(JobEntry::job).toList())
+        .addAllJobs(copy.table().entries().stream().map(JobEntry::job).toList())
+        .setBlank(!copy.complete())
         .build()
         .toByteArray();
   }
@@ -57,10 +64,13 @@ public final class JobCodec implements Codec<JobTable> {
 
   @Override
   public JobTable decode(byte[] bytes) {
-    return JobTable.of(
-        ProtobufLimit.parse(bytes, JobList.getDefaultInstance()).getJobsList().stream()
-            .map(JobCodec::checked)
-            .toList());
+    return decodeCopy(bytes).table();
+  }
+
+  public static TableDisk.Copy<JobTable> decodeCopy(byte[] bytes) {
+    JobList list = ProtobufLimit.parse(bytes, JobList.getDefaultInstance());
+    return new TableDisk.Copy<>(
+        JobTable.of(list.getJobsList().stream().map(JobCodec::checked).toList()), !list.getBlank());
   }
 
   private static Job checked(Job job) {

@@ -21,6 +21,7 @@ import io.ringdaemon.proto.JobRun;
 import io.ringdaemon.proto.JobRun.State;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.table.SharedTable;
+import io.ringdaemon.table.TableDisk;
 import io.ringdaemon.time.LeaseTimes;
 import io.ringdaemon.time.World;
 import java.time.Duration;
@@ -84,7 +85,8 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
       Key<JobTable> key,
       NodeLife self,
       RingMember member,
-      @Nullable Courier courier) {
+      @Nullable Courier courier,
+      TableDisk<JobTable> disk) {
     this.world = world;
     this.store = store;
     this.key = key;
@@ -93,7 +95,7 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
     var context =
         new SharedTable.Context(
             world, store, self, member::ring, member::leadership, member.majority());
-    this.shared = SharedTable.open(context, courier, "jobs", key, this::onLeading);
+    this.shared = SharedTable.open(context, courier, "jobs", key, disk, this::onLeading);
   }
 
   private void onLeading() {
@@ -104,6 +106,10 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
   void stop() {
     stopped = true;
     shared.stop();
+  }
+
+  Optional<String> obstacle() {
+    return shared.obstacle();
   }
 
   /** How often a run with this lease is renewed. */
@@ -136,6 +142,7 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
     JobRequest asked = request.command().request();
     long arrived = millis();
     return change(
+        asked.getName(),
         table ->
             decide(
                 table,
@@ -224,8 +231,10 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
     return instance.desc().origin().node().name();
   }
 
-  private CompletionStage<Result<JobResult>> change(Function<JobTable, JobResult> rule) {
-    return shared.apply(
+  private CompletionStage<Result<JobResult>> change(
+      String name, Function<JobTable, JobResult> rule) {
+    return shared.applyTo(
+        name,
         state -> {
           JobTable table = state.table();
           JobResult result = dated(table, rule.apply(table), state.votedEpoch());
@@ -265,7 +274,7 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
         .build();
   }
 
-  /** Starts the timer. A cluster without jobs has none, and sends no claims. */
+  /** Starts the timer. A ring without jobs and voters has none, and sends no messages. */
   void wake() {
     if (!awake) {
       awake = true;
@@ -299,7 +308,10 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
     var ends =
         table.jobs().stream()
             .filter(job -> isLost(job) || needsMark(job))
-            .map(job -> change(now -> endOrMark(now.job(job.getName()))).toCompletableFuture());
+            .map(
+                job ->
+                    change(job.getName(), now -> endOrMark(now.job(job.getName())))
+                        .toCompletableFuture());
     var unused =
         CompletableFuture.allOf(ends.toArray(CompletableFuture<?>[]::new))
             .whenComplete((done, failure) -> sweeping = false);

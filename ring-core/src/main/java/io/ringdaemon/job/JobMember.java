@@ -15,6 +15,7 @@ import io.ringdaemon.proto.JobResult;
 import io.ringdaemon.proto.JobResult.Decision;
 import io.ringdaemon.proto.JobRun;
 import io.ringdaemon.proto.JobRun.State;
+import io.ringdaemon.table.TableDisk;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.time.LeaseTimes;
 import io.ringdaemon.time.World;
@@ -73,14 +74,25 @@ public final class JobMember {
   private final Map<String, Lease> leases = new ConcurrentHashMap<>(); // by job and holder
   private volatile JobTable table = JobTable.EMPTY;
 
-  /** Starts to take part. {@code courier} is null if the store orders changes itself. */
+  /** Starts to take part, without a disk. */
   public JobMember(
       World world, KvStore store, NodeLife self, RingMember member, @Nullable Courier courier) {
+    this(world, store, self, member, courier, TableDisk.none(JobTable.EMPTY));
+  }
+
+  /** Starts to take part. {@code courier} is null if the store orders changes itself. */
+  public JobMember(
+      World world,
+      KvStore store,
+      NodeLife self,
+      RingMember member,
+      @Nullable Courier courier,
+      TableDisk<JobTable> disk) {
     Key<JobTable> key = key(member);
     this.world = world;
     this.self = self;
     this.member = member;
-    this.keeper = new JobKeeper(world, store, key, self, member, courier);
+    this.keeper = new JobKeeper(world, store, key, self, member, courier, disk);
     // Renewals aren't changes of the ring, so they aren't counted as such.
     this.commands =
         member.commands(
@@ -95,7 +107,8 @@ public final class JobMember {
             key,
             value -> {
               table = value;
-              if (!value.entries().isEmpty()) {
+              // Voters get the empty table before the first job, so that a lost disk shows.
+              if (!value.entries().isEmpty() || member.majority().isPresent()) {
                 keeper.wake();
               }
             });
@@ -115,6 +128,11 @@ public final class JobMember {
   /** Any thread. */
   public JobTable table() {
     return table;
+  }
+
+  /** Why this node leads but can't decide on jobs; empty if it can. Any thread. */
+  public Optional<String> obstacle() {
+    return keeper.obstacle();
   }
 
   /** The names of the jobs that run on this host. Any thread. */

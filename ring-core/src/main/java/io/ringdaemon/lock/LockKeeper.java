@@ -13,6 +13,7 @@ import io.ringdaemon.ring.Health;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.table.SharedTable;
+import io.ringdaemon.table.TableDisk;
 import io.ringdaemon.time.PeriodicTask;
 import io.ringdaemon.time.World;
 import java.time.Duration;
@@ -155,7 +156,9 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
     this.endsSessionsFrom = sweptAt + (anySession ? LATE_NETWORK : 0);
     // Not with a majority: a witness keeps no locks.
     var context = new SharedTable.Context(world, store, self, ring, leadership, Optional.empty());
-    this.shared = SharedTable.open(context, courier, "locks", key, new TableOwner());
+    this.shared =
+        SharedTable.open(
+            context, courier, "locks", key, TableDisk.none(LockTable.EMPTY), new TableOwner());
     this.ticks = PeriodicTask.start(world, TICK, 0, this::tick);
     var unused = store.firstContact().thenRun(this::onFirstContact);
   }

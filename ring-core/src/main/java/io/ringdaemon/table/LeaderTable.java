@@ -15,10 +15,12 @@ import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.proto.TableMessage;
 import io.ringdaemon.proto.TableState;
+import io.ringdaemon.ring.Health;
 import io.ringdaemon.table.TableProtocol.Directive;
 import io.ringdaemon.time.World;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -56,11 +59,14 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
   private final String topic;
   private final Owner<V> owner;
   private final TableProtocol protocol;
+  private final SavedTable<V> saved;
   private final ExecutedTransactions executed = new ExecutedTransactions();
   private final KvStore.Watch watch;
   private @Nullable Term term; // while the protocol's term is settled
   private CompletableFuture<Void> settled = new CompletableFuture<>(); // or the term has ended
+  private long settledEpoch; // of the last term
   private boolean writing;
+  private volatile Optional<String> obstacle = Optional.empty();
 
   private final class Term {
     private V table = store.get(key); // includes both batches
@@ -80,7 +86,13 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
     private final CompletableFuture<Boolean> committed = new CompletableFuture<>();
   }
 
-  LeaderTable(Context context, Courier courier, String kind, Key<V> key, Owner<V> owner) {
+  LeaderTable(
+      Context context,
+      Courier courier,
+      String kind,
+      Key<V> key,
+      TableDisk<V> disk,
+      Owner<V> owner) {
     this.context = context;
     this.world = context.world();
     this.store = context.store();
@@ -89,47 +101,69 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
     this.owner = owner;
     this.topic = Courier.topic(kind, key.name());
     this.protocol = new TableProtocol(context.self(), new ClusterView());
+    this.saved = new SavedTable<>(store, key, disk, context.voters().isPresent());
     courier.receive(topic, this::received);
     this.watch = store.watch(key, this::onValue);
   }
 
   @Override
   public <R> CompletionStage<Result<R>> apply(Rule<V, R> rule) {
+    return apply(rule, changes -> true);
+  }
+
+  @Override
+  public <R> CompletionStage<Result<R>> applyTo(String id, Rule<V, R> rule) {
+    return apply(rule, changes -> changes.entry(id).isPresent());
+  }
+
+  /** {@code matter}: whether the result may depend on these changes. */
+  private <R> CompletionStage<Result<R>> apply(Rule<V, R> rule, Predicate<V> matter) {
     execute(protocol.checkLead(world.nanoTime()));
     return term == null && protocol.epoch() > 0
-        ? settled.thenCompose(done -> applyNow(rule))
-        : applyNow(rule);
+        ? settled.thenCompose(done -> applyNow(rule, matter))
+        : applyNow(rule, matter);
   }
 
   @SuppressWarnings("ReferenceEquality") // rules return the same table if nothing changed
-  private <R> CompletionStage<Result<R>> applyNow(Rule<V, R> rule) {
+  private <R> CompletionStage<Result<R>> applyNow(Rule<V, R> rule, Predicate<V> matter) {
     Term current = term;
+    Optional<String> stalled = protocol.obstacle(world.nanoTime());
     if (current == null) {
-      return CompletableFuture.completedFuture(Result.refused("", CommandProtocol.NO_LEADER));
+      return refusal(stalled.orElse(CommandProtocol.NO_LEADER));
     }
     long votedEpoch = context.voters().isPresent() ? protocol.epoch() : 0;
     Outcome<V, R> outcome = rule.apply(new State<>(current.table, votedEpoch, executed::contains));
-    if (outcome.table() != current.table) {
-      add(current, outcome);
-    }
     Result<R> result = Result.done("", outcome.result());
-    return current
-        .batches()
-        .findFirst()
-        .map(last -> last.committed.thenApply(it -> it ? result : Result.<R>refused("", LEAD_LOST)))
-        .orElseGet(() -> CompletableFuture.completedFuture(result));
+    boolean changed = outcome.table() != current.table;
+    Optional<Batch> seen = current.batches().filter(it -> matter.test(it.changes)).findFirst();
+    if (!changed && seen.isEmpty()) {
+      return CompletableFuture.completedFuture(result);
+    }
+    if (stalled.isPresent()) {
+      return refusal(stalled.get());
+    }
+    Batch awaited =
+        changed
+            ? add(current, outcome.table(), outcome.changes(), outcome.transactions())
+            : seen.orElseThrow();
+    return awaited.committed.thenApply(it -> it ? result : Result.refused("", LEAD_LOST));
   }
 
-  private void add(Term current, Outcome<V, ?> outcome) {
+  private static <R> CompletionStage<Result<R>> refusal(String why) {
+    return CompletableFuture.completedFuture(Result.refused("", why));
+  }
+
+  private Batch add(Term current, V table, V changes, Map<Long, Long> transactions) {
     Batch open = current.open;
     if (open == null) {
       open = new Batch();
       current.open = open;
       world.loop().execute(this::replicate);
     }
-    current.table = outcome.table();
-    open.changes = open.changes.merge(outcome.changes()).value();
-    open.transactions.putAll(outcome.transactions());
+    current.table = table;
+    open.changes = open.changes.merge(changes).value();
+    open.transactions.putAll(transactions);
+    return open;
   }
 
   private void replicate() {
@@ -166,9 +200,18 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
   }
 
   @Override
+  public Optional<String> obstacle() {
+    return obstacle;
+  }
+
+  @Override
   public void tick() {
     long now = world.nanoTime();
     execute(protocol.onTick(now));
+    obstacle = protocol.obstacle(now);
+    if (obstacle.isPresent()) {
+      wakeWaiting(); // to refuse them: their clients will be gone when the voters return
+    }
     Term current = term;
     if (current != null && now - current.purgedAt >= PURGE_INTERVAL) {
       current.purgedAt = now;
@@ -181,6 +224,7 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
   @Override
   public void stop() {
     watch.cancel();
+    saved.stop();
     execute(protocol.stop());
     courier.stopReceiving(topic);
   }
@@ -200,6 +244,8 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
         endTerm();
       } else if (directive instanceof Directive.Settle) {
         settle();
+      } else if (directive instanceof Directive.Save save) {
+        save(save.batch());
       } else if (directive instanceof Directive.Commit commit) {
         commit(commit.receivers());
       } else if (directive instanceof Directive.AnswerPrepare answer) {
@@ -208,6 +254,12 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
         store(changes.leader(), changes.replicate());
       } else if (directive instanceof Directive.Merge merge) {
         merge(merge.from(), merge.answer());
+      } else if (directive instanceof Directive.SendSnapshot snapshot) {
+        sendSnapshot(snapshot);
+      } else if (directive instanceof Directive.Restore restore) {
+        restore(restore.part());
+      } else if (directive instanceof Directive.Complete) {
+        saved.onComplete();
       } else {
         throw new IllegalStateException("unexpected directive: " + directive);
       }
@@ -229,6 +281,11 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
       Term begun = new Term();
       term = begun;
       owner.onMerged(begun.table);
+      if (context.voters().isPresent() && settledEpoch == protocol.epoch()) {
+        // Rules take entries of this epoch for committed, but its last term may have left others.
+        add(begun, begun.table, begun.table, Map.of());
+      }
+      settledEpoch = protocol.epoch();
       wakeWaiting();
     }
   }
@@ -237,6 +294,17 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
     CompletableFuture<Void> waiting = settled;
     settled = new CompletableFuture<>();
     waiting.complete(null);
+  }
+
+  private void save(long batch) {
+    if (term != null && term.sent != null) {
+      var unused =
+          saved
+              .flush(term.sent.changes)
+              .whenComplete(
+                  (done, failure) ->
+                      execute(protocol.onSaved(batch, failure == null, world.nanoTime())));
+    }
   }
 
   private void commit(Set<NodeLife> receivers) {
@@ -266,26 +334,58 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
   }
 
   private void answerPrepare(NodeLife leader, TableMessage prepare) {
-    List<ByteString> pieces = digest() == prepare.getClaim() ? List.of() : pieces(store.get(key));
-    for (int i = 0; i < Math.max(1, pieces.size()); i++) {
-      TableState.Builder state = TableState.newBuilder().setPart(i).setParts(pieces.size());
-      state
-          .setTable(pieces.isEmpty() ? encode(key.codec().empty()) : pieces.get(i))
-          .putAllExecuted(i == 0 ? executed.all() : Map.of());
-      var answer = TableProtocol.message(prepare.getEpoch(), prepare.getId()).setState(state);
-      courier.send(leader, topic, answer.build().toByteArray());
+    V table = digest() == prepare.getClaim() ? key.codec().empty() : store.get(key);
+    for (TableState.Builder part : parts(table)) {
+      part.setBlank(saved.isBlank())
+          .putAllExecuted(part.getPart() == 0 ? executed.all() : Map.of());
+      send(leader, TableProtocol.message(prepare.getEpoch(), prepare.getId()).setState(part));
     }
     owner.onPrepared();
   }
 
-  private void store(NodeLife leader, TableMessage replicate) {
+  private void sendSnapshot(Directive.SendSnapshot snapshot) {
+    if (term != null) {
+      for (TableState.Builder part : parts(term.table)) {
+        send(
+            snapshot.to(),
+            TableProtocol.message(snapshot.epoch(), snapshot.id()).setSnapshot(part));
+      }
+    }
+  }
+
+  /** An empty table takes one message, which says that there are no parts. */
+  private List<TableState.Builder> parts(V table) {
+    List<ByteString> pieces = pieces(table);
+    List<TableState.Builder> parts = new ArrayList<>();
+    for (int i = 0; i < Math.max(1, pieces.size()); i++) {
+      ByteString piece = pieces.isEmpty() ? encode(table) : pieces.get(i);
+      parts.add(TableState.newBuilder().setPart(i).setParts(pieces.size()).setTable(piece));
+    }
+    return parts;
+  }
+
+  private void send(NodeLife to, TableMessage.Builder message) {
+    courier.send(to, topic, message.build().toByteArray());
+  }
+
+  private void restore(TableMessage part) {
     store
-        .accept(key, key.codec().decode(replicate.getCopy().toByteArray()))
-        .thenRun(
-            () -> {
-              replicate.getTransactionsMap().forEach(executed::add);
-              execute(protocol.onStored(leader, replicate));
-            });
+        .accept(key, key.codec().decode(part.getSnapshot().getTable().toByteArray()))
+        .thenRun(() -> execute(protocol.onRestored(part)));
+  }
+
+  private void store(NodeLife leader, TableMessage replicate) {
+    V changes = key.codec().decode(replicate.getCopy().toByteArray());
+    // First, so that the change of the store finds nothing more to save.
+    CompletionStage<Void> onDisk =
+        replicate.getOnDisk() ? saved.flush(changes) : CompletableFuture.completedFuture(null);
+    var unused =
+        store
+            .accept(key, changes)
+            .thenRun(() -> replicate.getTransactionsMap().forEach(executed::add))
+            .thenCompose(done -> onDisk)
+            .whenComplete(
+                (done, failure) -> execute(protocol.onStored(leader, replicate, failure == null)));
   }
 
   private void merge(NodeLife from, TableMessage answer) {
@@ -350,12 +450,33 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
     public Optional<TableProtocol.Quorum> quorum() {
       return context
           .voters()
-          .map(it -> new TableProtocol.Quorum(it.needed(), it.voters().contains(context.self())));
+          .map(
+              it ->
+                  new TableProtocol.Quorum(
+                      it.size(), it.needed(), it.voters().contains(context.self())));
     }
 
     @Override
     public long digest() {
       return LeaderTable.this.digest();
+    }
+
+    @Override
+    public boolean isBlank() {
+      return saved.isBlank();
+    }
+
+    @Override
+    public boolean looksNew(Set<NodeLife> silent) {
+      return store.get(key).entries().isEmpty()
+          && context.ring().get().instances().stream()
+              .noneMatch(
+                  one ->
+                      silent.contains(one.desc().origin().node())
+                          || one.health()
+                              .reason()
+                              .filter(why -> why != Health.Reason.CHECK)
+                              .isPresent());
     }
   }
 }

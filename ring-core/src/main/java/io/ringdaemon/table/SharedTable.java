@@ -85,16 +85,32 @@ public interface SharedTable<V> {
    *
    * @param courier null if the store itself orders changes, as etcd and Consul do
    * @param kind the beginning of the topic of its messages
+   * @param disk used only with a courier
    */
   static <V extends EntryMap<?, V>> SharedTable<V> open(
-      Context context, @Nullable Courier courier, String kind, Key<V> key, Owner<V> owner) {
+      Context context,
+      @Nullable Courier courier,
+      String kind,
+      Key<V> key,
+      TableDisk<V> disk,
+      Owner<V> owner) {
     return courier == null
         ? new StoreTable<>(context.store(), key, owner)
-        : new LeaderTable<>(context, courier, kind, key, owner);
+        : new LeaderTable<>(context, courier, kind, key, disk, owner);
   }
 
   /** Applies a rule. Refuses if this node may not change the table; fails if the store does. */
   <R> CompletionStage<Result<R>> apply(Rule<V, R> rule);
+
+  /** The same for a rule about one entry. It doesn't wait for changes of other entries. */
+  default <R> CompletionStage<Result<R>> applyTo(String id, Rule<V, R> rule) {
+    return apply(rule);
+  }
+
+  /** Why this node leads but can't change the table, in words; empty if it can. Any thread. */
+  default Optional<String> obstacle() {
+    return Optional.empty();
+  }
 
   /** The table as the next rule would probably see it; empty unless this node may change it. */
   Optional<V> current();

@@ -31,7 +31,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Without voters, a term needs the tables of all reachable nodes, and a batch one other node, so
  * that it survives a failure of the leader. Nodes that don't answer count as down. With voters both
- * need most of them. Then the next leader knows every change, also in a partition.
+ * need most of them, and a voter confirms a batch only when it is on its disk. Then the next leader
+ * knows every change, also in a partition and after a power loss.
+ *
+ * <p>A voter without a saved table is <i>blank</i> ({@link SavedTable}), and its table doesn't
+ * count towards the majority. A settled leader sends it a snapshot. Blank voters suffice only if
+ * all voters have answered, or in a new cluster.
  *
  * <p><b>Time:</b> elapsed nanoseconds, passed in. <b>Bounds:</b> one batch at a time.
  */
@@ -43,6 +48,9 @@ final class TableProtocol {
 
   /** Counted instead of timed, so that a pause of the leader doesn't count against the others. */
   private static final int MAX_ATTEMPTS = (int) (TIMEOUT / RETRY);
+
+  /** Longer than two writes to a slow disk. */
+  private static final long STALLED = Duration.ofSeconds(10).toNanos();
 
   private static final int COPIES = 2;
   private static final int MAX_PARTS = 1_000;
@@ -62,12 +70,17 @@ final class TableProtocol {
 
     /** Hash of the stored table. */
     long digest();
+
+    boolean isBlank();
+
+    /** Whether nothing hints at an earlier leader's table, although these nodes don't answer. */
+    boolean looksNew(Set<NodeLife> silent);
   }
 
-  /** How many voters are a majority, and whether this node is one. */
-  record Quorum(int needed, boolean votes) {
-    int othersNeeded() {
-      return needed - (votes ? 1 : 0);
+  /** How many voters there are, how many are a majority, and whether this node is one. */
+  record Quorum(int size, int needed, boolean votes) {
+    int own() {
+      return votes ? 1 : 0;
     }
   }
 
@@ -81,6 +94,9 @@ final class TableProtocol {
     /** Rules may be applied from now on. */
     record Settle() implements Directive {}
 
+    /** Write the batch to this node's disk, then call {@link #onSaved}. */
+    record Save(long batch) implements Directive {}
+
     /** The batch counts. {@code receivers} were sent all of it. */
     record Commit(Set<NodeLife> receivers) implements Directive {}
 
@@ -92,6 +108,15 @@ final class TableProtocol {
 
     /** Merge a part of another node's table, then call {@link #onMerged}. */
     record Merge(NodeLife from, TableMessage answer) implements Directive {}
+
+    /** Send the leader's table, including its batches. A lost disk may have confirmed them. */
+    record SendSnapshot(NodeLife to, long epoch, long id) implements Directive {}
+
+    /** Merge a part of a snapshot, then call {@link #onRestored}. */
+    record Restore(TableMessage part) implements Directive {}
+
+    /** This node is no longer blank. */
+    record Complete() implements Directive {}
   }
 
   /** This node's leadership under one epoch. */
@@ -103,7 +128,10 @@ final class TableProtocol {
     /** Reachable nodes whose tables have arrived. Only they are sent changes. */
     private final Set<NodeLife> heard = new HashSet<>();
 
-    /** All other reachable nodes, and which parts of their tables have arrived. */
+    /** Reachable nodes whose latest answer was blank. */
+    private final Set<NodeLife> blank = new HashSet<>();
+
+    /** The reachable nodes that weren't heard, and which parts of their tables have arrived. */
     private final Map<NodeLife, BitSet> awaited = new HashMap<>();
 
     private long preparedAt;
@@ -129,8 +157,16 @@ final class TableProtocol {
      */
     private final Set<NodeLife> tried = new HashSet<>();
 
+    private final long id;
+    private final long since;
     private long sentAt;
     private int attempts;
+    private boolean saving; // or saved, on this node
+
+    private Batch(long id, long since) {
+      this.id = id;
+      this.since = since;
+    }
   }
 
   /** {@code storedBy}: names, because a node that restarts must not count twice. */
@@ -143,6 +179,14 @@ final class TableProtocol {
   private long refused; // this node's latest epoch that others refused
   private long lastId;
   private @Nullable Term term;
+
+  /**
+   * The ids of the promised leader's messages that wait for the disk. It repeats them meanwhile.
+   */
+  private final Set<Long> storing = new HashSet<>();
+
+  private long snapshotId; // of the promised leader's snapshot that is arriving
+  private final BitSet snapshotParts = new BitSet();
 
   TableProtocol(NodeLife self, View view) {
     this.self = self;
@@ -165,6 +209,25 @@ final class TableProtocol {
         : term.heard.stream().map(NodeLife::name).collect(Collectors.toSet());
   }
 
+  /** Why a leader by vote has made no progress for a while; empty if it has. */
+  Optional<String> obstacle(long now) {
+    Term current = term;
+    if (current == null) {
+      return Optional.empty();
+    }
+    if (!current.settled && now - current.since > TIMEOUT) {
+      return view.quorum()
+          .map(
+              it ->
+                  "the leader needs the tables of %d voters that have kept their data_dir, or of all %d, but has %d and %d"
+                      .formatted(it.needed, it.size, vouching(current, it), answered(current, it)));
+    }
+    return current.batch != null && now - current.batch.since > STALLED
+        ? view.quorum()
+            .map(it -> "fewer than %d voters can write to their data_dir".formatted(it.needed))
+        : Optional.empty();
+  }
+
   /** Begins or ends a term if the lead has changed. */
   List<Directive> checkLead(long now) {
     List<Directive> todo = new ArrayList<>();
@@ -173,8 +236,7 @@ final class TableProtocol {
       endTerm(todo);
     } else if (epoch != epoch()) {
       endTerm(todo);
-      promised = epoch;
-      promisedTo = self;
+      promise(epoch, self);
       Term begun = new Term(epoch, now, ++lastId);
       term = begun;
       prepare(begun, now, todo);
@@ -209,17 +271,21 @@ final class TableProtocol {
     }
   }
 
-  /** Asks new nodes for their tables, and again those that haven't answered. */
+  /** Asks new nodes for their tables, and again those that haven't answered or are blank. */
   private void prepare(Term current, long now, List<Directive> todo) {
     Set<NodeLife> others = new HashSet<>(view.others());
     current.awaited.keySet().retainAll(others);
     current.heard.retainAll(others);
+    current.blank.retainAll(others);
     boolean anyNew = false;
     for (NodeLife node : others) {
       anyNew |=
           !current.heard.contains(node) && current.awaited.putIfAbsent(node, new BitSet()) == null;
     }
-    List<NodeLife> asked = new ArrayList<>(current.awaited.keySet());
+    Set<NodeLife> asked = new HashSet<>(current.awaited.keySet());
+    if (current.settled) {
+      asked.addAll(current.blank);
+    }
     long pause = current.settled ? TIMEOUT : RETRY;
     if (!asked.isEmpty() && (anyNew || now - current.preparedAt >= pause)) {
       current.preparedAt = now;
@@ -233,10 +299,36 @@ final class TableProtocol {
       return;
     }
     boolean waited = current.awaited.isEmpty() || now - current.since >= TIMEOUT;
-    if (view.quorum().map(it -> current.heard.size() >= it.othersNeeded()).orElse(waited)) {
+    if (view.quorum().map(it -> hasAllChanges(current, it, waited)).orElse(waited)) {
       current.settled = true;
       todo.add(new Directive.Settle());
+      todo.add(new Directive.Complete());
+      current.blank.forEach(node -> sendSnapshot(current, node, todo));
     }
+  }
+
+  private boolean hasAllChanges(Term current, Quorum quorum, boolean waited) {
+    int answered = answered(current, quorum);
+    int vouching = vouching(current, quorum);
+    return vouching >= quorum.needed
+        || answered >= quorum.size
+        || (answered >= quorum.needed
+            && vouching == 0
+            && waited
+            && view.looksNew(current.awaited.keySet()));
+  }
+
+  private static int answered(Term current, Quorum quorum) {
+    return current.heard.size() + quorum.own();
+  }
+
+  private int vouching(Term current, Quorum quorum) {
+    long others = current.heard.stream().filter(node -> !current.blank.contains(node)).count();
+    return (int) others + (view.isBlank() ? 0 : quorum.own());
+  }
+
+  private void sendSnapshot(Term current, NodeLife to, List<Directive> todo) {
+    todo.add(new Directive.SendSnapshot(to, current.epoch, ++lastId));
   }
 
   /** Sends a batch. The term must be settled, and the last batch committed. */
@@ -245,10 +337,11 @@ final class TableProtocol {
     if (current == null || !current.settled || current.batch != null) {
       throw new IllegalStateException("no term, or a batch is under way");
     }
-    Batch batch = new Batch();
+    Batch batch = new Batch(++lastId, now);
     current.batch = batch;
     for (ByteString piece : pieces) {
-      TableMessage.Builder replicate = message(current.epoch, ++lastId).setCopy(piece);
+      TableMessage.Builder replicate =
+          message(current.epoch, ++lastId).setCopy(piece).setOnDisk(view.quorum().isPresent());
       // A node with only some of the pieces must not treat the transactions as executed.
       replicate.putAllTransactions(pieces.size() == 1 ? transactions : Map.of());
       batch.pieces.put(lastId, new Piece(replicate.build(), new HashSet<>()));
@@ -270,7 +363,8 @@ final class TableProtocol {
       commit(current, batch, todo);
       return;
     }
-    for (int i = 0; i < Math.min(COPIES * othersNeeded(), others.size()); i++) {
+    int wanted = COPIES * view.quorum().map(it -> it.needed - it.own()).orElse(1);
+    for (int i = 0; i < Math.min(wanted, others.size()); i++) {
       NodeLife to = others.get((batch.attempts + i) % others.size());
       batch.pieces.values().forEach(piece -> todo.add(new Directive.Send(to, piece.message)));
       batch.tried.add(to);
@@ -280,10 +374,22 @@ final class TableProtocol {
     }
     batch.sentAt = now;
     batch.attempts++;
+    if (!batch.saving && view.quorum().filter(Quorum::votes).isPresent()) {
+      batch.saving = true;
+      todo.add(new Directive.Save(batch.id));
+    }
   }
 
-  private int othersNeeded() {
-    return view.quorum().map(Quorum::othersNeeded).orElse(1);
+  List<Directive> onSaved(long id, boolean saved, long now) {
+    List<Directive> todo = checkLead(now);
+    Term current = term;
+    if (current != null && current.batch != null && current.batch.id == id) {
+      current.batch.saving = saved;
+      if (saved) {
+        List.copyOf(current.batch.pieces.keySet()).forEach(it -> count(current, self, it, todo));
+      }
+    }
+    return todo;
   }
 
   private static void commit(Term current, Batch batch, List<Directive> todo) {
@@ -295,6 +401,10 @@ final class TableProtocol {
     return switch (message.getKindCase()) {
       case CLAIM -> fromLeader(from, message, new Directive.AnswerPrepare(from, message));
       case COPY -> fromLeader(from, message, new Directive.Store(from, message));
+      case SNAPSHOT ->
+          isValid(message.getSnapshot())
+              ? fromLeader(from, message, new Directive.Restore(message))
+              : List.of();
       case STATE, STORED, REFUSED -> onAnswer(from, message, now);
       case KIND_NOT_SET -> throw new MalformedValueException("an unknown kind of message");
     };
@@ -309,12 +419,22 @@ final class TableProtocol {
       return List.of(
           new Directive.Send(from, message(promised, message.getId()).setRefused(true).build()));
     }
-    promised = message.getEpoch();
-    promisedTo = from;
+    promise(message.getEpoch(), from);
     refused = Math.max(refused, epoch());
     List<Directive> todo = stop();
-    todo.add(obey);
+    if (!message.hasCopy() || storing.add(message.getId())) {
+      todo.add(obey);
+    }
     return todo;
+  }
+
+  private void promise(long epoch, NodeLife leader) {
+    if (epoch != promised || !leader.equals(promisedTo)) {
+      promised = epoch;
+      promisedTo = leader;
+      storing.clear();
+      snapshotParts.clear();
+    }
   }
 
   /** Whether this node knows no leader later than {@code leader}. */
@@ -323,9 +443,29 @@ final class TableProtocol {
         || (epoch == promised && (!promisedTo.known() || leader.compareTo(promisedTo) <= 0));
   }
 
-  List<Directive> onStored(NodeLife leader, TableMessage replicate) {
-    var answer = message(replicate.getEpoch(), replicate.getId()).setStored(true);
-    return List.of(new Directive.Send(leader, answer.build()));
+  /** After a failure, the leader's next attempt is obeyed again. */
+  List<Directive> onStored(NodeLife leader, TableMessage replicate, boolean stored) {
+    storing.remove(replicate.getId());
+    List<Directive> todo = new ArrayList<>();
+    if (stored) {
+      var answer = message(replicate.getEpoch(), replicate.getId()).setStored(true);
+      todo.add(new Directive.Send(leader, answer.build()));
+      if (!replicate.getOnDisk()) {
+        todo.add(new Directive.Complete()); // an older leader sends no snapshot, so gossip must do
+      }
+    }
+    return todo;
+  }
+
+  List<Directive> onRestored(TableMessage part) {
+    if (part.getId() != snapshotId) {
+      snapshotId = part.getId();
+      snapshotParts.clear();
+    }
+    snapshotParts.set(part.getSnapshot().getPart());
+    return snapshotParts.cardinality() >= part.getSnapshot().getParts()
+        ? List.of(new Directive.Complete())
+        : List.of();
   }
 
   private List<Directive> onAnswer(NodeLife from, TableMessage answer, long now) {
@@ -363,7 +503,7 @@ final class TableProtocol {
     Piece piece = batch == null ? null : batch.pieces.get(id);
     if (batch != null && piece != null) {
       piece.storedBy.add(from.name());
-      if (piece.storedBy.size() >= othersNeeded()) {
+      if (piece.storedBy.size() >= view.quorum().map(Quorum::needed).orElse(1)) {
         batch.pieces.remove(id);
       }
       if (batch.pieces.isEmpty()) {
@@ -379,6 +519,14 @@ final class TableProtocol {
       return todo;
     }
     TableState state = answer.getState();
+    if (state.getBlank() && view.quorum().isPresent()) {
+      current.blank.add(from);
+      if (current.settled && state.getPart() == 0) {
+        sendSnapshot(current, from, todo);
+      }
+    } else if (current.settled) {
+      current.blank.remove(from);
+    }
     BitSet parts = current.awaited.get(from);
     if (parts != null) {
       parts.set(state.getPart());

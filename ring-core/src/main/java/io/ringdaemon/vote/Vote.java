@@ -435,6 +435,11 @@ public final class Vote implements Majority {
   }
 
   @Override
+  public int size() {
+    return list.addresses().size();
+  }
+
+  @Override
   public int needed() {
     return list.majority();
   }

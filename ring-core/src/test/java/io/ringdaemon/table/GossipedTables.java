@@ -17,6 +17,7 @@ import io.ringdaemon.ring.Ring;
 import io.ringdaemon.ring.RingOptions;
 import io.ringdaemon.time.PeriodicTask;
 import io.ringdaemon.time.VirtualTime;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -24,6 +25,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
@@ -47,7 +49,7 @@ abstract class GossipedTables extends SharedTableContract {
   GossipedTables(int count, boolean vote) {
     this.vote = vote;
     for (int i = 0; i < count; i++) {
-      nodes.add(new Node(i, 1));
+      nodes.add(new Node(i, 1, Optional.empty()));
     }
   }
 
@@ -76,6 +78,13 @@ abstract class GossipedTables extends SharedTableContract {
     assertThat(deposed.apply(add(1)).join().effect()).isEmpty();
   }
 
+  /** A crash and a start. */
+  void restart(int node) {
+    Node old = nodes.get(node);
+    old.loop.kill();
+    nodes.set(node, new Node(node, old.self.life() + 1, old.onDisk));
+  }
+
   private Ring ring() {
     List<Instance> instances = new ArrayList<>();
     for (Node node : nodes) {
@@ -93,16 +102,21 @@ abstract class GossipedTables extends SharedTableContract {
     return Ring.of(options, "0", time.now(), instances);
   }
 
-  final class Node implements Courier {
+  final class Node implements Courier, TableDisk<RingDesc> {
     final VirtualTime.Node loop = time.node();
     final FailingStore store = new FailingStore(new InMemoryKvStore(loop.world()));
     boolean registered = true;
+    Optional<Copy<RingDesc>> onDisk;
+    Duration writeTime = Duration.ofMillis(1);
+    boolean diskFull;
+    int writes;
     private final int number;
     private final NodeLife self;
     private SharedTable<RingDesc> table;
-    private Receiver receiver;
+    Receiver receiver;
 
-    private Node(int number, long life) {
+    private Node(int number, long life, Optional<Copy<RingDesc>> onDisk) {
+      this.onDisk = onDisk;
       this.number = number;
       this.self = new NodeLife("" + number, life);
       loop.enter(this::start);
@@ -113,7 +127,7 @@ abstract class GossipedTables extends SharedTableContract {
       var context =
           new SharedTable.Context(
               loop.world(), store, self, () -> ring(), this::leadership, voters);
-      table = SharedTable.open(context, this, "test", KEY, () -> {});
+      table = SharedTable.open(context, this, "test", KEY, this, () -> {});
       PeriodicTask.start(loop.world(), Duration.ofMillis(100), 0, table::tick);
     }
 
@@ -145,10 +159,36 @@ abstract class GossipedTables extends SharedTableContract {
 
     @Override
     public void stopReceiving(String topic) {}
+
+    @Override
+    public Optional<Copy<RingDesc>> atStart() {
+      return onDisk;
+    }
+
+    @Override
+    public void save(Copy<RingDesc> copy) {
+      var unused = flush(copy);
+    }
+
+    @Override
+    public CompletionStage<Void> flush(Copy<RingDesc> copy) {
+      writes++;
+      if (diskFull) {
+        return CompletableFuture.failedFuture(new IOException("disk full"));
+      }
+      CompletableFuture<Void> written = new CompletableFuture<>();
+      loop.after(writeTime, () -> written.complete(null));
+      return written.thenRun(() -> onDisk = Optional.of(copy));
+    }
   }
 
   /** Tables only ask who the voters are. */
   private final class AllVote implements Majority {
+    @Override
+    public int size() {
+      return nodes.size();
+    }
+
     @Override
     public int needed() {
       return nodes.size() / 2 + 1;

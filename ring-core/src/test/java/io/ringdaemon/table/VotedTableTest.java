@@ -2,7 +2,16 @@ package io.ringdaemon.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
+import io.ringdaemon.command.Result;
+import io.ringdaemon.model.RingDesc;
+import io.ringdaemon.node.NodeLife;
+import io.ringdaemon.proto.TableMessage;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** A {@link LeaderTable} with five voters. */
@@ -13,6 +22,8 @@ class VotedTableTest extends GossipedTables {
 
   @Test
   void messagesAreRepeatedUntilMostVotersAnswer() {
+    done(writer(1).apply(READ));
+    runFor(1);
     deaf.addAll(List.of(2, 3, 4));
     Writer writer = writer(0);
     runFor(10);
@@ -38,5 +49,152 @@ class VotedTableTest extends GossipedTables {
     leader = -1;
     runFor(1);
     assertThat(change).isCompletedWithValueMatching(it -> it.effect().isEmpty());
+  }
+
+  /** All voters have the table, with one entry. */
+  private Writer established() {
+    Writer writer = writer(0);
+    done(writer.apply(add(1)));
+    runFor(1);
+    return writer;
+  }
+
+  private void loseDisk(int node) {
+    nodes.get(node).onDisk = Optional.empty();
+    restart(node);
+  }
+
+  @Test
+  void aChangeWaitsForThreeDisksAndEachWritesItOnce() {
+    Writer writer = established();
+    nodes.forEach(node -> node.writes = 0);
+    nodes.subList(0, 3).forEach(node -> node.writeTime = Duration.ofSeconds(2));
+    var change = writer.apply(add(1));
+    runFor(1.9);
+    assertThat(change).isNotDone();
+    runFor(0.2);
+    assertThat(change).isDone();
+    assertThat(nodes).allMatch(node -> node.writes == 1);
+  }
+
+  @Test
+  void anAnsweredChangeSurvivesAPowerLossOfAll() {
+    Writer writer = established();
+    deaf.addAll(List.of(3, 4));
+    nodes.get(0).writeTime = Duration.ofSeconds(1);
+    done(writer.apply(add(1)));
+    leader = -1;
+    List.of(0, 1, 2, 3, 4).forEach(this::restart);
+    deaf.clear();
+    down.addAll(List.of(1, 2));
+    assertThat(done(writer(4).apply(READ))).isEqualTo(2);
+  }
+
+  @Test
+  void fullDisksStopChangesButNotRulesAboutOtherEntries() {
+    Writer writer = established();
+    nodes.subList(0, 3).forEach(node -> node.diskFull = true);
+    var change = writer.apply(add(1));
+    List<CompletableFuture<Result<Integer>>> reads = new ArrayList<>();
+    for (String id : List.of("entry-0", "entry-1")) {
+      writer.loop().enter(() -> reads.add(writer.table().applyTo(id, READ).toCompletableFuture()));
+    }
+    runFor(11);
+    assertThat(reads).map(CompletableFuture::isDone).containsExactly(true, false);
+    assertThat(change).isNotDone();
+    assertThat(writer.apply(add(1)).join().why())
+        .isEqualTo("fewer than 3 voters can write to their data_dir");
+
+    nodes.get(0).diskFull = false;
+    assertThat(done(change)).isEqualTo(2);
+    assertThat(done(writer.apply(add(1)))).isEqualTo(3);
+    runFor(1);
+    assertThat(writer.table().obstacle()).isEmpty();
+  }
+
+  @Test
+  void aVoterThatLostItsDiskDoesNotVouchEvenAfterAnotherRestart() {
+    Writer first = established();
+    down.addAll(List.of(3, 4));
+    done(first.apply(add(1)));
+    leader = -1;
+    loseDisk(2);
+    RingDesc gossiped = nodes.get(3).store.get(KEY);
+    nodes.get(2).loop.enter(() -> nodes.get(2).store.accept(KEY, gossiped));
+    runFor(1);
+    restart(2);
+    down.clear();
+    down.addAll(List.of(0, 1));
+    Writer next = writer(2);
+    var read = next.apply(READ);
+    runFor(4);
+    assertThat(read.join().why())
+        .endsWith("3 voters that have kept their data_dir, or of all 5, but has 2 and 3");
+    assertThat(next.table().obstacle()).contains(read.join().why());
+
+    down.remove(1);
+    runFor(1);
+    assertThat(done(next.apply(READ))).isEqualTo(2);
+  }
+
+  @Test
+  void aBlankVoterGetsTheWholeTableAndThenVouches() {
+    Writer first = established();
+    done(first.apply(add(9_000))); // several parts
+    loseDisk(2);
+    deaf.add(2);
+    runFor(1);
+    deaf.clear();
+    runFor(4);
+    down.addAll(List.of(0, 1));
+    restart(2);
+    assertThat(nodes.get(2).store.get(KEY).entries()).hasSize(9_001);
+    assertThat(done(writer(2).apply(READ))).isEqualTo(9_001);
+  }
+
+  @Test
+  void mostVotersCanBeReplacedOnceAllAnswer() {
+    established();
+    leader = -1;
+    List.of(0, 1, 2, 3).forEach(this::loseDisk);
+    assertThat(done(writer(0).apply(READ))).isEqualTo(1);
+  }
+
+  @Test
+  void blankVotersAreANewClusterUnlessAnInstanceIsMissing() {
+    down.add(3);
+    deaf.add(4);
+    Writer writer = writer(0);
+    for (int missing : List.of(3, 4)) {
+      runFor(4);
+      assertThat(writer.table().current()).isEmpty();
+      nodes.get(missing).registered = false;
+    }
+    assertThat(done(writer.apply(add(1)))).isEqualTo(1);
+  }
+
+  @Test
+  void aChangeFromAnOlderLeaderReplacesTheSnapshot() {
+    Node voter = nodes.get(1);
+    var copy = TableMessage.newBuilder().setEpoch(1).setCopy(ByteString.EMPTY).build();
+    voter.loop.enter(() -> voter.receiver.received(new NodeLife("0", 1), copy.toByteArray()));
+    runFor(1);
+    assertThat(voter.onDisk.orElseThrow().complete()).isTrue();
+  }
+
+  @Test
+  void whatAnInterruptedTermLeftIsCommittedBeforeAnybodyReadsIt() {
+    Writer writer = established();
+    nodes.subList(1, 4).forEach(node -> node.diskFull = true);
+    var unused = writer.apply(add(1));
+    runFor(1);
+    leader = -1;
+    runFor(1);
+    leader = 0; // with the same epoch
+    var read = writer.apply(READ);
+    runFor(2);
+    assertThat(read).isNotDone();
+    nodes.get(1).diskFull = false;
+    assertThat(done(read)).isEqualTo(2);
   }
 }

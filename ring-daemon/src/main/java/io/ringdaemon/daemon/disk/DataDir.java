@@ -159,6 +159,11 @@ public final class DataDir implements AutoCloseable {
     return onDisk(() -> Optional.of(Files.setLastModifiedTime(file, FileTime.from(time))));
   }
 
+  /** Deletes a file, after the writes that are waiting. */
+  public CompletionStage<?> delete(Path file) {
+    return onDisk(() -> Optional.of(Files.deleteIfExists(file)));
+  }
+
   private Optional<String> writeLatest(Path file) throws IOException {
     Write write;
     synchronized (waiting) {

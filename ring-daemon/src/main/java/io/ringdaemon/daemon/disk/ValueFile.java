@@ -14,17 +14,19 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a copy of a gossiped value in the data directory, so that it survives a restart of all
- * nodes. No client waits for the disk. The file's modification time says until when this node ran.
+ * nodes. The file's modification time says until when this node ran.
  *
  * <p><b>Threading:</b> created off the loop, then confined to it. <b>Bounds:</b> at most five
- * writes and 1 MB a second.
+ * writes and 1 MB a second, apart from {@link #flush}.
  */
-public final class ValueFile<V extends Mergeable<V>> {
+public final class ValueFile<V> {
   private static final System.Logger LOG = System.getLogger("io.ringdaemon");
   private static final Duration MIN_PAUSE = Duration.ofMillis(200);
   private static final long BYTES_PER_MILLI = 1_000;
@@ -34,7 +36,8 @@ public final class ValueFile<V extends Mergeable<V>> {
   public record Saved<V>(V value, Instant until) {}
 
   private final World world;
-  private final Codec<V> codec;
+  private final Function<V, byte[]> encoder;
+  private final Function<byte[], V> decoder;
   private final DataDir dir;
   private final Path file;
   private @Nullable Supplier<V> value; // null until the first save
@@ -44,8 +47,19 @@ public final class ValueFile<V extends Mergeable<V>> {
   private volatile int lastSize;
   private volatile String failure = "";
 
-  public ValueFile(World world, DataDir dir, String name, Codec<V> codec) {
-    this.codec = codec;
+  public static <V extends Mergeable<V>> ValueFile<V> of(
+      World world, DataDir dir, String name, Codec<V> codec) {
+    return new ValueFile<>(world, dir, name, codec::encode, codec::decode);
+  }
+
+  public ValueFile(
+      World world,
+      DataDir dir,
+      String name,
+      Function<V, byte[]> encoder,
+      Function<byte[], V> decoder) {
+    this.encoder = encoder;
+    this.decoder = decoder;
     this.world = world;
     this.dir = dir;
     this.file = dir.resolve(name);
@@ -68,7 +82,7 @@ public final class ValueFile<V extends Mergeable<V>> {
       }
       return Files.size(file) > maxBytes
           ? setAside("it is too large for this Java heap")
-          : Optional.of(new Saved<>(codec.decode(Files.readAllBytes(file)), until));
+          : Optional.of(new Saved<>(decoder.apply(Files.readAllBytes(file)), until));
     } catch (IOException | MalformedValueException unreadable) {
       return setAside(DataDir.text(unreadable));
     }
@@ -89,13 +103,23 @@ public final class ValueFile<V extends Mergeable<V>> {
    * Writes the value now, or after the pause that follows the last write. It is made off the loop.
    */
   public void save(Supplier<V> latest) {
-    value = latest;
+    replace(latest);
     unsaved = true;
-    if (touches == null) {
-      touches = PeriodicTask.start(world, TOUCH_INTERVAL, 0, this::touch);
-    }
     if (!pausing) {
       write();
+    }
+  }
+
+  /** Writes the value without a pause. Completes when it, or a later one, is on the disk. */
+  public CompletionStage<Void> flush(Supplier<V> latest) {
+    replace(latest);
+    return write(latest);
+  }
+
+  private void replace(Supplier<V> latest) {
+    value = latest;
+    if (touches == null) {
+      touches = PeriodicTask.start(world, TOUCH_INTERVAL, 0, this::touch);
     }
   }
 
@@ -103,18 +127,24 @@ public final class ValueFile<V extends Mergeable<V>> {
     Supplier<V> latest = value;
     pausing = unsaved;
     if (latest != null && unsaved) {
-      unsaved = false;
-      dir.writeBytes(file, () -> encode(latest.get()))
-          .whenComplete(
-              (done, failed) -> {
-                failure = failed == null ? "" : Failures.message(failed);
-                world.loop().after(MIN_PAUSE.plusMillis(lastSize / BYTES_PER_MILLI), this::write);
-              });
+      var unused =
+          write(latest)
+              .whenComplete(
+                  (done, failed) ->
+                      world
+                          .loop()
+                          .after(MIN_PAUSE.plusMillis(lastSize / BYTES_PER_MILLI), this::write));
     }
   }
 
+  private CompletionStage<Void> write(Supplier<V> latest) {
+    unsaved = false;
+    return dir.writeBytes(file, () -> encode(latest.get()))
+        .whenComplete((done, failed) -> failure = failed == null ? "" : Failures.message(failed));
+  }
+
   private byte[] encode(V latest) {
-    byte[] bytes = codec.encode(latest);
+    byte[] bytes = encoder.apply(latest);
     lastSize = bytes.length;
     return bytes;
   }

@@ -3,17 +3,15 @@ package io.ringdaemon.feature.jobs;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.ringdaemon.daemon.config.KvStoreConfig;
-import io.ringdaemon.daemon.disk.ValueFile;
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.daemon.runtime.RingStore;
 import io.ringdaemon.gossip.store.GossipKvStore;
-import io.ringdaemon.job.JobCodec;
 import io.ringdaemon.job.JobMember;
 import io.ringdaemon.job.JobTable;
-import io.ringdaemon.kv.Key;
 import io.ringdaemon.proto.JobRequest;
 import io.ringdaemon.proto.JobRun;
+import io.ringdaemon.table.TableDisk;
 import io.ringdaemon.time.World;
 import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;
@@ -23,7 +21,6 @@ import io.ringdaemon.web.health.Wording;
 import io.ringdaemon.web.http.Access;
 import io.ringdaemon.web.http.HttpHandler;
 import io.ringdaemon.web.http.Router;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,19 +34,13 @@ import java.util.stream.Stream;
  * first.
  */
 public final class Jobs implements Feature {
-  private static final long MAX_FILE = 32 << 20;
-
-  /** A removed job that returns does less harm than a yearly one that is forgotten. */
-  private static final Duration MAX_FILE_AGE = Duration.ofDays(400);
-
   private final World world;
   private final Optional<JobMember> member;
-  private final Optional<ValueFile<JobTable>> file;
+  private final Optional<JobFile> file;
   private final JobApi api;
 
   /** {@code refusal}: why this node runs no jobs; empty if it does. */
-  Jobs(
-      World world, Optional<JobMember> member, Optional<ValueFile<JobTable>> file, String refusal) {
+  Jobs(World world, Optional<JobMember> member, Optional<JobFile> file, String refusal) {
     this.world = world;
     this.member = member;
     this.file = file;
@@ -74,36 +65,21 @@ public final class Jobs implements Feature {
       return new Jobs(node.world(), Optional.empty(), Optional.empty(), refusal);
     }
     RingStore store = ring.store();
-    Optional<ValueFile<JobTable>> file =
+    boolean awaited = ring.member().majority().isPresent();
+    Optional<JobFile> file =
         store
             .gossip()
-            .map(
-                any ->
-                    new ValueFile<>(
-                        node.world(), node.dataDir(), store.ring() + ".jobs", JobCodec.INSTANCE));
-    var saved = file.flatMap(it -> it.load(MAX_FILE_AGE, MAX_FILE));
+            .map(any -> new JobFile(node.world(), node.dataDir(), store.ring() + ".jobs", awaited));
     return node.create(
         () -> {
-          Key<JobTable> key = JobMember.key(ring.member());
-          saved.ifPresent(it -> store.store().cas(key, held -> held.merge(it.value()).value()));
-          file.ifPresent(
-              it ->
-                  store
-                      .store()
-                      .watch(
-                          key,
-                          table -> {
-                            if (!table.entries().isEmpty()) {
-                              it.save(() -> table);
-                            }
-                          }));
           var member =
               new JobMember(
                   store.world(),
                   store.store(),
                   node.self(),
                   ring.member(),
-                  store.gossip().map(GossipKvStore::courier).orElse(null));
+                  store.gossip().map(GossipKvStore::courier).orElse(null),
+                  file.isPresent() ? file.get() : TableDisk.none(JobTable.EMPTY));
           return new Jobs(node.world(), Optional.of(member), file, refusal);
         });
   }
@@ -136,7 +112,7 @@ public final class Jobs implements Feature {
             "At least their last two runs failed.",
             "See where and why: ring-daemon jobs NAME")
         .ifPresent(problems::add);
-    file.flatMap(ValueFile::failure)
+    file.flatMap(JobFile::failure)
         .ifPresent(
             why ->
                 problems.add(
@@ -144,8 +120,28 @@ public final class Jobs implements Feature {
                         Finding.Level.WARNING,
                         "not saved",
                         "Jobs can't be saved: " + why + ".",
-                        "They can run twice if all daemons restart.",
+                        "Without voters they can run twice if all daemons restart. With voters none begins unless most can save it.",
                         "Fix data_dir.")));
+    if (file.filter(it -> it.usesReserve() && it.failure().isEmpty()).isPresent()) {
+      problems.add(
+          new Finding(
+              Finding.Level.WARNING,
+              "disk full",
+              "Jobs couldn't be saved, so the space reserved for them is used up.",
+              "None begins if most voters can't save it.",
+              "Free space in data_dir, and restart the daemon."));
+    }
+    member
+        .flatMap(JobMember::obstacle)
+        .ifPresent(
+            why ->
+                problems.add(
+                    new Finding(
+                        Finding.Level.WARNING,
+                        "waiting",
+                        "Jobs wait, because " + why + ".",
+                        "None begins until then.",
+                        "Start the missing voters, and check their data_dir: see docs/jobs.md.")));
     return new Summary("Jobs", "/jobs", problems);
   }
 
@@ -226,7 +222,7 @@ public final class Jobs implements Feature {
     return CompletableFuture.runAsync(
         () -> {
           member.ifPresent(JobMember::stop);
-          file.ifPresent(ValueFile::stop);
+          file.ifPresent(JobFile::stop);
         },
         world.loop());
   }

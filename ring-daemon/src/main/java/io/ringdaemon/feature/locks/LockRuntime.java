@@ -43,7 +43,7 @@ final class LockRuntime implements LockService {
   static LockRuntime start(NodeContext node, RingRuntime ring) {
     RingStore store = ring.store();
     var file =
-        new ValueFile<>(
+        ValueFile.of(
             node.world(), node.dataDir(), store.ring() + ".locks", LockTableCodec.INSTANCE);
     SavedLocks saved =
         gossips(store)

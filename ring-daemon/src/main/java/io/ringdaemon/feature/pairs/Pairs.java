@@ -73,8 +73,7 @@ public final class Pairs implements Feature {
 
   private static HaRuntime.ElectionsStart gossipedAndSaved(NodeContext node, HaConfig config) {
     var file =
-        new ValueFile<>(
-            node.world(), node.dataDir(), "ha.elections", ElectedReplicasCodec.INSTANCE);
+        ValueFile.of(node.world(), node.dataDir(), "ha.elections", ElectedReplicasCodec.INSTANCE);
     ElectedReplicas saved =
         file.load(
                 node.config().memberlist().tombstoneRetention(),

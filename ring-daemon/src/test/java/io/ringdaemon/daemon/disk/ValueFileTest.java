@@ -42,7 +42,7 @@ class ValueFileTest {
   void open() {
     dir = DataDir.open(folder, loop);
     file =
-        new ValueFile<>(
+        ValueFile.of(
             new World(Clock.systemUTC(), loop, new SplittableRandom(1)),
             dir,
             "ring.locks",
@@ -70,6 +70,18 @@ class ValueFileTest {
         });
     Awaitility.await()
         .until(() -> file.load(MAX_AGE, 100).filter(it -> it.value().equals(table(2))).isPresent());
+  }
+
+  @Test
+  void aFlushEndsOnTheDiskAndNoEarlierValueFollows() {
+    saveInVirtualTime(table(1));
+    loop.execute(() -> file.save(() -> table(2)));
+    CompletableFuture.supplyAsync(() -> file.flush(() -> table(3)), loop)
+        .thenCompose(it -> it)
+        .join();
+    assertThat(path).hasBinaryContent(LockTableCodec.INSTANCE.encode(table(3)));
+    pass(1);
+    assertThat(path).hasBinaryContent(LockTableCodec.INSTANCE.encode(table(3)));
   }
 
   @Test
@@ -127,7 +139,7 @@ class ValueFileTest {
   }
 
   private void saveInVirtualTime(LockTable table) {
-    file = new ValueFile<>(time.node().world(), dir, "ring.locks", LockTableCodec.INSTANCE);
+    file = ValueFile.of(time.node().world(), dir, "ring.locks", LockTableCodec.INSTANCE);
     loop.execute(() -> file.save(() -> table));
   }
 

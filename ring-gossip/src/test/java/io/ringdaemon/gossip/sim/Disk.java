@@ -1,9 +1,11 @@
 package io.ringdaemon.gossip.sim;
 
 import io.ringdaemon.election.EpochStore;
+import io.ringdaemon.job.JobTable;
 import io.ringdaemon.lifecycle.SavedInstance;
 import io.ringdaemon.lifecycle.TokenStore;
 import io.ringdaemon.model.InstanceDesc.ReadOnly;
+import io.ringdaemon.table.TableDisk;
 import io.ringdaemon.time.Loop;
 import io.ringdaemon.token.Tokens;
 import io.ringdaemon.vote.VoteStore;
@@ -23,6 +25,7 @@ public final class Disk {
   private OptionalLong epoch = OptionalLong.empty();
   private Optional<String> cluster = Optional.empty();
   private Optional<VoteStore.Saved> vote = Optional.empty();
+  private Optional<TableDisk.Copy<JobTable>> jobs = Optional.empty();
   private final Set<String> peers = new TreeSet<>();
   private boolean broken;
   private boolean lost;
@@ -60,6 +63,7 @@ public final class Disk {
     peers.clear();
     broken = false;
     lost = true;
+    jobs = Optional.empty();
     vote = Optional.empty();
   }
 
@@ -163,6 +167,26 @@ public final class Disk {
         CompletableFuture<Void> later = new CompletableFuture<>();
         loop.after(Duration.ofMillis(5), () -> later.complete(null));
         return later.thenCompose(now -> write(() -> vote = Optional.of(saved)));
+      }
+    };
+  }
+
+  TableDisk<JobTable> jobDisk() {
+    Optional<TableDisk.Copy<JobTable>> atStart = jobs;
+    return new TableDisk<>() {
+      @Override
+      public Optional<Copy<JobTable>> atStart() {
+        return atStart;
+      }
+
+      @Override
+      public void save(Copy<JobTable> copy) {
+        var unused = flush(copy);
+      }
+
+      @Override
+      public CompletionStage<Void> flush(Copy<JobTable> copy) {
+        return write(() -> jobs = Optional.of(copy));
       }
     };
   }

@@ -255,6 +255,24 @@ record Mutation(String name, String source, String text, String replacement, Str
               "true",
               "keys-outlive-their-leader"),
           new Mutation(
+              "tables: a voter confirms from memory",
+              CORE + "table/LeaderTable.java",
+              ".thenCompose(done -> onDisk)",
+              "",
+              "voter-forgets-a-begin"),
+          new Mutation(
+              "tables: a blank voter vouches",
+              CORE + "table/SavedTable.java",
+              "orElse(!hasVoters)",
+              "orElse(true)",
+              "voter-forgets-a-begin"),
+          new Mutation(
+              "tables: a blank voter stays blank",
+              CORE + "table/LeaderTable.java",
+              "restore(restore.part());",
+              "",
+              "jobs-before-the-last-voter"),
+          new Mutation(
               "locks: the next leader executes a transaction again",
               CORE + "lock/LockKeeper.java",
               "state.executed().test(id)",

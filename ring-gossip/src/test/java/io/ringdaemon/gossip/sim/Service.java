@@ -1,7 +1,6 @@
 package io.ringdaemon.gossip.sim;
 
 import io.ringdaemon.job.JobMember;
-import io.ringdaemon.job.JobTable;
 import io.ringdaemon.proto.JobRequest;
 import io.ringdaemon.proto.JobRequest.Verb;
 import io.ringdaemon.proto.JobResult;
@@ -24,7 +23,6 @@ final class Service {
   private final Duration lease;
   private final Duration stopTime;
   private final Map<String, Holder> holders = new TreeMap<>();
-  private final Map<String, JobTable> saved = new TreeMap<>();
   private int starts;
   private int runs;
 
@@ -37,14 +35,6 @@ final class Service {
   /** Starts a host's daemon with the jobs on its disk, and its {@code job} unless that runs. */
   SimNode start(String name) {
     SimNode node = sim.start(name);
-    var key = JobMember.key(node.member());
-    JobTable table = saved.getOrDefault(name, JobTable.EMPTY);
-    node.loop()
-        .enter(
-            () -> {
-              node.store().cas(key, held -> held.merge(table).value());
-              node.store().watch(key, changed -> saved.put(name, changed));
-            });
     node.jobs();
     holders.computeIfAbsent(name, Holder::new);
     return node;

@@ -218,7 +218,13 @@ public final class SimNode {
       loop.enter(
           () ->
               jobs =
-                  new JobMember(store.world(), store, mesh.self().id(), member, store.courier()));
+                  new JobMember(
+                      store.world(),
+                      store,
+                      mesh.self().id(),
+                      member,
+                      store.courier(),
+                      disk.jobDisk()));
     }
     return jobs;
   }
