@@ -360,6 +360,9 @@
     </subpackage>
     <subpackage name="runtime">
       <allow pkg="io.ringdaemon.daemon.(hooks|checks|config|disk|local|process)" regex="true"/>
+      <file name="RingValue">
+        <allow pkg="io.ringdaemon.(lock|job)" regex="true"/>
+      </file>
     </subpackage>
     <subpackage name="work">
       <allow pkg="io.ringdaemon.daemon.(console|process)" regex="true"/>

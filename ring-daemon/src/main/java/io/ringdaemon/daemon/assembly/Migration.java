@@ -5,10 +5,8 @@ import io.ringdaemon.daemon.disk.DataDir;
 import io.ringdaemon.daemon.local.NettyLoop;
 import io.ringdaemon.daemon.runtime.Gossip;
 import io.ringdaemon.daemon.runtime.RingStore;
+import io.ringdaemon.daemon.runtime.RingValue;
 import io.ringdaemon.daemon.runtime.Stores;
-import io.ringdaemon.election.LeaderRecord;
-import io.ringdaemon.election.LeaderRecordCodec;
-import io.ringdaemon.kv.Codec;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.KvStore;
 import io.ringdaemon.kv.KvStore.Watch;
@@ -16,7 +14,6 @@ import io.ringdaemon.kv.Mergeable;
 import io.ringdaemon.kv.StoreTrouble;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.model.InstanceDesc;
-import io.ringdaemon.model.RingCodec;
 import io.ringdaemon.model.RingDesc;
 import io.ringdaemon.model.TokenConflicts;
 import io.ringdaemon.text.Failures;
@@ -27,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -43,6 +41,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Brings rings from one store to another and compares them entry by entry. What the other store
@@ -72,18 +71,51 @@ public final class Migration {
 
   private Migration() {}
 
-  /** Writes what {@code from} holds of the ring, and of who leads it, into {@code to}. */
+  /** Writes all that {@code from} holds of the ring into {@code to}. Returns how many instances. */
   public static int copy(Side from, Side to, String ring) {
-    RingDesc held = from.read(ring, "", RingCodec.INSTANCE);
-    to.merge(ring, "", RingCodec.INSTANCE, held);
-    LeaderRecord leader = from.read(ring, "/leader", LeaderRecordCodec.INSTANCE);
-    to.merge(ring, "/leader", LeaderRecordCodec.INSTANCE, leader);
-    return held.instances().size();
+    RingValue.ALL.forEach(value -> copy(from, to, ring, value));
+    return from.read(ring, RingValue.INSTANCES).instances().size();
+  }
+
+  private static <V extends Mergeable<V>> void copy(
+      Side from, Side to, String ring, RingValue<V> value) {
+    V source = from.read(ring, value);
+    to.cas(ring, value, held -> held.merge(source).value());
   }
 
   /** Reads both anew and compares what other programs would read there. */
   public static List<Entry> compare(Side from, Side to, String ring) {
-    return compare(from.read(ring, "", RingCodec.INSTANCE), to.read(ring, "", RingCodec.INSTANCE));
+    return compare(from.read(ring, RingValue.INSTANCES), to.read(ring, RingValue.INSTANCES));
+  }
+
+  /**
+   * How many entries {@code from} has of a table, and how many of them {@code to} lacks or has in
+   * an older version.
+   */
+  public record TableState(String name, int entries, int behind) {}
+
+  /** Compares the ring's locks and jobs, if it has any. */
+  public static List<TableState> compareTables(Side from, Side to, String ring) {
+    return RingValue.TABLES.stream()
+        .map(table -> compareTable(from, to, ring, table))
+        .filter(table -> table.entries() > 0)
+        .toList();
+  }
+
+  /**
+   * Tombstones count only if the other store has their entries, because stores keep few or none.
+   */
+  private static <V extends Mergeable<V>> TableState compareTable(
+      Side from, Side to, String ring, RingValue<V> table) {
+    V source = from.read(ring, table);
+    V target = to.read(ring, table);
+    V compared =
+        source.only(
+            Stream.of(source, target)
+                .flatMap(it -> it.withoutTombstones(Instant.EPOCH, 0).value().content().stream())
+                .toList());
+    int behind = target.merge(compared).change().map(it -> it.content().size()).orElse(0);
+    return new TableState(table.name(), compared.content().size(), behind);
   }
 
   static List<Entry> compare(RingDesc from, RingDesc to) {
@@ -192,18 +224,14 @@ public final class Migration {
       }
     }
 
-    private <V extends Mergeable<V>> V read(String ring, String suffix, Codec<V> codec) {
-      return cas(ring, suffix, codec, held -> held);
-    }
-
-    private <V extends Mergeable<V>> V merge(String ring, String suffix, Codec<V> codec, V value) {
-      return cas(ring, suffix, codec, held -> held.merge(value).value());
+    private <V extends Mergeable<V>> V read(String ring, RingValue<V> value) {
+      return cas(ring, value, held -> held);
     }
 
     private <V extends Mergeable<V>> V cas(
-        String ring, String suffix, Codec<V> codec, UnaryOperator<V> update) {
+        String ring, RingValue<V> which, UnaryOperator<V> update) {
       RingStore place = Objects.requireNonNull(rings.get(ring), ring);
-      Key<V> key = new Key<>(place.key() + suffix, codec);
+      Key<V> key = which.key(place.key());
       KvStore store = place.store();
       return await(
           () ->

@@ -14,8 +14,8 @@ import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.PartitionRuntime;
 import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.daemon.runtime.RingStore;
+import io.ringdaemon.daemon.runtime.RingValue;
 import io.ringdaemon.daemon.runtime.Stores;
-import io.ringdaemon.election.LeaderRecordCodec;
 import io.ringdaemon.feature.dns.Dns;
 import io.ringdaemon.feature.drain.Drain;
 import io.ringdaemon.feature.jobs.Jobs;
@@ -24,12 +24,9 @@ import io.ringdaemon.feature.pairs.Pairs;
 import io.ringdaemon.feature.targets.Targets;
 import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.hatracker.ElectedReplicasCodec;
-import io.ringdaemon.job.JobCodec;
 import io.ringdaemon.kv.Codec;
 import io.ringdaemon.lock.LockKeeper;
-import io.ringdaemon.lock.LockTableCodec;
 import io.ringdaemon.member.RingMember;
-import io.ringdaemon.model.RingCodec;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.partition.PartitionRingCodec;
 import io.ringdaemon.time.World;
@@ -67,6 +64,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Puts a daemon together. It is a list of parts, started in this order: data directory,
@@ -81,13 +79,10 @@ public final class Startup {
 
   /** Every kind of value in gossip. A node also passes on those of features that it doesn't run. */
   static final List<Codec<?>> GOSSIPED =
-      List.of(
-          RingCodec.INSTANCE,
-          LeaderRecordCodec.INSTANCE,
-          PartitionRingCodec.INSTANCE,
-          ElectedReplicasCodec.INSTANCE,
-          LockTableCodec.INSTANCE,
-          JobCodec.INSTANCE);
+      Stream.<Codec<?>>concat(
+              RingValue.ALL.stream().map(RingValue::codec),
+              Stream.of(PartitionRingCodec.INSTANCE, ElectedReplicasCodec.INSTANCE))
+          .toList();
 
   private Startup() {}
 

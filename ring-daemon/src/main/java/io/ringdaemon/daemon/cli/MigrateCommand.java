@@ -110,6 +110,7 @@ final class MigrateCommand extends CliCommand {
       for (String ring : names) {
         progress.next("comparing " + ring);
         List<Entry> entries = Migration.compare(left, right, ring);
+        var tables = Migration.compareTables(left, right, ring);
         progress.clear();
         Table table = new Table("RING", "INSTANCE", "RESULT", "");
         for (Entry entry : entries) {
@@ -129,6 +130,18 @@ final class MigrateCommand extends CliCommand {
                         entries.size(),
                         good == entries.size() ? "" : ". The stores differ."));
         agree &= good == entries.size();
+        for (Migration.TableState state : tables) {
+          out()
+              .println(
+                  "%s: %d of %d entries of %s agree%s"
+                      .formatted(
+                          ring,
+                          state.entries() - state.behind(),
+                          state.entries(),
+                          state.name(),
+                          state.behind() == 0 ? "" : ". The stores differ."));
+          agree &= state.behind() == 0;
+        }
       }
     }
     return agree;

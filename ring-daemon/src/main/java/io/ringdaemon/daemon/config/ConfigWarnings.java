@@ -4,6 +4,7 @@ import io.ringdaemon.daemon.config.KvStoreConfig.Store;
 import io.ringdaemon.token.HashFunction;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
 import tools.jackson.databind.JsonNode;
 
@@ -28,7 +29,14 @@ final class ConfigWarnings {
     config
         .partitionRings()
         .forEach((name, ring) -> found.partitions(all.below("partition_rings").below(name), ring));
+    config.jobRing().ifPresent(found::jobs);
     return found.warnings;
+  }
+
+  private void jobs(String ring) {
+    if (Objects.requireNonNull(config.rings().get(ring)).kvstore().store() == Store.MULTI) {
+      warnings.add("rings." + ring + ": this node runs no jobs while the ring has two stores");
+    }
   }
 
   /** The options below {@code path} that differ from their defaults. */

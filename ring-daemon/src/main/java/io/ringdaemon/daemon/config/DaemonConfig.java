@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -88,6 +89,11 @@ public record DaemonConfig(
     rings.forEach((name, ring) -> claim(keys, ring.kvstore(), ring.storeKey(name), "rings", name));
     partitionRings.forEach(
         (name, ring) -> claim(keys, ring.kvstore(), ring.storeKey(name), "partition_rings", name));
+  }
+
+  /** The ring that new jobs belong to. */
+  public Optional<String> jobRing() {
+    return rings.containsKey("jobs") ? Optional.of("jobs") : rings.keySet().stream().findFirst();
   }
 
   private static void checkNames(String section, Set<String> names) {

@@ -2,7 +2,6 @@ package io.ringdaemon.daemon.runtime;
 
 import io.ringdaemon.election.LeaderRecord;
 import io.ringdaemon.election.LeaderRecord.Claim;
-import io.ringdaemon.election.LeaderRecordCodec;
 import io.ringdaemon.election.Leadership;
 import io.ringdaemon.election.WorkLease;
 import io.ringdaemon.kv.Key;
@@ -41,7 +40,7 @@ public final class LeaseService {
     this.world = world;
     this.store = store;
     this.member = member;
-    this.key = new Key<>(member.config().key() + "/leader", LeaderRecordCodec.INSTANCE);
+    this.key = RingValue.LEADER.key(member.config().key());
     this.lease =
         new WorkLease(
             member.config().selfId(),

@@ -69,6 +69,7 @@ public final class RingRuntime {
     this.store = store;
     this.options = options;
     this.member = member(node, store, options, found);
+    store.mirrorTables();
     restartGrace(node.config().restartGrace());
     LongAdder unused = events(node, member.ring().name(), "conflict"); // alerts need it from 0
     this.leases =

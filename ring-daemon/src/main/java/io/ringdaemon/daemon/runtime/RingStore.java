@@ -4,7 +4,9 @@ import io.ringdaemon.daemon.config.KvStoreConfig;
 import io.ringdaemon.daemon.config.KvStoreConfig.Store;
 import io.ringdaemon.election.LeaderLock;
 import io.ringdaemon.gossip.store.GossipKvStore;
+import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.KvStore;
+import io.ringdaemon.kv.Mergeable;
 import io.ringdaemon.kv.StoreTrouble;
 import io.ringdaemon.node.Liveness;
 import io.ringdaemon.node.NodeLife;
@@ -134,6 +136,18 @@ public record RingStore(
     public OptionalLong clockAhead(String node) {
       return mesh.clockAhead(node);
     }
+  }
+
+  /** Two stores mirror only what is watched, and this node may run neither locks nor jobs. */
+  void mirrorTables() {
+    if (store instanceof MultiKvStore) {
+      RingValue.TABLES.forEach(table -> mirror(table.key(key)));
+    }
+  }
+
+  /** A write that changes nothing has the value mirrored now, and not at the next comparison. */
+  private <V extends Mergeable<V>> void mirror(Key<V> table) {
+    store.watch(table, value -> local.loop().execute(() -> store.cas(table, held -> held)));
   }
 
   /** Why the ring's view may not be the present one. Any thread. */

@@ -1,6 +1,5 @@
 package io.ringdaemon.feature.jobs;
 
-import io.ringdaemon.job.JobMember;
 import io.ringdaemon.job.JobRules;
 import io.ringdaemon.proto.Job;
 import io.ringdaemon.proto.JobRequest;
@@ -12,7 +11,6 @@ import io.ringdaemon.text.Failures;
 import io.ringdaemon.text.Printable;
 import io.ringdaemon.time.GoDuration;
 import io.ringdaemon.time.LeaseTimes;
-import io.ringdaemon.time.World;
 import io.ringdaemon.web.api.Json;
 import io.ringdaemon.web.http.HttpProblem;
 import io.ringdaemon.web.http.Params;
@@ -27,7 +25,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -35,11 +32,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The routes of jobs. Only a host that may run the job gets a 2xx status, so {@code curl -f} is
  * enough for a crontab.
- *
- * @param member empty if this node runs no jobs, for the reason {@code refusal}
  */
-record JobApi(
-    World world, Optional<JobMember> member, String refusal, Supplier<List<JobStatus>> jobs) {
+record JobApi(JobRings rings) {
   private static final Duration BEGIN_WAIT = Duration.ofMinutes(1);
   private static final Duration CHANGE_WAIT = Duration.ofSeconds(3);
   private static final Pattern DAYS = Pattern.compile("(\\d{1,3})d");
@@ -59,15 +53,27 @@ record JobApi(
       @Nullable String reason) {}
 
   private record JobJson(
-      String job, @Nullable String every, String status, int failures, List<RunJson> runs) {}
+      String job,
+      @Nullable String every,
+      String status,
+      int failures,
+      String ring,
+      String strength,
+      List<RunJson> runs) {}
+
+  private record ListJson(@Nullable String ring, @Nullable String strength, List<JobJson> jobs) {}
 
   Response list(Request request) {
     return Json.response(
-        200, Map.of("jobs", jobs.get().stream().map(job -> json(job, 1)).toList()));
+        200,
+        new ListJson(
+            rings.first().map(JobRing::name).orElse(null),
+            rings.first().map(JobRing::strength).orElse(null),
+            rings.jobs().stream().map(job -> json(job, 1)).toList()));
   }
 
   Response one(Request request) {
-    return jobs.get().stream()
+    return rings.jobs().stream()
         .filter(job -> job.name().equals(request.pathParam("job")))
         .findFirst()
         .map(job -> Json.response(200, json(job, Integer.MAX_VALUE)))
@@ -80,6 +86,8 @@ record JobApi(
         Json.orNull(job.every()),
         job.status(),
         job.failures(),
+        job.ring().name(),
+        job.ring().strength(),
         job.job().getRunsList().stream().limit(runs).map(JobApi::json).toList());
   }
 
@@ -222,11 +230,13 @@ record JobApi(
           "job",
           "A job's name has up to 128 letters, digits and characters of ._@:- and begins with a letter or digit.");
     }
-    JobMember asked = member.orElseThrow(() -> HttpProblem.notFound(refusal));
     CompletableFuture<JobResult> result = new CompletableFuture<>();
     CompletableFuture<Response> response =
         result.handle(
             (decided, failure) -> {
+              if (failure instanceof HttpProblem refusal) {
+                throw refusal;
+              }
               if (failure != null) {
                 throw new HttpProblem(
                     503,
@@ -236,7 +246,7 @@ record JobApi(
               return response(request.getVerb(), decided);
             });
     var unused = response.whenComplete((sent, clientGone) -> result.cancel(false));
-    world.loop().execute(() -> asked.submit(request.build(), wait, result));
+    rings.world().loop().execute(() -> rings.submit(request.build(), wait, result));
     return response;
   }
 

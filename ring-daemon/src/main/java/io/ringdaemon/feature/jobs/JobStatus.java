@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.Locale;
 
 /** A job at one moment, in the words of the page and the API. */
-record JobStatus(Job job, long now) {
+record JobStatus(Job job, JobRing ring, long now) {
   String name() {
     return job.getName();
   }

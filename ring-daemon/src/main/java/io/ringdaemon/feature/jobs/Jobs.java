@@ -2,16 +2,11 @@ package io.ringdaemon.feature.jobs;
 
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.Labels;
-import io.ringdaemon.daemon.config.KvStoreConfig;
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.RingRuntime;
-import io.ringdaemon.daemon.runtime.RingStore;
-import io.ringdaemon.gossip.store.GossipKvStore;
 import io.ringdaemon.job.JobMember;
-import io.ringdaemon.job.JobTable;
 import io.ringdaemon.proto.JobRequest;
 import io.ringdaemon.proto.JobRun;
-import io.ringdaemon.table.TableDisk;
 import io.ringdaemon.time.World;
 import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;
@@ -29,72 +24,26 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
-/**
- * Jobs that run on one host. They belong to the ring {@code jobs} if there is one, otherwise to the
- * first.
- */
+/** Jobs that run on one host (docs/jobs.md). */
 public final class Jobs implements Feature {
   private final World world;
-  private final Optional<JobMember> member;
-  private final Optional<JobFile> file;
+  private final JobRings rings;
   private final JobApi api;
 
-  /** {@code refusal}: why this node runs no jobs; empty if it does. */
-  Jobs(World world, Optional<JobMember> member, Optional<JobFile> file, String refusal) {
-    this.world = world;
-    this.member = member;
-    this.file = file;
-    this.api = new JobApi(world, member.filter(any -> refusal.isEmpty()), refusal, this::jobs);
+  Jobs(JobRings rings) {
+    this.world = rings.world();
+    this.rings = rings;
+    this.api = new JobApi(rings);
   }
 
   /** Reads the saved jobs, so it blocks. */
   public static Feature start(NodeContext node, Map<String, RingRuntime> rings) {
-    RingRuntime ring =
-        rings.containsKey("jobs")
-            ? rings.get("jobs")
-            : rings.values().stream().findFirst().orElse(null);
-    boolean runs =
-        ring != null
-            && ring.member().election().isPresent()
-            && ring.store().kvstore().store() != KvStoreConfig.Store.MULTI;
-    String refusal =
-        runs
-            ? ""
-            : "This node runs no jobs. They belong to the ring \"jobs\", or else the first, which needs register, leader_election.enabled and a single store.";
-    if (ring == null || (!runs && ring.member().majority().isEmpty())) {
-      return new Jobs(node.world(), Optional.empty(), Optional.empty(), refusal);
-    }
-    RingStore store = ring.store();
-    boolean awaited = ring.member().majority().isPresent();
-    Optional<JobFile> file =
-        store
-            .gossip()
-            .map(any -> new JobFile(node.world(), node.dataDir(), store.ring() + ".jobs", awaited));
-    return node.create(
-        () -> {
-          var member =
-              new JobMember(
-                  store.world(),
-                  store.store(),
-                  node.self(),
-                  ring.member(),
-                  store.gossip().map(GossipKvStore::courier).orElse(null),
-                  file.isPresent() ? file.get() : TableDisk.none(JobTable.EMPTY));
-          return new Jobs(node.world(), Optional.of(member), file, refusal);
-        });
-  }
-
-  private List<JobStatus> jobs() {
-    long now = world.now().toEpochMilli();
-    return member.stream()
-        .flatMap(it -> it.table().jobs().stream())
-        .map(job -> new JobStatus(job, now))
-        .toList();
+    return new Jobs(JobRings.start(node, rings));
   }
 
   @Override
   public Optional<Summary> summary() {
-    List<JobStatus> jobs = jobs();
+    List<JobStatus> jobs = rings.jobs();
     return jobs.isEmpty() ? Optional.empty() : Optional.of(summary(jobs));
   }
 
@@ -112,7 +61,13 @@ public final class Jobs implements Feature {
             "At least their last two runs failed.",
             "See where and why: ring-daemon jobs NAME")
         .ifPresent(problems::add);
-    file.flatMap(JobFile::failure)
+    rings.rings().forEach(ring -> addProblems(ring, problems));
+    return new Summary("Jobs", "/jobs", problems);
+  }
+
+  private static void addProblems(JobRing ring, List<Finding> problems) {
+    ring.file()
+        .flatMap(JobFile::failure)
         .ifPresent(
             why ->
                 problems.add(
@@ -122,7 +77,7 @@ public final class Jobs implements Feature {
                         "Jobs can't be saved: " + why + ".",
                         "Without voters they can run twice if all daemons restart. With voters none begins unless most can save it.",
                         "Fix data_dir.")));
-    if (file.filter(it -> it.usesReserve() && it.failure().isEmpty()).isPresent()) {
+    if (ring.file().filter(it -> it.usesReserve() && it.failure().isEmpty()).isPresent()) {
       problems.add(
           new Finding(
               Finding.Level.WARNING,
@@ -131,7 +86,7 @@ public final class Jobs implements Feature {
               "None begins if most voters can't save it.",
               "Free space in data_dir, and restart the daemon."));
     }
-    member
+    ring.member()
         .flatMap(JobMember::obstacle)
         .ifPresent(
             why ->
@@ -142,7 +97,6 @@ public final class Jobs implements Feature {
                         "Jobs wait, because " + why + ".",
                         "None begins until then.",
                         "Start the missing voters, and check their data_dir: see docs/jobs.md.")));
-    return new Summary("Jobs", "/jobs", problems);
   }
 
   private static Optional<Finding> problem(
@@ -166,7 +120,9 @@ public final class Jobs implements Feature {
         .get(
             "/jobs",
             request ->
-                JobsPage.of(summary(jobs()), jobs(), world.now()).render(state, request).now())
+                JobsPage.of(summary(rings.jobs()), rings.jobs(), world.now())
+                    .render(state, request)
+                    .now())
         .post("/jobs", api::fromPage)
         .get("/api/v1/jobs", HttpHandler.now(api::list))
         .get(job, HttpHandler.now(api::one))
@@ -185,7 +141,7 @@ public final class Jobs implements Feature {
   public Optional<MultiCollector> metrics() {
     return Optional.of(
         () ->
-            new Gauges<>(jobs(), job -> Labels.of("name", job.name()))
+            new Gauges<>(rings.jobs(), job -> Labels.of("name", job.name()))
                 .add(
                     "ring_daemon_job_running",
                     "1 while a host runs the job.",
@@ -211,7 +167,8 @@ public final class Jobs implements Feature {
 
   @Override
   public List<String> work() {
-    return member.stream()
+    return rings
+        .members()
         .flatMap(it -> it.running().stream())
         .map(name -> "The job " + name + " still runs here.")
         .toList();
@@ -219,11 +176,6 @@ public final class Jobs implements Feature {
 
   @Override
   public CompletionStage<Void> stop() {
-    return CompletableFuture.runAsync(
-        () -> {
-          member.ifPresent(JobMember::stop);
-          file.ifPresent(JobFile::stop);
-        },
-        world.loop());
+    return CompletableFuture.runAsync(() -> rings.rings().forEach(JobRing::stop), world.loop());
   }
 }

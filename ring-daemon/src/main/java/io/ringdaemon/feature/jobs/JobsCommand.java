@@ -76,7 +76,25 @@ public final class JobsCommand extends ClientCommand {
             Table.field(run, "reason"));
       }
     }
+    showRings(body);
     print(body, table);
     return ExitCode.OK;
+  }
+
+  /** Not in columns, because scripts count those. Older daemons name no ring. */
+  private void showRings(JsonNode body) {
+    if (body.hasNonNull("ring")) {
+      err().println("Ring: " + ring(body));
+    }
+    for (JsonNode job : body.path("jobs")) {
+      if (!job.path("ring").equals(body.path("ring"))) {
+        err().println(Table.field(job, "job") + " is still in the ring " + ring(job));
+      }
+    }
+    err().flush();
+  }
+
+  private static String ring(JsonNode of) {
+    return Table.field(of, "ring") + " (" + Table.field(of, "strength") + ")";
   }
 }

@@ -28,6 +28,7 @@ final class JobsPage {
             .text("Job", JobStatus::name)
             .text("Schedule", it -> it.every().isEmpty() ? "service" : "every " + it.every())
             .text("Status", JobStatus::status)
+            .text("Ring", it -> it.ring().name() + " (" + it.ring().strength() + ")")
             .text("Last run", it -> JobStatus.state(it.last()) + " on " + it.last().getNode())
             .time("Began", now, it -> Instant.ofEpochMilli(it.last().getBegan()))
             .warnIf(it -> it.failing() || it.overdue())

@@ -6,11 +6,11 @@ import io.ringdaemon.daemon.disk.ValueFile;
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.daemon.runtime.RingStore;
+import io.ringdaemon.daemon.runtime.RingValue;
 import io.ringdaemon.lock.LockCommand;
 import io.ringdaemon.lock.LockMember;
 import io.ringdaemon.lock.LockResult;
 import io.ringdaemon.lock.LockTable;
-import io.ringdaemon.lock.LockTableCodec;
 import io.ringdaemon.lock.LockView;
 import io.ringdaemon.lock.SavedLocks;
 import io.ringdaemon.member.RingMember;
@@ -27,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threading:</b> created on the loop; otherwise any thread.
  */
 final class LockRuntime implements LockService {
-  private static final String KEY = "/locks";
   private static final long MAX_MEMORY = Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 16);
 
   private final NodeContext node;
@@ -44,7 +43,10 @@ final class LockRuntime implements LockService {
     RingStore store = ring.store();
     var file =
         ValueFile.of(
-            node.world(), node.dataDir(), store.ring() + ".locks", LockTableCodec.INSTANCE);
+            node.world(),
+            node.dataDir(),
+            RingValue.LOCKS.file(store.ring()),
+            RingValue.LOCKS.codec());
     SavedLocks saved =
         gossips(store)
             ? file.load(node.config().memberlist().tombstoneRetention(), 2 * MAX_MEMORY)
@@ -72,7 +74,7 @@ final class LockRuntime implements LockService {
         new LockMember(
             store.world(),
             store.store(),
-            store.key() + KEY,
+            RingValue.LOCKS.key(store.key()).name(),
             node.self(),
             instances,
             courier,

@@ -226,4 +226,15 @@ class ConfigCheckTest {
     assertThat(ConfigCheck.warnings(checked)).isEmpty();
     assertThat(ConfigText.whole(checked)).doesNotContain("h/secret");
   }
+
+  @Test
+  void aRingOfJobsInTwoStoresGetsAWarning() {
+    String moving = "{kvstore: {store: multi, multi: {primary: memberlist, secondary: inmemory}}}";
+    assertThat(ConfigCheck.warnings(ConfigFiles.read(directory, "rings: {a: " + moving + "}")))
+        .containsExactly("rings.a: this node runs no jobs while the ring has two stores");
+    assertThat(
+            ConfigCheck.warnings(
+                ConfigFiles.read(directory, "rings: {a: " + moving + ", jobs: {}}")))
+        .isEmpty();
+  }
 }

@@ -7,6 +7,7 @@ import io.ringdaemon.daemon.harness.DaemonProcess;
 import io.ringdaemon.store.RealServer;
 import io.ringdaemon.store.consul.ConsulServer;
 import io.ringdaemon.store.etcd.EtcdServer;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,16 +45,25 @@ class MigrateIT {
         ConsulServer consul = ConsulServer.start(folder);
         Cluster cluster = Cluster.of(2, folder)) {
       cluster.settled(cluster.nodes, START);
+      DaemonProcess host = cluster.nodes.get(0);
+      var begin =
+          host.to("/api/v1/jobs/backup/begin?every=24h&wait=1s").POST(BodyPublishers.noBody());
+      cluster.until(
+          START,
+          "a job has begun",
+          () -> host.ask(begin).filter(it -> it.body().contains("its turn")).isPresent());
       String gossip = "memberlist://127.0.0.1:" + cluster.nodes.get(0).gossipPort;
       Said before = migrate("--from", gossip, "--to", "etcd://" + etcd.endpoint(), "--check");
-      assertThat(before.text()).contains("missing").contains("default: 0 of 2 instances agree");
+      assertThat(before.text())
+          .contains("missing")
+          .contains("default: 0 of 2 instances agree", "default: 0 of 1 entries of jobs agree");
       assertThat(before.code()).isEqualTo(1);
 
       for (String there : List.of("etcd://" + etcd.endpoint(), "consul://" + consul.endpoint())) {
         Said copied = migrate("--from", gossip, "--to", there);
         assertThat(copied.text())
             .contains("default: copied 2 instances")
-            .contains("default: 2 of 2 instances agree");
+            .contains("default: 2 of 2 instances agree", "default: 1 of 1 entries of jobs agree");
         assertThat(copied.code()).isZero();
 
         Said checked = migrate("--from", there, "--to", gossip, "--check");

@@ -6,6 +6,7 @@ import io.ringdaemon.LoneMember;
 import io.ringdaemon.job.JobMember;
 import io.ringdaemon.kv.InMemoryKvStore;
 import io.ringdaemon.kv.KvStore;
+import io.ringdaemon.member.RingMember;
 import io.ringdaemon.proto.JobRun;
 import io.ringdaemon.time.VirtualTime;
 import io.ringdaemon.time.World;
@@ -15,7 +16,6 @@ import io.ringdaemon.web.http.Response;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -29,10 +29,9 @@ class JobApiTest {
   private void start() {
     World world = node.world();
     KvStore store = new InMemoryKvStore(world);
-    member = new JobMember(world, store, LoneMember.NODE, LoneMember.start(world, store), null);
-    site =
-        new Site(
-            new FakeService().with(new Jobs(world, Optional.of(member), Optional.empty(), "")));
+    RingMember ring = LoneMember.start(world, store);
+    member = new JobMember(world, store, LoneMember.NODE, ring, null);
+    site = new Site(new FakeService().with(JobsTest.feature(world, store, ring, member)));
   }
 
   private CompletableFuture<Response> post(String action) {

@@ -7,7 +7,10 @@ import io.ringdaemon.LoneNode;
 import io.ringdaemon.job.JobEntry;
 import io.ringdaemon.job.JobMember;
 import io.ringdaemon.job.JobTable;
+import io.ringdaemon.kv.KvStore;
+import io.ringdaemon.member.RingMember;
 import io.ringdaemon.proto.Job;
+import io.ringdaemon.time.World;
 import io.ringdaemon.web.FakeService;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Site;
@@ -22,7 +25,13 @@ public class JobsTest {
     JobMember member =
         node.create(
             () -> new JobMember(node.world, node.store, LoneMember.NODE, node.member, null));
-    return new Jobs(node.world, Optional.of(member), Optional.empty(), "");
+    return feature(node.world, node.store, node.member, member);
+  }
+
+  static Feature feature(World world, KvStore store, RingMember ring, JobMember member) {
+    var jobs =
+        new JobRing(ring, store, Optional.of(member), Optional.empty(), Optional.empty(), "");
+    return new Jobs(new JobRings(world, List.of(jobs), List.of()));
   }
 
   @Test

@@ -1,0 +1,91 @@
+package io.ringdaemon.feature.jobs;
+
+import io.ringdaemon.daemon.config.KvStoreConfig;
+import io.ringdaemon.daemon.runtime.NodeContext;
+import io.ringdaemon.daemon.runtime.RingRuntime;
+import io.ringdaemon.daemon.runtime.RingStore;
+import io.ringdaemon.daemon.runtime.RingValue;
+import io.ringdaemon.election.Leadership;
+import io.ringdaemon.gossip.store.GossipKvStore;
+import io.ringdaemon.job.JobMember;
+import io.ringdaemon.job.JobTable;
+import io.ringdaemon.kv.Key;
+import io.ringdaemon.kv.KvStore;
+import io.ringdaemon.member.RingMember;
+import io.ringdaemon.table.SavedTable;
+import io.ringdaemon.table.TableDisk;
+import java.util.Optional;
+
+/**
+ * All that a daemon runs for the jobs of one ring.
+ *
+ * @param member empty if this node neither runs them nor votes
+ * @param moving saves them while the ring has two stores
+ * @param refusal why this node doesn't run them; empty if it does
+ */
+record JobRing(
+    RingMember ring,
+    KvStore store,
+    Optional<JobMember> member,
+    Optional<JobFile> file,
+    Optional<SavedTable<JobTable>> moving,
+    String refusal) {
+  static final String NO_RING =
+      "This node runs no jobs. They belong to the ring \"jobs\", or else the first, which needs register and leader_election.enabled.";
+
+  /** Reads the saved jobs, so it blocks. */
+  static JobRing start(NodeContext node, RingRuntime runtime) {
+    RingMember ring = runtime.member();
+    RingStore place = runtime.store();
+    boolean runs = ring.election().isPresent();
+    boolean votes = ring.majority().isPresent();
+    if (!takesPart(ring)) {
+      return new JobRing(
+          ring, place.store(), Optional.empty(), Optional.empty(), Optional.empty(), NO_RING);
+    }
+    String name = RingValue.JOBS.file(place.ring());
+    Optional<JobFile> file =
+        place.gossip().map(any -> new JobFile(node.world(), node.dataDir(), name, votes));
+    TableDisk<JobTable> disk = file.isPresent() ? file.get() : TableDisk.none(JobTable.EMPTY);
+    if (place.kvstore().store() == KvStoreConfig.Store.MULTI) {
+      // Other hosts may still use the old store alone, or the new one already.
+      Key<JobTable> key = RingValue.JOBS.key(place.key());
+      var moving =
+          node.create(() -> place.gossip().map(it -> new SavedTable<>(it, key, disk, false)));
+      String refusal =
+          "This node runs no jobs while the ring %s has two stores. Finish its move, see docs/stores.md."
+              .formatted(place.ring());
+      return new JobRing(ring, place.store(), Optional.empty(), file, moving, refusal);
+    }
+    var courier = place.gossip().map(GossipKvStore::courier).orElse(null);
+    JobMember member =
+        node.create(
+            () -> new JobMember(place.world(), place.store(), node.self(), ring, courier, disk));
+    return new JobRing(
+        ring, place.store(), Optional.of(member), file, Optional.empty(), runs ? "" : NO_RING);
+  }
+
+  /** Whether this node runs a ring's jobs, or keeps them as a witness. */
+  static boolean takesPart(RingMember ring) {
+    return ring.election().isPresent() || ring.majority().isPresent();
+  }
+
+  String name() {
+    return ring.ring().name();
+  }
+
+  /** That of its leader. Any thread. */
+  String strength() {
+    return ring.leadership().map(Leadership::strength).orElse("advisory");
+  }
+
+  Key<JobTable> key() {
+    return RingValue.JOBS.key(ring.config().key());
+  }
+
+  void stop() {
+    member.ifPresent(JobMember::stop);
+    moving.ifPresent(SavedTable::stop);
+    file.ifPresent(JobFile::stop);
+  }
+}

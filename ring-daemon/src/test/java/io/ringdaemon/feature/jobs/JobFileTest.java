@@ -1,0 +1,71 @@
+package io.ringdaemon.feature.jobs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringdaemon.daemon.disk.DataDir;
+import io.ringdaemon.daemon.local.NettyLoop;
+import io.ringdaemon.job.JobTable;
+import io.ringdaemon.metrics.Metrics;
+import io.ringdaemon.table.TableDisk.Copy;
+import io.ringdaemon.time.World;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class JobFileTest {
+  @TempDir Path folder;
+  private final NettyLoop loop = new NettyLoop(Metrics.noop());
+  private DataDir dir;
+
+  @BeforeEach
+  void open() {
+    dir = DataDir.open(folder, loop);
+  }
+
+  @AfterEach
+  void close() {
+    loop.stop();
+    dir.close();
+  }
+
+  private JobFile file() {
+    return new JobFile(
+        new World(Clock.systemUTC(), loop, new SplittableRandom(1)), dir, "ring.jobs", true);
+  }
+
+  private boolean flush(JobFile file, boolean complete) {
+    return CompletableFuture.supplyAsync(
+            () -> file.flush(new Copy<>(JobTable.EMPTY, complete)), loop)
+        .thenCompose(written -> written)
+        .handle((done, failure) -> failure == null)
+        .join();
+  }
+
+  @Test
+  void theNextProcessKnowsWhetherTheTableWasComplete() {
+    assertThat(file().atStart()).isEmpty();
+    for (boolean complete : new boolean[] {false, true}) {
+      assertThat(flush(file(), complete)).isTrue();
+      assertThat(file().atStart()).contains(new Copy<>(JobTable.EMPTY, complete));
+    }
+  }
+
+  @Test
+  void theReserveIsFreedBeforeTheWriteThatFollowsAFailure() throws Exception {
+    Path reserve = folder.resolve("ring.jobs.reserve");
+    Path obstacle = Files.createDirectory(folder.resolve("ring.jobs"));
+    JobFile file = file();
+    assertThat(reserve).hasSize(256 << 10);
+    assertThat(flush(file, true)).isFalse();
+    Files.delete(obstacle);
+    assertThat(flush(file, true)).isTrue();
+    assertThat(reserve).doesNotExist();
+    assertThat(file.usesReserve()).isTrue();
+  }
+}
