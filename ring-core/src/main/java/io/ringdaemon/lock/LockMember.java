@@ -28,6 +28,12 @@ public final class LockMember {
   /** How long commands wait for a leader; as in Consul. */
   private static final Duration HOLD = Duration.ofSeconds(7);
 
+  /**
+   * How long a new session waits for a leader that is slow to answer. Clients such as {@code consul
+   * lock} give up if it fails, and creating it again does no harm.
+   */
+  private static final Duration SESSION_HOLD = Duration.ofSeconds(30);
+
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
 
   private final World world;
@@ -112,7 +118,7 @@ public final class LockMember {
         command instanceof LockCommand.Transaction transaction
             ? transaction.identified(world.chance().nextLong())
             : command;
-    submit(once, commands.retryId(), actor, world.nanoTime() + HOLD.toNanos(), answer);
+    submit(once, commands.retryId(), actor, world.nanoTime(), answer);
     return answer;
   }
 
@@ -120,7 +126,7 @@ public final class LockMember {
       LockCommand command,
       String id,
       String actor,
-      long deadline,
+      long began,
       CompletableFuture<Result<LockResult>> answer) {
     commands
         .submit(command, id, List.of(), actor)
@@ -128,12 +134,16 @@ public final class LockMember {
             (result, failure) -> {
               boolean again =
                   failure == null ? result.outcome() == Result.Outcome.REFUSED : isTimeout(failure);
-              if (again && world.nanoTime() - deadline < 0) {
+              Duration hold =
+                  failure != null && command instanceof LockCommand.CreateSession
+                      ? SESSION_HOLD
+                      : HOLD;
+              if (again && world.nanoTime() - began < hold.toNanos()) {
                 // A leader that has executed it answers the same id with the same result.
                 String next = failure == null ? commands.retryId() : id;
                 world
                     .loop()
-                    .after(RETRY_INTERVAL, () -> submit(command, next, actor, deadline, answer));
+                    .after(RETRY_INTERVAL, () -> submit(command, next, actor, began, answer));
               } else if (failure == null) {
                 answer.complete(result);
               } else {

@@ -108,6 +108,17 @@ class LockMemberTest {
   }
 
   @Test
+  void aNewSessionWaitsForASlowLeader() {
+    TestMembers.Node leader = all.leader();
+    all.arrives = (from, topic) -> !from.equals(leader.name) || !topic.startsWith("change/");
+    CompletableFuture<Result<LockResult>> session = submit(otherThan(leader), create("s"));
+    all.time.runFor(Duration.ofSeconds(25));
+    assertThat(session).isNotDone();
+    all.arrives = (from, topic) -> true;
+    assertThat(done(session).done()).isTrue();
+  }
+
+  @Test
   void aListenerHearsOfEachChange() {
     TestMembers.Node leader = all.leader();
     done(submit(leader, create("s")));
