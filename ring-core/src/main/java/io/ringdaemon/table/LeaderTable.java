@@ -467,16 +467,20 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
     }
 
     @Override
-    public boolean looksNew(Set<NodeLife> silent) {
-      return store.get(key).entries().isEmpty()
-          && context.ring().get().instances().stream()
-              .noneMatch(
-                  one ->
-                      silent.contains(one.desc().origin().node())
-                          || one.health()
-                              .reason()
-                              .filter(why -> why != Health.Reason.CHECK)
-                              .isPresent());
+    public boolean isEmpty() {
+      return store.get(key).entries().isEmpty();
+    }
+
+    @Override
+    public boolean missesInstance(Set<NodeLife> silent) {
+      return context.ring().get().instances().stream()
+          .anyMatch(
+              one ->
+                  silent.contains(one.desc().origin().node())
+                      || one.health()
+                          .reason()
+                          .filter(why -> why != Health.Reason.CHECK)
+                          .isPresent());
     }
   }
 }

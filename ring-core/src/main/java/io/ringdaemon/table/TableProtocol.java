@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A voter without a saved table is <i>blank</i> ({@link SavedTable}), and its table doesn't
  * count towards the majority. A settled leader sends it a snapshot. Blank voters suffice only if
- * all voters have answered, or in a new cluster.
+ * all voters have answered, or in a new cluster. To be ready for the first failure, a blank voter
+ * also asks the others by itself, with epoch 0: if all their tables are empty, it has lost nothing.
  *
  * <p><b>Time:</b> elapsed nanoseconds, passed in. <b>Bounds:</b> one batch at a time.
  */
@@ -73,8 +74,11 @@ final class TableProtocol {
 
     boolean isBlank();
 
-    /** Whether nothing hints at an earlier leader's table, although these nodes don't answer. */
-    boolean looksNew(Set<NodeLife> silent);
+    /** Whether the stored table has no entries. */
+    boolean isEmpty();
+
+    /** Whether the ring has an instance whose node may be down, or is one of these. */
+    boolean missesInstance(Set<NodeLife> silent);
   }
 
   /** How many voters there are, how many are a majority, and whether this node is one. */
@@ -188,6 +192,9 @@ final class TableProtocol {
   private long snapshotId; // of the promised leader's snapshot that is arriving
   private final BitSet snapshotParts = new BitSet();
 
+  /** The names of voters that have shown this blank node an empty table. */
+  private final Set<String> empty = new HashSet<>();
+
   TableProtocol(NodeLife self, View view) {
     this.self = self;
     this.view = view;
@@ -255,6 +262,12 @@ final class TableProtocol {
         send(current, current.batch, now, todo);
       }
     }
+    if (view.isBlank() && view.isEmpty() && view.quorum().filter(Quorum::votes).isPresent()) {
+      var question = message(0, 0).setClaim(view.digest()).build();
+      view.others().stream()
+          .filter(node -> !empty.contains(node.name()))
+          .forEach(node -> todo.add(new Directive.Send(node, question)));
+    }
     return todo;
   }
 
@@ -315,7 +328,8 @@ final class TableProtocol {
         || (answered >= quorum.needed
             && vouching == 0
             && waited
-            && view.looksNew(current.awaited.keySet()));
+            && view.isEmpty()
+            && !view.missesInstance(current.awaited.keySet()));
   }
 
   private static int answered(Term current, Quorum quorum) {
@@ -398,6 +412,9 @@ final class TableProtocol {
   }
 
   List<Directive> onMessage(NodeLife from, TableMessage message, long now) {
+    if (message.getEpoch() == 0) {
+      return withoutLeader(from, message);
+    }
     return switch (message.getKindCase()) {
       case CLAIM -> fromLeader(from, message, new Directive.AnswerPrepare(from, message));
       case COPY -> fromLeader(from, message, new Directive.Store(from, message));
@@ -408,6 +425,20 @@ final class TableProtocol {
       case STATE, STORED, REFUSED -> onAnswer(from, message, now);
       case KIND_NOT_SET -> throw new MalformedValueException("an unknown kind of message");
     };
+  }
+
+  /** A blank voter's question, or its answer. No parts mean that both tables are empty. */
+  private List<Directive> withoutLeader(NodeLife from, TableMessage message) {
+    if (message.hasClaim() && (term == null || term.batch == null)) {
+      return List.of(new Directive.AnswerPrepare(from, message));
+    }
+    if (message.hasState() && message.getState().getParts() == 0 && view.others().contains(from)) {
+      empty.add(from.name());
+      if (view.quorum().filter(it -> empty.size() + 1 >= it.size).isPresent()) {
+        return List.of(new Directive.Complete());
+      }
+    }
+    return List.of();
   }
 
   /** Obeys the latest leader known here, and refuses earlier ones from then on. */

@@ -174,7 +174,30 @@ class VotedTableTest extends GossipedTables {
   }
 
   @Test
+  void votersThatHaveAllMetSurviveAFailureBeforeTheFirstLeader() {
+    runFor(1);
+    down.addAll(List.of(3, 4));
+    assertThat(done(writer(0).apply(add(1)))).isEqualTo(1);
+  }
+
+  @Test
+  void emptyTablesOfMostVotersDoNotShowThatNothingWasLost() {
+    runFor(1);
+    down.addAll(List.of(3, 4));
+    done(writer(0).apply(add(1)));
+    leader = -1;
+    down.clear();
+    deaf.add(0);
+    List.of(1, 2).forEach(this::loseDisk);
+    runFor(1);
+    deaf.clear();
+    runFor(1);
+    assertThat(nodes.get(1).onDisk).isEmpty();
+  }
+
+  @Test
   void aChangeFromAnOlderLeaderReplacesTheSnapshot() {
+    down.add(4);
     Node voter = nodes.get(1);
     var copy = TableMessage.newBuilder().setEpoch(1).setCopy(ByteString.EMPTY).build();
     voter.loop.enter(() -> voter.receiver.received(new NodeLife("0", 1), copy.toByteArray()));
