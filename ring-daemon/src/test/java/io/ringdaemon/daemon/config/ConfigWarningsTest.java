@@ -62,7 +62,7 @@ final class ConfigWarningsTest {
         "rings: {a: {register: false, auto_forget: {foreign: true, after: 1h}}}",
         "rings: {a: {zone_awareness_enabled: true, instance_zone: x}}",
         "rings: {a: {kvstore: {consul: {host: 'h:1'}}}}, partition_rings: {p: {key_hash: mixed, kvstore: {store: consul}}}",
-        "rings: {a: {kvstore: {store: multi, multi: {primary: memberlist, secondary: consul}, consul: {host: 'h:1'}}}}",
+        "rings: {a: {kvstore: {store: multi, multi: {primary: memberlist, secondary: consul}, consul: {host: 'h:1'}}}, jobs: {}}",
         "partition_rings: {p: {register: false}}"
       })
   void whatWorksGetsNoWarning(String yaml) {
