@@ -82,7 +82,8 @@ public final class JobCodec implements Codec<JobTable> {
         job.getTimestamp(),
         job.getEvery(),
         job.getOverdue(),
-        job.getTurn());
+        job.getTurn(),
+        job.getResumed());
     return job;
   }
 
@@ -107,6 +108,7 @@ public final class JobCodec implements Codec<JobTable> {
           job.getEvery(),
           job.getOverdue(),
           job.getWaited(),
+          job.getShift(),
           job.getRun().getStopTime(),
           job.getRun().getLease(),
           job.getRun().getKillDelay());

@@ -66,7 +66,9 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
   private final World world;
   private final KvStore store;
   private final Key<JobTable> key;
+  private final NodeLife self;
   private final RingMember member;
+  private final LeaderClocks clocks;
   private final SharedTable<JobTable> shared;
   private final long started;
   private final RunTimers timers = new RunTimers();
@@ -90,7 +92,9 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
     this.world = world;
     this.store = store;
     this.key = key;
+    this.self = self;
     this.member = member;
+    this.clocks = new LeaderClocks(member::clockAhead);
     this.started = millis();
     var context =
         new SharedTable.Context(
@@ -110,6 +114,11 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
 
   Optional<String> obstacle() {
     return shared.obstacle();
+  }
+
+  /** The time by the clock that dated a job. Any thread. */
+  long now(Job job) {
+    return world.now().toEpochMilli() + clocks.ahead(job);
   }
 
   /** How often a run with this lease is renewed. */
@@ -151,12 +160,14 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
 
   private JobResult decide(JobTable table, JobRequest request) {
     Job job = table.job(request.getName());
+    Job local = request.getVerb() == Verb.BEGIN ? clocks.local(job) : job;
     JobResult result =
         JobRules.apply(
-            job,
+            local,
             request,
             world.now().toEpochMilli(),
             JobRules.isRunning(job) && silence(job) > SILENT);
+    JobResult.Builder next = result.toBuilder();
     if (result.getJob().getRunsCount() > job.getRunsCount()) {
       if (job.getRemoved() && table.entries().size() - table.tombstones() >= MAX_JOBS) {
         return JobRules.result(
@@ -168,7 +179,13 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
         return JobRules.result(
             Decision.WAIT, job, "It may still run on a host that doesn't answer.");
       }
-      return request.getNow() ? result : preferOwner(job, request, result);
+      next.getJobBuilder().getRunsBuilder(0).setClock(self.name());
+      return request.getNow()
+          ? next.build()
+          : preferOwner(job, request, next, result.getJob().getTurn() != local.getTurn());
+    }
+    if (request.getVerb() == Verb.BEGIN) {
+      next.getJobBuilder().setTurn(job.getTurn()); // only a new run names another clock
     }
     if (result.getDecision() == Decision.GRANTED
         && (request.getVerb() == Verb.RENEW || request.getVerb() == Verb.BEGIN)) {
@@ -176,12 +193,10 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
       // Other writers see a renewal only as a change. A leader's first one replaces a mark that an
       // earlier leader may have left on other nodes.
       if (shared.hasManyWriters() || (JobRules.hasLease(job) && renewed.add(job.getName()))) {
-        return result.toBuilder()
-            .setJob(result.getJob().toBuilder().setIndex(job.getIndex() + 1))
-            .build();
+        next.getJobBuilder().setIndex(job.getIndex() + 1);
       }
     }
-    return result;
+    return next.build();
   }
 
   /**
@@ -200,7 +215,8 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
    * The owner of the name begins at once, the next instance on the ring after 2 s, and others a
    * little later.
    */
-  private JobResult preferOwner(Job job, JobRequest request, JobResult begun) {
+  private JobResult preferOwner(
+      Job job, JobRequest request, JobResult.Builder begun, boolean newTurn) {
     Contest contest =
         contests.merge(
             job.getName(),
@@ -218,13 +234,13 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
         && millis() - contest.since.millis < PREFERENCE + (place == 1 ? 0 : NEXT_PREFERENCE)) {
       return JobRules.result(Decision.WAIT, job, "Another host is preferred.");
     }
-    JobResult.Builder result = begun.toBuilder();
-    if (begun.getJob().getTurn() != job.getTurn()) {
-      result
+    // A host that has waited since the last turn may have opened the contest.
+    if (newTurn && millis() - request.getWaited() - contest.firstDue < request.getEvery() / 6) {
+      begun
           .getJobBuilder()
           .setTurn(Math.max(0, world.now().toEpochMilli() - (millis() - contest.firstDue)));
     }
-    return result.build();
+    return begun.build();
   }
 
   private static String nodeOf(Instance instance) {
@@ -268,6 +284,8 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
             result.getJob().toBuilder()
                 .clearRuns()
                 .addAllRuns(result.getJob().getRunsList().stream().limit(runs).toList())
+                .clearSkips()
+                .addAllSkips(result.getJob().getSkipsList().stream().limit(runs / 2).toList())
                 .setTerm(Math.max(term, before.getTerm()))
                 .setIndex(JobRules.nextIndex(before, world.now().toEpochMilli()))
                 .setTimestamp(Math.max(before.getTimestamp(), world.now().getEpochSecond())))
@@ -292,6 +310,7 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
       timers.seeOlderDaemon(millis());
     }
     store.get(key).jobs().forEach(job -> timers.see(job, millis()));
+    clocks.see(store.get(key).jobs());
     shared.tick();
     if (leads) {
       shared.current().ifPresent(this::sweep);

@@ -130,6 +130,11 @@ public final class JobMember {
     return table;
   }
 
+  /** The time by the clock that dated a job, in Unix milliseconds. Any thread. */
+  public long now(Job job) {
+    return keeper.now(job);
+  }
+
   /** Why this node leads but can't decide on jobs; empty if it can. Any thread. */
   public Optional<String> obstacle() {
     return keeper.obstacle();

@@ -14,13 +14,11 @@ import java.util.regex.Pattern;
 /**
  * What a request does to a job. Pure; times are Unix milliseconds. Every request can be repeated.
  *
- * <p>A service may begin whenever it doesn't run. A cron job has had its turn if a run began less
- * than five sixths of its period ago, or still runs. So clocks that differ, daylight saving and
- * late hosts don't matter.
+ * <p>A service may begin whenever it doesn't run. A cron job may begin once in each of its {@link
+ * Turns}, unless it still runs.
  */
 public final class JobRules {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9._@:-]{0,127}");
-  private static final long MINUTE = 60_000;
 
   /** A service that has run this long has recovered from earlier failures. */
   public static final Duration RECOVERED = Duration.ofMinutes(10);
@@ -42,9 +40,10 @@ public final class JobRules {
 
   /** Whether it should have begun by now. */
   public static boolean isOverdue(Job job, long now) {
-    long limit = job.getOverdue() > 0 ? job.getOverdue() : job.getEvery() * 7 / 6 + MINUTE;
+    long limit = Turns.limit(job);
     JobRun last = job.getRuns(0);
     return !job.getPaused()
+        && now - job.getResumed() > limit
         && (job.getEvery() == 0
             ? !isRunning(job) && now - last.getEnded() > limit
             : now - last.getBegan() > limit);
@@ -65,10 +64,23 @@ public final class JobRules {
       return result(Decision.NOT_FOUND, job, "There is no such job.");
     }
     return switch (request.getVerb()) {
-      case BEGIN -> withoutRun(job, request, now, silent).orElseGet(() -> begin(job, request, now));
+      case BEGIN ->
+          withoutRun(job, request, now, silent)
+              .map(
+                  it ->
+                      it.getDecision() == Decision.REFUSED && !request.getNow()
+                          ? Turns.refused(it, request, now, silent)
+                          : it)
+              .orElseGet(() -> begin(job, request, now));
       case RENEW -> renew(job, request.getRun());
       case END -> end(job, request.getRun(), now);
-      case PAUSE, RESUME -> granted(job.toBuilder().setPaused(request.getVerb() == Verb.PAUSE));
+      case PAUSE -> granted(job.toBuilder().setPaused(true));
+      case RESUME ->
+          granted(
+              job.toBuilder()
+                  .setPaused(false)
+                  .setResumed(job.getPaused() ? now : job.getResumed()));
+      case REPORT -> report(job, request);
       case REMOVE ->
           isRunning(job)
               ? result(Decision.REFUSED, job, runsOn(job) + " Stop or pause it first.")
@@ -94,11 +106,11 @@ public final class JobRules {
       return Optional.of(
           result(service ? Decision.WAIT : Decision.REFUSED, job, "The job is paused."));
     }
-    boolean hadTurn = hadTurn(job, request, now);
+    boolean hadTurn = Turns.hadTurn(job, request, now);
     boolean retries =
         hadTurn
             && request.getRetry()
-            && request.getWaited() < turnLength(request)
+            && request.getWaited() < Turns.length(request)
             && !last.getNode().equals(request.getRun().getNode());
     if (isRunning(job)) {
       return Optional.of(
@@ -114,28 +126,30 @@ public final class JobRules {
             result(Decision.REFUSED, job, "The job has had its turn on " + last.getNode() + "."));
   }
 
-  /** A turn far in the future was dated by a wrong clock. */
-  private static boolean hadTurn(Job job, JobRequest request, long now) {
-    return request.getEvery() > 0
-        && !request.getNow()
-        && now - request.getWaited() - job.getTurn() < turnLength(request)
-        && job.getTurn() - now < Math.max(request.getEvery(), 10 * MINUTE);
-  }
-
-  private static long turnLength(JobRequest request) {
-    return request.getEvery() * 5 / 6;
-  }
-
   private static JobResult begin(Job job, JobRequest request, long now) {
-    Job.Builder next = job.toBuilder().setRemoved(false);
+    boolean newTurn = !request.getNow() && !Turns.hadTurn(job, request, now);
+    Job.Builder next = (newTurn ? Turns.withGap(job, request, now) : job).toBuilder();
     if (!request.getNow() || job.getRemoved()) {
       next.setEvery(request.getEvery()).setOverdue(request.getOverdue());
     }
-    if (!request.getNow() && !hadTurn(job, request, now)) {
+    if (newTurn) {
       next.setTurn(Math.max(0, now - request.getWaited()));
     }
-    return granted(
-        next.addRuns(0, request.getRun().toBuilder().setEpoch(nextIndex(job, now)).setBegan(now)));
+    JobRun.Builder run =
+        request.getRun().toBuilder()
+            .setEpoch(nextIndex(job, now))
+            .setBegan(now)
+            .setTrial(
+                newTurn ? request.getByHand() : !job.getRemoved() && job.getRuns(0).getTrial());
+    return granted(next.setRemoved(false).addRuns(0, run));
+  }
+
+  /** Only one holder is granted an event, and only for the version of the job that it has seen. */
+  private static JobResult report(Job job, JobRequest request) {
+    String holder = request.getRun().getHolder();
+    return job.getReporter().equals(holder) || job.getIndex() == request.getIndex()
+        ? granted(job.toBuilder().setReported(request.getEvent()).setReporter(holder))
+        : result(Decision.REFUSED, job, "The job has changed.");
   }
 
   static long nextIndex(Job job, long now) {

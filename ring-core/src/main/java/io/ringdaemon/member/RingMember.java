@@ -48,6 +48,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -289,6 +290,11 @@ public final class RingMember {
 
   private Key<LeaderRecord> leaderKey() {
     return new Key<>(config.key() + "/leader", LeaderRecordCodec.INSTANCE);
+  }
+
+  /** By how many seconds the clock of a node is ahead; empty if unknown. On the loop. */
+  public OptionalLong clockAhead(String node) {
+    return liveness.clockAhead(node);
   }
 
   /** Adds an event about this node's instance to the journal. On the loop. */

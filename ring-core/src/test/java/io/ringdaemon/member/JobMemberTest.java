@@ -281,6 +281,34 @@ class JobMemberTest {
   }
 
   @Test
+  void aRequestThatHasWaitedSinceTheLastTurnDoesNotDateTheNext() {
+    inGossip();
+    request.setEvery(60_000).setWaited(59_000).getRunBuilder().setState(State.BEGUN);
+    CompletableFuture<JobResult> givenUp = submit(host, Verb.BEGIN);
+    all.time.runFor(ofSeconds(1));
+    assertThat(givenUp.cancel(false)).as("it still waited for the owner").isTrue();
+    request.setWaited(0).getRunBuilder().setHolder("next");
+    assertThat(ask(leader, Verb.BEGIN)).isEqualTo(Decision.GRANTED);
+    assertThat(ask(host, Verb.BEGIN)).isEqualTo(Decision.REFUSED);
+  }
+
+  @Test
+  void aLineThatKeepsBeingSkippedDoesNotKeepTheServiceOfADeadHost() {
+    inGossip();
+    withLease(15_000, 0);
+    ask(host, Verb.BEGIN);
+    host.kill();
+    request.clearRun().setEvery(1_000);
+    for (int i = 0; i < 17; i++) {
+      submit(leader, Verb.BEGIN).cancel(false);
+      stateAfter(1);
+    }
+    Job job = jobs.get(leader).table().job("j");
+    assertThat(job.getRunsList()).last().extracting(JobRun::getState).isEqualTo(State.LOST);
+    assertThat(job.getSkipsList()).isNotEmpty();
+  }
+
+  @Test
   void withoutVotersTheServiceOfAHostThatIsDownEndsSoonAfterItsLease() {
     inGossip();
     ask(host, Verb.BEGIN);

@@ -1,5 +1,6 @@
 package io.ringdaemon.feature.jobs;
 
+import io.ringdaemon.job.DaylightSaving;
 import io.ringdaemon.job.JobRules;
 import io.ringdaemon.proto.Job;
 import io.ringdaemon.proto.JobRequest;
@@ -7,6 +8,7 @@ import io.ringdaemon.proto.JobRequest.Verb;
 import io.ringdaemon.proto.JobResult;
 import io.ringdaemon.proto.JobRun;
 import io.ringdaemon.proto.JobRun.State;
+import io.ringdaemon.proto.JobSkip;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.text.Printable;
 import io.ringdaemon.time.GoDuration;
@@ -19,6 +21,7 @@ import io.ringdaemon.web.http.Response;
 import io.ringdaemon.web.page.FeaturePage;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * The routes of jobs. Only a host that may run the job gets a 2xx status, so {@code curl -f} is
  * enough for a crontab.
  */
-record JobApi(JobRings rings) {
+record JobApi(JobRings rings, JobErrors errors) {
   private static final Duration BEGIN_WAIT = Duration.ofMinutes(1);
   private static final Duration CHANGE_WAIT = Duration.ofSeconds(3);
   private static final Pattern DAYS = Pattern.compile("(\\d{1,3})d");
@@ -52,6 +55,17 @@ record JobApi(JobRings rings) {
       @Nullable Integer exitCode,
       @Nullable String reason) {}
 
+  private record SkipJson(
+      String cause,
+      String reason,
+      @Nullable String host,
+      String firstAt,
+      String lastAt,
+      long count,
+      long afterEpoch) {}
+
+  private record StderrJson(String job, long epoch, String host, String stderr) {}
+
   private record JobJson(
       String job,
       @Nullable String every,
@@ -59,7 +73,8 @@ record JobApi(JobRings rings) {
       int failures,
       String ring,
       String strength,
-      List<RunJson> runs) {}
+      List<RunJson> runs,
+      List<SkipJson> skips) {}
 
   private record ListJson(@Nullable String ring, @Nullable String strength, List<JobJson> jobs) {}
 
@@ -73,11 +88,29 @@ record JobApi(JobRings rings) {
   }
 
   Response one(Request request) {
+    return Json.response(200, json(named(request), Integer.MAX_VALUE));
+  }
+
+  private JobStatus named(Request request) {
     return rings.jobs().stream()
         .filter(job -> job.name().equals(request.pathParam("job")))
         .findFirst()
-        .map(job -> Json.response(200, json(job, Integer.MAX_VALUE)))
         .orElseThrow(() -> HttpProblem.notFound("There is no such job."));
+  }
+
+  CompletionStage<Response> stderr(Request request) {
+    JobStatus job = named(request);
+    JobRun run =
+        job.job().getRunsList().stream()
+            .filter(it -> Long.toString(it.getEpoch()).equals(request.pathParam("epoch")))
+            .findFirst()
+            .orElseThrow(() -> HttpProblem.notFound("The job has no such run."));
+    return errors
+        .of(job, run)
+        .thenApply(
+            text ->
+                Json.response(
+                    200, new StderrJson(job.name(), run.getEpoch(), run.getNode(), text)));
   }
 
   private static JobJson json(JobStatus job, int runs) {
@@ -88,7 +121,19 @@ record JobApi(JobRings rings) {
         job.failures(),
         job.ring().name(),
         job.ring().strength(),
-        job.job().getRunsList().stream().limit(runs).map(JobApi::json).toList());
+        job.job().getRunsList().stream().limit(runs).map(JobApi::json).toList(),
+        job.job().getSkipsList().stream().limit(runs).map(JobApi::json).toList());
+  }
+
+  private static SkipJson json(JobSkip skip) {
+    return new SkipJson(
+        JobStatus.cause(skip),
+        skip.getReason(),
+        Json.orNull(skip.getNode()),
+        Json.time(Instant.ofEpochMilli(skip.getFirst())),
+        Json.time(Instant.ofEpochMilli(skip.getLast())),
+        skip.getCount(),
+        skip.getAfter());
   }
 
   private static RunJson json(JobRun run) {
@@ -116,7 +161,10 @@ record JobApi(JobRings rings) {
             .setOverdue(millis(query, "overdue", "1s", YEAR))
             .setWaited(millis(query, "waited", "0s", YEAR))
             .setRetry(flag(query, "retry"))
-            .setNow(flag(query, "now"));
+            .setNow(flag(query, "now"))
+            .setByHand(flag(query, "by_hand"));
+    long now = rings.world().now().toEpochMilli();
+    begin.setShift(DaylightSaving.shift(ZoneId.systemDefault(), now, begin.getEvery()));
     long stopTime = millis(query, "stop_time", "0s", "1h");
     long lease =
         millis(query, "lease", GoDuration.print(LeaseTimes.MIN), GoDuration.print(LeaseTimes.MAX));
@@ -160,7 +208,22 @@ record JobApi(JobRings rings) {
     boolean failed = run.getExitCode() != 0 || !run.getReason().isEmpty();
     run.setState(
         flag(request.query(), "stopped") ? State.STOPPED : failed ? State.FAILED : State.SUCCEEDED);
+    String stderr = request.query().text("stderr");
+    if (failed && !stderr.isEmpty() && JobRules.isName(end.getName())) {
+      // Before the leader is asked, so that it is also kept if the run is recorded as lost.
+      errors.keep(
+          end.getName(), run.getHolder().isEmpty() ? lastHolder(request) : run.getHolder(), stderr);
+    }
     return submit(end, CHANGE_WAIT);
+  }
+
+  /** An end without a holder is that of this host's latest run. */
+  private String lastHolder(Request request) {
+    return named(request).job().getRunsList().stream()
+        .filter(errors::isLocal)
+        .map(JobRun::getHolder)
+        .findFirst()
+        .orElseThrow(() -> HttpProblem.notFound("The job has no such run on this host."));
   }
 
   CompletionStage<Response> change(String name, Verb verb) {
@@ -260,7 +323,9 @@ record JobApi(JobRings rings) {
               : Response.empty(204);
       case WAIT -> throw new HttpProblem(409, result.getReason()).ofType("job-waiting");
       case REFUSED, UNRECOGNIZED ->
-          throw new HttpProblem(409, result.getReason()).ofType("job-refused");
+          throw new HttpProblem(409, result.getReason())
+              .ofType("job-refused")
+              .with("skipped", result.getSkipped());
       case NOT_FOUND -> throw HttpProblem.notFound(result.getReason());
       case FULL -> throw new HttpProblem(422, result.getReason());
     };

@@ -110,7 +110,6 @@ record JobRings(World world, List<JobRing> rings, List<LeftJobs> left) {
 
   /** Sorted by name. */
   List<JobStatus> jobs() {
-    long now = world.now().toEpochMilli();
     Function<JobRing, JobTable> known =
         it -> it.member().map(JobMember::table).orElse(JobTable.EMPTY);
     return rings.stream()
@@ -118,7 +117,7 @@ record JobRings(World world, List<JobRing> rings, List<LeftJobs> left) {
             ring ->
                 known.apply(ring).jobs().stream()
                     .filter(job -> ringOf(job.getName(), known).equals(ring))
-                    .map(job -> new JobStatus(job, ring, now)))
+                    .map(job -> new JobStatus(job, ring, ring.member().orElseThrow().now(job))))
         .sorted(Comparator.comparing(JobStatus::name))
         .toList();
   }

@@ -22,23 +22,26 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Jobs that run on one host (docs/jobs.md). */
 public final class Jobs implements Feature {
   private final World world;
   private final JobRings rings;
+  private final JobErrors errors;
   private final JobApi api;
 
-  Jobs(JobRings rings) {
+  Jobs(JobRings rings, JobErrors errors) {
     this.world = rings.world();
     this.rings = rings;
-    this.api = new JobApi(rings);
+    this.api = new JobApi(rings, errors);
+    this.errors = errors;
   }
 
   /** Reads the saved jobs, so it blocks. */
   public static Feature start(NodeContext node, Map<String, RingRuntime> rings) {
-    return new Jobs(JobRings.start(node, rings));
+    return new Jobs(JobRings.start(node, rings), JobErrors.start(node));
   }
 
   @Override
@@ -58,10 +61,37 @@ public final class Jobs implements Feature {
     problem(
             jobs.stream().filter(JobStatus::failing),
             "failing",
-            "At least their last two runs failed.",
+            "Their last run failed.",
             "See where and why: ring-daemon jobs NAME")
         .ifPresent(problems::add);
+    Map<String, List<JobStatus>> warning =
+        jobs.stream().filter(JobStatus::warns).collect(Collectors.groupingBy(JobStatus::status));
+    for (String status : List.of("lost", "stopped")) {
+      problem(
+              warning.getOrDefault(status, List.of()).stream(),
+              status,
+              "Their last run may not have finished its work.",
+              "See where and why: ring-daemon jobs NAME")
+          .ifPresent(problems::add);
+    }
+    problem(
+            warning.getOrDefault("conflict", List.of()).stream(),
+            "in conflict",
+            "A line didn't run, because one with another --every or a service has its name.",
+            "Give each line its own name. See which: ring-daemon jobs NAME")
+        .ifPresent(problems::add);
     rings.rings().forEach(ring -> addProblems(ring, problems));
+    errors
+        .failure()
+        .ifPresent(
+            why ->
+                problems.add(
+                    new Finding(
+                        Finding.Level.WARNING,
+                        "errors not saved",
+                        "The standard error of failed jobs can't be saved: " + why + ".",
+                        "It is lost when this daemon restarts.",
+                        "Fix data_dir.")));
     return new Summary("Jobs", "/jobs", problems);
   }
 
@@ -126,6 +156,7 @@ public final class Jobs implements Feature {
         .post("/jobs", api::fromPage)
         .get("/api/v1/jobs", HttpHandler.now(api::list))
         .get(job, HttpHandler.now(api::one))
+        .on("GET", job + "/runs/{epoch}/stderr", Access.CHANGE, api::stderr)
         .on("DELETE", job, request -> api.change(request.pathParam("job"), JobRequest.Verb.REMOVE))
         .post(
             job + "/pause", request -> api.change(request.pathParam("job"), JobRequest.Verb.PAUSE))
@@ -155,6 +186,10 @@ public final class Jobs implements Feature {
                     "Runs that failed in a row; 0 while the job is paused.",
                     JobStatus::failures)
                 .add(
+                    "ring_daemon_job_warning",
+                    "1 if the job is failing, overdue or in conflict, or a cron job's last run was lost or stopped.",
+                    job -> job.warns() ? 1 : 0)
+                .add(
                     "ring_daemon_job_last_begin_timestamp_seconds",
                     "When the last run began.",
                     job -> job.last().getBegan() / 1e3)
@@ -176,6 +211,11 @@ public final class Jobs implements Feature {
 
   @Override
   public CompletionStage<Void> stop() {
-    return CompletableFuture.runAsync(() -> rings.rings().forEach(JobRing::stop), world.loop());
+    return CompletableFuture.runAsync(
+        () -> {
+          rings.rings().forEach(JobRing::stop);
+          errors.stop();
+        },
+        world.loop());
   }
 }

@@ -31,7 +31,7 @@ final class JobsPage {
             .text("Ring", it -> it.ring().name() + " (" + it.ring().strength() + ")")
             .text("Last run", it -> JobStatus.state(it.last()) + " on " + it.last().getNode())
             .time("Began", now, it -> Instant.ofEpochMilli(it.last().getBegan()))
-            .warnIf(it -> it.failing() || it.overdue())
+            .warnIf(JobStatus::warns)
             .actions(JobsPage::actions);
     List<Run> runs =
         jobs.stream()

@@ -330,7 +330,7 @@ final class OpenApiTest {
     }
   }
 
-  private static void featureCalls(List<Call> calls) {
+  private void featureCalls(List<Call> calls) {
     for (String call :
         List.of(
             "GET ",
@@ -350,6 +350,12 @@ final class OpenApiTest {
               call.replaceAll(".* ", "/api/v1/jobs/j")));
     }
     calls.add(new Call("GET " + RING + "/targets/{list}", "/api/v1/rings/default/targets/node"));
+    site.postJson("/api/v1/jobs/k/begin?every=1h", "");
+    site.postJson("/api/v1/jobs/k/begin?every=2h", "");
+    String epoch = JSON.readTree(site.get("/api/v1/jobs/k").body()).at("/runs/0/epoch").asString();
+    String stderr = "/api/v1/jobs/{job}/runs/{epoch}/stderr";
+    calls.add(new Call("GET " + stderr, "/api/v1/jobs/k/runs/" + epoch + "/stderr"));
+    calls.add(new Call("GET " + stderr, "/api/v1/jobs/k/runs/1/stderr"));
     calls.add(new Call("POST /jobs", "/jobs", FORM, "job=j&action=pause"));
     for (String call :
         List.of(

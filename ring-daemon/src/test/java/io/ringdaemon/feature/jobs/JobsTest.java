@@ -31,7 +31,9 @@ public class JobsTest {
   static Feature feature(World world, KvStore store, RingMember ring, JobMember member) {
     var jobs =
         new JobRing(ring, store, Optional.of(member), Optional.empty(), Optional.empty(), "");
-    return new Jobs(new JobRings(world, List.of(jobs), List.of()));
+    return new Jobs(
+        new JobRings(world, List.of(jobs), List.of()),
+        new JobErrors(world, LoneMember.NODE.name(), Optional.empty(), Optional.empty()));
   }
 
   @Test

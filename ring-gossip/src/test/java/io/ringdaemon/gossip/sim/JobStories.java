@@ -24,7 +24,9 @@ final class JobStories {
           new Scenario(
               "jobs-with-voters", 5, (sim, count) -> new JobStories(sim).play(count, true)),
           new Scenario(
-              "jobs-without-voters", 3, (sim, count) -> new JobStories(sim).play(count, false)));
+              "jobs-without-voters", 3, (sim, count) -> new JobStories(sim).play(count, false)),
+          new Scenario(
+              "jobs-with-a-wrong-clock", 3, (sim, count) -> new JobStories(sim).wrongClock(count)));
 
   private static final Duration MINUTE = Duration.ofMinutes(1);
   private static final Duration STEP = Duration.ofMillis(250);
@@ -57,23 +59,10 @@ final class JobStories {
               .limit(voters ? (sim.voters.size() - 1) / 2 : 1)
               .toList();
       List<String> begun = new ArrayList<>();
+      String holder = "h" + minute;
       for (String name : names) {
-        JobRequest cron =
-            JobRequest.newBuilder()
-                .setName("cron")
-                .setEvery(MINUTE.toMillis())
-                .setRun(JobRun.newBuilder().setHolder("h" + minute).setState(State.BEGUN))
-                .build();
         sim.at(
-            Duration.ofMillis(sim.chance().nextInt(3_000)),
-            () ->
-                submit(sim.node(name), cron, MINUTE)
-                    .thenAccept(
-                        result -> {
-                          if (result.getDecision() == Decision.GRANTED) {
-                            begun.add(name);
-                          }
-                        }));
+            Duration.ofMillis(sim.chance().nextInt(3_000)), () -> askForTurn(name, holder, begun));
       }
       sim.at(
           Duration.ofMillis(sim.chance().nextInt(3_000)),
@@ -90,10 +79,53 @@ final class JobStories {
           .isEqualTo(victims.contains(host.name()) ? after : before);
       JobRun last = worker.jobs().table().job("cron").getRuns(0);
       assertThat(last.getHolder()).isEqualTo("h" + minute);
+      assertThat(worker.jobs().table().job("cron").getSkipsList()).isEmpty();
       assertThat(begun)
           .as("a host may die with the answer on its way")
           .hasSizeBetween(killed.contains(last.getNode()) ? 0 : 1, 1);
     }
+  }
+
+  /** One clock is minutes off, and the leader is killed between the hosts of a turn. */
+  private void wrongClock(int count) {
+    List<String> names = Simulation.names(count);
+    sim.voters = names.subList(0, Math.min(count, 5));
+    int off = (2 + sim.chance().nextInt(8)) * (sim.chance().nextBoolean() ? 1 : -1);
+    sim.skew(Scenarios.shuffled(sim, sim.voters).get(0), Duration.ofMinutes(off));
+    names.forEach(sim::start);
+    sim.runFor(Duration.ofSeconds(30));
+    for (int minute = 0; minute < 6; minute++) {
+      List<String> begun = new ArrayList<>();
+      List<String> hosts = Scenarios.shuffled(sim, names);
+      askForTurn(hosts.get(0), "h" + minute, begun);
+      sim.runFor(Duration.ofSeconds(8));
+      List<String> leaders = List.copyOf(sim.leading());
+      leaders.forEach(name -> sim.node(name).kill());
+      sim.runFor(Duration.ofSeconds(15));
+      hosts.stream()
+          .filter(name -> !leaders.contains(name))
+          .forEach(name -> askForTurn(name, "late" + sim.time().nanoTime(), begun));
+      sim.runFor(Duration.ofSeconds(7));
+      leaders.forEach(sim::start);
+      sim.runFor(Duration.ofSeconds(30));
+      assertThat(begun).as("the runs of minute " + minute).hasSize(1);
+    }
+  }
+
+  private void askForTurn(String host, String holder, List<String> begun) {
+    JobRequest cron =
+        JobRequest.newBuilder()
+            .setName("cron")
+            .setEvery(MINUTE.toMillis())
+            .setRun(JobRun.newBuilder().setHolder(holder).setState(State.BEGUN))
+            .build();
+    submit(sim.node(host), cron, MINUTE)
+        .thenAccept(
+            result -> {
+              if (result.getDecision() == Decision.GRANTED) {
+                begun.add(host);
+              }
+            });
   }
 
   private void fail(List<String> victims, int how) {

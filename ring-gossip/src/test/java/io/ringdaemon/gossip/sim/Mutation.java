@@ -285,6 +285,12 @@ record Mutation(String name, String source, String text, String replacement, Str
               "",
               "jobs-without-voters"),
           new Mutation(
+              "jobs: a leader takes the last one's clock for its own",
+              CORE + "job/JobKeeper.java",
+              "clocks.local(job)",
+              "job",
+              "jobs-with-a-wrong-clock"),
+          new Mutation(
               "views: a token lost to another is not replaced",
               CORE + "lifecycle/Lifecycler.java",
               "owned.size() < phase.claimed().size()",
