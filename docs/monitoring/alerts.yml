@@ -190,14 +190,24 @@ groups:
           runbook: "docs/runbooks.md#ringjoboverdue"
 
       - alert: RingJobFailing
-        expr: min by (job, name) (ring_daemon_job_failures) >= 2
+        expr: min by (job, name) (ring_daemon_job_failures) > 0
         for: 2m
         labels:
           severity: warning
         annotations:
-          summary: "job {{ $labels.name }} failed {{ $value }} times in a row"
+          summary: "job {{ $labels.name }} is failing (failed runs in a row: {{ $value }})"
           description: "The page /jobs of any daemon shows hosts and exit codes."
           runbook: "docs/runbooks.md#ringjobfailing"
+
+      - alert: RingJobIncomplete
+        expr: min by (job, name) (ring_daemon_job_warning) > 0 unless max by (job, name) (ring_daemon_job_failures + ring_daemon_job_overdue) > 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "a run of job {{ $labels.name }} was lost, stopped or refused"
+          description: "The page /jobs of any daemon shows why."
+          runbook: "docs/runbooks.md#ringjobincomplete"
 
       - alert: RingTargetsUnscraped
         expr: ring_daemon_targets_unscraped > 0

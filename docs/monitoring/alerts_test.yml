@@ -351,11 +351,11 @@ tests:
               description: "No host has begun it in time. The page /jobs of any daemon shows its runs."
               runbook: "docs/runbooks.md#ringjoboverdue"
 
-  - name: job backup failed 2 times in a row
+  - name: job backup is failing
     interval: 1m
     input_series:
       - series: 'ring_daemon_job_failures{job="r", name="backup"}'
-        values: 0x4 2x20
+        values: 0x4 1x20
     alert_rule_test:
       - eval_time: 4m
         alertname: RingJobFailing
@@ -364,9 +364,30 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: r, name: backup}
             exp_annotations:
-              summary: "job backup failed 2 times in a row"
+              summary: "job backup is failing (failed runs in a row: 1)"
               description: "The page /jobs of any daemon shows hosts and exit codes."
               runbook: "docs/runbooks.md#ringjobfailing"
+
+  - name: a run of job backup was lost, and then one failed
+    interval: 1m
+    input_series:
+      - series: 'ring_daemon_job_warning{job="r", name="backup"}'
+        values: 1x20
+      - series: 'ring_daemon_job_overdue{job="r", name="backup"}'
+        values: 0x20
+      - series: 'ring_daemon_job_failures{job="r", name="backup"}'
+        values: 0x10 1x10
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: RingJobIncomplete
+      - eval_time: 5m
+        alertname: RingJobIncomplete
+        exp_alerts:
+          - exp_labels: {severity: warning, job: r, name: backup}
+            exp_annotations:
+              summary: "a run of job backup was lost, stopped or refused"
+              description: "The page /jobs of any daemon shows why."
+              runbook: "docs/runbooks.md#ringjobincomplete"
 
   - name: nobody scrapes 2 targets of node
     interval: 1m

@@ -171,6 +171,9 @@ class TurnsTest {
             now = at.toInstant().toEpochMilli();
             long shift = DaylightSaving.shift(zone, now, hours * HOUR);
             String what = "every %dh at %s".formatted(hours, at);
+            assertThat(!job.getRemoved() && JobRules.isOverdue(job, now - shift))
+                .as(what)
+                .isFalse();
             assertThat(ask(line("a", hours * HOUR).setShift(shift))).as(what).isEqualTo("runs");
             now += 30_000;
             assertThat(ask(line("b", hours * HOUR).setShift(shift)))

@@ -109,7 +109,7 @@ public final class ConfigCheck {
     addMissing(at + ".checks", ring.checks(), CheckConfig::exec, problems);
   }
 
-  private static <T> void addMissing(
+  static <T> void addMissing(
       String at, List<T> some, Function<T, List<String>> command, List<String> problems) {
     String path = System.getenv().getOrDefault("PATH", "");
     for (int i = 0; i < some.size(); i++) {

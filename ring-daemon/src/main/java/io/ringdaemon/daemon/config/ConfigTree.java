@@ -169,6 +169,9 @@ final class ConfigTree {
       complete(whole, election.appendProperty("on_leader_stop"), HOOK, failures);
       complete(whole, at.appendProperty("checks"), CHECK, failures);
     }
+    for (String option : JobsConfig.OPTIONS) {
+      complete(whole, JsonPointer.compile("/jobs/" + option), HOOK, failures);
+    }
   }
 
   /** Each map in a list gets the options it does not write; unknown ones are failures. */

@@ -40,6 +40,7 @@ public record DaemonConfig(
     Map<String, RingConfig> rings,
     Map<String, PartitionRingConfig> partitionRings,
     HaConfig ha,
+    JobsConfig jobs,
     LocksConfig locks,
     DnsConfig dns,
     Map<String, TargetsConfig> targets,
@@ -188,7 +189,7 @@ public record DaemonConfig(
 
   /** The sections of the features that are enabled. */
   Stream<FeatureConfig> features() {
-    return Stream.concat(Stream.<FeatureConfig>of(ha, locks, dns), targets.values().stream())
+    return Stream.concat(Stream.<FeatureConfig>of(ha, jobs, locks, dns), targets.values().stream())
         .filter(FeatureConfig::enabled);
   }
 
@@ -202,6 +203,7 @@ public record DaemonConfig(
         rings,
         partitionRings,
         ha,
+        jobs,
         locks,
         dns,
         targets,

@@ -56,6 +56,7 @@ public final class Redaction {
       hideAll(ring.path("leader_election").path("on_leader_stop"));
       hideAll(ring.path("checks"));
     }
+    config.path("jobs").forEach(Redaction::hideAll);
   }
 
   private static void hideAll(JsonNode hooksOrChecks) {

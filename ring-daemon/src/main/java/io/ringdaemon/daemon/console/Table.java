@@ -31,6 +31,10 @@ public final class Table {
           Map.entry("PENDING", YELLOW),
           Map.entry("JOINING", YELLOW),
           Map.entry("LEAVING", YELLOW),
+          Map.entry("overdue", YELLOW),
+          Map.entry("lost", YELLOW),
+          Map.entry("stopped", YELLOW),
+          Map.entry("conflict", YELLOW),
           Map.entry("down", RED),
           Map.entry("failing", RED),
           Map.entry("critical", RED));

@@ -165,26 +165,7 @@ public final class Hooks {
   }
 
   private void report(HookQueue.Run run, HookConfig hook, Result result, long tookNanos) {
-    metrics
-        .counter(
-            "ring_daemon_hooks_total",
-            "Hooks run, by result",
-            "ring",
-            ring,
-            "hook",
-            run.option(),
-            "result",
-            result.kind().word)
-        .increment();
-    metrics
-        .latency(
-            "ring_daemon_hook_duration_seconds",
-            "Time hooks took",
-            "ring",
-            ring,
-            "hook",
-            run.option())
-        .record(tookNanos);
+    count(metrics, ring, run.option(), result, tookNanos);
     member.note(
         result.ok() ? "hook" : "hook-failed",
         "%s %s: %s in %.2f s, epoch %d%s"
@@ -195,6 +176,24 @@ public final class Hooks {
                 tookNanos / NANOS,
                 run.epoch(),
                 result.detail().isEmpty() ? "" : ": " + result.detail()));
+  }
+
+  static void count(Metrics metrics, String ring, String option, Result result, long tookNanos) {
+    metrics
+        .counter(
+            "ring_daemon_hooks_total",
+            "Hooks run, by result",
+            "ring",
+            ring,
+            "hook",
+            option,
+            "result",
+            result.kind().word)
+        .increment();
+    metrics
+        .latency(
+            "ring_daemon_hook_duration_seconds", "Time hooks took", "ring", ring, "hook", option)
+        .record(tookNanos);
   }
 
   /**

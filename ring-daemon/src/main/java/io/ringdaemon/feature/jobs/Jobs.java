@@ -30,18 +30,24 @@ public final class Jobs implements Feature {
   private final World world;
   private final JobRings rings;
   private final JobErrors errors;
+  private final JobHooks hooks;
   private final JobApi api;
 
-  Jobs(JobRings rings, JobErrors errors) {
+  Jobs(JobRings rings, JobErrors errors, JobHooks hooks) {
     this.world = rings.world();
     this.rings = rings;
     this.api = new JobApi(rings, errors);
     this.errors = errors;
+    this.hooks = hooks;
   }
 
   /** Reads the saved jobs, so it blocks. */
   public static Feature start(NodeContext node, Map<String, RingRuntime> rings) {
-    return new Jobs(JobRings.start(node, rings), JobErrors.start(node));
+    JobRings started = JobRings.start(node, rings);
+    return new Jobs(
+        started,
+        JobErrors.start(node),
+        new JobHooks(started, node.config().jobs(), node.metrics()));
   }
 
   @Override
@@ -92,6 +98,15 @@ public final class Jobs implements Feature {
                         "The standard error of failed jobs can't be saved: " + why + ".",
                         "It is lost when this daemon restarts.",
                         "Fix data_dir.")));
+    for (String failure : hooks.failures()) {
+      problems.add(
+          new Finding(
+              Finding.Level.WARNING,
+              "hook failed",
+              "A hook of jobs failed: " + failure,
+              "An event may have reached nobody.",
+              "Fix the cause. This ends when the hook next succeeds here, or the daemon restarts."));
+    }
     return new Summary("Jobs", "/jobs", problems);
   }
 
@@ -211,11 +226,13 @@ public final class Jobs implements Feature {
 
   @Override
   public CompletionStage<Void> stop() {
-    return CompletableFuture.runAsync(
-        () -> {
-          rings.rings().forEach(JobRing::stop);
-          errors.stop();
-        },
-        world.loop());
+    return CompletableFuture.supplyAsync(hooks::stop, world.loop())
+        .thenCompose(ended -> ended)
+        .thenRunAsync(
+            () -> {
+              rings.rings().forEach(JobRing::stop);
+              errors.stop();
+            },
+            world.loop());
   }
 }

@@ -21,7 +21,8 @@ import tools.jackson.databind.JsonNode;
     description = {
       "List, pause or remove jobs",
       "",
-      "Shows the last run of each job, or the latest runs of one."
+      "Shows the last run of each job, or the latest runs of one. Below them are the turns that were"
+          + " skipped and, for operators, the standard error of the last failed run."
     },
     footer = {
       "",
@@ -78,6 +79,14 @@ public final class JobsCommand extends ClientCommand {
     }
     showRings(body);
     print(body, table);
+    if (!json() && !pause && !resume) {
+      out().flush();
+      if (name.isPresent()) {
+        new JobNotes(daemon, out()).printOne(body);
+      } else {
+        new JobNotes(daemon, err()).printAll(body.path("jobs")); // scripts read a line per job
+      }
+    }
     return ExitCode.OK;
   }
 

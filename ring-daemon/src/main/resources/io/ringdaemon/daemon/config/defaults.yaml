@@ -427,6 +427,17 @@ ha:
   # prefix is ha-tracker/, as in Mimir.
   kvstore: {}
 
+# Hooks that report the state of jobs. The leader runs them, so give all nodes the same. See docs/jobs.md.
+jobs:
+  # Hooks to run in order when a job begins to fail, at most 16, with the options of on_leader_start.
+  on_failure: []
+
+  # Hooks to run when a job becomes overdue.
+  on_overdue: []
+
+  # Hooks to run when such a job is healthy again.
+  on_recovery: []
+
 # Sessions and locks with Consul's HTTP API, so that Consul clients can elect a leader. See docs/locks.md.
 locks:
   # Whether this node serves Consul's lock API below /v1/ on its HTTP port. All nodes of the ring must agree.

@@ -36,6 +36,8 @@ class ConfigCheckTest {
         "rings.a.leader_election.on_leader_start=[{command: [/no/such/hook]}] |"
             + " rings.a.leader_election.on_leader_start.0: /no/such/hook: no such command, or it"
             + " may not be run: give its whole path",
+        "jobs.on_overdue=[{command: [/no/such/hook]}] | jobs.on_overdue.0: /no/such/hook: no such"
+            + " command, or it may not be run: give its whole path",
         "rings.a.checks=[{exec: [no-such-check]}] | rings.a.checks.0: no-such-check: no such"
             + " command, or it may not be run: give its whole path",
         "server.http_listen_address=0.0.0.0     | server.http_listen_address: 0.0.0.0 is beyond"

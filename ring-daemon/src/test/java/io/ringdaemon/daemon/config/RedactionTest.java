@@ -49,6 +49,9 @@ class RedactionTest {
                 checks:
                   - {http: "http://b.example:81/ready?key=hush"}
                   - {exec: [/bin/check, hush]}
+            jobs:
+              on_failure: [{webhook: "https://a.example/hush"}]
+              on_recovery: [{command: [/bin/tell, hush]}]
             """);
     RingConfig ring = config.rings().get("a");
 

@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.LoneMember;
 import io.ringdaemon.LoneNode;
+import io.ringdaemon.daemon.config.Defaults;
+import io.ringdaemon.daemon.config.JobsConfig;
 import io.ringdaemon.job.JobEntry;
 import io.ringdaemon.job.JobMember;
 import io.ringdaemon.job.JobTable;
 import io.ringdaemon.kv.KvStore;
 import io.ringdaemon.member.RingMember;
+import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.proto.Job;
 import io.ringdaemon.time.World;
 import io.ringdaemon.web.FakeService;
@@ -22,18 +25,29 @@ public class JobsTest {
   private static final String JOB = "/api/v1/jobs/nightly";
 
   public static Feature feature(LoneNode node) {
+    return feature(node, Defaults.CONFIG.jobs());
+  }
+
+  static Feature feature(LoneNode node, JobsConfig hooks) {
     JobMember member =
         node.create(
             () -> new JobMember(node.world, node.store, LoneMember.NODE, node.member, null));
-    return feature(node.world, node.store, node.member, member);
+    return feature(node.world, node.store, node.member, member, hooks);
   }
 
   static Feature feature(World world, KvStore store, RingMember ring, JobMember member) {
+    return feature(world, store, ring, member, Defaults.CONFIG.jobs());
+  }
+
+  private static Feature feature(
+      World world, KvStore store, RingMember ring, JobMember member, JobsConfig hooks) {
     var jobs =
         new JobRing(ring, store, Optional.of(member), Optional.empty(), Optional.empty(), "");
+    var rings = new JobRings(world, List.of(jobs), List.of());
     return new Jobs(
-        new JobRings(world, List.of(jobs), List.of()),
-        new JobErrors(world, LoneMember.NODE.name(), Optional.empty(), Optional.empty()));
+        rings,
+        new JobErrors(world, LoneMember.NODE.name(), Optional.empty(), Optional.empty()),
+        new JobHooks(rings, hooks, Metrics.noop()));
   }
 
   @Test
@@ -45,13 +59,41 @@ public class JobsTest {
         assertThat(site.postJson(JOB + "/begin?every=24h", "").status()).isEqualTo(409);
         assertThat(site.postJson(JOB + "/end?exit_code=3&reason=%3Cb%3Efull", "").status())
             .isEqualTo(204);
+        assertThat(site.get("/api/v1/health").body()).contains("Jobs that are failing: nightly.");
       }
       assertThat(site.page("/jobs").body()).contains("failed on node", "&lt;b&gt;full");
-      assertThat(site.get("/api/v1/health").body()).contains("Jobs that are failing: nightly.");
       assertThat(site.get("/metrics").body())
           .contains("ring_daemon_job_failures{name=\"nightly\"} 2");
       site.form("/jobs", "job", "nightly", "action", "pause");
       assertThat(site.get("/api/v1/health").body()).doesNotContain("nightly");
+    }
+  }
+
+  @Test
+  void aLineThatSharesItsNameIsRefusedWithTheReasonAndIsAWarning() {
+    try (LoneNode node = new LoneNode()) {
+      Site site = new Site(new FakeService().with(feature(node)));
+      site.postJson(JOB + "/begin?every=1h", "");
+      assertThat(site.postJson(JOB + "/begin?every=24h", "").body())
+          .containsPattern("\"skipped\": ?true")
+          .contains("Give each its own name.");
+      assertThat(site.get(JOB).body()).containsPattern("\"cause\": ?\"conflict\"");
+      assertThat(site.get("/api/v1/health").body()).contains("in conflict: nightly.");
+      assertThat(site.get("/metrics").body())
+          .contains("ring_daemon_job_warning{name=\"nightly\"} 1");
+    }
+  }
+
+  @Test
+  void standardErrorHasItsOwnRouteAndIsNotInTheSharedValue() {
+    try (LoneNode node = new LoneNode()) {
+      Site site = new Site(new FakeService().with(feature(node)));
+      site.postJson(JOB + "/begin?every=1h", "");
+      site.postJson(JOB + "/end?exit_code=1&stderr=hush", "");
+      Job job = node.create(() -> node.store.get(JobMember.key(node.member))).job("nightly");
+      assertThat(site.get(JOB + "/runs/" + job.getRuns(0).getEpoch() + "/stderr").body())
+          .contains("hush");
+      assertThat(job + site.get(JOB).body()).doesNotContain("hush");
     }
   }
 

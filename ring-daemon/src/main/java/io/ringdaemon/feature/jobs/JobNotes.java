@@ -1,0 +1,83 @@
+package io.ringdaemon.feature.jobs;
+
+import io.ringdaemon.daemon.console.Ages;
+import io.ringdaemon.daemon.console.Answer;
+import io.ringdaemon.daemon.console.DaemonClient;
+import io.ringdaemon.daemon.console.Table;
+import io.ringdaemon.text.PercentEncoding;
+import io.ringdaemon.text.Printable;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Set;
+import tools.jackson.databind.JsonNode;
+
+/** Prints what the table of {@code jobs} has no room for: skipped turns, and why a run failed. */
+record JobNotes(DaemonClient daemon, PrintWriter to) {
+  private static final int MAX_JOBS = 10;
+  private static final int LINES_IN_LIST = 5;
+
+  void printOne(JsonNode job) {
+    if (!job.path("skips").isEmpty()) {
+      to.println();
+    }
+    job.path("skips").forEach(skip -> printSkip(job, skip));
+    printError(job, Integer.MAX_VALUE);
+  }
+
+  /** Only what has happened since the last good run of each job. */
+  void printAll(JsonNode jobs) {
+    for (JsonNode job : jobs) {
+      JsonNode skip = job.at("/skips/0");
+      if (skip.path("afterEpoch").equals(job.at("/runs/0/epoch"))
+          || (skip.isObject() && Table.field(job, "status").equals("conflict"))) {
+        printSkip(job, skip);
+      }
+    }
+    jobs.valueStream()
+        .filter(job -> Set.of("failing", "lost").contains(Table.field(job, "status")))
+        .limit(MAX_JOBS)
+        .forEach(job -> printError(daemon.get(path(job)).body(), LINES_IN_LIST));
+    to.flush();
+  }
+
+  private void printSkip(JsonNode job, JsonNode skip) {
+    long count = skip.path("count").asLong(1);
+    to.printf(
+        "%s skipped %s %s ago: %s%n",
+        Table.field(job, "job"),
+        count == 1 ? "a turn" : count + " turns, the last",
+        Ages.NOW.of(Table.field(skip, "lastAt")),
+        Printable.text(Table.field(skip, "reason")));
+  }
+
+  /** Older daemons, which know no skips, keep no standard error either. */
+  private void printError(JsonNode job, int maxLines) {
+    job.path("runs")
+        .valueStream()
+        .filter(run -> job.has("skips"))
+        .filter(run -> Set.of("failed", "lost").contains(Table.field(run, "state")))
+        .findFirst()
+        .ifPresent(run -> printError(job, run, maxLines));
+  }
+
+  private void printError(JsonNode job, JsonNode run, int maxLines) {
+    Answer answer = daemon.get(path(job) + "/runs/" + run.path("epoch").asLong(0) + "/stderr");
+    List<String> lines =
+        answer.ok()
+            ? answer.body().path("stderr").asString("").lines().toList()
+            : List.of("Can't be shown. " + answer.problem());
+    to.printf(
+        "%nStandard error of %s on %s, %s ago:%s%n",
+        Table.field(job, "job"),
+        Printable.text(Table.field(run, "host")),
+        Ages.NOW.of(Table.field(run, "endedAt")),
+        lines.isEmpty() ? " none was kept." : "");
+    lines.stream()
+        .skip(Math.max(0, lines.size() - maxLines))
+        .forEach(line -> to.println("  " + Printable.text(line)));
+  }
+
+  private static String path(JsonNode job) {
+    return "/api/v1/jobs/" + PercentEncoding.encode(Table.field(job, "job"));
+  }
+}

@@ -1,0 +1,113 @@
+package io.ringdaemon.feature.jobs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringdaemon.LoneNode;
+import io.ringdaemon.daemon.config.HookConfig;
+import io.ringdaemon.daemon.config.JobsConfig;
+import io.ringdaemon.proto.Job;
+import io.ringdaemon.proto.JobRun;
+import io.ringdaemon.proto.JobRun.State;
+import io.ringdaemon.web.FakeService;
+import io.ringdaemon.web.Site;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class JobHooksTest {
+  private static final String JOB = "/api/v1/jobs/nightly";
+  private static final long MINUTE = 60_000;
+  private static final Duration SOON = Duration.ofMinutes(1);
+  private static final LoneNode NODE = new LoneNode();
+
+  @AfterAll
+  static void stop() {
+    NODE.close();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    // period and age in minutes, runs from the latest, failures, reported: status, event
+    "60, 1, SUCCEEDED, 0, '', healthy, ",
+    "60, 1, FAILED, 1, '', failing, failure",
+    "60, 1, FAILED FAILED, 2, failure, failing, ",
+    "60, 1, LOST, 0, '', lost, failure",
+    "60, 1, STOPPED, 0, recovery, stopped, failure",
+    "60, 1, RUNNING LOST, 0, failure, lost, ",
+    "60, 1, SUCCEEDED LOST, 0, failure, healthy, recovery",
+    "60, 150, SUCCEEDED, 0, '', overdue, overdue",
+    "60, 150, FAILED, 1, failure, failing, overdue",
+    "60, 1, RUNNING SUCCEEDED, 0, overdue, healthy, ",
+    "60, 1, BEGUN BEGUN, 0, overdue, healthy, recovery",
+    "0, 0, LOST, 0, '', lost, ",
+    "0, 0, SUCCEEDED, 0, '', stopped, ",
+    "0, 0, STOPPED, 0, overdue, stopped, ",
+    "0, 2, STOPPED, 0, '', overdue, overdue",
+    "0, 2, FAILED, 3, failure, failing, ",
+    "0, 0, RUNNING LOST, 0, overdue, healthy, recovery",
+    "0, 9, RUNNING FAILED, 1, failure, failing, ",
+    "0, 10, RUNNING FAILED, 1, failure, healthy, recovery"
+  })
+  void statusAndEvent(
+      long every,
+      long age,
+      String runs,
+      int failures,
+      String reported,
+      String status,
+      String event) {
+    Job.Builder job =
+        Job.newBuilder().setEvery(every * MINUTE).setFailures(failures).setReported(reported);
+    for (String state : runs.split(" ", -1)) {
+      job.addRuns(JobRun.newBuilder().setState(State.valueOf(state)));
+    }
+    var ring =
+        new JobRing(
+            NODE.member, NODE.store, Optional.empty(), Optional.empty(), Optional.empty(), "");
+    var now = new JobStatus(job.build(), ring, age * MINUTE);
+
+    assertThat(now.status()).isEqualTo(status);
+    assertThat(JobHooks.event(now)).isEqualTo(Optional.ofNullable(event));
+    assertThat(JobHooks.event(new JobStatus(job.setPaused(true).build(), ring, age * MINUTE)))
+        .isEmpty();
+  }
+
+  @Test
+  void ofTwoThatLeadOnlyOneRunsTheHooksAndOneThatFailsIsReported(@TempDir Path folder)
+      throws IOException {
+    Path log = Files.createFile(folder.resolve("log"));
+    HookConfig note = hook("echo $JOB_EVENT $JOB_NAME $JOB_HOST $JOB_EXIT_CODE >> " + log);
+    var config = new JobsConfig(List.of(hook("exit 9"), note), List.of(), List.of(note));
+    List<Site> sites =
+        List.of(
+            new Site(new FakeService().with(JobsTest.feature(NODE, config))),
+            new Site(new FakeService().with(JobsTest.feature(NODE, config))));
+    Site site = sites.get(0);
+
+    site.postJson(JOB + "/begin?every=1h", "");
+    site.postJson(JOB + "/end?exit_code=3", "");
+    Awaitility.await().atMost(SOON).until(() -> Files.size(log) > 0);
+    site.postJson(JOB + "/begin?every=1h&now", "");
+    site.postJson(JOB + "/end?exit_code=0", "");
+    Awaitility.await().atMost(SOON).until(() -> Files.readAllLines(log).size() > 1);
+
+    assertThat(Files.readAllLines(log))
+        .containsExactly("failure nightly node 3", "recovery nightly node 0");
+    assertThat(sites)
+        .filteredOn(it -> it.get("/api/v1/health").body().contains("jobs.on_failure sh: failed"))
+        .hasSize(1);
+  }
+
+  private static HookConfig hook(String script) {
+    return new HookConfig("", List.of("sh", "-c", script), "", SOON, 0);
+  }
+}
