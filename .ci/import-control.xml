@@ -368,7 +368,7 @@
       <allow pkg="io.ringdaemon.daemon.(console|process)" regex="true"/>
     </subpackage>
     <subpackage name="console">
-      <allow pkg="io.ringdaemon.daemon.config"/>
+      <allow pkg="io.ringdaemon.daemon.(config|process)" regex="true"/>
       <allow pkg="picocli"/>
       <allow pkg="tools.jackson"/>
       <allow pkg="javax.net.ssl"/>

@@ -1,5 +1,5 @@
 # Starts Java with ring-daemon's options. Sourced by bin/ring-daemon of the packages and by scripts/ring-daemon.
-# JAVA_HOME chooses the JVM; JAVA_OPTS is added to its options and overrides them.
+# JAVA_HOME chooses the JVM; JAVA_OPTS is added to its options and overrides them, except for "job" and "lead".
 
 say() {
   echo "ring-daemon: $*" >&2
@@ -15,10 +15,12 @@ case $(locale charmap 2>/dev/null) in
     ;;
 esac
 
-# Sets java: that of the runtime in $1, else of JAVA_HOME, else the first in PATH.
+# Sets java: that of the runtime in $1, else of JAVA_HOME, else the first in PATH, else the system's. Those before 17 are skipped:
+# they may be meant for the command of "job".
 find_java() {
-  for java in "${1:+$1/bin/java}" "${JAVA_HOME:+$JAVA_HOME/bin/java}" "$(command -v java)"; do
-    [ ! -x "$java" ] || return 0
+  for java in "${1:+$1/bin/java}" "${JAVA_HOME:+$JAVA_HOME/bin/java}" "$(command -v java)" /usr/bin/java; do
+    [ -x "$java" ] || continue
+    grep -qs -e '^JAVA_VERSION="1[.0-6]' -e '^JAVA_VERSION="9' "${java%/bin/java}/release" || return 0
   done
   say "no Java found: install JDK 17 or newer, or set JAVA_HOME"
   exit 1
@@ -86,12 +88,49 @@ compiling="$compiling -XX:Tier4BackEdgeThreshold=500000"
 compiling="$compiling -XX:+UnlockDiagnosticVMOptions -XX:Tier0ProfilingStartPercentage=33"
 compiling="$compiling -XX:-C1ProfileBranches -XX:-C1ProfileVirtualCalls -XX:-C1ProfileCheckcasts"
 
+save_variable() {
+  ring_daemon_saved=$((ring_daemon_saved + 1))
+  export "RING_DAEMON_ENV_$ring_daemon_saved=$1"
+}
+
+# Shells drop and change variables, and Java changes how signals are handled. This saves both as they were when this script started,
+# for CallerState. Fails without /proc or the GNU tools.
+save_caller_state() {
+  { [ -r "/proc/$$/environ" ] && env -S true && sed -z '' /dev/null; } 2>/dev/null || return 1
+  ring_daemon_saved=0
+  eval "$(LC_ALL=C sed -z "s/'/'\\\\''/g; s/.*/save_variable '&';/" "/proc/$$/environ" | tr -d '\0')"
+  if env --default-signal true 2>/dev/null; then
+    RING_DAEMON_SIGNALS=$(sed -n 's/^Sig\(Blk\|Ign\):\t//p' /proc/self/status)
+    export RING_DAEMON_SIGNALS
+  fi
+}
+
+# For "job" and "lead", whose environment belongs to their command. Sets ring_daemon_options: RING_DAEMON_JAVA_OPTS, and those of the
+# command's Java options that say how to reach the daemon and where to write.
+prepare_for_command() {
+  # Java would raise the limit of open files, and answer SIGQUIT in the command's output.
+  ring_daemon_options="-XX:-MaxFDLimit -XX:+DisplayVMOutputToStderr"
+  for ring_daemon_option in ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${JAVA_OPTS:-} ${_JAVA_OPTIONS:-}; do
+    case $ring_daemon_option in
+      -Djavax.net.ssl.* | -Djava.net.prefer* | -Djava.io.tmpdir=*) ring_daemon_options="$ring_daemon_options $ring_daemon_option" ;;
+    esac
+  done
+  ring_daemon_options="$ring_daemon_options ${RING_DAEMON_JAVA_OPTS:-}"
+  if save_caller_state; then
+    unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
+  fi
+}
+
 # Becomes the daemon or command: same process id.
 start() {
   # Warnings of the JVM itself would go to standard output, among them that the archive doesn't fit.
   # Without memory a daemon can't be relied on: it exits with code 3, and a supervisor restarts it.
   flags="-Xlog:disable -Xlog:all=error:stderr -Xms16m -Xmx128m -XX:+ExitOnOutOfMemoryError -XX:-UsePerfData"
-  case ${JAVA_OPTS:-} in
+  case ${1:-} in
+    job | lead) prepare_for_command ;;
+    *) ring_daemon_options=${JAVA_OPTS:-} ;;
+  esac
+  case $ring_daemon_options in
     *-XX:+Use*GC*) ;;
     *) flags="$flags -XX:+UseSerialGC" ;;
   esac
@@ -110,6 +149,6 @@ start() {
     archive=
   fi
   # shellcheck disable=SC2086 # the flags are to be split
-  exec "$java" $flags ${archive:+"-XX:SharedArchiveFile=$archive"} ${JAVA_OPTS:-} \
+  exec "$java" $flags ${archive:+"-XX:SharedArchiveFile=$archive"} $ring_daemon_options \
     -cp "$class_path" io.ringdaemon.daemon.cli.Main "$@"
 }

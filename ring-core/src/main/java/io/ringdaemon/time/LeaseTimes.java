@@ -34,6 +34,9 @@ public final class LeaseTimes {
   /** A cron job's daemon may be away this long, for example to restart. */
   public static final Duration CRON = Duration.ofSeconds(30);
 
+  /** The time between SIGTERM and SIGKILL for a cron job. */
+  public static final Duration CRON_GRACE = Duration.ofSeconds(10);
+
   /** A command gets SIGTERM this long before its lease ends. */
   public static final Duration TERM_BEFORE_END = Duration.ofMillis(1_800);
 

@@ -27,6 +27,11 @@ class LeaseTimesTest {
   }
 
   @Test
+  void theCommandOfAKilledCronJobEndsLongBeforeItsRunIsLost() {
+    assertThat(LeaseTimes.CRON_GRACE.multipliedBy(2)).isLessThan(LeaseTimes.CRON);
+  }
+
+  @Test
   void aLocalLeaseOutlastsOneRequestThatTimesOut() {
     assertThat(POLL.plus(REQUEST_TIMEOUT).plus(POLL)).isLessThan(LOCAL.minus(TERM_BEFORE_END));
   }

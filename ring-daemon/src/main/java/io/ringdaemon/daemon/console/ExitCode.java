@@ -12,7 +12,13 @@ public final class ExitCode {
   /** The daemon can't be reached or doesn't answer. */
   public static final int UNREACHABLE = 3;
 
-  /** Of {@code lead}, as of shells: the command isn't there or may not be run. */
+  /** Of {@code job}, as of timeout(1): the command was stopped after {@code --max-time}. */
+  public static final int TIMED_OUT = 124;
+
+  /** Of {@code job} and {@code lead}, as of shells: the command may not be run. */
+  public static final int NOT_EXECUTABLE = 126;
+
+  /** Of {@code job} and {@code lead}, as of shells: the command isn't there. */
   public static final int NO_COMMAND = 127;
 
   /** Of {@code lead}, as of shells: ended by a signal; the signal's number is added. */

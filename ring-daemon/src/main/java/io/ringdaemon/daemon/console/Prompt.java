@@ -1,6 +1,7 @@
 package io.ringdaemon.daemon.console;
 
 import java.io.Console;
+import java.io.IOException;
 import java.util.Optional;
 
 /** A question to whoever sits at the terminal. */
@@ -16,6 +17,16 @@ public interface Prompt {
   /** What was typed unseen; nothing if there is no terminal, or its input ended. */
   static Optional<char[]> secret(String question) {
     return terminalConsole().map(console -> console.readPassword("%s", question));
+  }
+
+  /** Whether standard error is a terminal. Java can only tell that of input and output together. */
+  static boolean errorsGoToTerminal() {
+    try {
+      Process test = new ProcessBuilder("sh", "-c", "test -t 2").inheritIO().start();
+      return test.onExit().join().exitValue() == 0;
+    } catch (IOException noShell) {
+      return terminalConsole().isPresent();
+    }
   }
 
   /**

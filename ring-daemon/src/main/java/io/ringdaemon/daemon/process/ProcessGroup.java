@@ -15,11 +15,17 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 /**
  * A command and all it started, in a session and process group of its own, so that all of it can be
- * signalled at once. What moves itself to another group escapes.
+ * signalled at once.
+ *
+ * <p>Where there is a {@code /proc}, other groups of the session belong to it too, and so do
+ * processes with its <b>tag</b>: a unique soft limit of file locks. Linux ignores that limit,
+ * children inherit it, and it survives {@code setsid} and a program that overwrites its
+ * environment. What another program starts for the command escapes.
  *
  * <p><b>Threading:</b> any thread; some methods wait, and say how long.
  */
@@ -31,18 +37,34 @@ public final class ProcessGroup {
   private static final Duration STEP = Duration.ofMillis(20);
 
   private final Process process;
+  private final String tag;
 
-  private ProcessGroup(Process process) {
+  /** A living process of the command. */
+  private record Member(String pid, String name, boolean inGroup) {}
+
+  private ProcessGroup(Process process, String tag) {
     this.process = process;
+    this.tag = tag;
   }
 
   /** Starts {@code command} with the environment and redirections of {@code settings}. */
   public static ProcessGroup start(List<String> command, ProcessBuilder settings)
       throws IOException {
+    return start(command, settings, "");
+  }
+
+  /** The same for a command that gives itself {@code tag}. */
+  public static ProcessGroup start(List<String> command, ProcessBuilder settings, String tag)
+      throws IOException {
     List<String> whole = new ArrayList<>(List.of("sh", "-c", SESSION, "session"));
     whole.addAll(command);
     restoreLocale(settings.environment());
-    return new ProcessGroup(settings.command(whole).start());
+    return new ProcessGroup(settings.command(whole).start(), tag);
+  }
+
+  /** A tag that is too high to limit anything, and fits into 31 bits. */
+  public static String newTag() {
+    return Integer.toString((1 << 30) | (UUID.randomUUID().hashCode() >>> 2));
   }
 
   /** Undoes in {@code environment} what the launcher changed so that Java can read UTF-8. */
@@ -90,22 +112,30 @@ public final class ProcessGroup {
     return process;
   }
 
-  /** Sends {@code TERM}, {@code KILL} … to the whole group; false: to nobody. */
+  /** Sends {@code TERM}, {@code KILL} … to all its processes; false: to nobody in the group. */
   public boolean signal(String name) {
-    return send(name, -process.pid());
+    // Found first, so that what the command starts in answer to the signal doesn't get it.
+    List<String> strays =
+        members().orElse(List.of()).stream().filter(it -> !it.inGroup).map(Member::pid).toList();
+    boolean sent = !numberReused() && send(name, List.of("-" + process.pid()));
+    if (!strays.isEmpty()) {
+      send(name, strays);
+    }
+    return sent;
   }
 
   /** Sends {@code HUP}, {@code USR1} … to the command alone, as long as it is there. */
   public void signalCommand(String name) {
     if (process.isAlive()) {
-      send(name, process.pid());
+      send(name, List.of("" + process.pid()));
     }
   }
 
-  private boolean send(String name, long target) {
+  private boolean send(String name, List<String> targets) {
     try {
       Process kill =
-          new ProcessBuilder("sh", "-c", "kill -s \"$1\" -- \"$2\"", "kill", name, "" + target)
+          new ProcessBuilder(
+                  "sh", "-c", "kill -s \"$1\" -- $2", "kill", name, String.join(" ", targets))
               .redirectErrorStream(true)
               .redirectOutput(ProcessBuilder.Redirect.DISCARD)
               .start();
@@ -137,30 +167,51 @@ public final class ProcessGroup {
    * of.
    */
   private boolean isEmpty() {
-    if (process.isAlive()) {
-      return false;
-    }
+    return !process.isAlive() && members().map(List::isEmpty).orElseGet(() -> !signal("0"));
+  }
+
+  /** The names of its living processes, each once. */
+  public List<String> names() {
+    return members().orElse(List.of()).stream().map(Member::name).distinct().toList();
+  }
+
+  /** Empty if there is no {@code /proc}. */
+  private Optional<List<Member>> members() {
+    String session = numberReused() ? "" : "" + process.pid();
+    List<Member> members = new ArrayList<>();
     try (DirectoryStream<Path> processes = Files.newDirectoryStream(PROC, "[0-9]*")) {
-      for (Path one : processes) {
-        if (livesInGroup(one.resolve("stat"))) {
-          return false;
-        }
-      }
-      return true;
+      processes.forEach(folder -> member(folder, session).ifPresent(members::add));
+      return Optional.of(members);
     } catch (IOException | DirectoryIteratorException noProc) {
-      return !signal("0");
+      return Optional.empty();
     }
   }
 
-  /** Reads "pid (name) state parent group …"; the name may hold anything. */
-  private boolean livesInGroup(Path stat) {
+  /** The kernel gives the command's number to another process once its session is empty. */
+  private boolean numberReused() {
+    return !process.isAlive() && Files.exists(PROC.resolve("" + process.pid()));
+  }
+
+  /** Reads "pid (name) state parent group session …"; the name may hold anything. */
+  private Optional<Member> member(Path folder, String session) {
     try {
-      String text = Files.readString(stat, StandardCharsets.ISO_8859_1);
-      String[] fields = text.substring(text.lastIndexOf(')') + 2).split(" ", 4);
-      return fields[2].equals("" + process.pid()) && !fields[0].equals("Z");
+      String text = Files.readString(folder.resolve("stat"), StandardCharsets.ISO_8859_1);
+      int nameEnd = text.lastIndexOf(')');
+      String[] fields = text.substring(nameEnd + 2).split(" ", 5);
+      if (fields[0].equals("Z") || !(fields[3].equals(session) || hasTag(folder))) {
+        return Optional.empty();
+      }
+      String name = text.substring(text.indexOf('(') + 1, nameEnd);
+      return Optional.of(new Member("" + folder.getFileName(), name, fields[2].equals(session)));
     } catch (IOException | IndexOutOfBoundsException endedMeanwhile) {
-      return false;
+      return Optional.empty();
     }
+  }
+
+  private boolean hasTag(Path folder) throws IOException {
+    return !tag.isEmpty()
+        && Files.readAllLines(folder.resolve("limits")).stream()
+            .anyMatch(line -> line.startsWith("Max file locks") && line.contains(" " + tag + " "));
   }
 
   /**
@@ -169,12 +220,16 @@ public final class ProcessGroup {
    */
   public void end(Duration grace) {
     // A command that has only just started has no group yet. A slow signal also counts as failed.
-    if (!signal("TERM") && !livesInGroup(PROC.resolve(process.pid() + "/stat"))) {
+    long began = System.nanoTime();
+    String id = "" + process.pid();
+    if (!signal("TERM") && member(PROC.resolve(id), id).isEmpty()) {
       signalCommand("TERM");
     }
-    if (!awaitEmpty(grace)) {
+    boolean empty = awaitEmpty(grace.minusNanos(System.nanoTime() - began));
+    // A process outside the group can start another one between the search and the signal.
+    for (int round = 0; round < 2 && !empty; round++) {
       signal("KILL");
-      awaitEmpty(Duration.ofMillis(500));
+      empty = awaitEmpty(Duration.ofMillis(250));
     }
   }
 

@@ -1,9 +1,12 @@
 package io.ringdaemon.daemon.work;
 
+import io.ringdaemon.daemon.process.CallerState;
 import io.ringdaemon.daemon.process.ProcessGroup;
 import io.ringdaemon.time.LeaseTimes;
+import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -18,10 +21,10 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A command that runs on a lease: unless the lease is renewed, its whole process group gets TERM
- * and then KILL, at the times of {@link LeaseTimes}. A small shell script in a session of its own
- * sees to it (watchdog.sh), so it holds also when this program is killed, frozen or out of memory.
- * The command inherits standard input, output and error.
+ * A command that runs on a lease: unless the lease is renewed, all its processes get TERM and then
+ * KILL, at the times of {@link LeaseTimes}. A small shell script in a session of its own sees to it
+ * (watchdog.sh), so it holds also when this program is killed, frozen or out of memory. The command
+ * inherits standard input, output and error; see {@link CallerState} for the rest.
  *
  * <p><b>Not</b> when the watchdog is frozen or killed too: then only fencing helps.
  *
@@ -41,6 +44,9 @@ public final class LeasedCommand implements AutoCloseable {
             LeaseTimes.KILL_AFTER_TERM,
             LeaseTimes.LOCAL.minus(LeaseTimes.TERM_BEFORE_END).plus(LeaseTimes.KILL_AFTER_TERM));
 
+    /** For a cron job, which must have ended before its run counts as lost. */
+    public static final Grace CRON = new Grace(LeaseTimes.CRON_GRACE, LeaseTimes.CRON_GRACE);
+
     /** For a service, whose lease may last minutes. */
     public static Grace ofService(Duration stopTime) {
       Duration grace = LeaseTimes.KILL_AFTER_TERM.plus(stopTime);
@@ -48,8 +54,21 @@ public final class LeasedCommand implements AutoCloseable {
     }
   }
 
+  /** Whose command it is. */
+  public enum Kind {
+    LEADER(Duration.ofSeconds(2)),
+    SERVICE(Duration.ofSeconds(2)),
+    CRON(Duration.ofMinutes(1));
+
+    /** The time to start the command. */
+    private final Duration starting;
+
+    Kind(Duration starting) {
+      this.starting = starting;
+    }
+  }
+
   private static final String MARK = "ended";
-  private static final Duration STARTING = Duration.ofSeconds(2);
   private static final String LEASED = ProcessGroup.script(LeasedCommand.class, "leased.sh");
   private static final String WATCHDOG = ProcessGroup.script(LeasedCommand.class, "watchdog.sh");
 
@@ -57,13 +76,14 @@ public final class LeasedCommand implements AutoCloseable {
   public static final class NotStartedInTime extends IOException {
     private static final long serialVersionUID = 1;
 
-    NotStartedInTime() {
-      super("The command didn't start within " + STARTING.toSeconds() + " s.");
+    NotStartedInTime(Duration limit) {
+      super("The command didn't start within " + limit.toSeconds() + " s.");
     }
   }
 
   private final ProcessGroup group;
   private final OutputStream watchdog;
+  private final ErrorTail errors;
   private final Path directory;
   private final Path mark;
   private final Grace grace;
@@ -72,12 +92,14 @@ public final class LeasedCommand implements AutoCloseable {
   private LeasedCommand(
       ProcessGroup group,
       OutputStream watchdog,
+      ErrorTail errors,
       Path directory,
       Grace grace,
       Renewal.Granted lease) {
     this.grace = grace;
     this.group = group;
     this.watchdog = watchdog;
+    this.errors = errors;
     this.directory = directory;
     this.mark = directory.resolve(MARK);
     this.lease = lease;
@@ -85,35 +107,64 @@ public final class LeasedCommand implements AutoCloseable {
 
   /** Starts {@code command} with {@code environment} added to ours. */
   public static LeasedCommand start(
-      List<String> command, Map<String, String> environment, Grace grace, Renewal.Granted lease)
+      Kind kind,
+      List<String> command,
+      Map<String, String> environment,
+      Grace grace,
+      Renewal.Granted lease)
       throws IOException {
-    Path directory = Files.createTempDirectory("ring-daemon-lead");
+    Path directory = makeDirectory();
     Path pipe = directory.resolve("pipe");
-    Path mark = directory.resolve(MARK);
-    RandomAccessFile both = null;
+    Path copy = directory.resolve("copy");
+    // Only the runs of jobs are recorded with their standard error.
+    List<Path> pipes =
+        kind == Kind.LEADER ? List.of(pipe) : List.of(pipe, copy, directory.resolve("errors"));
+    List<RandomAccessFile> both = new ArrayList<>();
     OutputStream watchdog = null;
     try {
-      makePipe(pipe);
+      makePipes(pipes, kind.starting);
       // Both ways first: opening one way alone waits for somebody at the other end.
-      both = new RandomAccessFile(pipe.toFile(), "rw");
+      for (Path each : pipes) {
+        both.add(new RandomAccessFile(each.toFile(), "rw"));
+      }
       watchdog = new FileOutputStream(pipe.toFile());
       watchdog.write(
           ("grace " + grace.early.toMillis() / 10 + "\n").getBytes(StandardCharsets.US_ASCII));
       watchdog.write(deadlines(lease, grace));
-      ProcessGroup group = startGroup(command, environment, pipe, mark);
-      awaitOpened(pipe, group);
-      return new LeasedCommand(group, watchdog, directory, grace, lease);
+      var errors =
+          new ErrorTail(
+              pipes.contains(copy)
+                  ? new FileInputStream(copy.toFile())
+                  : InputStream.nullInputStream());
+      ProcessGroup group = startGroup(command, environment, directory);
+      awaitOpened(pipe, group, kind.starting);
+      return new LeasedCommand(group, watchdog, errors, directory, grace, lease);
     } catch (IOException | RuntimeException failed) {
       if (watchdog != null) {
         watchdog.close(); // the watchdog, if it is there, ends what was started
       }
-      Files.deleteIfExists(pipe);
+      for (Path each : pipes) {
+        Files.deleteIfExists(each);
+      }
       Files.deleteIfExists(directory);
       throw failed;
     } finally {
-      if (both != null) {
-        both.close();
+      for (RandomAccessFile file : both) {
+        file.close();
       }
+    }
+  }
+
+  /** A job must also run if the disk is full or read-only: it may be the one that cleans up. */
+  private static Path makeDirectory() throws IOException {
+    try {
+      return Files.createTempDirectory("ring-daemon-lead");
+    } catch (IOException unwritable) {
+      Path memory = Path.of("/dev/shm");
+      if (!Files.isWritable(memory)) {
+        throw new IOException("no temporary directory can be made: " + unwritable, unwritable);
+      }
+      return Files.createTempDirectory(memory, "ring-daemon-lead");
     }
   }
 
@@ -125,8 +176,8 @@ public final class LeasedCommand implements AutoCloseable {
   }
 
   private static ProcessGroup startGroup(
-      List<String> command, Map<String, String> environment, Path pipe, Path mark)
-      throws IOException {
+      List<String> command, Map<String, String> environment, Path directory) throws IOException {
+    String tag = ProcessGroup.newTag();
     List<String> whole =
         new ArrayList<>(
             List.of(
@@ -134,25 +185,27 @@ public final class LeasedCommand implements AutoCloseable {
                 "-c",
                 LEASED,
                 "leased",
-                pipe.toString(),
-                mark.toString(),
+                directory.toString(),
+                tag,
                 WATCHDOG,
                 ProcessGroup.SESSION));
-    whole.addAll(command);
+    whole.addAll(CallerState.restoring(command, environment));
     ProcessBuilder settings = new ProcessBuilder().inheritIO();
     settings.environment().putAll(environment);
-    return ProcessGroup.start(whole, settings);
+    return ProcessGroup.start(whole, settings, tag);
   }
 
-  private static void makePipe(Path pipe) throws IOException {
-    Process make = new ProcessBuilder("mkfifo", "-m", "600", pipe.toString()).inheritIO().start();
+  private static void makePipes(List<Path> pipes, Duration limit) throws IOException {
+    List<String> line = new ArrayList<>(List.of("mkfifo", "-m", "600"));
+    pipes.forEach(pipe -> line.add(pipe.toString()));
+    Process make = new ProcessBuilder(line).inheritIO().start();
     try {
-      if (!make.waitFor(STARTING.toMillis(), TimeUnit.MILLISECONDS)) {
+      if (!make.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
         make.destroyForcibly();
-        throw new NotStartedInTime();
+        throw new NotStartedInTime(limit);
       }
       if (make.exitValue() != 0) {
-        throw new IOException("mkfifo " + pipe + " failed");
+        throw new IOException(String.join(" ", line) + " failed");
       }
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
@@ -161,13 +214,14 @@ public final class LeasedCommand implements AutoCloseable {
   }
 
   /** The starting script removes the pipe's name once it and the watchdog hold the pipe itself. */
-  private static void awaitOpened(Path pipe, ProcessGroup group) throws IOException {
-    long end = System.nanoTime() + STARTING.toNanos();
+  private static void awaitOpened(Path pipe, ProcessGroup group, Duration limit)
+      throws IOException {
+    long end = System.nanoTime() + limit.toNanos();
     while (Files.exists(pipe) && group.process().isAlive()) {
       if (System.nanoTime() - end > 0) {
         group.signal("KILL");
         group.process().destroyForcibly(); // where it has no group of its own yet
-        throw new NotStartedInTime();
+        throw new NotStartedInTime(limit);
       }
       try {
         TimeUnit.MILLISECONDS.sleep(2);
@@ -184,9 +238,19 @@ public final class LeasedCommand implements AutoCloseable {
     return group.process();
   }
 
+  /** All its processes. */
+  ProcessGroup group() {
+    return group;
+  }
+
+  /** The last 4 KiB of its standard error, once it has ended. */
+  String errors() {
+    return errors.text(Duration.ofSeconds(group.awaitEmpty(Duration.ZERO) ? 5 : 1));
+  }
+
   /**
-   * Passes a signal on: INT and TERM to the whole group, as a terminal would; others to the command
-   * alone, since what it started knows nothing of them and would die. Any thread.
+   * Passes a signal on: INT and TERM to all its processes, as a terminal would; others to the
+   * command alone, since what it started knows nothing of them and would die. Any thread.
    */
   public void signal(String name) {
     if (name.equals("INT") || name.equals("TERM")) {
@@ -213,13 +277,27 @@ public final class LeasedCommand implements AutoCloseable {
 
   /** Whether, if it ended, that was because its lease ran out, and not by itself. */
   public boolean lapsed() {
-    return overdue() || Files.exists(mark);
+    return overdue() || signalled();
   }
 
-  /** Ends the whole group, at the latest when its lease says so. Returns when it is empty. */
+  /** Whether the watchdog has recorded that it sent a signal. */
+  boolean signalled() {
+    return Files.exists(mark);
+  }
+
+  /** Ends all its processes, at the latest when its lease says so. Returns when none is left. */
   public void end() {
     Duration left = lease.untilTerm().plus(grace.usual).minus(lease.asked().age());
     group.end(left.isNegative() ? Duration.ZERO : Collections.min(List.of(left, grace.early)));
+  }
+
+  /** Tells the watchdog to leave the remaining processes running. */
+  void leave() {
+    try {
+      watchdog.write("leave\n".getBytes(StandardCharsets.US_ASCII));
+    } catch (IOException watchdogGone) {
+      // it ends nothing then
+    }
   }
 
   /** Lets the watchdog go; to be called when the command has ended. */

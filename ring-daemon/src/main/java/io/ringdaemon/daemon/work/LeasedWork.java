@@ -4,10 +4,14 @@ import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.daemon.console.Signals;
 import io.ringdaemon.daemon.process.ProcessGroup;
+import io.ringdaemon.text.Printable;
 import io.ringdaemon.time.LeaseTimes;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,11 +29,20 @@ public final class LeasedWork {
   /** Timeout of renewals. It must leave time to end the command. */
   public static final Duration PROMPT = LeaseTimes.REQUEST_TIMEOUT;
 
+  private static final Duration CRON_RENEWAL = Duration.ofMillis(500);
   private static final Map<String, Integer> ENDING = Map.of("HUP", 1, "INT", 2, "TERM", 15);
 
-  /** {@code stopped}: why the command was stopped; empty if it ended by itself. */
-  public record Ended(int exitCode, String stopped) {}
+  /**
+   * How a command has ended.
+   *
+   * @param stopped why it was stopped; empty if it ended by itself
+   * @param leftBehind the names of processes that outlived a command that ended by itself, or that
+   *     can't be stopped; empty if there are none
+   * @param errors the end of its standard error
+   */
+  public record Ended(int exitCode, String stopped, String leftBehind, String errors) {}
 
+  private final LeasedCommand.Kind kind;
   private final List<String> command;
   private final LeasedCommand.Grace grace;
   private final PrintWriter err;
@@ -38,32 +51,53 @@ public final class LeasedWork {
   private String said = "";
 
   /** Handles the signals of this process from now on. */
-  public LeasedWork(List<String> command, LeasedCommand.Grace grace, PrintWriter err) {
+  public LeasedWork(
+      LeasedCommand.Kind kind, List<String> command, LeasedCommand.Grace grace, PrintWriter err) {
+    this.kind = kind;
     this.command = command;
     this.grace = grace;
     this.err = err;
-    Signals.handle(this::onSignal, "TERM", "INT", "HUP", "USR1", "USR2");
+    Signals.handle(this::onSignal, "TERM", "INT", "HUP", "USR1", "USR2", "ALRM", "WINCH");
   }
 
-  /** Fails as a shell does if there is no such program. */
+  /** Fails as a shell does if there is no such program, or it may not be run. */
   public static void requireProgram(String program) {
-    if (ProcessGroup.find(program, System.getenv().getOrDefault("PATH", "")).isEmpty()) {
-      throw new CommandFailure(
-          ExitCode.NO_COMMAND, "Can't run " + program + ": no such command, or no permission.");
+    String searchPath = System.getenv().getOrDefault("PATH", "/bin:/usr/bin");
+    // Java can't name a file whose name it can't decode.
+    if (program.contains("\uFFFD") || ProcessGroup.find(program, searchPath).isPresent()) {
+      return;
     }
+    boolean exists =
+        program.contains("/")
+            ? !Files.notExists(Path.of(program))
+            : Arrays.stream(searchPath.split(":"))
+                .anyMatch(directory -> Files.isRegularFile(Path.of(directory, program)));
+    throw exists
+        ? new CommandFailure(
+            ExitCode.NOT_EXECUTABLE, "Can't run " + program + ": no permission, or not a file.")
+        : new CommandFailure(ExitCode.NO_COMMAND, "Can't run " + program + ": no such command.");
   }
 
   /** Goes to the command; while there is none, those that end a program end this one. */
-  private void onSignal(String name) {
+  private synchronized void onSignal(String name) {
     LeasedCommand now = running;
     Integer number = ENDING.get(name);
     toldToEnd |= name.equals("INT") || name.equals("TERM"); // HUP asks many to read their settings
-    if (now != null) {
+    if (now != null && kind == LeasedCommand.Kind.CRON && name.equals("HUP")) {
+      now.group().signal(name); // its terminal has hung up
+    } else if (now != null) {
       now.signal(name);
     } else if (number != null) {
-      // Nothing runs; or it was started this very moment, and the watchdog ends it.
       Runtime.getRuntime().halt(ExitCode.SIGNALLED + number);
     }
+  }
+
+  /** Synchronized, so that a signal waits for a command that is starting. */
+  private synchronized LeasedCommand start(Map<String, String> environment, Renewal.Granted lease)
+      throws IOException {
+    LeasedCommand started = LeasedCommand.start(kind, command, environment, grace, lease);
+    running = started;
+    return started;
   }
 
   public boolean toldToEnd() {
@@ -86,19 +120,20 @@ public final class LeasedWork {
    */
   public Optional<Ended> run(
       Map<String, String> environment, Renewal.Granted lease, Supplier<Renewal> renewal) {
-    try (LeasedCommand started = LeasedCommand.start(command, environment, grace, lease)) {
-      running = started;
+    try (LeasedCommand started = start(environment, lease)) {
       String lost = keep(started, renewal);
       if (!lost.isEmpty()) {
         say("Stopping the command: " + lost);
       }
-      started.end();
-      if (!ends(started.process(), Duration.ofSeconds(10))) {
-        throw new CommandFailure(
-            ExitCode.NO,
-            "Can't stop the command. Does it run as another user? Run ring-daemon as that user.");
+      // The script's helpers leave the session at once, but may be slower than a short command.
+      boolean clean = !lost.isEmpty() || toldToEnd || started.group().awaitEmpty(RENEWAL);
+      String left = clean ? "" : names(started);
+      if (!left.isEmpty()) {
+        say(
+            "The command ended, but left processes behind: %s. Stopping them. Run programs in the foreground."
+                .formatted(left));
       }
-      return Optional.of(new Ended(started.process().exitValue(), lost));
+      return Optional.of(stop(started, lost, left));
     } catch (LeasedCommand.NotStartedInTime busy) {
       say(busy.getMessage() + " Trying again.");
       return Optional.empty();
@@ -107,6 +142,66 @@ public final class LeasedWork {
     } finally {
       running = null;
     }
+  }
+
+  /**
+   * Runs the command of a cron job, which needs no lease. It is stopped only after {@code limit},
+   * or if this process is killed or told to end. What it leaves behind otherwise goes on.
+   *
+   * @param late the reason if it is stopped after {@code limit}
+   * @param renewal called while it runs
+   */
+  public Ended runToEnd(
+      Map<String, String> environment, Duration limit, String late, Runnable renewal)
+      throws IOException {
+    var lease = new Renewal.Granted(Moment.now(), limit.plus(LeaseTimes.TERM_BEFORE_END));
+    try (LeasedCommand started = start(environment, lease)) {
+      // The watchdog sends the signals. Many programs skip their clean-up after a second TERM.
+      Duration last = limit.plus(grace.usual());
+      while (!ends(started.process(), CRON_RENEWAL) && lease.asked().age().compareTo(last) < 0) {
+        renewal.run();
+      }
+      boolean succeeded = !started.process().isAlive() && started.process().exitValue() == 0;
+      if (started.signalled() || (started.overdue() && !succeeded)) {
+        started.group().awaitEmpty(last.minus(lease.asked().age()));
+        say("The command was stopped: it " + late + ".");
+        return stop(started, late, "");
+      }
+      if (toldToEnd) {
+        return stop(started, "", "");
+      }
+      started.leave();
+      String left = started.group().awaitEmpty(Duration.ofSeconds(1)) ? "" : names(started);
+      if (!left.isEmpty()) {
+        say(
+            "The command ended, but left processes behind: %s. They go on, and don't keep the next run from starting."
+                .formatted(left));
+      }
+      return new Ended(started.process().exitValue(), "", left, started.errors());
+    } finally {
+      running = null;
+    }
+  }
+
+  private Ended stop(LeasedCommand started, String why, String leftBehind) {
+    started.end();
+    if (!ends(started.process(), Duration.ofSeconds(10))) {
+      throw new CommandFailure(
+          ExitCode.NO,
+          "Can't stop the command. Does it run as another user? Run ring-daemon as that user.");
+    }
+    String survivors = names(started);
+    if (!survivors.isEmpty()) {
+      say(
+          "Can't stop %s. Do they run as another user? Run ring-daemon as that user."
+              .formatted(survivors));
+    }
+    String left = survivors.isEmpty() ? leftBehind : survivors;
+    return new Ended(started.process().exitValue(), why, left, started.errors());
+  }
+
+  private static String names(LeasedCommand started) {
+    return Printable.text(String.join(", ", started.group().names().stream().limit(4).toList()));
   }
 
   /** Renews until the command ends (empty) or the lease is lost (why). */

@@ -3,41 +3,43 @@ package io.ringdaemon.feature.jobs;
 import io.ringdaemon.daemon.console.Answer;
 import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.ExitCode;
-import io.ringdaemon.daemon.console.Signals;
+import io.ringdaemon.daemon.console.Prompt;
 import io.ringdaemon.daemon.console.Table;
-import io.ringdaemon.daemon.process.ProcessGroup;
 import io.ringdaemon.daemon.work.LeasedWork;
 import io.ringdaemon.daemon.work.Moment;
+import io.ringdaemon.time.GoDuration;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
+import java.util.Map;
 
 /**
  * Runs a cron job if it is this host's turn. Once begun, the command runs to its end, whatever
  * happens to the daemon.
  *
  * @param byHand a refusal is an error; cron would mail every word
+ * @param maxTime the command is stopped after this time
  * @param patience how long to keep asking while no daemon or leader answers
  */
-record CronRun(JobClient job, List<String> command, boolean byHand, Duration patience) {
+record CronRun(
+    JobClient job, LeasedWork work, boolean byHand, Duration maxTime, Duration patience) {
   static final Duration PATIENCE = Duration.ofMinutes(1);
-  private static final Duration RENEWAL = Duration.ofMillis(500);
+  static final Duration UNLIMITED = Duration.ofDays(36_500);
 
   int run() {
     Answer answer = decision();
     if (!answer.ok() && !byHand) {
+      if (Prompt.errorsGoToTerminal()) {
+        work.say("Not run: " + answer.problem());
+      }
       return ExitCode.OK;
     }
-    ProcessBuilder settings = new ProcessBuilder().inheritIO();
-    settings.environment().putAll(job.environment(answer.orFail()));
+    Map<String, String> environment = job.environment(answer.orFail());
     try {
-      ProcessGroup group = ProcessGroup.start(command, settings);
-      Signals.handle(group::signal, "TERM", "INT", "HUP");
-      while (!LeasedWork.ends(group.process(), RENEWAL)) {
-        renew();
-      }
-      job.end(group.process().exitValue(), false, "", patience);
-      return group.process().exitValue();
+      String late = "exceeded --max-time of " + GoDuration.print(maxTime);
+      LeasedWork.Ended ended = work.runToEnd(environment, maxTime, late, this::renew);
+      int code = ended.stopped().isEmpty() ? ended.exitCode() : ExitCode.TIMED_OUT;
+      job.end(code, false, ended.stopped(), code == 0 ? "" : ended.errors(), patience);
+      return code;
     } catch (IOException failed) {
       String why = "Can't run the command: " + failed.getMessage();
       job.end(ExitCode.NO, false, why, patience);

@@ -56,6 +56,11 @@ final class JobClient {
 
   /** Tries for {@code limit}. After that the leader records the run as lost. */
   void end(int exitCode, boolean stopped, String reason, Duration limit) {
+    end(exitCode, stopped, reason, "", limit);
+  }
+
+  /** The same with the end of the run's standard error, which older daemons ignore. */
+  void end(int exitCode, boolean stopped, String reason, String errors, Duration limit) {
     Moment began = Moment.now();
     while (true) {
       try {
@@ -66,10 +71,15 @@ final class JobClient {
                 + "&stopped="
                 + stopped
                 + "&reason="
-                + PercentEncoding.encode(reason),
+                + PercentEncoding.encode(reason)
+                + (errors.isEmpty() ? "" : "&stderr=" + PercentEncoding.encode(errors)),
             PATIENT);
         return;
       } catch (CommandFailure failure) {
+        if (!errors.isEmpty() && !failure.temporary()) { // the end matters more than its text
+          end(exitCode, stopped, reason, limit.minus(began.age()));
+          return;
+        }
         if (!failure.temporary() || began.age().compareTo(limit) >= 0) {
           return;
         }

@@ -3,6 +3,7 @@ package io.ringdaemon.feature.jobs;
 import io.ringdaemon.daemon.console.CliCommand;
 import io.ringdaemon.daemon.console.ClientCommand;
 import io.ringdaemon.daemon.console.CommandFailure;
+import io.ringdaemon.daemon.console.CommandStart;
 import io.ringdaemon.daemon.console.DaemonClient;
 import io.ringdaemon.daemon.console.DaemonOptions;
 import io.ringdaemon.daemon.console.ExitCode;
@@ -20,6 +21,7 @@ import picocli.CommandLine.Parameters;
 /** {@code job NAME -- COMMAND ARG…}: runs a cron job or a service on one host. */
 @Command(
     name = "job",
+    preprocessor = CommandStart.class,
     customSynopsis = "ring-daemon job [OPTIONS] NAME -- COMMAND [ARG...]",
     description = {
       "Run a cron job or a service on one host",
@@ -36,7 +38,8 @@ import picocli.CommandLine.Parameters;
       "  ring-daemon job web --check=http://127.0.0.1:8000/ -- python3 -m http.server",
       "",
       "Exit codes: 0 to 255 from COMMAND. Or 0 another host's turn, 1 no leader for a minute, 2 wrong",
-      "            usage, 3 can't reach the daemon for a minute, 127 no such command"
+      "            usage, 3 can't reach the daemon for a minute, 124 stopped after --max-time,",
+      "            126 can't run COMMAND, 127 no such command"
     })
 public final class JobCommand extends CliCommand {
   @Mixin(name = ClientCommand.CONNECTION)
@@ -53,6 +56,12 @@ public final class JobCommand extends CliCommand {
 
   @Option(names = "--now", description = "Run the cron job here, outside its schedule.")
   private boolean now;
+
+  @Option(
+      names = "--max-time",
+      paramLabel = "DURATION",
+      description = "Stop a run of the cron job after this time, and count it as failed.")
+  private Optional<String> maxTime;
 
   @Option(
       names = "--overdue",
@@ -99,12 +108,12 @@ public final class JobCommand extends CliCommand {
   @Override
   public Integer call() {
     if (every.isEmpty()
-        ? retry || now
+        ? retry || now || maxTime.isPresent()
         : check.isPresent() || startTime.isPresent() || stopTime.isPresent() || lease.isPresent()) {
       throw new CommandFailure(
           ExitCode.USAGE,
           every.isEmpty()
-              ? "--retry and --now are for cron jobs: add --every."
+              ? "--retry, --now and --max-time are for cron jobs: add --every."
               : "--check, --lease, --start-time and --stop-time are for services: leave out --every.");
     }
     LeasedWork.requireProgram(command.get(0));
@@ -118,14 +127,27 @@ public final class JobCommand extends CliCommand {
             + now;
     DaemonClient client = daemon.client();
     if (every.isPresent()) {
-      return new CronRun(new JobClient(client, name, terms), command, now, CronRun.PATIENCE).run();
+      Duration limit = maxTime();
+      var work = new LeasedWork(LeasedCommand.Kind.CRON, command, LeasedCommand.Grace.CRON, err());
+      return new CronRun(new JobClient(client, name, terms), work, now, limit, CronRun.PATIENCE)
+          .run();
     }
     Duration start = duration("start_time", startTime.orElse("1m"));
     Optional<ServiceCheck> checked = check.map(url -> new ServiceCheck(url, start));
     String leased = terms + "&lease=" + lease().toMillis() + "ms";
     var grace = LeasedCommand.Grace.ofService(duration("stop_time", stopTime.orElse("0")));
-    var work = new LeasedWork(command, grace, err());
+    var work = new LeasedWork(LeasedCommand.Kind.SERVICE, command, grace, err());
     return new ServiceLoop(() -> new JobClient(client, name, leased), work, checked).run();
+  }
+
+  private Duration maxTime() {
+    Duration limit = maxTime.map(text -> duration("max_time", text)).orElse(CronRun.UNLIMITED);
+    if (limit.toSeconds() < 1) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "Invalid --max-time \"%s\": use 1s or more.".formatted(maxTime.orElseThrow()));
+    }
+    return limit;
   }
 
   private Duration lease() {

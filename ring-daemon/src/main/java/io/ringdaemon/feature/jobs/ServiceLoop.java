@@ -36,9 +36,10 @@ record ServiceLoop(Supplier<JobClient> runs, LeasedWork work, Optional<ServiceCh
                           .flatMap(ServiceCheck::poll)
                           .<Renewal>map(Renewal.Refused::new)
                           .orElseGet(job::renew))
-              .orElse(new LeasedWork.Ended(ExitCode.NO, "The host was too busy to start it."));
+              .orElse(
+                  new LeasedWork.Ended(ExitCode.NO, "The host was too busy to start it.", "", ""));
       if (work.toldToEnd()) {
-        job.end(ended.exitCode(), true, "It got a signal.", Duration.ZERO);
+        job.end(ended.exitCode(), true, reason("It got a signal.", ended), Duration.ZERO);
         return ended.exitCode();
       }
       boolean failed =
@@ -46,7 +47,8 @@ record ServiceLoop(Supplier<JobClient> runs, LeasedWork work, Optional<ServiceCh
       job.end(
           ended.exitCode(),
           !failed,
-          ended.stopped().isEmpty() ? "The command ended." : ended.stopped(),
+          reason(ended.stopped().isEmpty() ? "The command ended." : ended.stopped(), ended),
+          failed ? ended.errors() : "",
           Duration.ofMinutes(1));
       if (failed) {
         pause = nextPause(pause, lease.granted.asked().age());
@@ -58,6 +60,12 @@ record ServiceLoop(Supplier<JobClient> runs, LeasedWork work, Optional<ServiceCh
         }
       }
     }
+  }
+
+  private static String reason(String why, LeasedWork.Ended ended) {
+    return ended.leftBehind().isEmpty()
+        ? why
+        : "It left processes behind: " + ended.leftBehind() + ". " + why;
   }
 
   /** Seconds to wait after a run that failed. {@code last}: the pause before; 0 if none. */

@@ -3,6 +3,7 @@ package io.ringdaemon.feature.lead;
 import io.ringdaemon.daemon.console.CliCommand;
 import io.ringdaemon.daemon.console.ClientCommand;
 import io.ringdaemon.daemon.console.CommandFailure;
+import io.ringdaemon.daemon.console.CommandStart;
 import io.ringdaemon.daemon.console.DaemonOptions;
 import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.daemon.work.LeasedWork;
@@ -18,6 +19,7 @@ import picocli.CommandLine.Parameters;
 /** {@code lead NAME -- COMMAND ARG…}: runs a command only while this node is the leader. */
 @Command(
     name = "lead",
+    preprocessor = CommandStart.class,
     customSynopsis = "ring-daemon lead [OPTIONS] NAME -- COMMAND [ARG...]",
     description = {
       "Run a command only while this node is the leader",
@@ -39,7 +41,8 @@ import picocli.CommandLine.Parameters;
       "  ring-daemon lead default --once --timeout=1m -- sh -c 'echo epoch $LEADER_EPOCH'",
       "",
       "Exit codes: 0 to 255 from COMMAND. Or 1 refused or timed out, 2 wrong usage, 3 timed out and",
-      "            can't reach the daemon, 127 no such command, 130 or 143 signal while waiting"
+      "            can't reach the daemon, 126 can't run COMMAND, 127 no such command, 130 or 143 signal",
+      "            while waiting"
     })
 public final class LeadCommand extends CliCommand {
   @Mixin(name = ClientCommand.CONNECTION)

@@ -50,7 +50,7 @@ final class LeadLoop {
       Optional<Duration> timeout,
       PrintWriter err) {
     this.leases = leases;
-    this.work = new LeasedWork(command, LeasedCommand.Grace.LEADER, err);
+    this.work = new LeasedWork(LeasedCommand.Kind.LEADER, command, LeasedCommand.Grace.LEADER, err);
     this.once = once;
     this.timeout = timeout;
   }

@@ -1,10 +1,23 @@
-# Becomes the command given (from $5 on) once a watchdog over its process group is there.
-# $1 a named pipe, $2 the file the watchdog makes before it ends the group, $3 its script, $4 session.sh
-pipe=$1 mark=$2 watchdog=$3 session=$4
-shift 4
+# Becomes the command given (from $5 on) once a watchdog over its processes is there. Sets no variables: they might be the command's.
+# $1 the directory with the named pipes, $2 the tag of the command's processes (see ProcessGroup), $3 watchdog.sh, $4 session.sh
+tag() {
+  [ ! -r /proc/self/limits ] || ulimit -S -x "$1" || ulimit -S -w "$1" # dash has -w
+} 2>/dev/null
+tag unlimited # the helpers must outlast a command that this one is part of
 # Opened for both first, so that it doesn't wait for a writer: if that is dead already, the watchdog reads the end.
-exec 3<>"$pipe" 4<"$pipe" 3>&-
+exec 3<>"$1/pipe" 4<"$1/pipe" 3>&-
 # In a subshell of its own, so that the command doesn't find a child it never had.
-(sh -c "$session" session sh -c "$watchdog" watchdog "$$" "$mark" <&4 4<&- >/dev/null &)
-rm -f "$pipe"
+(sh -c "$4" session sh -c "$3" watchdog "$$" "$1/ended" "$2" <&4 4<&- >/dev/null &)
+# Standard error is passed on by a process of its own, which lasts as long as anybody writes to it. A terminal stays a terminal.
+if [ -p "$1/errors" ] && [ ! -t 2 ] && command -v tee >/dev/null; then
+  exec 3<>"$1/errors" 4<"$1/errors" 5>"$1/errors" 3<>"$1/copy" 6>"$1/copy" 3>&-
+  (
+    trap '' INT TERM HUP QUIT PIPE
+    sh -c "$4" session tee /dev/fd/6 <&4 >&2 2>/dev/null 4<&- 5>&- &
+  )
+  exec 2>&5 5>&- 6>&-
+fi
+rm -f "$1/errors" "$1/copy" "$1/pipe"
+tag "$2"
+shift 4
 exec "$@" 4<&-

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.daemon.console.FakeDaemon;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -48,6 +50,38 @@ class JobCommandTest {
   void aLeaseOutsideItsLimitsIsWrongUsage() {
     assertThat(job("--lease=4s", "true").err()).contains("5s to 10m");
     assertThat(job("--lease=11m", "true").code()).isEqualTo(ExitCode.USAGE);
+  }
+
+  @Test
+  void maxTimeIsForCronJobsAndAtLeastASecond() {
+    assertThat(job("--max-time=1h", "true").err()).contains("add --every");
+    assertThat(Outcome.of("job", "j", "--every=1h", "--max-time=0s", "true").err())
+        .contains("1s or more");
+  }
+
+  @Test
+  void aProgramThatCannotBeRunHasTheExitCodeOfAShell(@TempDir Path folder) throws IOException {
+    Path text = Files.createFile(folder.resolve("text"));
+    for (String verb : List.of("job", "lead")) {
+      assertThat(Outcome.of(verb, "j", "--", text.toString()).code()).isEqualTo(126);
+      assertThat(Outcome.of(verb, "j", "--", folder.toString()).code()).isEqualTo(126);
+      assertThat(Outcome.of(verb, "j", "--", text + "2").code()).isEqualTo(127);
+    }
+  }
+
+  @Test
+  void aRunThatHangsIsStoppedAndFails() {
+    daemon.forget(JOB + "begin").answer(JOB + "begin", 200, GRANTED).answer(JOB + "end", 204, "");
+
+    Outcome outcome =
+        Outcome.of(
+            "job", "--url=" + daemon.url(), "j", "--every=1h", "--max-time=1s", "sleep", "600");
+
+    assertThat(outcome.code()).isEqualTo(124);
+    assertThat(requests("end"))
+        .singleElement()
+        .asString()
+        .contains("exit_code=124&stopped=false&reason=exceeded%20--max-time%20of%201s");
   }
 
   @Test

@@ -74,6 +74,24 @@ class LeadCommandTest {
   }
 
   @Test
+  void aProgramThatDetachesIsNamed() {
+    var work =
+        new LeasedWork(
+            LeasedCommand.Kind.LEADER,
+            List.of("sh", "-c", "setsid sleep 600 &"),
+            LeasedCommand.Grace.LEADER,
+            new PrintWriter(err));
+    var lease = new Renewal.Granted(Moment.now(), Duration.ofMinutes(1));
+    Optional<LeasedWork.Ended> ended = Optional.empty();
+    while (ended.isEmpty()) {
+      ended = work.run(Map.of(), lease, () -> lease);
+    }
+
+    assertThat(ended.get().leftBehind()).isNotEmpty();
+    assertThat(err.toString()).contains("left processes behind: " + ended.get().leftBehind());
+  }
+
+  @Test
   void aLeaseThatIsGrantedLateIsRequestedAgainBeforeTheCommandStarts() {
     Supplier<String> late =
         () -> {
@@ -142,6 +160,7 @@ class LeadCommandTest {
   void aLostRenewalIsRepeatedUnlessTheLeaseHasExpiredSinceItWasRequested() {
     var work =
         new LeasedWork(
+            LeasedCommand.Kind.LEADER,
             List.of("sleep", "60"),
             LeasedCommand.Grace.LEADER,
             new PrintWriter(new StringWriter()));

@@ -55,6 +55,20 @@ class LauncherTest {
     assertThat(command.output()).isEqualTo(expected);
   }
 
+  @ParameterizedTest
+  @CsvSource({"1.8.0_402, false", "11.0.2, false", "17.0.1, true", "21, true"})
+  void aJavaThatIsTooOldIsSkipped(String version, boolean taken) throws IOException {
+    Files.writeString(home.resolve("release"), "JAVA_VERSION=\"" + version + "\"\n");
+
+    BoundedRun.Outcome found =
+        BoundedRun.run(
+            List.of("sh", "-euc", ". src/package/launcher.sh; find_java ''; echo $java"),
+            Map.of("JAVA_HOME", home.toString()),
+            LIMIT);
+
+    assertThat(found.output().startsWith(home.toString())).isEqualTo(taken);
+  }
+
   @Test
   void aFolderWithAColonIsRefused() {
     BoundedRun.Outcome refused = start("C.UTF-8", "/opt/a:b/lib");

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real processes; deadlines are generous but for the one that is the point. */
@@ -40,7 +41,11 @@ class LeasedCommandTest {
       Map<String, String> environment = Map.of("LEADER_EPOCH", "7", "OUT", out.toString());
       try {
         return LeasedCommand.start(
-            command, environment, grace, lease(Moment.now(), Duration.ofMinutes(1)));
+            LeasedCommand.Kind.SERVICE,
+            command,
+            environment,
+            grace,
+            lease(Moment.now(), Duration.ofMinutes(1)));
       } catch (LeasedCommand.NotStartedInTime busy) {
         if (attempt == 5) { // every caller has to ask again on a busy host
           throw busy;
@@ -174,6 +179,43 @@ class LeasedCommandTest {
       assertThat(command.process().waitFor(20, TimeUnit.SECONDS)).isTrue();
       command.end();
       assertThat(gone(child)).isTrue();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "timeout 1h, true",
+    "timeout 1h, false",
+    "setsid env -i, true",
+    "setsid env -i, false"
+  })
+  void processesInOtherGroupsAndSessionsEndToo(String starter, boolean programIsGone)
+      throws Exception {
+    String script = starter + " sh -c 'trap \"\" TERM; echo $$; exec sleep 600' &";
+    LeasedCommand command = start(script);
+    long child = child();
+    assertThat(command.process().waitFor(20, TimeUnit.SECONDS)).isTrue();
+    until("it is named", () -> command.group().names().contains("sleep"));
+
+    if (programIsGone) {
+      command.close();
+    } else {
+      command.end();
+    }
+
+    Awaitility.await().atMost(Duration.ofSeconds(40)).until(() -> gone(child)); // before its lease
+    command.close();
+  }
+
+  @Test
+  void theProcessesOfAnotherCommandGoOn() throws Exception {
+    try (LeasedCommand other = start("setsid sleep 600 & echo $!; wait")) {
+      long child = child();
+      try (LeasedCommand command = start("sleep 600")) {
+        command.end();
+      }
+      assertThat(gone(child)).isFalse();
+      other.end();
     }
   }
 

@@ -8,8 +8,12 @@ import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.DaemonOptions;
+import io.ringdaemon.daemon.work.LeasedCommand;
+import io.ringdaemon.daemon.work.LeasedWork;
 import io.ringdaemon.daemon.work.Moment;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -78,8 +82,15 @@ class CronRunTest {
   private static void assertGivesUp(int port, int exitCode, String message) {
     DaemonOptions daemon =
         CommandLine.populateCommand(new DaemonOptions(), "--url=http://127.0.0.1:" + port);
+    var work =
+        new LeasedWork(
+            LeasedCommand.Kind.CRON,
+            List.of("true"),
+            LeasedCommand.Grace.CRON,
+            new PrintWriter(new StringWriter()));
     var run =
-        new CronRun(new JobClient(daemon.client(), "j", ""), List.of("true"), false, PATIENCE);
+        new CronRun(
+            new JobClient(daemon.client(), "j", ""), work, false, CronRun.UNLIMITED, PATIENCE);
     Moment began = Moment.now();
 
     assertThatThrownBy(run::run)
