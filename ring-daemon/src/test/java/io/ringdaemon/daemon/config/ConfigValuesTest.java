@@ -150,9 +150,9 @@ class ConfigValuesTest {
       auto_forget_discovered: [distributor, 'loki-*']
       auto_forget_dry_run: true
       jobs:
-        on_failure: [{name: a, command: [tell, failed], webhook: "", timeout: 1s, retries: 0}]
-        on_overdue: [{name: b, command: [], webhook: "http://h/late", timeout: 2s, retries: 1}]
-        on_recovery: [{name: c, command: [tell, fine], webhook: "", timeout: 3s, retries: 2}]
+        on_failure: [{name: a, command: [sh], webhook: "", timeout: 1s, retries: 0}]
+        on_overdue: [{name: b, command: [], webhook: "http://h", timeout: 2s, retries: 1}]
+        on_recovery: [{name: c, command: [cat], webhook: "", timeout: 3s, retries: 2}]
       locks:
         enabled: true
         ring: admin-api

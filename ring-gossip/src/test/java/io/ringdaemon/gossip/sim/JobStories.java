@@ -92,7 +92,7 @@ final class JobStories {
     sim.voters = names.subList(0, Math.min(count, 5));
     int off = (2 + sim.chance().nextInt(8)) * (sim.chance().nextBoolean() ? 1 : -1);
     sim.skew(Scenarios.shuffled(sim, sim.voters).get(0), Duration.ofMinutes(off));
-    names.forEach(sim::start);
+    names.forEach(name -> sim.start(name).jobs());
     sim.runFor(Duration.ofSeconds(30));
     for (int minute = 0; minute < 6; minute++) {
       List<String> begun = new ArrayList<>();
@@ -106,7 +106,7 @@ final class JobStories {
           .filter(name -> !leaders.contains(name))
           .forEach(name -> askForTurn(name, "late" + sim.time().nanoTime(), begun));
       sim.runFor(Duration.ofSeconds(7));
-      leaders.forEach(sim::start);
+      leaders.forEach(name -> sim.start(name).jobs());
       sim.runFor(Duration.ofSeconds(30));
       assertThat(begun).as("the runs of minute " + minute).hasSize(1);
     }
