@@ -9,6 +9,7 @@ import io.ringdaemon.daemon.work.LeasedWork;
 import io.ringdaemon.daemon.work.Moment;
 import io.ringdaemon.time.GoDuration;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Map;
 
@@ -55,12 +56,16 @@ record CronRun(
     }
   }
 
+  /** Includes the start of Java, which on a busy host would push a short turn into the next. */
+  private static Duration sinceDue() {
+    return Duration.ofMillis(ManagementFactory.getRuntimeMXBean().getUptime());
+  }
+
   private Answer decision() {
-    Moment due = Moment.now();
-    Moment answered = due;
+    Moment answered = Moment.now();
     while (true) {
       try {
-        Answer answer = job.begin(due.age());
+        Answer answer = job.begin(sinceDue());
         if (!Table.field(answer.body(), "type").endsWith("/job-waiting")) {
           return answer;
         }

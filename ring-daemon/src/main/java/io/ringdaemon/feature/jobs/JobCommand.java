@@ -7,6 +7,7 @@ import io.ringdaemon.daemon.console.CommandStart;
 import io.ringdaemon.daemon.console.DaemonClient;
 import io.ringdaemon.daemon.console.DaemonOptions;
 import io.ringdaemon.daemon.console.ExitCode;
+import io.ringdaemon.daemon.console.Prompt;
 import io.ringdaemon.daemon.work.LeasedCommand;
 import io.ringdaemon.daemon.work.LeasedWork;
 import io.ringdaemon.time.LeaseTimes;
@@ -124,7 +125,8 @@ public final class JobCommand extends CliCommand {
             + "&retry="
             + retry
             + "&now="
-            + now;
+            + now
+            + (every.isPresent() && Prompt.errorsGoToTerminal() ? "&by_hand=true" : "");
     DaemonClient client = daemon.client();
     if (every.isPresent()) {
       Duration limit = maxTime();

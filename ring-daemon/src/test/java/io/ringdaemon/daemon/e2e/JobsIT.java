@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 class JobsIT {
   private static final Duration SOON = Duration.ofMinutes(3);
   private static final String CRON =
-      "ring-daemon job nightly --every=24h -- sh -c 'echo $JOB_NAME; exit 7'";
+      "ring-daemon job nightly --every=24h -- sh -c 'echo $JOB_NAME >&2; exit 7'";
 
   @TempDir Path folder;
 
@@ -84,6 +84,12 @@ class JobsIT {
       two.start();
       cluster.settled(hosts, SOON);
       assertThat(programs.run(two, CRON)).isEqualTo("0 ");
+      for (DaemonProcess host : hosts) {
+        cluster.until(
+            SOON,
+            "each host shows the error",
+            () -> programs.run(host, "ring-daemon jobs nightly").endsWith(":\n  nightly\n"));
+      }
       assertThat(one.json("/api/v1/drain").path("drained").asBoolean()).isTrue();
       cluster.until(
           SOON,
