@@ -139,7 +139,7 @@
   </subpackage>
 
   <subpackage name="job">
-    <allow pkg="io.ringdaemon.(job|metrics|time|node|kv|ring|election|command|member|table|proto)" regex="true"/>
+    <allow pkg="io.ringdaemon.(job|text|metrics|time|node|kv|ring|election|command|member|table|proto)" regex="true"/>
   </subpackage>
   <subpackage name="member">
     <allow pkg="io.ringdaemon.(metrics|time|node|kv|token|model|ring|partition|lifecycle|election|command|change)" regex="true"/>
