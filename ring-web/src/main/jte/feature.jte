@@ -1,41 +1,60 @@
 @import io.ringdaemon.web.page.FeaturePage
 @import io.ringdaemon.web.health.Wording
 @param FeaturePage.View view
-!{var path = view.page().feature().path();}
+!{var page = view.page(); var findings = page.findings();}
 @template.layout(frame = view.frame(), content = @`
-<div class="title"><h1>${view.frame().heading()}</h1><p>${view.page().subject()}</p></div>
-@for(var finding : view.page().findings())
-<div class="verdict ${finding.level().style()}">
-<p class="what"><span class="sign" aria-hidden="true">${finding.level().sign()}</span> <span class="vh">${finding.level().word()}: </span><bdi>${finding.what()}</bdi></p>
-@if(!finding.effect().isEmpty())<p>${finding.effect()} ${finding.action()}</p>@endif
+<div class="feature" data-every-beat>
+<div class="title" data-live="title"><h1>@if(page.item().isPresent())<a href="${page.feature().path()}">${page.feature().title()}</a> / @endif<bdi>${view.frame().heading()}</bdi></h1><p>${page.subject()}</p></div>
+<div data-live="verdict">
+@if(!findings.isEmpty())
+!{var first = findings.get(0);}
+<section class="verdict ${first.level().style()}" aria-label="Health">
+<p class="what"><span class="sign" aria-hidden="true">${first.level().sign()}</span> <span class="vh">${first.level().word()}: </span><bdi>${first.what()}</bdi></p>
+@if(!(first.effect() + first.action()).isEmpty())<p><bdi>${first.effect()}</bdi> ${first.action()}</p>@endif
+@if(!view.actions().isEmpty())<div class="act">@template.buttons(actions = view.actions(), address = view.address(), size = "")</div>@endif
+@if(findings.size() > 1)<ul class="findings">@for(var other : findings.subList(1, findings.size()))@template.finding(finding = other)@endfor</ul>@endif
+</section>
+@endif
 </div>
-@endfor
-<form method="get" action="${path}" class="filter" role="search">
+@if(!page.tiles().isEmpty())@template.tiles(tiles = page.tiles())@endif
+@if(page.item().isPresent())
+!{var item = page.item().get();}
+<div data-live="output">
+@if(item.output().isPresent())
+!{var output = item.output().get();}
+<h2>${output.title()}</h2>
+<p class="sub"><bdi>${output.note()}</bdi></p>
+@if(!output.text().isEmpty())<pre class="text" tabindex="0" role="region" aria-label="${output.title()}">${Wording.lines(output.text())}</pre>@endif
+@endif
+</div>
+<h2>Time line</h2>
+<div data-live="timeline">@template.timeline(timeline = item.timeline())</div>
+@endif
+@if(view.search().isPresent())
+<form method="get" action="${view.address()}" class="filter" role="search">
 <label for="q">Search by name</label>
-<input id="q" name="q" value="${view.search()}" autocomplete="off" spellcheck="false">
+<input id="q" name="q" value="${view.search().get()}" autocomplete="off" spellcheck="false">
 <button>Search</button>
 </form>
+@endif
 @for(var table : view.tables())
-<section aria-label="${table.title()}">
+<section aria-label="${table.title()}" data-live="table ${table.title()}">
 <h2>${table.title()}</h2>
 @if(table.rows().isEmpty())
 <p>${table.empty()}</p>
 @else
-!{var actions = table.hasActions();}
-<table>
+!{var actions = table.hasActions(); var brief = table.isShort();}
+<table class="${brief ? "short" : null}">
 <thead><tr>@for(var column : table.columns())<th scope="col" class="${column.number() ? "number" : null}">${column.name()}</th>@endfor@if(actions)<th scope="col"><span class="vh">Actions</span></th>@endif</tr></thead>
 <tbody>
 @for(var row : table.rows())
 <tr class="${row.warning() ? "warning" : null}">
 <th scope="row">@template.cell(cell = row.cells().get(0))</th>
 @for(int i = 1; i < row.cells().size(); i++)
-<td data-label="${table.columns().get(i).name()}" class="${table.columns().get(i).number() ? "number" : null}">@template.cell(cell = row.cells().get(i))</td>
+!{var column = table.columns().get(i); var cell = row.cells().get(i);}
+<td data-label="${brief ? null : column.name()}" class="${column.number() ? "number " : ""}${!brief ? "" : cell.style().isEmpty() ? "wide-only" : "status"}">@template.cell(cell = cell)</td>
 @endfor
-@if(actions)<td class="actions">@for(var action : row.actions())<form method="post" action="${path}">
-@for(var field : action.fields().entrySet())<input type="hidden" name="${field.getKey()}" value="${field.getValue()}">@endfor
-@if(action.destroys())<button class="danger small">${action.verb()}<span class="vh"> <bdi>${Wording.shown(action.object())}</bdi></span></button>
-@else<button class="small">${action.verb()} <bdi>${Wording.shown(action.object())}</bdi></button>@endif
-</form>@endfor</td>@endif
+@if(actions)<td class="actions ${brief ? "wide-only" : ""}">@template.buttons(actions = row.actions(), address = view.address(), size = "small")</td>@endif
 </tr>
 @endfor
 </tbody>
@@ -44,4 +63,5 @@
 @endif
 </section>
 @endfor
+</div>
 `)

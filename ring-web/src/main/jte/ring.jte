@@ -13,11 +13,7 @@ If an instance goes down, others handle its keys until it is back. Replicas are 
 </div>
 @template.verdict(page = page)
 
-<dl class="tiles" data-live="tiles">
-@for(var tile : page.tiles())
-<div><dt>${tile.name()}</dt><dd><bdi>${tile.value()}</bdi><span class="sub ${tile.style()}"><bdi>${tile.note()}</bdi></span></dd></div>
-@endfor
-</dl>
+@template.tiles(tiles = page.tiles())
 
 <div class="columns">
 @template.instances(page = page)

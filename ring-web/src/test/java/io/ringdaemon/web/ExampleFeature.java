@@ -1,18 +1,27 @@
 package io.ringdaemon.web;
 
+import io.ringdaemon.web.Finding.Level;
 import io.ringdaemon.web.http.HttpHandler;
+import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Router;
 import io.ringdaemon.web.page.FeaturePage;
 import io.ringdaemon.web.page.Table;
+import io.ringdaemon.web.page.Tile;
+import io.ringdaemon.web.page.Timeline;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
-/** A feature whose page has every kind of cell and button. */
+/** A feature whose pages have every kind of cell and button. */
 final class ExampleFeature implements Feature {
   private static final Summary SUMMARY = new Summary("Example", "/example", List.of());
+
+  private final AtomicInteger loads = new AtomicInteger();
 
   @Override
   public Optional<Summary> summary() {
@@ -21,22 +30,55 @@ final class ExampleFeature implements Feature {
 
   @Override
   public void routes(Router router, DaemonState state) {
+    router.get("/example", HttpHandler.now(request -> page(request).render(state, request)));
+  }
+
+  private FeaturePage page(Request request) {
+    boolean ofItem = request.query().has("thing");
     Table<String> table =
-        new Table<>("Things", "No things.", List.of("first", "<b>second", "long".repeat(30)))
-            .text("Name", name -> name, name -> "a note")
-            .text("Nothing", name -> "")
-            .number("Letters", String::length)
-            .time("Seen", Views.NOW, name -> Views.NOW.minusSeconds(name.length()))
-            .warnIf("first"::equals)
-            .actions(
-                name ->
-                    List.of(
-                        new Table.Action("Move to", "b", false, Map.of("move", name)),
-                        new Table.Action("Remove", name, true, Map.of("remove", name))));
-    Finding late =
-        new Finding(Finding.Level.WARNING, "1 late", "first is late.", "Others wait.", "Move it.");
-    FeaturePage page = new FeaturePage(SUMMARY, "Made-up things.", List.of(late), List.of(table));
-    router.get("/example", HttpHandler.now(request -> page.render(state, request)));
+        new Table<>("Things", "No things.", List.of("first", "<b>second", "long".repeat(30)));
+    if (ofItem) {
+      table.text("Name", name -> name, name -> "a note");
+    } else {
+      table.link("Name", name -> name, name -> "a note", name -> "/example?thing=first");
+    }
+    table
+        .status("Status", name -> Level.values()[name.length() % 4], name -> "so", name -> "why")
+        .text("Nothing", name -> "")
+        .number("Letters", String::length)
+        .time("Seen", Views.NOW, name -> Views.NOW.minusSeconds(name.length()))
+        .warnIf("first"::equals)
+        .actions(ExampleFeature::actions);
+    List<Timeline.Span> spans =
+        Stream.of(Level.values())
+            .map(
+                level -> {
+                  Instant from = Views.NOW.minusSeconds(100L * level.ordinal());
+                  return new Timeline.Span(level.word(), from, from.plusSeconds(30), level, "run");
+                })
+            .toList();
+    var item =
+        new FeaturePage.Item(
+            "first",
+            "/example?thing=first",
+            actions("first"),
+            Optional.of(new FeaturePage.Output("Error", "A note.", "<b>" + "long".repeat(99))),
+            Timeline.of(spans, Views.NOW));
+    return new FeaturePage(
+        SUMMARY,
+        "Made-up things.",
+        List.of(
+            new Finding(Level.NOTICE, "", "second is new.", "", ""),
+            new Finding(Level.WARNING, "1 late", "first is late.", "Others wait.", "Move it.")),
+        List.of(new Tile("Loads", "" + loads.incrementAndGet(), "of this page")),
+        List.of(table),
+        Optional.of(item).filter(it -> ofItem));
+  }
+
+  private static List<Table.Action> actions(String name) {
+    return List.of(
+        new Table.Action("Move to", "b", false, Map.of("move", name)),
+        new Table.Action("Remove", name, true, Map.of("remove", name)));
   }
 
   @Override

@@ -237,7 +237,12 @@ record JobApi(JobRings rings, JobErrors errors) {
     if (verb == null) {
       throw HttpProblem.invalidParameter("action", "Use pause, resume or remove.");
     }
-    return change(request.form().text("job"), verb).thenApply(done -> FeaturePage.again());
+    return change(request.form().text("job"), verb)
+        .thenApply(
+            done ->
+                verb == Verb.REMOVE
+                    ? Response.empty(302).with("Location", "jobs")
+                    : FeaturePage.again());
   }
 
   private static JobRequest.Builder of(Request request, Verb verb) {

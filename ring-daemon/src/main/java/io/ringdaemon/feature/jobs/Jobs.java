@@ -15,7 +15,10 @@ import io.ringdaemon.web.api.Gauges;
 import io.ringdaemon.web.health.Wording;
 import io.ringdaemon.web.http.Access;
 import io.ringdaemon.web.http.HttpHandler;
+import io.ringdaemon.web.http.HttpProblem;
+import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Router;
+import io.ringdaemon.web.page.FeaturePage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -162,12 +165,7 @@ public final class Jobs implements Feature {
   public void routes(Router router, DaemonState state) {
     String job = "/api/v1/jobs/{job}";
     router
-        .get(
-            "/jobs",
-            request ->
-                JobsPage.of(summary(rings.jobs()), rings.jobs(), world.now())
-                    .render(state, request)
-                    .now())
+        .get("/jobs", request -> page(request).thenApply(page -> page.render(state, request)))
         .post("/jobs", api::fromPage)
         .get("/api/v1/jobs", HttpHandler.now(api::list))
         .get(job, HttpHandler.now(api::one))
@@ -181,6 +179,20 @@ public final class Jobs implements Feature {
         .on("POST", job + "/begin", Access.WORK, api::begin)
         .on("POST", job + "/renew", Access.WORK, api::renew)
         .on("POST", job + "/end", Access.WORK, api::end);
+  }
+
+  private CompletionStage<FeaturePage> page(Request request) {
+    List<JobStatus> jobs = rings.jobs();
+    if (!request.query().has("job")) {
+      return CompletableFuture.completedStage(JobsPage.of(summary(jobs), jobs, world.now()));
+    }
+    JobStatus job =
+        jobs.stream()
+            .filter(it -> it.name().equals(request.query().text("job")))
+            .findFirst()
+            .orElseThrow(() -> HttpProblem.notFound("There is no such job."));
+    return new JobPage(summary(jobs), job, request.mayChange())
+        .show(request.query().text("run"), errors);
   }
 
   @Override

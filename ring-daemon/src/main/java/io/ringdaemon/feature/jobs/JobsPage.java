@@ -2,73 +2,72 @@ package io.ringdaemon.feature.jobs;
 
 import io.ringdaemon.proto.JobRun;
 import io.ringdaemon.web.Feature;
+import io.ringdaemon.web.health.When;
 import io.ringdaemon.web.health.Wording;
 import io.ringdaemon.web.page.FeaturePage;
 import io.ringdaemon.web.page.Table;
-import java.time.Duration;
+import io.ringdaemon.web.page.Tile;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 
-/** Shows each job and the latest runs. */
+/** Lists all jobs, each with a link to its {@link JobPage}. */
 final class JobsPage {
-  private record Run(String job, JobRun run) {}
-
   private JobsPage() {}
 
   static FeaturePage of(Feature.Summary summary, List<JobStatus> jobs, Instant now) {
     Table<JobStatus> all =
-        new Table<>(
-                "Jobs",
-                "No job has run yet. Start one with \"ring-daemon job NAME -- COMMAND\".",
-                jobs)
-            .text("Job", JobStatus::name)
-            .text("Schedule", it -> it.every().isEmpty() ? "service" : "every " + it.every())
-            .text("Status", JobStatus::status)
-            .text("Ring", it -> it.ring().name() + " (" + it.ring().strength() + ")")
-            .text("Last run", it -> JobStatus.state(it.last()) + " on " + it.last().getNode())
-            .time("Began", now, it -> Instant.ofEpochMilli(it.last().getBegan()))
+        new Table<>("All jobs", "Start one with \"ring-daemon job NAME -- COMMAND\".", jobs)
+            .link("Job", JobStatus::name, JobPage::schedule, JobPage::address)
+            .status("Status", JobPage::level, JobStatus::status, JobsPage::lastRun)
+            .time("Last run began", now, it -> Instant.ofEpochMilli(it.last().getBegan()))
+            .text("Duration", it -> JobPage.duration(it.last(), it.now()))
+            .text("Ring", it -> it.ring().name(), it -> it.ring().strength())
             .warnIf(JobStatus::warns)
-            .actions(JobsPage::actions);
-    List<Run> runs =
-        jobs.stream()
-            .flatMap(it -> it.job().getRunsList().stream().map(run -> new Run(it.name(), run)))
-            .sorted(Comparator.comparingLong(it -> -it.run.getBegan()))
-            .toList();
-    Table<Run> history =
-        new Table<>("Latest runs", "No runs.", runs)
-            .text("Job", Run::job)
-            .text("Host", it -> it.run.getNode())
-            .time("Began", now, it -> Instant.ofEpochMilli(it.run.getBegan()))
-            .text(
-                "Ended after",
-                it ->
-                    it.run.getEnded() == 0
-                        ? ""
-                        : Wording.age(Duration.ofMillis(it.run.getEnded() - it.run.getBegan())))
-            .text("Result", it -> JobStatus.state(it.run), it -> it.run.getReason())
-            .text("Exit code", it -> it.run.hasExitCode() ? "" + it.run.getExitCode() : "");
+            .actions(JobPage::actions);
     return new FeaturePage(
         summary,
         "Cron jobs and services that run on one host at a time.",
-        summary.problems(),
-        List.of(all, history));
+        FeaturePage.problemsOr(
+            summary, jobs.isEmpty() ? "No job has run yet." : "No job is failing or overdue."),
+        jobs.isEmpty() ? List.of() : tiles(jobs, now),
+        List.of(all));
   }
 
-  private static List<Table.Action> actions(JobStatus it) {
-    Stream<String> verbs =
-        it.job().getPaused() ? Stream.of("Resume", "Remove") : Stream.of("Pause");
-    return verbs
-        .map(
-            verb ->
-                new Table.Action(
-                    verb,
-                    it.name(),
-                    verb.equals("Remove"),
-                    Map.of("job", it.name(), "action", verb.toLowerCase(Locale.ROOT))))
-        .toList();
+  private static String lastRun(JobStatus job) {
+    return JobStatus.state(job.last()) + " on " + job.last().getNode();
+  }
+
+  private static List<Tile> tiles(List<JobStatus> jobs, Instant now) {
+    long warning = count(jobs, JobStatus::warns);
+    long services = count(jobs, it -> it.every().isEmpty());
+    JobStatus latest =
+        jobs.stream().max(Comparator.comparingLong(it -> it.last().getBegan())).orElseThrow();
+    return List.of(
+        new Tile(
+            "Healthy",
+            Wording.number(count(jobs, it -> it.status().equals("healthy")))
+                + " of "
+                + Wording.number(jobs.size()),
+            warning == 0 ? "no problems" : Wording.number(warning) + " with problems",
+            warning == 0 ? "" : "alarm"),
+        new Tile(
+            "Running now",
+            Wording.number(count(jobs, it -> it.last().getState() == JobRun.State.RUNNING)),
+            "of "
+                + Wording.count(services, "service", "services")
+                + " and "
+                + Wording.count(jobs.size() - services, "cron job", "cron jobs")),
+        new Tile(
+            "Paused", Wording.number(count(jobs, it -> it.job().getPaused())), "until resumed"),
+        new Tile(
+            "Latest run began",
+            When.of(Instant.ofEpochMilli(latest.last().getBegan()), now).age() + " ago",
+            latest.name() + " on " + Wording.shown(latest.last().getNode())));
+  }
+
+  private static long count(List<JobStatus> jobs, Predicate<JobStatus> condition) {
+    return jobs.stream().filter(condition).count();
   }
 }

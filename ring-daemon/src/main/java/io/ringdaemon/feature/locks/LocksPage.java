@@ -7,6 +7,7 @@ import io.ringdaemon.lock.LockedKey;
 import io.ringdaemon.lock.Session;
 import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;
+import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.health.Wording;
 import io.ringdaemon.web.http.HttpProblem;
 import io.ringdaemon.web.http.Request;
@@ -14,6 +15,7 @@ import io.ringdaemon.web.http.Response;
 import io.ringdaemon.web.page.FeaturePage;
 import io.ringdaemon.web.page.PageRoutes;
 import io.ringdaemon.web.page.Table;
+import io.ringdaemon.web.page.Tile;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -54,12 +56,31 @@ record LocksPage(DaemonState state, LockService locks) {
         "Consul clients hold these locks. The leader of ring %s grants them. %s"
             .formatted(locks.ring(), guarantee);
     List<Table<?>> tables = List.of(keys(acquired), sessions(clients, held));
-    return new FeaturePage(summary, subject, summary.problems(), tables).render(state, request);
+    long taken = acquired.stream().filter(it -> it.holder.isPresent()).count();
+    long waiting = acquired.stream().mapToLong(it -> locks.waiting(it.name)).sum();
+    List<Tile> tiles =
+        List.of(
+            new Tile(
+                "Held",
+                Wording.number(taken),
+                "of " + Wording.count(acquired.size(), "key", "keys")),
+            new Tile("Sessions", Wording.number(clients.size()), "on all nodes"),
+            new Tile("Waiting", Wording.number(waiting), "clients of this node"),
+            new Tile("Ring", locks.ring(), locks.strength()));
+    String well =
+        taken == 0 ? "No lock is held." : Wording.count(taken, "lock is", "locks are") + " held.";
+    return new FeaturePage(summary, subject, FeaturePage.problemsOr(summary, well), tiles, tables)
+        .render(state, request);
   }
 
   private Table<Lock> keys(List<Lock> acquired) {
     return new Table<>("Keys", "No client has acquired a key.", acquired)
         .text("Key", Lock::name)
+        .status(
+            "Status",
+            it -> it.holder.isPresent() ? Finding.Level.WELL : Finding.Level.NOTICE,
+            it -> it.holder.isPresent() ? "held" : "released",
+            it -> "")
         .text(
             "Holder",
             it ->

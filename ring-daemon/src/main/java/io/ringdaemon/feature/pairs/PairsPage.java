@@ -70,7 +70,7 @@ record PairsPage(DaemonState state, PairSource source) {
             : "The samples of one replica are forwarded. If it is silent, another is elected.";
     List<Finding> problems = problems(status.trouble(), status.now());
     List<Finding> findings = problems.isEmpty() ? List.of(arrivals(status)) : problems;
-    return new FeaturePage(summary(problems), subject, findings, List.of(table))
+    return new FeaturePage(summary(problems), subject, findings, List.of(), List.of(table))
         .render(state, request);
   }
 

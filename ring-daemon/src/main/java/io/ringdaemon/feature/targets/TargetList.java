@@ -126,6 +126,11 @@ final class TargetList {
             isAbandoned() && now.ownedBy(Shares.NOBODY).isEmpty() ? selfId : Shares.NOBODY);
   }
 
+  /** Whether that instance is this host's, and has targets that no server asks for. */
+  boolean isIdle(String id) {
+    return id.equals(selfId) && joined && isAbandoned() && owned() > 0;
+  }
+
   boolean isScrapedHere() {
     return lastAnswerHadTargets && !isAbandoned();
   }

@@ -5,10 +5,12 @@ import io.prometheus.metrics.model.snapshots.Labels;
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.member.RingMember;
+import io.ringdaemon.ring.Instance;
 import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.api.Gauges;
+import io.ringdaemon.web.health.Status;
 import io.ringdaemon.web.health.Wording;
 import io.ringdaemon.web.http.HttpHandler;
 import io.ringdaemon.web.http.HttpProblem;
@@ -17,6 +19,7 @@ import io.ringdaemon.web.http.Response;
 import io.ringdaemon.web.http.Router;
 import io.ringdaemon.web.page.FeaturePage;
 import io.ringdaemon.web.page.Table;
+import io.ringdaemon.web.page.Tile;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +33,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.ToIntFunction;
 
 /** Tells the Prometheus server on this host which targets are its share. */
 public final class Targets implements Feature {
@@ -160,9 +164,13 @@ public final class Targets implements Feature {
         List.of(
             table("Shares", "The ring has no instances.", list -> list.shares().ring().instances())
                 .text("Server", it -> it.item.id())
-                .text("Status", it -> it.item.health().status())
+                .status(
+                    "Status",
+                    it -> isIdle(it) ? Finding.Level.ALARM : Status.of(it.item).level(),
+                    it -> isIdle(it) ? "not scraping" : Status.of(it.item).word(),
+                    it -> isIdle(it) ? "it doesn't ask for its share" : "")
                 .number("Targets", it -> it.list.shares().ownedBy(it.item.id()).size())
-                .warnIf(it -> !it.item.health().healthy()),
+                .warnIf(it -> isIdle(it) || !it.item.health().healthy()),
             table("Not scraped", "Every target has a server.", TargetList::unscraped)
                 .text("Target", it -> it.item.address()),
             table("Moves in the last hour", "No target has moved.", TargetList::moves)
@@ -173,8 +181,36 @@ public final class Targets implements Feature {
     return new FeaturePage(
         summary,
         "Each scrape target belongs to one server. Only a server's own daemon knows whether it asks for its share.",
-        summary.problems(),
+        FeaturePage.problemsOr(summary, "No target is known to be without a server."),
+        tiles(),
         tables);
+  }
+
+  private List<Tile> tiles() {
+    int unscraped = sum(list -> list.unscraped().size());
+    return List.of(
+        new Tile(
+            "Targets",
+            Wording.number(sum(list -> list.shares().targets().size())),
+            "in " + Wording.count(lists.size(), "list", "lists")),
+        new Tile("This host's share", Wording.number(sum(TargetList::owned)), "targets"),
+        new Tile(
+            "Not scraped",
+            Wording.number(unscraped),
+            unscraped == 0 ? "as far as this node knows" : "no samples are collected",
+            unscraped == 0 ? "" : "alarm"),
+        new Tile(
+            "Moved",
+            Wording.number(sum(list -> list.moves().stream().mapToInt(Shares.Move::count).sum())),
+            "in the last hour"));
+  }
+
+  private int sum(ToIntFunction<TargetList> count) {
+    return lists.stream().mapToInt(count).sum();
+  }
+
+  private static boolean isIdle(Row<Instance> server) {
+    return server.list.isIdle(server.item.id());
   }
 
   private static String server(String id) {

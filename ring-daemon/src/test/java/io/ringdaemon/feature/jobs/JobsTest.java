@@ -61,7 +61,8 @@ public class JobsTest {
             .isEqualTo(204);
         assertThat(site.get("/api/v1/health").body()).contains("Jobs that are failing: nightly.");
       }
-      assertThat(site.page("/jobs").body()).contains("failed on node", "&lt;b&gt;full");
+      assertThat(site.page("/jobs").body()).contains("failed on node", "jobs?job=nightly");
+      assertThat(site.page("/jobs?job=nightly").body()).contains("Exit code 3. &lt;b&gt;full.");
       assertThat(site.get("/metrics").body())
           .contains("ring_daemon_job_failures{name=\"nightly\"} 2");
       site.form("/jobs", "job", "nightly", "action", "pause");

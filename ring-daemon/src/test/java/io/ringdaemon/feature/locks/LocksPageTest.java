@@ -29,7 +29,8 @@ class LocksPageTest {
         .isEqualTo("true");
 
     assertThat(site.page("/locks").body())
-        .contains("job/leader", "&lt;b&gt;worker", "value=\"" + session + "\"", "aria-current");
+        .contains("job/leader", "&lt;b&gt;worker", "value=\"" + session + "\"", "aria-current")
+        .contains("1 lock is held.");
     locks.silentNode = Optional.of("ring-3");
     TextResponse unanswered = site.form("/locks", "session", session);
     assertThat(unanswered.status()).isEqualTo(504);

@@ -184,7 +184,7 @@ public class TargetsTest {
     assertThat(after(1, TWO).status()).isEqualTo(200);
     assertThat(after(1, TWO + ":z:dead").body()).contains("\"x\"");
     loop.standStill(Duration.ofMinutes(3));
-    assertThat(site.page("/targets").body()).contains("Nobody scrapes 1 target");
+    assertThat(site.page("/targets").body()).contains("Nobody scrapes 1 target", "Not scraping");
   }
 
   @ParameterizedTest

@@ -5,29 +5,90 @@ import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Response;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /**
- * The page of a {@link Feature}. One template shows them all, so a feature needs no HTML.
+ * The page of a {@link Feature}, or of one of its items. One template shows them all, so a feature
+ * needs no HTML. An open page updates itself.
  *
  * @param subject what the page is about, in a sentence or two
- * @param findings shown above the tables, the worst first
+ * @param findings the worst is the headline
+ * @param tiles up to four figures
  */
 public record FeaturePage(
-    Feature.Summary feature, String subject, List<Finding> findings, List<Table<?>> tables) {
-  /** What the template shows. */
-  public record View(Frame frame, FeaturePage page, String search, List<Table.View> tables) {}
+    Feature.Summary feature,
+    String subject,
+    List<Finding> findings,
+    List<Tile> tiles,
+    List<Table<?>> tables,
+    Optional<Item> item) {
+  /** Shorter tables need no search. */
+  private static final int SEARCH_FROM = 11;
+
+  /**
+   * What the page of one item has besides.
+   *
+   * @param address of its page, with a query
+   * @param actions only operators see them
+   */
+  public record Item(
+      String name,
+      String address,
+      List<Table.Action> actions,
+      Optional<Output> output,
+      Timeline timeline) {}
+
+  /** What a program has printed. {@code text} may be empty; then {@code note} says why. */
+  public record Output(String title, String note, String text) {}
+
+  /** What the template shows. {@code search} is empty if the page offers none. */
+  public record View(
+      Frame frame,
+      FeaturePage page,
+      String address,
+      List<Table.Action> actions,
+      Optional<String> search,
+      List<Table.View> tables) {}
+
+  public FeaturePage {
+    findings = findings.stream().sorted(Comparator.comparing(Finding::level).reversed()).toList();
+  }
+
+  public FeaturePage(
+      Feature.Summary feature,
+      String subject,
+      List<Finding> findings,
+      List<Tile> tiles,
+      List<Table<?>> tables) {
+    this(feature, subject, findings, tiles, tables, Optional.empty());
+  }
+
+  /** The problems of a feature, or the sentence {@code well} if it has none. */
+  public static List<Finding> problemsOr(Feature.Summary feature, String well) {
+    return feature.problems().isEmpty()
+        ? List.of(new Finding(Finding.Level.WELL, "", well, "", ""))
+        : feature.problems();
+  }
 
   /** Renders the page; with {@code ?q=} only the rows whose name contains a text. */
   public Response render(DaemonState state, Request request) {
     PageData data = PageData.of(state.snapshot(), request);
     String search = request.query().text("q");
     String alarm = findings.isEmpty() ? "" : findings.get(0).tag();
+    String heading = item.map(Item::name).orElse(feature.title());
+    Frame frame = Frame.of(data, feature.path(), heading, alarm);
+    boolean searchable =
+        item.isEmpty()
+            && (!search.isEmpty() || tables.stream().anyMatch(it -> it.size() >= SEARCH_FROM));
     View view =
         new View(
-            Frame.of(data, feature.path(), feature.title(), alarm).still(),
+            item.map(it -> frame.at(it.address)).orElse(frame),
             this,
-            search,
+            item.map(Item::address).orElse(feature.path()),
+            item.filter(it -> data.mayChange()).map(Item::actions).orElse(List.of()),
+            searchable ? Optional.of(search) : Optional.empty(),
             tables.stream().map(table -> table.view(search, data.mayChange())).toList());
     return PageRoutes.renewed(request, Response.html(200, Templates.render(data, "feature", view)));
   }

@@ -46,13 +46,6 @@ public record RingPage(
   private static final int MAX_EVENTS = 50;
   private static final Duration SAME_EVENT = Duration.ofSeconds(2);
 
-  /**
-   * A figure with a note.
-   *
-   * @param style class of the style sheet; empty if nothing is wrong
-   */
-  public record Tile(String name, String value, String note, String style) {}
-
   /** A value with its name. */
   public record Fact(String name, String value) {}
 

@@ -1,5 +1,6 @@
 package io.ringdaemon.web.page;
 
+import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.health.When;
 import io.ringdaemon.web.health.Wording;
 import java.time.Instant;
@@ -19,8 +20,18 @@ import java.util.function.ToLongFunction;
 public final class Table<T> {
   private static final int MAX_ROWS = 500;
 
-  /** A cell; {@code note} stands below its text in small letters. */
-  public record Cell(String text, String note) {}
+  /**
+   * A cell.
+   *
+   * @param note stands below its text in small letters
+   * @param href where it leads; empty if it isn't a link
+   * @param style of a status, a class of the style sheet; otherwise empty
+   */
+  public record Cell(String text, String note, String href, String style) {
+    Cell(String text, String note) {
+      this(text, note, "", "");
+    }
+  }
 
   /** A button that posts {@code fields} to its page; {@code object} says what it acts on. */
   public record Action(String verb, String object, boolean destroys, Map<String, String> fields) {}
@@ -33,6 +44,11 @@ public final class Table<T> {
   public record View(String title, String empty, List<Column> columns, List<Row> rows, int more) {
     public boolean hasActions() {
       return rows.stream().anyMatch(row -> !row.actions.isEmpty());
+    }
+
+    /** Whether a phone shows only name and status, because each row links to the rest. */
+    public boolean isShort() {
+      return rows.stream().noneMatch(row -> row.cells.get(0).href.isEmpty());
     }
   }
 
@@ -59,6 +75,32 @@ public final class Table<T> {
     return this;
   }
 
+  /** A column of links to the items' own pages. */
+  public Table<T> link(
+      String column, Function<T, String> text, Function<T, String> note, Function<T, String> href) {
+    columns.put(
+        new Column(column, false),
+        item -> new Cell(text.apply(item), note.apply(item), href.apply(item), ""));
+    return this;
+  }
+
+  /** A column of words with the sign and colour of their level. */
+  public Table<T> status(
+      String column,
+      Function<T, Finding.Level> level,
+      Function<T, String> word,
+      Function<T, String> note) {
+    columns.put(
+        new Column(column, false),
+        item ->
+            new Cell(
+                Wording.capital(word.apply(item)),
+                note.apply(item),
+                "",
+                level.apply(item).style()));
+    return this;
+  }
+
   public Table<T> number(String column, ToLongFunction<T> number) {
     columns.put(
         new Column(column, true), item -> new Cell(Wording.number(number.applyAsLong(item)), ""));
@@ -81,6 +123,10 @@ public final class Table<T> {
   public Table<T> warnIf(Predicate<T> condition) {
     warning = condition;
     return this;
+  }
+
+  int size() {
+    return items.size();
   }
 
   View view(String search, boolean mayChange) {

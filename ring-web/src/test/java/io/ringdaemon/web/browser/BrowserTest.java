@@ -61,6 +61,7 @@ final class BrowserTest {
               Map.entry("delete-key", "/memberlist?deleteKey=collectors%2Fdefault"),
               Map.entry("health", "/health"),
               Map.entry("feature", "/example"),
+              Map.entry("feature-item", "/example?thing=first"),
               Map.entry("configuration", "/config"),
               Map.entry("api", "/api"),
               Map.entry("not-found", "/nope/ring")));
@@ -147,6 +148,19 @@ final class BrowserTest {
     service.with(Views.ring("default", 3, "a:ACTIVE:1 b:ACTIVE:2 c:ACTIVE:3"), "a");
     assertThat(page.locator(".verdict").first()).containsText("a is the leader");
     assertThat(page.evaluate("() => window.same")).isEqualTo(true);
+    page.context().close();
+  }
+
+  @Test
+  void aFeaturesPageUpdatesItselfAndKeepsWhatIsTyped() {
+    Page page = open(Mode.WIDE, "/example?q=first");
+    page.locator("#q").fill("sec");
+    Locator loads = page.locator(".tiles dd > bdi");
+
+    assertThat(loads).not().hasText(loads.textContent());
+
+    assertThat(page.locator("#q")).hasValue("sec");
+    assertThat(page.locator("tbody tr")).hasCount(1);
     page.context().close();
   }
 

@@ -5,7 +5,8 @@
 "use strict";
 (() => {
   const SILENCE = 6000; // without a message from the daemon, the page is out of date
-  const REFRESH = 10000; // how often ages on the page are updated
+  // How often ages on the page are updated. The mark doesn't cover what features show, so their pages follow every beat.
+  const REFRESH = document.querySelector("[data-every-beat]") ? 1000 : 10000;
   const LEAST = 700; // between two loads
   const body = document.body;
   const live = document.getElementById("live");

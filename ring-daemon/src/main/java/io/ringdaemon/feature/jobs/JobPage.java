@@ -1,0 +1,232 @@
+package io.ringdaemon.feature.jobs;
+
+import io.ringdaemon.proto.JobRun;
+import io.ringdaemon.proto.JobRun.State;
+import io.ringdaemon.proto.JobSkip;
+import io.ringdaemon.text.Failures;
+import io.ringdaemon.text.PercentEncoding;
+import io.ringdaemon.web.Feature;
+import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.Finding.Level;
+import io.ringdaemon.web.health.When;
+import io.ringdaemon.web.health.Wording;
+import io.ringdaemon.web.page.FeaturePage;
+import io.ringdaemon.web.page.FeaturePage.Output;
+import io.ringdaemon.web.page.Table;
+import io.ringdaemon.web.page.Tile;
+import io.ringdaemon.web.page.Timeline;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/**
+ * Shows one job: its status, its runs and skipped turns, and the standard error of a failed run.
+ * Its address has a query, because {@code /jobs/ring} is the page of a ring.
+ *
+ * @param operator whether the reader may see standard error
+ */
+record JobPage(Feature.Summary summary, JobStatus job, boolean operator) {
+  /** A run or skipped turns. {@code error}: the address of its standard error, or empty. */
+  private record Event(
+      String host,
+      long from,
+      long to,
+      Level level,
+      String result,
+      String note,
+      String duration,
+      String error) {}
+
+  /** With the standard error of the run {@code epoch}, or else of the latest that failed. */
+  CompletionStage<FeaturePage> show(String epoch, JobErrors errors) {
+    Optional<JobRun> failed =
+        runs(State.FAILED)
+            .filter(it -> Long.toString(it.getEpoch()).equals(epoch))
+            .findFirst()
+            .or(() -> runs(State.FAILED).findFirst());
+    if (failed.isEmpty() || !operator) {
+      return CompletableFuture.completedStage(
+          page(failed.map(run -> output(run, "Only operators can see it.", ""))));
+    }
+    JobRun run = failed.get();
+    return errors
+        .of(job, run)
+        .thenApply(text -> output(run, text.isEmpty() ? "None was kept." : "", text))
+        .exceptionally(failure -> output(run, Failures.message(failure), ""))
+        .thenApply(output -> page(Optional.of(output)));
+  }
+
+  private Stream<JobRun> runs(State state) {
+    return job.job().getRunsList().stream().filter(it -> it.getState() == state);
+  }
+
+  private Output output(JobRun run, String note, String text) {
+    return new Output(
+        "Standard error",
+        "Of the failed run that began on %s at %s. %s"
+            .formatted(Wording.shown(run.getNode()), when(run.getBegan()).utc(), note),
+        text.replace("\t", "    "));
+  }
+
+  private FeaturePage page(Optional<Output> output) {
+    List<Event> events =
+        Stream.concat(
+                job.job().getRunsList().stream().map(this::event),
+                job.job().getSkipsList().stream().map(JobPage::event))
+            .sorted(Comparator.comparingLong(Event::from).reversed())
+            .toList();
+    Table<Event> history =
+        new Table<>("Latest runs", "No runs.", events)
+            .time("Began", now(), it -> Instant.ofEpochMilli(it.from))
+            .status("Result", Event::level, Event::result, Event::note)
+            .text("Host", Event::host)
+            .text("Duration", Event::duration);
+    if (operator && runs(State.FAILED).count() > 1) {
+      history.link("Error", it -> it.error.isEmpty() ? "" : "Show", it -> "", Event::error);
+    }
+    Timeline timeline = Timeline.of(events.stream().map(this::span).toList(), now());
+    return new FeaturePage(
+        summary,
+        job.every().isEmpty() ? "A service on one host." : "A cron job, " + schedule(job) + ".",
+        List.of(verdict()),
+        tiles(),
+        List.of(history),
+        Optional.of(
+            new FeaturePage.Item(job.name(), address(job), actions(job), output, timeline)));
+  }
+
+  private Finding verdict() {
+    JobRun run = job.decisive();
+    String last =
+        "%s on %s at %s. %s"
+            .formatted(
+                run.getEnded() == 0 ? "A run began" : "A run ended",
+                Wording.shown(run.getNode()),
+                When.at(Instant.ofEpochMilli(Math.max(run.getBegan(), run.getEnded())), now()),
+                cause(run));
+    String action =
+        switch (job.status()) {
+          case "paused" -> "No run begins until it is resumed.";
+          case "overdue" -> "No host has begun it in time. Check cron and the units on the hosts.";
+          case "conflict" -> job.conflict().map(JobSkip::getReason).orElse("");
+          case "lost", "stopped" ->
+              job.warns() ? "It may not have finished its work." : "It waits for a host.";
+          default -> "";
+        };
+    String status = job.status().replace("conflict", "in conflict");
+    return new Finding(
+        level(job), job.warns() ? status : "", job.name() + " is " + status + ".", last, action);
+  }
+
+  private List<Tile> tiles() {
+    JobRun last = job.last();
+    List<JobRun> all = job.job().getRunsList();
+    long failed = runs(State.FAILED).count();
+    return List.of(
+        new Tile(
+            last.getState() == State.RUNNING ? "Runs on" : "Last ran on",
+            Wording.shown(last.getNode()),
+            "epoch " + last.getEpoch()),
+        new Tile("Began", when(last.getBegan()).age() + " ago", when(last.getBegan()).utc()),
+        new Tile(
+            "Failed runs",
+            failed + " of " + all.size(),
+            job.failing() ? job.failures() + " in a row" : "the latest are kept",
+            job.failing() ? "alarm" : ""),
+        new Tile("Ring", job.ring().name(), job.ring().strength()));
+  }
+
+  private Event event(JobRun run) {
+    return new Event(
+        run.getNode(),
+        run.getBegan(),
+        run.getState() == State.RUNNING ? job.now() : Math.max(run.getBegan(), run.getEnded()),
+        switch (run.getState()) {
+          case SUCCEEDED -> Level.WELL;
+          case FAILED -> Level.ALARM;
+          case LOST -> Level.WARNING;
+          case RUNNING, BEGUN, STOPPED, UNRECOGNIZED -> Level.NOTICE;
+        },
+        JobStatus.state(run),
+        cause(run),
+        duration(run, job.now()),
+        run.getState() == State.FAILED ? address(job) + "&run=" + run.getEpoch() : "");
+  }
+
+  private static Event event(JobSkip skip) {
+    return new Event(
+        "nobody",
+        skip.getFirst(),
+        skip.getLast(),
+        skip.getCause() == JobSkip.Cause.PAUSED ? Level.NOTICE : Level.WARNING,
+        skip.getCount() > 1 ? "skipped " + Wording.number(skip.getCount()) + " times" : "skipped",
+        skip.getReason(),
+        "",
+        "");
+  }
+
+  private Timeline.Span span(Event event) {
+    return new Timeline.Span(
+        event.host,
+        Instant.ofEpochMilli(event.from),
+        Instant.ofEpochMilli(event.to),
+        event.level,
+        when(event.from).utc() + ": " + event.result);
+  }
+
+  private static String cause(JobRun run) {
+    String code = run.getExitCode() == 0 ? "" : "Exit code " + run.getExitCode() + ". ";
+    return (code
+            + (run.getReason().isEmpty()
+                ? ""
+                : Wording.stop(Wording.capital(Wording.sentence(run.getReason())))))
+        .strip();
+  }
+
+  private Instant now() {
+    return Instant.ofEpochMilli(job.now());
+  }
+
+  private When when(long millis) {
+    return When.of(Instant.ofEpochMilli(millis), now());
+  }
+
+  static String address(JobStatus job) {
+    return "/jobs?job=" + PercentEncoding.encode(job.name());
+  }
+
+  static String schedule(JobStatus job) {
+    return job.every().isEmpty() ? "service" : "every " + job.every();
+  }
+
+  static Level level(JobStatus job) {
+    return job.warns() ? Level.WARNING : job.status().equals("healthy") ? Level.WELL : Level.NOTICE;
+  }
+
+  /** Empty if nobody reports the run's end. */
+  static String duration(JobRun run, long now) {
+    long end = run.getState() == State.RUNNING ? now : run.getEnded();
+    return end == 0 ? "" : Wording.age(Duration.ofMillis(end - run.getBegan()));
+  }
+
+  static List<Table.Action> actions(JobStatus job) {
+    Stream<String> verbs =
+        job.job().getPaused() ? Stream.of("Resume", "Remove") : Stream.of("Pause");
+    return verbs
+        .map(
+            verb ->
+                new Table.Action(
+                    verb,
+                    job.name(),
+                    verb.equals("Remove"),
+                    Map.of("job", job.name(), "action", verb.toLowerCase(Locale.ROOT))))
+        .toList();
+  }
+}
