@@ -273,20 +273,25 @@ public final class JobMember {
     }
     Job job = lease.last.getJob();
     long limit = lease.length == 0 ? HOLD : lease.length;
-    if (job.getEvery() == 0 && (member.drained() || now - lease.confirmed >= limit)) {
+    boolean drained = member.drained() && !lease.renewal.getGraceful();
+    if (job.getEvery() == 0 && (drained || now - lease.confirmed >= limit)) {
       return JobRules.result(
           Decision.REFUSED,
           job,
-          member.drained()
-              ? DRAINED
-              : "No leader has confirmed it for %d s.".formatted(limit / 1_000));
+          drained ? DRAINED : "No leader has confirmed it for %d s.".formatted(limit / 1_000));
     }
     return withTimeLeft(lease);
   }
 
+  /** A grant has a reason only if a graceful holder must stop its service. */
   private JobResult withTimeLeft(Lease lease) {
     long left = lease.length == 0 ? LOCAL : lease.confirmed + lease.length - millis();
-    return lease.last.toBuilder().setLeaseLeft(Math.max(0, left)).build();
+    JobResult.Builder result = lease.last.toBuilder().setLeaseLeft(Math.max(0, left));
+    if (lease.renewal.getGraceful() && result.getDecision() == Decision.GRANTED) {
+      result.setReason(
+          member.drained() ? DRAINED : result.getJob().getPaused() ? "The job is paused." : "");
+    }
+    return result.build();
   }
 
   private static String id(JobRequest request) {

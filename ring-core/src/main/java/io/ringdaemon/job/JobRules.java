@@ -72,7 +72,7 @@ public final class JobRules {
                           ? Turns.refused(it, request, now, silent)
                           : it)
               .orElseGet(() -> begin(job, request, now));
-      case RENEW -> renew(job, request.getRun());
+      case RENEW -> renew(job, request.getRun(), request.getGraceful());
       case END -> end(job, request.getRun(), now);
       case PAUSE -> granted(job.toBuilder().setPaused(true));
       case RESUME ->
@@ -156,8 +156,11 @@ public final class JobRules {
     return Math.max(job.getIndex() + 1, now);
   }
 
-  /** The command of a cron job goes on without its daemon, so a lost run can come back. */
-  private static JobResult renew(Job job, JobRun asking) {
+  /**
+   * The command of a cron job goes on without its daemon, so a lost run can come back. A {@code
+   * graceful} holder keeps a paused service until it has stopped it.
+   */
+  private static JobResult renew(Job job, JobRun asking, boolean graceful) {
     JobRun last = job.getRuns(0);
     if (!isOf(last, asking)) {
       return result(Decision.REFUSED, job, "A later run began on " + last.getNode() + ".");
@@ -170,7 +173,7 @@ public final class JobRules {
     if (!isRunning(job)) {
       return result(Decision.REFUSED, job, "The run has ended.");
     }
-    return job.getPaused() && job.getEvery() == 0
+    return job.getPaused() && job.getEvery() == 0 && !graceful
         ? result(Decision.REFUSED, job, "The job is paused.")
         : marked(job, false);
   }

@@ -240,6 +240,35 @@ class JobMemberTest {
   }
 
   @Test
+  void aGracefulHolderIsToldToStopAndKeepsItsLeaseMeanwhile() {
+    inGossip();
+    request.setGraceful(true).getRunBuilder().setLease(15_000).setStopTime(15_000);
+    ask(host, Verb.BEGIN);
+    assertThat(reasonOfRenewal()).isEmpty();
+
+    ask(leader, Verb.PAUSE);
+    renewFor(40);
+    assertThat(reasonOfRenewal()).isEqualTo("The job is paused.");
+
+    ask(leader, Verb.RESUME);
+    host.loop.enter(() -> host.member.drain(true));
+    var other = submit(leader, Verb.BEGIN);
+    renewFor(40);
+    assertThat(reasonOfRenewal()).isEqualTo("This host is drained.");
+    assertThat(other).isNotDone();
+
+    loseRequests(true);
+    all.time.runFor(ofSeconds(15));
+    assertThat(ask(host, Verb.RENEW)).isEqualTo(Decision.REFUSED);
+  }
+
+  private String reasonOfRenewal() {
+    CompletableFuture<JobResult> answer = submit(host, Verb.RENEW);
+    all.time.runUntil(ofSeconds(10), answer::isDone);
+    return answer.join().getReason();
+  }
+
+  @Test
   void neitherAnEndedRunNorAClientThatHasGoneKeepsAJob() {
     inGossip();
     request.setEvery(3_600_000).setRetry(true);

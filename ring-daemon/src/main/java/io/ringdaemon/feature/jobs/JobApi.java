@@ -44,7 +44,7 @@ record JobApi(JobRings rings, JobErrors errors) {
   private static final String YEAR = "8784h";
   private static final int MAX_REASON = 120;
 
-  private record Granted(String job, long epoch, long leaseMillis) {}
+  private record Granted(String job, long epoch, long leaseMillis, @Nullable String stop) {}
 
   private record RunJson(
       long epoch,
@@ -256,6 +256,7 @@ record JobApi(JobRings rings, JobErrors errors) {
     return JobRequest.newBuilder()
         .setVerb(verb)
         .setName(request.pathParam("job"))
+        .setGraceful(flag(request.query(), "graceful") && !request.query().has("every"))
         .setRun(JobRun.newBuilder().setHolder(holder));
   }
 
@@ -324,7 +325,12 @@ record JobApi(JobRings rings, JobErrors errors) {
       case GRANTED ->
           verb == Verb.BEGIN || verb == Verb.RENEW
               ? Json.response(
-                  200, new Granted(job.getName(), job.getRuns(0).getEpoch(), result.getLeaseLeft()))
+                  200,
+                  new Granted(
+                      job.getName(),
+                      job.getRuns(0).getEpoch(),
+                      result.getLeaseLeft(),
+                      Json.orNull(result.getReason())))
               : Response.empty(204);
       case WAIT -> throw new HttpProblem(409, result.getReason()).ofType("job-waiting");
       case REFUSED, UNRECOGNIZED ->
