@@ -49,6 +49,8 @@ public final class LeasedWork {
   private volatile @Nullable LeasedCommand running;
   private volatile boolean toldToEnd;
   private String said = "";
+  private String plannedStop = ""; // why the running command is stopping while its lease goes on
+  private Runnable afterRun = () -> {};
 
   /** Handles the signals of this process from now on. */
   public LeasedWork(
@@ -100,6 +102,16 @@ public final class LeasedWork {
     return started;
   }
 
+  /** {@code step} ends what the command has started elsewhere. A run ends only after it. */
+  public void afterEachRun(Runnable step) {
+    afterRun = step;
+  }
+
+  /** Whether the command was asked to stop, and may take its time. */
+  public boolean stopping() {
+    return toldToEnd || !plannedStop.isEmpty();
+  }
+
   public boolean toldToEnd() {
     return toldToEnd;
   }
@@ -121,6 +133,7 @@ public final class LeasedWork {
   public Optional<Ended> run(
       Map<String, String> environment, Renewal.Granted lease, Supplier<Renewal> renewal) {
     try (LeasedCommand started = start(environment, lease)) {
+      plannedStop = "";
       String lost = keep(started, renewal);
       if (!lost.isEmpty()) {
         say("Stopping the command: " + lost);
@@ -140,6 +153,7 @@ public final class LeasedWork {
     } catch (IOException failed) {
       throw new CommandFailure(ExitCode.NO, "Can't run the command: " + failed.getMessage());
     } finally {
+      afterRun.run();
       running = null;
     }
   }
@@ -179,6 +193,7 @@ public final class LeasedWork {
       }
       return new Ended(started.process().exitValue(), "", left, started.errors());
     } finally {
+      afterRun.run();
       running = null;
     }
   }
@@ -204,15 +219,21 @@ public final class LeasedWork {
     return Printable.text(String.join(", ", started.group().names().stream().limit(4).toList()));
   }
 
-  /** Renews until the command ends (empty) or the lease is lost (why). */
-  private static String keep(LeasedCommand started, Supplier<Renewal> renewal) {
+  /** Renews until the command ends (empty) or is stopped (why). */
+  private String keep(LeasedCommand started, Supplier<Renewal> renewal) {
     while (!ends(started.process(), RENEWAL)) {
       try {
         Renewal answer = renewal.get();
         if (answer instanceof Renewal.Refused refused) {
           return refused.reason();
         }
-        started.renewed((Renewal.Granted) answer);
+        Renewal.Granted granted = (Renewal.Granted) answer;
+        started.renewed(granted);
+        if (plannedStop.isEmpty() && !granted.stop().isEmpty()) {
+          plannedStop = granted.stop();
+          say("Stopping the command: " + plannedStop);
+          started.signal("TERM");
+        }
       } catch (IOException watchdogGone) {
         if (!ends(started.process(), RENEWAL)) {
           return "its watchdog has exited.";
@@ -224,7 +245,7 @@ public final class LeasedWork {
       }
     }
     // By itself, or by the watchdog while this process could do nothing.
-    return started.lapsed() ? "its lease has expired." : "";
+    return started.lapsed() ? "its lease has expired." : plannedStop;
   }
 
   /** Whether the process ends within {@code limit}. */

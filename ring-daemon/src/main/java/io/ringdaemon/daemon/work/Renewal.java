@@ -5,8 +5,16 @@ import java.time.Duration;
 
 /** A daemon's answer to a request for a command's lease. */
 public sealed interface Renewal {
-  /** The lease lasts {@code left}, counted from before the request. */
-  record Granted(Moment asked, Duration left) implements Renewal {
+  /**
+   * The lease lasts {@code left}, counted from before the request.
+   *
+   * @param stop why the command must stop, in its own time; empty if it needn't
+   */
+  record Granted(Moment asked, Duration left, String stop) implements Renewal {
+    public Granted(Moment asked, Duration left) {
+      this(asked, left, "");
+    }
+
     /** The time from the request to SIGTERM. */
     Duration untilTerm() {
       return left.minus(LeaseTimes.TERM_BEFORE_END);

@@ -46,12 +46,12 @@ final class JobClient {
   /** A job that is unknown is refused too: another host may begin it at once. */
   Renewal renew() {
     Moment asked = Moment.now();
-    Answer answer = send("renew", "", LeasedWork.PROMPT);
+    Answer answer = send("renew", terms, LeasedWork.PROMPT);
     if (answer.status() == 404 || answer.status() == 409) {
       return new Renewal.Refused(answer.problem());
     }
     long left = answer.orFail().body().path("leaseMillis").asLong(0);
-    return new Renewal.Granted(asked, Duration.ofMillis(left));
+    return new Renewal.Granted(asked, Duration.ofMillis(left), Table.field(answer.body(), "stop"));
   }
 
   /** Tries for {@code limit}. After that the leader records the run as lost. */

@@ -10,6 +10,7 @@ import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.daemon.console.Prompt;
 import io.ringdaemon.daemon.work.LeasedCommand;
 import io.ringdaemon.daemon.work.LeasedWork;
+import io.ringdaemon.time.GoDuration;
 import io.ringdaemon.time.LeaseTimes;
 import java.time.Duration;
 import java.util.List;
@@ -43,6 +44,9 @@ import picocli.CommandLine.Parameters;
       "            126 can't run COMMAND, 127 no such command"
     })
 public final class JobCommand extends CliCommand {
+  /** With the default lease and an election, a unit moves within 30 s after its host fails. */
+  private static final String UNIT_STOP_TIME = "5s";
+
   @Mixin(name = ClientCommand.CONNECTION)
   private DaemonOptions daemon;
 
@@ -96,18 +100,40 @@ public final class JobCommand extends CliCommand {
           "How long the service outlasts its daemon or the leader, and how long it takes to move after its host fails: 5s to 10m. Default: 15s.")
   private Optional<String> lease;
 
+  @Option(
+      names = "--unit",
+      paramLabel = "NAME.service",
+      description =
+          "Run this systemd unit instead of COMMAND. Then --stop-time is 5s by default, and doesn't limit a drain or pause.")
+  private Optional<String> unitName;
+
+  @Option(
+      names = "--timer",
+      paramLabel = "NAME.timer",
+      description =
+          "A cron job: take the defaults of --every and --overdue from this systemd timer.")
+  private Optional<String> timer;
+
   @Parameters(index = "0", paramLabel = "NAME", description = "Any name, the same on all hosts.")
   private String name;
 
   @Parameters(
       index = "1..*",
-      arity = "1..*",
+      arity = "0..*",
       paramLabel = "COMMAND",
       description = "The command and its arguments.")
-  private List<String> command;
+  private List<String> command = List.of();
 
   @Override
   public Integer call() {
+    if (command.isEmpty() == unitName.isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "Give either NAME -- COMMAND, or NAME and --unit. See \"ring-daemon job --help\".");
+    }
+    if (every.isEmpty()) {
+      timer.ifPresent(this::takeSchedule);
+    }
     if (every.isEmpty()
         ? retry || now || maxTime.isPresent()
         : check.isPresent() || startTime.isPresent() || stopTime.isPresent() || lease.isPresent()) {
@@ -116,6 +142,11 @@ public final class JobCommand extends CliCommand {
           every.isEmpty()
               ? "--retry, --now and --max-time are for cron jobs: add --every."
               : "--check, --lease, --start-time and --stop-time are for services: leave out --every.");
+    }
+    Optional<SystemdUnit> unit = unitName.map(it -> SystemdUnit.of(it, every.isPresent()));
+    if (unit.isPresent()) {
+      command = unit.get().command();
+      stopTime = every.isPresent() ? stopTime : stopTime.or(() -> Optional.of(UNIT_STOP_TIME));
     }
     LeasedWork.requireProgram(command.get(0));
     String terms =
@@ -131,15 +162,24 @@ public final class JobCommand extends CliCommand {
     if (every.isPresent()) {
       Duration limit = maxTime();
       var work = new LeasedWork(LeasedCommand.Kind.CRON, command, LeasedCommand.Grace.CRON, err());
+      unit.ifPresent(it -> work.afterEachRun(it::awaitGone));
       return new CronRun(new JobClient(client, name, terms), work, now, limit, CronRun.PATIENCE)
           .run();
     }
     Duration start = duration("start_time", startTime.orElse("1m"));
     Optional<ServiceCheck> checked = check.map(url -> new ServiceCheck(url, start));
-    String leased = terms + "&lease=" + lease().toMillis() + "ms";
+    String leased = terms + "&lease=" + lease().toMillis() + "ms&graceful=" + unit.isPresent();
     var grace = LeasedCommand.Grace.ofService(duration("stop_time", stopTime.orElse("0")));
     var work = new LeasedWork(LeasedCommand.Kind.SERVICE, command, grace, err());
+    unit.ifPresent(it -> work.afterEachRun(it::awaitGone));
     return new ServiceLoop(() -> new JobClient(client, name, leased), work, checked).run();
+  }
+
+  /** A timer that doesn't repeat counts as daily. */
+  private void takeSchedule(String timerName) {
+    Optional<TimerSchedule> schedule = TimerSchedule.of(timerName);
+    every = Optional.of(schedule.map(it -> GoDuration.print(it.shortest())).orElse("24h"));
+    overdue = overdue.or(() -> schedule.flatMap(TimerSchedule::overdue).map(GoDuration::print));
   }
 
   private Duration maxTime() {

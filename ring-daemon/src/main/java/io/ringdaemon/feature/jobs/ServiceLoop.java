@@ -33,6 +33,7 @@ record ServiceLoop(Supplier<JobClient> runs, LeasedWork work, Optional<ServiceCh
                   lease.granted,
                   () ->
                       check
+                          .filter(it -> !work.stopping())
                           .flatMap(ServiceCheck::poll)
                           .<Renewal>map(Renewal.Refused::new)
                           .orElseGet(job::renew))

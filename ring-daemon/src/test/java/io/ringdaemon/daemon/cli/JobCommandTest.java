@@ -47,6 +47,13 @@ class JobCommandTest {
   }
 
   @Test
+  void aJobHasEitherACommandOrAUnit() {
+    assertThat(job("--unit=a.service", "true").code()).isEqualTo(ExitCode.USAGE);
+    assertThat(Outcome.of("job", "j").code()).isEqualTo(ExitCode.USAGE);
+    assertThat(Outcome.of("job", "j", "--unit=../a").err()).contains("such as backup.service");
+  }
+
+  @Test
   void aLeaseOutsideItsLimitsIsWrongUsage() {
     assertThat(job("--lease=4s", "true").err()).contains("5s to 10m");
     assertThat(job("--lease=11m", "true").code()).isEqualTo(ExitCode.USAGE);

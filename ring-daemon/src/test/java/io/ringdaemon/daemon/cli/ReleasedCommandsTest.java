@@ -50,6 +50,9 @@ final class ReleasedCommandsTest {
   private void addArgument(String name, ArgSpec argument) {
     current.add(
         "%s values=%s%s".formatted(name, argument.arity(), argument.required() ? "" : " optional"));
+    if (argument.arity().toString().equals("0..*")) { // accepts all that a required list does
+      current.add(name + " values=1..*");
+    }
     Iterable<String> choices = argument.completionCandidates();
     (choices == null ? List.<String>of() : choices)
         .forEach(choice -> current.add(name + " = " + choice));
