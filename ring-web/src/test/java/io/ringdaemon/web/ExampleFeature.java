@@ -43,7 +43,11 @@ final class ExampleFeature implements Feature {
       table.link("Name", name -> name, name -> "a note", name -> "/example?thing=first");
     }
     table
-        .status("Status", name -> Level.values()[name.length() % 4], name -> "so", name -> "why")
+        .status(
+            "Status",
+            name -> name.length() > 5 ? Level.WELL : Level.ALARM,
+            name -> "so",
+            name -> "why")
         .text("Nothing", name -> "")
         .number("Letters", String::length)
         .time("Seen", Views.NOW, name -> Views.NOW.minusSeconds(name.length()))
@@ -53,7 +57,7 @@ final class ExampleFeature implements Feature {
         Stream.of(Level.values())
             .map(
                 level -> {
-                  Instant from = Views.NOW.minusSeconds(100L * level.ordinal());
+                  Instant from = Views.NOW.minusSeconds(40L * level.word().length());
                   return new Timeline.Span(level.word(), from, from.plusSeconds(30), level, "run");
                 })
             .toList();
