@@ -1,6 +1,11 @@
 # Starts Java with ring-daemon's options. Sourced by bin/ring-daemon of the packages and by scripts/ring-daemon.
 # JAVA_HOME chooses the JVM; JAVA_OPTS is added to its options and overrides them, except for "job" and "lead".
 
+# For save_caller_state. This comes first, because dash unblocks all signals when it runs a command.
+case ${1:-} in
+  job | lead) ring_daemon_signals=$(sed -n 's/^Sig\(Blk\|Ign\):\t//p' /proc/self/status 2>/dev/null) || ring_daemon_signals= ;;
+esac
+
 say() {
   echo "ring-daemon: $*" >&2
 }
@@ -100,8 +105,7 @@ save_caller_state() {
   ring_daemon_saved=0
   eval "$(LC_ALL=C sed -z "s/'/'\\\\''/g; s/.*/save_variable '&';/" "/proc/$$/environ" | tr -d '\0')"
   if env --default-signal true 2>/dev/null; then
-    RING_DAEMON_SIGNALS=$(sed -n 's/^Sig\(Blk\|Ign\):\t//p' /proc/self/status)
-    export RING_DAEMON_SIGNALS
+    export RING_DAEMON_SIGNALS="$ring_daemon_signals"
   fi
 }
 
