@@ -101,10 +101,10 @@ save_variable() {
 # Shells drop and change variables, and Java changes how signals are handled. This saves both as they were when this script started,
 # for CallerState. Fails without /proc or the GNU tools.
 save_caller_state() {
-  { [ -r "/proc/$$/environ" ] && env -S true && sed -z '' /dev/null; } 2>/dev/null || return 1
+  { [ -r "/proc/$$/environ" ] && env -S 'sh -c :' && sed -z '' /dev/null; } 2>/dev/null || return 1
   ring_daemon_saved=0
   eval "$(LC_ALL=C sed -z "s/'/'\\\\''/g; s/.*/save_variable '&';/" "/proc/$$/environ" | tr -d '\0')"
-  if env --default-signal true 2>/dev/null; then
+  if env --default-signal sh -c : 2>/dev/null; then
     export RING_DAEMON_SIGNALS="$ring_daemon_signals"
   fi
 }
