@@ -38,8 +38,8 @@ final class ExchangeMonitor {
   private static final int LARGE_MESSAGE = 10_000;
 
   private static final String CAUSE =
-      "Probably large packets are lost on the way, or gossip is blocked in one direction: compare"
-          + " the MTU of both hosts and of the path, and check firewalls";
+      "Unless a host is overloaded, large packets are lost on the way, or gossip is blocked in one"
+          + " direction: compare the MTU of both hosts and of the path, and check firewalls";
 
   /** The exchanges with a peer since the last one that completed. */
   private static final class Attempts {
