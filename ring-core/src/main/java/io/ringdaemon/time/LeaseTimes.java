@@ -51,8 +51,14 @@ public final class LeaseTimes {
 
   private static final Duration GOSSIP_RENEWAL = Duration.ofSeconds(1);
   private static final Duration STORE_RENEWAL = Duration.ofSeconds(3); // each is a write
+  private static final Duration AMPLE = DEFAULT.minusSeconds(2);
 
   private LeaseTimes() {}
+
+  /** The pause before a holder's next request: twice {@link #POLL} while much is {@code left}. */
+  public static Duration poll(Duration left) {
+    return left.compareTo(AMPLE) > 0 ? POLL.multipliedBy(2) : POLL;
+  }
 
   /**
    * The least time between a daemon's renewals at the leader: five for each lease, although each
@@ -62,7 +68,7 @@ public final class LeaseTimes {
    */
   public static Duration renewalInterval(Duration lease, boolean inStore) {
     Duration usual = inStore ? STORE_RENEWAL : GOSSIP_RENEWAL;
-    Duration fifth = lease.dividedBy(5).minus(POLL);
+    Duration fifth = lease.dividedBy(5).minus(poll(lease));
     return lease.isZero() || usual.compareTo(fifth) < 0 ? usual : fifth;
   }
 }

@@ -52,7 +52,7 @@ class LeaseTimesTest {
   @ValueSource(booleans = {false, true})
   void aHealthyRunIsRenewedFiveTimesAndNeverMarked(boolean inStore) {
     for (Duration lease = MIN; lease.compareTo(MAX) <= 0; lease = lease.plusSeconds(1)) {
-      Duration pause = LeaseTimes.renewalInterval(lease, inStore).plus(POLL);
+      Duration pause = betweenRenewals(lease, inStore);
       assertThat(pause.multipliedBy(5)).isLessThanOrEqualTo(lease);
       assertThat(pause).isLessThan(SILENT);
       assertThat(pause.multipliedBy(3)).isLessThan(lease.minus(TERM_BEFORE_END));
@@ -62,7 +62,13 @@ class LeaseTimesTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void byDefaultAServiceOutlastsTenSecondsWithoutItsDaemon(boolean inStore) {
-    Duration used = LeaseTimes.renewalInterval(DEFAULT, inStore).plus(POLL).plus(TERM_BEFORE_END);
+    Duration used = betweenRenewals(DEFAULT, inStore).plus(TERM_BEFORE_END);
     assertThat(DEFAULT.minus(used)).isGreaterThan(Duration.ofSeconds(10));
+  }
+
+  /** At worst the holder asks just before a renewal is due. */
+  private static Duration betweenRenewals(Duration lease, boolean inStore) {
+    Duration interval = LeaseTimes.renewalInterval(lease, inStore);
+    return interval.plus(LeaseTimes.poll(lease.minus(interval)));
   }
 }

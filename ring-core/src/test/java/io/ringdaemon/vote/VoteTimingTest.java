@@ -30,7 +30,7 @@ final class VoteTimingTest {
   void theLongestGrantLeavesASecondToRenewADefaultLease() {
     Duration used =
         LeaseTimes.renewalInterval(LeaseTimes.DEFAULT, false)
-            .plus(LeaseTimes.POLL)
+            .plus(LeaseTimes.poll(LeaseTimes.DEFAULT))
             .plusNanos(VoteTiming.LONGEST.grant())
             .plus(LeaseTimes.TERM_BEFORE_END);
     assertThat(used.plusSeconds(1)).isLessThan(LeaseTimes.DEFAULT);

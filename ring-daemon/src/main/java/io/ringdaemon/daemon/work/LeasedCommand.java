@@ -128,8 +128,7 @@ public final class LeasedCommand implements AutoCloseable {
         both.add(new RandomAccessFile(each.toFile(), "rw"));
       }
       watchdog = new FileOutputStream(pipe.toFile());
-      watchdog.write(
-          ("grace " + grace.early.toMillis() / 10 + "\n").getBytes(StandardCharsets.US_ASCII));
+      tell(watchdog, "grace " + grace.early.toMillis() / 10);
       watchdog.write(deadlines(lease, grace));
       var errors =
           new ErrorTail(
@@ -141,7 +140,8 @@ public final class LeasedCommand implements AutoCloseable {
       return new LeasedCommand(group, watchdog, errors, directory, grace, lease);
     } catch (IOException | RuntimeException failed) {
       if (watchdog != null) {
-        watchdog.close(); // the watchdog, if it is there, ends what was started
+        tell(watchdog, "gone"); // the watchdog, if it is there, ends what was started
+        watchdog.close();
       }
       for (Path each : pipes) {
         Files.deleteIfExists(each);
@@ -188,7 +188,8 @@ public final class LeasedCommand implements AutoCloseable {
                 directory.toString(),
                 tag,
                 WATCHDOG,
-                ProcessGroup.SESSION));
+                ProcessGroup.SESSION,
+                Long.toString(ProcessHandle.current().pid())));
     whole.addAll(CallerState.restoring(command, environment));
     ProcessBuilder settings = new ProcessBuilder().inheritIO();
     settings.environment().putAll(environment);
@@ -270,6 +271,11 @@ public final class LeasedCommand implements AutoCloseable {
     lease = next;
   }
 
+  /** How long the next renewal can wait. */
+  Duration untilRenewal() {
+    return LeaseTimes.poll(lease.left().minus(lease.asked().age()));
+  }
+
   /** Whether it is time to end it because nothing was renewed for too long. */
   public boolean overdue() {
     return lease.overdue();
@@ -293,8 +299,12 @@ public final class LeasedCommand implements AutoCloseable {
 
   /** Tells the watchdog to leave the remaining processes running. */
   void leave() {
+    tell(watchdog, "leave");
+  }
+
+  private static void tell(OutputStream watchdog, String line) {
     try {
-      watchdog.write("leave\n".getBytes(StandardCharsets.US_ASCII));
+      watchdog.write((line + "\n").getBytes(StandardCharsets.US_ASCII));
     } catch (IOException watchdogGone) {
       // it ends nothing then
     }
@@ -303,6 +313,7 @@ public final class LeasedCommand implements AutoCloseable {
   /** Lets the watchdog go; to be called when the command has ended. */
   @Override
   public void close() throws IOException {
+    tell(watchdog, "gone");
     watchdog.close();
     Files.deleteIfExists(mark);
     try {

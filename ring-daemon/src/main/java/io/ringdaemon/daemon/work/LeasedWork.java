@@ -221,7 +221,7 @@ public final class LeasedWork {
 
   /** Renews until the command ends (empty) or is stopped (why). */
   private String keep(LeasedCommand started, Supplier<Renewal> renewal) {
-    while (!ends(started.process(), RENEWAL)) {
+    while (!ends(started.process(), started.untilRenewal())) {
       try {
         Renewal answer = renewal.get();
         if (answer instanceof Renewal.Refused refused) {

@@ -1,13 +1,13 @@
-# Becomes the command given (from $5 on) once a watchdog over its processes is there. Sets no variables: they might be the command's.
-# $1 the directory with the named pipes, $2 the tag of the command's processes (see ProcessGroup), $3 watchdog.sh, $4 session.sh
+# Becomes the command given (from $6 on) once a watchdog over its processes is there. Sets no variables: they might be the command's.
+# $1 the directory with the named pipes, $2 the tag of the command's processes (see ProcessGroup), $3 watchdog.sh, $4 session.sh,
+# $5 the program that holds the lease
 tag() {
   [ ! -r /proc/self/limits ] || ulimit -S -x "$1" || ulimit -S -w "$1" # dash has -w
 } 2>/dev/null
 tag unlimited # the helpers must outlast a command that this one is part of
-# Opened for both first, so that it doesn't wait for a writer: if that is dead already, the watchdog reads the end.
-exec 3<>"$1/pipe" 4<"$1/pipe" 3>&-
+exec 4<>"$1/pipe"
 # In a subshell of its own, so that the command doesn't find a child it never had.
-(sh -c "$4" session sh -c "$3" watchdog "$$" "$1/ended" "$2" <&4 4<&- >/dev/null &)
+(sh -c "$4" session sh -c "$3" watchdog "$$" "$1/ended" "$2" "$5" <&4 4<&- >/dev/null 2>&1 &)
 # Standard error is passed on by a process of its own, which lasts as long as anybody writes to it. A terminal stays a terminal.
 if [ -p "$1/errors" ] && [ ! -t 2 ] && command -v tee >/dev/null; then
   exec 3<>"$1/errors" 4<"$1/errors" 5>"$1/errors" 3<>"$1/copy" 6>"$1/copy" 3>&-
@@ -19,5 +19,5 @@ if [ -p "$1/errors" ] && [ ! -t 2 ] && command -v tee >/dev/null; then
 fi
 rm -f "$1/errors" "$1/copy" "$1/pipe"
 tag "$2"
-shift 4
+shift 5
 exec "$@" 4<&-

@@ -1,10 +1,13 @@
-# Ends the session $1 and the processes with the tag $3 (see ProcessGroup) in time, whatever becomes of the program that holds their
-# lease (killed, frozen, out of memory). The line "leave" ends this script without a signal.
-# Reads lines "until T K": TERM is sent at T and KILL at K, in hundredths of a second of /proc/uptime, unless a later line
-# comes first; where there is no /proc, "left T K" tells them from now on. The end of the input means: the program is gone,
-# TERM now. After a line "grace G", KILL follows TERM within G. Before either it makes the file $2; once sent nothing takes it back. Ends when no process is left, at the latest a
-# second after it has sent KILL: on a busy host that may be long after K.
-group=$1 mark=$2 tag=${3:-none} empty='' now=0 term='' kill='' grace='' told='' killed='' alone=''
+# Ends the session $1 and the processes with the tag $3 (see ProcessGroup) in time, whatever becomes of the program $4 that holds
+# their lease (killed, frozen, out of memory). Times are hundredths of a second. Standard input is a pipe, open for writing too, with lines:
+#   until T K   TERM is sent at T and KILL at K of /proc/uptime, unless a later line comes first
+#   left T K    the same from now on, where there is no /proc
+#   grace G     KILL follows TERM within G
+#   gone        TERM now, as when the program has ended
+#   leave       end this script without a signal
+# Before a signal it makes the file $2, and from then on no line moves the deadlines. It ends when no process is left, at the latest
+# a second after it has sent KILL: on a busy host that may be long after K.
+group=$1 mark=$2 tag=$3 program=$4 empty='' now=0 pause=0 term='' kill='' grace='' told='' killed='' alone=''
 trap '' INT TERM HUP QUIT USR1 USR2
 
 # The living processes outside the process group.
@@ -36,29 +39,35 @@ finish() {
   exit 0
 }
 
-# Time comes with the ticks, in line with the rest: a reader that was kept waiting doesn't take an old deadline for the latest.
-{
-  while sleep 0.1; do
-    read -r up rest </proc/uptime || up=''
-    echo "tick ${up%.*}${up#*.}" || exit
-  done 2>/dev/null &
-  cat
-  echo gone
-  wait
-} | while read -r word first second; do
-  case $word in
-    tick) now=${first:-$((now + 10))} ;;
-    until) [ -n "$told" ] || { term=$first kill=$second; } ;;
-    left) [ -n "$told" ] || { term=$((now + first)) kill=$((now + second)); } ;;
-    grace) grace=$first ;;
-    gone) alone=1 term=0 ;;
-    leave) alone=1 && finish ;;
-  esac
-  # After TERM the deadline is fixed, and slow searches must not delay it.
-  [ -z "$told" ] || { read -r up rest </proc/uptime && now=${up%.*}${up#*.}; } 2>/dev/null
-  [ "$now" -gt 0 ] || continue
-  [ -z "$alone" ] || kill=${kill:-$((now + 50))}
-  [ -n "$kill" ] || continue
+read_clock() {
+  read -r up rest </proc/uptime && now=${up%.*}${up#*.}
+} 2>/dev/null
+
+program_runs() {
+  kill -s 0 "$program" || return
+  read -r stat <"/proc/$program/stat" || return 0
+  case ${stat##*) } in Z*) return 1 ;; esac # cron collects its exit code only when the command has ended
+} 2>/dev/null
+
+# A shell can't read with a timeout. So this adds a last line to the pipe, and reads up to it.
+read_lines() {
+  if [ "$((now - before))" -lt 6000 ]; then
+    echo end >&4
+  else
+    echo end >&4 & # after so long a stall the pipe may be full
+  fi
+  while read -r word first second && [ "$word" != end ]; do
+    case $word in
+      until) [ -n "$told" ] || { term=$first kill=$second; } ;;
+      left) [ -n "$told" ] || { term=$((now + first)) kill=$((now + second)); } ;;
+      grace) grace=$first ;;
+      gone) alone=1 ;;
+      leave) alone=1 && finish ;;
+    esac
+  done
+}
+
+enforce() {
   [ -z "$empty" ] || [ ! -d "/proc/$group" ] || group=none # another process has got the number
   if ! signal_group 0 && [ ! -d "/proc/$group" ]; then # a process of another user can't be sent a signal
     empty=1
@@ -76,4 +85,20 @@ finish() {
     [ -z "$grace" ] || [ "$kill" -le "$((now + grace))" ] || kill=$((now + grace))
     signal TERM
   fi
+}
+
+exec 4<&0
+while :; do
+  # The clock and the program come before the lines, so that a stall can't make an old line seem the last one.
+  before=$now
+  read_clock || now=$((now + pause))
+  program_runs || alone=1
+  read_lines
+  [ -z "$alone" ] || { term=0 kill=${kill:-$((now + 50))}; }
+  [ -z "$kill" ] || enforce
+  pause=10
+  if [ -n "$kill" ] && [ -z "$told" ] && read_clock; then
+    pause=$((term - now > 99 ? 99 : term - now > 0 ? term - now : 0))
+  fi
+  command eval "sleep 0.$((pause / 10))$((pause % 10))" # "command" goes on if no process can be made
 done

@@ -49,14 +49,19 @@ started=$?
 
 # Restart= of a cron job repeats its work here. A service that has crashed ends its run, so that another host gets a chance.
 while :; do
+  main=$(show MainPID)
   state=$(show SubState,NRestarts | sort | tr '\n' ' ')
   case "$kind $state" in
     *" dead " | *" failed " | cron*" exited " | service*" auto-restart ") break ;;
     "service "[1-9]*) fail 1 ;;
     cron*" auto-restart ") started=0 ;;
   esac
-  sleep 1 &
-  wait $!
+  # Asking systemd costs far more than looking at the main process.
+  for _ in $(seq 30); do
+    sleep 1 &
+    wait $!
+    [ -d "/proc/${main:-0}" ] || break
+  done
 done
 
 status=$(show ExecMainStatus)

@@ -6,8 +6,6 @@ import io.ringdaemon.daemon.process.ProcessGroup;
 import io.ringdaemon.daemon.work.LeasedCommand.Grace;
 import io.ringdaemon.time.LeaseTimes;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -224,7 +222,7 @@ class LeasedCommandTest {
     LeasedCommand command = start("sleep 60 & echo $!; wait");
     long child = child();
 
-    command.close(); // what the kernel does when a program is killed
+    command.close();
 
     assertThat(command.process().waitFor(20, TimeUnit.SECONDS)).isTrue();
     until("the whole group has ended", () -> gone(child));
@@ -264,33 +262,44 @@ class LeasedCommandTest {
   @Test
   void aWatchdogWhoseProgramIsGoneBeforeItSaidAnythingEndsTheCommand(@TempDir Path folder)
       throws Exception {
-    assertThat(endedByWatchdog(folder.resolve("mark"), "")).isTrue();
+    long program = new ProcessBuilder("true").start().onExit().join().pid();
+    assertThat(endedByWatchdog(folder.resolve("mark"), "", program)).isTrue();
   }
 
-  /** Whether a command is ended by a watchdog that is told {@code line} and nothing else. */
-  private static boolean endedByWatchdog(Path mark, String line) throws Exception {
+  /** Cron collects the exit code of a killed {@code job} only when the command has ended. */
+  @Test
+  void aWatchdogNoticesAProgramWhoseExitCodeIsNotCollected() throws Exception {
+    Process parent = new ProcessBuilder("sh", "-c", "sleep 1 & echo $!; exec sleep 600").start();
+    try {
+      long program = Long.parseLong(parent.inputReader().readLine());
+      String line = Moment.now().line(Duration.ofHours(1), Duration.ofHours(2));
+      assertThat(endedByWatchdog(folder.resolve("mark"), "grace 10\n" + line, program)).isTrue();
+    } finally {
+      parent.destroyForcibly();
+    }
+  }
+
+  private static boolean endedByWatchdog(Path mark, String lines) throws Exception {
+    return endedByWatchdog(mark, lines, ProcessHandle.current().pid());
+  }
+
+  /** Whether a command is ended by a watchdog that is told {@code lines} and nothing else. */
+  private static boolean endedByWatchdog(Path mark, String lines, long program) throws Exception {
     ProcessGroup command =
         ProcessGroup.start(List.of("sh", "-c", "trap '' TERM; sleep 60"), new ProcessBuilder());
     until("a group of its own", () -> command.signal("0"));
+    String script =
+        "exec <>/dev/stdin; printf %s \"$5\" >&0\n"
+            + ProcessGroup.script(LeasedCommand.class, "watchdog.sh");
     String group = "" + command.process().pid();
     Process watchdog =
         new ProcessBuilder(
-                "sh",
-                "-c",
-                ProcessGroup.script(LeasedCommand.class, "watchdog.sh"),
-                "watchdog",
-                group,
-                mark.toString())
+                "sh", "-c", script, "watchdog", group, "" + mark, "none", "" + program, lines)
             .start();
-    try (OutputStream told = watchdog.getOutputStream()) {
-      told.write(line.getBytes(StandardCharsets.US_ASCII));
-      told.flush();
-      if (!line.isEmpty()) {
-        command.process().waitFor(20, TimeUnit.SECONDS);
-        assertThat(Files.exists(mark)).isEqualTo(Files.isDirectory(mark.getParent()));
-      }
+    assertThat(watchdog.waitFor(30, TimeUnit.SECONDS)).as("it ends itself").isTrue();
+    if (program == ProcessHandle.current().pid()) {
+      assertThat(Files.exists(mark)).isEqualTo(Files.isDirectory(mark.getParent()));
     }
-    assertThat(watchdog.waitFor(20, TimeUnit.SECONDS)).as("it ends itself").isTrue();
     boolean ended = command.process().waitFor(20, TimeUnit.SECONDS);
     command.process().destroyForcibly();
     return ended;
@@ -307,17 +316,19 @@ class LeasedCommandTest {
 
   private static boolean refusesWithoutWatchdog(LeasedCommand command) {
     ProcessHandle.allProcesses()
-        .filter(
-            process ->
-                process
-                    .info()
-                    .arguments()
-                    .map(List::of)
-                    .filter(args -> args.contains("watchdog"))
-                    .filter(args -> args.contains("" + command.process().pid()))
-                    .isPresent())
+        .filter(process -> isWatchdog(process, command))
         .forEach(ProcessHandle::destroyForcibly);
     return !renews(command, Moment.now());
+  }
+
+  /** {@link ProcessHandle#info} cuts a command line as long as the watchdog's. */
+  private static boolean isWatchdog(ProcessHandle process, LeasedCommand command) {
+    try {
+      return Files.readString(Path.of("/proc/" + process.pid() + "/cmdline"))
+          .contains("\0watchdog\0" + command.process().pid() + "\0");
+    } catch (IOException ended) {
+      return false;
+    }
   }
 
   private static boolean renews(LeasedCommand command, Moment asked) {

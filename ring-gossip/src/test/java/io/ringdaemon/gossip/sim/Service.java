@@ -96,7 +96,8 @@ final class Service {
     }
 
     private void later(Runnable next) {
-      sim.at(LeaseTimes.POLL, () -> awake(next));
+      Duration left = Duration.ofNanos(term - now()).plus(LeaseTimes.TERM_BEFORE_END);
+      sim.at(LeaseTimes.poll(left), () -> awake(next));
     }
 
     private void awake(Runnable next) {
