@@ -14,6 +14,7 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.dns.DatagramDnsQuery;
@@ -42,6 +43,7 @@ import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.http.Router;
 import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -82,17 +84,20 @@ public final class Dns implements Feature {
           new DefaultThreadFactory("dns", true));
   private final LongAdder queries;
   private volatile @Nullable Zone zone; // null while the daemon starts
+  private volatile @Nullable AddressSockets addressSockets; // null with one listen address
 
-  private Dns(Metrics metrics) {
+  Dns(Metrics metrics) {
     queries = metrics.counter("ring_daemon_dns_queries_total", "DNS queries received.");
   }
 
   /** Starts if a port is set. Blocks. */
   public static Optional<Feature> start(DnsConfig config, Metrics metrics) {
-    return config.enabled() ? Optional.of(new Dns(metrics).listen(config)) : Optional.empty();
+    return config.enabled()
+        ? Optional.of(new Dns(metrics).listen(config, AddressSockets.Host.REAL))
+        : Optional.empty();
   }
 
-  private Dns listen(DnsConfig config) {
+  Dns listen(DnsConfig config, AddressSockets.Host host) {
     ChannelHandler setup =
         new ChannelInitializer<Channel>() {
           @Override
@@ -119,13 +124,14 @@ public final class Dns implements Feature {
           }
         };
     var address = new InetSocketAddress(config.listenAddress(), config.listenPort());
+    boolean wildcard = !address.isUnresolved() && address.getAddress().isAnyLocalAddress();
+    Bootstrap udp = new Bootstrap().group(sockets).channel(NioDatagramChannel.class).handler(setup);
+    if (wildcard) { // unlike SO_REUSEADDR, this lets no other user bind the port
+      udp.option(NioChannelOption.of(StandardSocketOptions.SO_REUSEPORT), true);
+    }
     for (ChannelFuture bound :
         List.of(
-            new Bootstrap()
-                .group(sockets)
-                .channel(NioDatagramChannel.class)
-                .handler(setup)
-                .bind(address),
+            udp.bind(address),
             new ServerBootstrap()
                 .group(sockets)
                 .channel(NioServerSocketChannel.class)
@@ -140,6 +146,12 @@ public final class Dns implements Feature {
                     Failures.message(bound.cause())));
       }
     }
+    if (wildcard) {
+      AddressSockets each = new AddressSockets(udp, config.listenPort(), host);
+      sockets.submit(each::update).syncUninterruptibly();
+      sockets.submit(() -> {}).syncUninterruptibly(); // after the binds, which the update queued
+      addressSockets = each;
+    }
     return this;
   }
 
@@ -147,6 +159,13 @@ public final class Dns implements Feature {
     @Override
     protected void channelRead0(ChannelHandlerContext context, DnsQuery query) {
       queries.increment();
+      AddressSockets each = addressSockets;
+      Channel channel =
+          each != null
+                  && query instanceof DatagramDnsQuery udp
+                  && udp.recipient().getAddress().isAnyLocalAddress()
+              ? each.answering(context.channel(), udp.sender().getAddress())
+              : context.channel();
       DnsResponse response =
           query instanceof DatagramDnsQuery udp
               ? new DatagramDnsResponse(
@@ -155,7 +174,7 @@ public final class Dns implements Feature {
       response.setOpCode(query.opCode()).setRecursionDesired(query.isRecursionDesired());
       if (!query.opCode().equals(DnsOpCode.QUERY) || query.count(DnsSection.QUESTION) != 1) {
         send(
-            context,
+            channel,
             response.setCode(
                 query.opCode().equals(DnsOpCode.QUERY)
                     ? DnsResponseCode.FORMERR
@@ -172,39 +191,39 @@ public final class Dns implements Feature {
       Zone ready = zone;
       if (ready == null || answers.getQueue().remainingCapacity() == 0) {
         send(
-            context,
+            channel,
             response.setCode(DnsResponseCode.SERVFAIL).addRecord(DnsSection.QUESTION, question));
       } else {
         answers.execute(
             () -> {
               ready.answer(question, udpSize, response);
-              send(context, response);
+              send(channel, response);
             });
       }
     }
 
-    private void send(ChannelHandlerContext context, DnsResponse response) {
-      context
-          .executor()
+    private void send(Channel channel, DnsResponse response) {
+      channel
+          .eventLoop()
           .execute(
               () -> {
-                if (context.channel().isWritable()) {
-                  context.writeAndFlush(response);
+                if (channel.isWritable()) {
+                  channel.writeAndFlush(response);
                 } else {
                   response.release();
-                  drop(context);
+                  drop(channel);
                 }
               });
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable malformedOrIdle) {
-      drop(context);
+      drop(context.channel());
     }
 
-    private void drop(ChannelHandlerContext context) {
-      if (context.channel() instanceof SocketChannel) {
-        context.close();
+    private void drop(Channel channel) {
+      if (channel instanceof SocketChannel) {
+        channel.close();
       }
     }
   }

@@ -17,6 +17,7 @@ import io.ringdaemon.web.FakeService;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Site;
 import io.ringdaemon.web.Views;
+import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import javax.naming.NameNotFoundException;
 import javax.naming.NamingException;
@@ -37,6 +39,8 @@ import javax.naming.directory.InitialDirContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** With the JDK's DNS client, which turns to TCP if an answer is truncated. */
 class DnsTest {
@@ -136,6 +140,37 @@ class DnsTest {
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
       socket.setSoTimeout(60_000);
       assertThat(socket.getInputStream().read()).isEqualTo(-1);
+    }
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX) // where all of 127.0.0.0/8 can be bound
+  void anAnswerComesFromTheAddressThatWasAskedAlsoFromANewOne() throws Exception {
+    InetAddress second = InetAddress.getByName("127.0.0.2");
+    InetAddress floating = InetAddress.getByName("127.0.0.3");
+    List<InetAddress> own = new CopyOnWriteArrayList<>(List.of(second));
+    DnsConfig all = new DnsConfig("0.0.0.0", FreePorts.one(), true);
+    Dns everywhere = new Dns(Metrics.noop()).listen(all, () -> own);
+    try {
+      assertThat(answerSource(second, all.listenPort())).isEqualTo(second);
+      own.add(floating);
+      assertThat(answerSource(floating, all.listenPort())).isEqualTo(floating);
+      assertThat(answerSource(floating, all.listenPort())).isEqualTo(floating);
+      assertThat(answerSource(second, all.listenPort())).isEqualTo(second);
+      assertThatThrownBy(() -> Dns.start(all, Metrics.noop()))
+          .hasMessageContaining("dns.listen_port");
+    } finally {
+      everywhere.stop().toCompletableFuture().join();
+    }
+  }
+
+  private static InetAddress answerSource(InetAddress server, int port) throws IOException {
+    try (DatagramSocket socket = new DatagramSocket(0, InetAddress.getByName("127.0.0.1"))) {
+      socket.setSoTimeout(30_000);
+      DatagramPacket packet = new DatagramPacket(new byte[12], 12, server, port); // only a header
+      socket.send(packet);
+      socket.receive(packet);
+      return packet.getAddress();
     }
   }
 
