@@ -3,19 +3,11 @@ package io.ringdaemon.daemon.cli;
 import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.daemon.console.ListCommand;
-import io.ringdaemon.daemon.disk.DataDir;
 import io.ringdaemon.daemon.process.BoundedRun;
 import io.ringdaemon.text.Printable;
 import io.ringdaemon.time.GoDuration;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,9 +48,11 @@ final class RingFile {
   @Option(
       names = "--min-members",
       paramLabel = "N",
-      description = "With fewer members the file stays as it is. Default: 1.")
+      description =
+          "With fewer members the file stays as it is. Default: 1, for thanos the ring's replication_factor.")
   private Optional<Integer> minMembers = Optional.empty();
 
+  // Without --output: the last text, and whether --exec has yet to succeed for it.
   private String printed = "";
   private boolean mustExecute;
 
@@ -78,12 +72,18 @@ final class RingFile {
                     () ->
                         new CommandFailure(
                             ExitCode.USAGE, "Invalid --hold: use a duration such as 30s.")),
-            minMembers.orElse(1));
+            minMembers);
     for (String trouble = "";
         !command.out().checkError();
         LockSupport.parkNanos((trouble.isEmpty() ? POLL : RETRY).toNanos())) {
       try {
-        update(text.render(ring.get(), System.nanoTime()), output, command);
+        JsonNode now = ring.get();
+        if (output.isPresent()) {
+          OutputFile file = OutputFile.read(output.get());
+          update(text.render(now, file.text(), System.nanoTime()), file, command);
+        } else {
+          update(text.render(now, printed, System.nanoTime()), command);
+        }
         trouble = "";
         if (!watch) {
           break;
@@ -101,59 +101,39 @@ final class RingFile {
     return ExitCode.OK;
   }
 
-  private void update(String text, Optional<Path> output, ListCommand command) {
-    if (output.isEmpty() && !text.equals(printed)) {
+  private void update(String text, ListCommand command) {
+    if (!text.equals(printed)) {
       printed = text;
       command.out().print(text);
       mustExecute = true;
-    } else if (output.isPresent() && replace(output.get(), text.getBytes(StandardCharsets.UTF_8))) {
-      command.tell("Wrote " + output.get() + ".");
-      mustExecute = true;
     }
-    if (mustExecute && exec.isPresent()) {
-      String failure =
-          BoundedRun.run(List.of("sh", "-c", exec.get()), Map.of(), MAX_COMMAND)
-              .failure(MAX_COMMAND);
-      if (!failure.isEmpty()) {
-        throw new CommandFailure(
-            ExitCode.NO, "--exec failed: " + Printable.text(failure) + ".", true);
-      }
+    if (mustExecute) {
+      execute();
+      mustExecute = false;
     }
-    mustExecute = false;
   }
 
-  /**
-   * Replaces the file in one step, with the permissions that it has. Returns whether it differed.
-   */
-  private static boolean replace(Path named, byte[] content) {
-    try {
-      boolean exists = Files.exists(named);
-      if (exists && !Files.isRegularFile(named)) {
-        throw new CommandFailure(ExitCode.USAGE, "--output must name a regular file.");
+  private void update(String text, OutputFile file, ListCommand command) {
+    if (!text.equals(file.text()) || !file.exists()) {
+      if (exec.isPresent()) {
+        file.setPending(true); // first, so that no crash comes between the two
       }
-      if (exists
-          && Files.size(named) == content.length
-          && Arrays.equals(Files.readAllBytes(named), content)) {
-        return false;
-      }
-      Path file = exists ? named.toRealPath() : named;
-      Path beside = file.resolveSibling("." + file.getFileName() + ".tmp");
-      Files.deleteIfExists(beside);
-      if (exists) {
-        Files.copy(file, beside, StandardCopyOption.COPY_ATTRIBUTES);
-      }
-      Files.write(
-          beside,
-          content,
-          StandardOpenOption.CREATE,
-          StandardOpenOption.TRUNCATE_EXISTING,
-          StandardOpenOption.SYNC,
-          LinkOption.NOFOLLOW_LINKS);
-      Files.move(beside, file, StandardCopyOption.ATOMIC_MOVE);
-      return true;
-    } catch (IOException failure) {
+      file.replace(text, command::tell);
+    }
+    if (exec.isPresent() && file.isPending()) {
+      execute();
+      file.setPending(false);
+    }
+  }
+
+  private void execute() {
+    String failure =
+        exec.map(line -> BoundedRun.run(List.of("sh", "-c", line), Map.of(), MAX_COMMAND))
+            .map(run -> run.failure(MAX_COMMAND))
+            .orElse("");
+    if (!failure.isEmpty()) {
       throw new CommandFailure(
-          ExitCode.NO, "Can't write " + named + ": " + DataDir.text(failure) + ".", true);
+          ExitCode.NO, "--exec failed: " + Printable.text(failure) + ".", true);
     }
   }
 }

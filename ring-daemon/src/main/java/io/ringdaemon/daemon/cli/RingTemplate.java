@@ -17,9 +17,11 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -37,14 +39,19 @@ final class RingTemplate {
    */
   private static final Pattern UNSAFE = Pattern.compile("[^A-Za-z0-9._:@%\\[\\]-]");
 
+  /** What HAProxy refuses in the name of a server. */
+  private static final Pattern NOT_IN_NAME = Pattern.compile("[^A-Za-z0-9._:-]|^$");
+
   private final Template template;
+  private final boolean isThanos;
   private final Duration hold;
-  private final int minMembers;
-  private final Map<String, JsonNode> members = new TreeMap<>();
+  private final Optional<Integer> minMembers;
+  private final Map<String, ObjectNode> members = new TreeMap<>();
   private final Map<String, Long> differsSince = new HashMap<>();
   private boolean rendered;
 
-  RingTemplate(String name, Duration hold, int minMembers) {
+  RingTemplate(String name, Duration hold, Optional<Integer> minMembers) {
+    this.isThanos = name.equals("thanos");
     this.hold = hold;
     this.minMembers = minMembers;
     InputStream builtIn =
@@ -67,16 +74,19 @@ final class RingTemplate {
     }
   }
 
-  String render(JsonNode ring, long nanoTime) {
+  /** {@code current}: the text that the result will replace. */
+  String render(JsonNode ring, String current, long nanoTime) {
     follow(ring, nanoTime);
-    if (members.size() < minMembers) {
+    int needed = minMembers.orElseGet(() -> isThanos ? neededByThanos(ring, current) : 1);
+    if (members.size() < needed) {
       throw new CommandFailure(
           ExitCode.NO,
           "Nothing is written: the ring has %d healthy members, and --min-members is %d."
-              .formatted(members.size(), minMembers),
+              .formatted(members.size(), needed),
           true);
     }
     rendered = true;
+    nameMembers();
     ObjectNode model = (ObjectNode) ring.deepCopy();
     model.putArray("members").addAll(members.values());
     try {
@@ -87,18 +97,51 @@ final class RingTemplate {
     }
   }
 
+  /**
+   * Thanos Receive stops with fewer endpoints than its replication factor. A ring that has never
+   * been that large hasn't the factor of its receivers, or they don't run yet.
+   */
+  private static int neededByThanos(JsonNode ring, String current) {
+    int known = Math.max(ring.path("instances").size(), endpointsIn(current));
+    return Math.max(1, Math.min(ring.path("replicationFactor").asInt(1), known));
+  }
+
+  private static int endpointsIn(String hashrings) {
+    try {
+      return JsonMapper.shared().readTree(hashrings).at("/0/endpoints").size();
+    } catch (JacksonException notJson) {
+      return 0;
+    }
+  }
+
+  /** A valid id is its own name. Others get a number if their name is taken. */
+  private void nameMembers() {
+    Set<String> taken = new HashSet<>(members.keySet());
+    members.forEach(
+        (id, member) -> {
+          String valid = NOT_IN_NAME.matcher(id).replaceAll("_");
+          String name = valid;
+          for (int number = 2; !valid.equals(id) && !taken.add(name); number++) {
+            name = valid + "-" + number;
+          }
+          member.put("name", name);
+        });
+  }
+
   private void follow(JsonNode ring, long nanoTime) {
-    Map<String, JsonNode> live = new HashMap<>();
+    Map<String, ObjectNode> live = new HashMap<>();
     for (JsonNode instance : ring.path("instances")) {
       if (Table.field(instance, "state").equals("ACTIVE")
           && Table.field(instance, "status").matches("healthy|suspect")) {
         HostPort.parse(Table.field(instance, "address"))
+            .filter(at -> at.port() > 0)
             .ifPresent(
                 at ->
                     live.put(
                         Table.field(instance, "id"),
                         ((ObjectNode) instance.deepCopy())
                             .put("host", at.host())
+                            .put("hostIsName", at.hasName())
                             .put("port", at.port())));
       }
     }

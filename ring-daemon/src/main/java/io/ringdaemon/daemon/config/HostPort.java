@@ -75,6 +75,11 @@ public record HostPort(String host, int port) {
         && literal(host).map(InetAddress::isLoopbackAddress).orElse(false);
   }
 
+  /** Whether the host is a name, and not an IP address. */
+  public boolean hasName() {
+    return !isIpv4(host) && !isIpv6(host);
+  }
+
   private static boolean isIpv4(String host) {
     return IPV4.matcher(host).matches() && literal(host).isPresent();
   }

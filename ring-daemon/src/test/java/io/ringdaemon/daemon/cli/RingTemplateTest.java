@@ -9,13 +9,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.node.ObjectNode;
 
 class RingTemplateTest {
   private static String render(RingTemplate template, int second, String... ids) {
-    ObjectNode ring = JsonTree.NODES.objectNode().put("ring", "r");
+    return template.render(ring(ids), "", second * 1_000_000_000L);
+  }
+
+  private static ObjectNode ring(String... ids) {
+    ObjectNode ring = JsonTree.NODES.objectNode().put("ring", "r").put("replicationFactor", 3);
     for (String id : ids) {
       ring.withArrayProperty("instances")
           .addObject()
@@ -25,12 +30,12 @@ class RingTemplateTest {
           .put("status", "healthy")
           .putNull("zone");
     }
-    return template.render(ring, second * 1_000_000_000L);
+    return ring;
   }
 
   @Test
   void anInstanceThatBlinksChangesNothingAndDelaysNoOther() {
-    RingTemplate template = new RingTemplate("thanos", Duration.ofSeconds(10), 2);
+    RingTemplate template = new RingTemplate("thanos", Duration.ofSeconds(10), Optional.of(2));
     String all = render(template, 0, "a", "b", "c");
     assertThat(render(template, 1, "a")).isEqualTo(all);
     assertThat(render(template, 10, "a", "b")).isEqualTo(all);
@@ -41,8 +46,45 @@ class RingTemplateTest {
 
   @Test
   void aNameStaysOneWord() {
-    assertThat(render(new RingTemplate("haproxy", Duration.ZERO, 1), 0, "a\n b;\""))
-        .isEqualTo("backend r\n  server a__b__ a:80 check\n");
+    assertThat(render(new RingTemplate("haproxy", Duration.ZERO, Optional.empty()), 0, "a\n b;\""))
+        .isEqualTo("backend r\n  server a__b__ a:80 check init-addr last,libc,none\n");
+  }
+
+  @Test
+  void serverNamesAreValidAndUniqueAndValidIdsKeepTheirs() {
+    ObjectNode ring = ring("w@1", "w 1", "w_1", "w_1-2", "x[ü]%");
+    ring.path("instances").forEach(it -> ((ObjectNode) it).put("address", "[::1]:80"));
+    assertThat(new RingTemplate("haproxy", Duration.ZERO, Optional.empty()).render(ring, "", 0))
+        .isEqualTo(
+            """
+            backend r
+              server w_1-3 [::1]:80 check
+              server w_1-4 [::1]:80 check
+              server w_1 [::1]:80 check
+              server w_1-2 [::1]:80 check
+              server x____ [::1]:80 check
+            """);
+  }
+
+  private static String thanos(ObjectNode ring, String current) {
+    return new RingTemplate("thanos", Duration.ZERO, Optional.empty()).render(ring, current, 0);
+  }
+
+  @Test
+  void thanosNeverLosesEndpointsBelowTheReplicationFactor() {
+    String three = thanos(ring("a", "b", "c"), thanos(ring("a", "b", "c", "d"), ""));
+    assertThat(three).contains("[\"a:80\", \"b:80\", \"c:80\"]");
+    assertThatThrownBy(() -> thanos(ring("a", "b"), three))
+        .hasMessageContaining("--min-members is 3");
+    ObjectNode oneDown = ring("a", "b", "c");
+    ((ObjectNode) oneDown.at("/instances/2")).put("status", "down");
+    assertThatThrownBy(() -> thanos(oneDown, "")).hasMessageContaining("--min-members is 3");
+    assertThatThrownBy(() -> thanos(ring(), "")).hasMessageContaining("--min-members is 1");
+  }
+
+  @Test
+  void thanosGetsARingThatWasNeverAsLargeAsItsFactor() {
+    assertThat(thanos(ring("a", "b"), thanos(ring("a"), "no JSON"))).contains("a:80", "b:80");
   }
 
   @Test
@@ -51,11 +93,14 @@ class RingTemplateTest {
         Files.writeString(
             folder.resolve("t"),
             "\uFEFF{{#members}}{{host}} {{port}}{{zone}}{{^zone}} -{{/zone}}{{/members}}");
-    assertThat(render(new RingTemplate(file.toString(), Duration.ZERO, 1), 0, "a"))
+    assertThat(render(new RingTemplate(file.toString(), Duration.ZERO, Optional.empty()), 0, "a"))
         .isEqualTo("a 80 -");
     for (String wrong : List.of("{{membrs}}", "{{#membrs}}{{/membrs}}")) {
       Files.writeString(file, wrong);
-      assertThatThrownBy(() -> render(new RingTemplate(file.toString(), Duration.ZERO, 1), 0, "a"))
+      assertThatThrownBy(
+              () ->
+                  render(
+                      new RingTemplate(file.toString(), Duration.ZERO, Optional.empty()), 0, "a"))
           .hasMessageContaining("membrs");
     }
   }
