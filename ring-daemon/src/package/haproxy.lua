@@ -1,6 +1,11 @@
 -- Follows a ring inside HAProxy, so that a request needs no call to the daemon. See docs/routing.md.
--- The action lua.ring-owner reads txn.key, and sets txn.owner_ip and txn.owner_port. Environment: RING, RING_DAEMON_PORT, RING_DAEMON_TOKEN.
-local points = {} -- the tokens of all healthy ACTIVE instances, sorted, and the ring's token_of
+-- The action lua.ring-owner reads txn.key, and sets txn.owner_port and either txn.owner_ip or, for a host name, txn.owner_host.
+-- Environment: RING, RING_DAEMON_PORT, RING_DAEMON_TOKEN.
+
+-- A point is a token of a healthy ACTIVE instance in its upper bits, and that instance's place in owners in the lower ones.
+local OWNER_BITS = 24
+local current -- the last ring with points: its arcs, owners and token_of, and the tokens as text
+local loading = true -- after a start or reload, requests wait for the first attempt to get the ring, for 5 s at most
 
 local hashes = {} -- by the ring's key_hash
 
@@ -35,18 +40,53 @@ local function get(index) -- the status line, the ring's index and the body
   return answer:match("[^\r]*"), answer:lower():match("x%-ring%-index: (%d+)"), answer
 end
 
-local function read(json) -- the points, or nil and why not
-  local name = json:match('"keyHash":"(.-)"') or "fnv1a" -- older daemons don't name it
-  if not hashes[name] then return nil, "The ring has key_hash " .. name .. ", which this file doesn't know: upgrade it." end
-  local found = {token_of = hashes[name]}
-  for address, state, status, tokens in json:gmatch('"address":"(.-)".-"state":"(.-)".-"status":"(.-)".-"tokens":%[(.-)%]') do
-    if state == "ACTIVE" and (status == "healthy" or status == "suspect") then
-      local ip, port = address:match("^%[?(.-)%]?:(%d+)$")
-      for token in tokens:gmatch("%d+") do found[#found + 1] = {token = tonumber(token), ip = ip, port = tonumber(port)} end
+local function owner_at(address) -- not by core.parse_addr, which blocks while it looks up a name
+  local host, port = address:match("^%[?(.-)%]?:(%d+)$")
+  if not host then return {} end
+  return {[(host:find(":") or host:find("^[%d.]+$")) and "ip" or "host"] = host, port = tonumber(port)}
+end
+
+-- Cuts the circle into equal arcs of about 20 points. Nothing is sorted, because HAProxy serves no request during a table.sort.
+local function arcs_of(token_lists, characters)
+  local arcs, count = {}, characters // 200 + 1
+  for i = 1, count do arcs[i] = {} end
+  for owner, tokens in ipairs(token_lists) do
+    for digits in tokens:gmatch("%d+") do
+      local token = tonumber(digits)
+      local arc = arcs[(token * count >> 32) + 1]
+      arc[#arc + 1] = token << OWNER_BITS | owner
     end
   end
-  table.sort(found, function(a, b) return a.token < b.token end)
-  return found
+  return arcs
+end
+
+local function owner_of(ring, hash) -- the first token above the hash is in its arc, or in the next one that isn't empty
+  local arcs, above, nearest = ring.arcs, hash + 1 << OWNER_BITS, math.maxinteger
+  local first = hash * #arcs >> 32
+  for step = 0, #arcs do
+    local arc = arcs[(first + step) % #arcs + 1]
+    for i = 1, #arc do
+      local distance = (arc[i] - above) % (1 << 32 + OWNER_BITS)
+      if distance < nearest then nearest = distance end
+    end
+    if step > 0 and #arc > 0 then break end
+  end
+  return ring.owners[nearest % (1 << OWNER_BITS)]
+end
+
+local function read(json) -- the ring, or nil and why not
+  local name = json:match('"keyHash":"(.-)"') or "fnv1a" -- older daemons don't name it
+  if not hashes[name] then return nil, "The ring has key_hash " .. name .. ", which this file doesn't know: upgrade it." end
+  local owners, token_lists = {}, {}
+  for address, state, status, tokens in json:gmatch('"address":"(.-)".-"state":"(.-)".-"status":"(.-)".-"tokens":(%b[])') do
+    if state == "ACTIVE" and (status == "healthy" or status == "suspect") then
+      table.insert(owners, owner_at(address))
+      table.insert(token_lists, tokens)
+    end
+  end
+  local tokens = table.concat(token_lists, ";")
+  local arcs = current and current.tokens == tokens and current.arcs or arcs_of(token_lists, #tokens)
+  return {arcs = arcs, owners = owners, token_of = hashes[name], tokens = tokens}
 end
 
 core.register_task(function()
@@ -54,34 +94,33 @@ core.register_task(function()
   while true do
     local status, latest, body = get(index)
     local found, problem
-    if not (latest and status:match("^HTTP/1.. 200") and body:match("%]}%s*$")) then
+    if not (latest and status:match("^HTTP/1.. 200") and body:sub(-8):match("%]}%s*$")) then
       problem = status
     elseif latest ~= index then
       found, problem = read(body)
     end
-    if found and #found > 0 then points = found end -- a daemon that starts knows nobody yet
+    if found and found.tokens:find("%d") then current = found end -- a daemon that starts knows nobody yet
     if problem and problem ~= reported then
       core.Warning("ring-daemon doesn't send the ring; the last one stays in use. " .. problem)
     end
-    index, reported = problem and "" or latest, problem
+    index, reported, loading = problem and "" or latest, problem, false
     core.msleep(problem and 500 or 20)
   end
 end)
 
+core.register_task(function()
+  core.msleep(5000)
+  loading = false
+end)
+
 core.register_action("ring-owner", {"http-req"}, function(txn)
-  local ring = points
-  if #ring == 0 then return end
-  local hash = ring.token_of(tostring(txn:get_var("txn.key") or ""))
-  local low, high = 1, #ring + 1
-  while low < high do
-    local middle = (low + high) // 2
-    if ring[middle].token > hash then high = middle else low = middle + 1 end
-  end
-  local owner = ring[low] or ring[1]
-  if owner.ip and core.parse_addr(owner.ip) then
-    txn:set_var("txn.owner_ip", owner.ip)
-    txn:set_var("txn.owner_port", owner.port)
-  end
+  while loading do core.msleep(20) end
+  local ring = current
+  if not ring then return end
+  local owner = owner_of(ring, ring.token_of(tostring(txn:get_var("txn.key") or "")))
+  if owner.ip then txn:set_var("txn.owner_ip", owner.ip) end
+  if owner.host then txn:set_var("txn.owner_host", owner.host) end
+  if owner.port then txn:set_var("txn.owner_port", owner.port) end
 end)
 
 return {read = read}

@@ -33,10 +33,14 @@ import org.junit.jupiter.api.io.TempDir;
 class RoutingIT {
   private static final Duration SOON = Duration.ofMinutes(3);
 
+  /** The daemon's own DNS server answers it with 127.0.0.1. */
+  private static final String LOOPBACK_NAME = "7f000001.addr.ring.internal";
+
   @TempDir Path folder;
   private final List<HttpServer> servers = new ArrayList<>();
   private final int nginx = FreePorts.one();
   private final int haproxy = FreePorts.one();
+  private final int dns = FreePorts.one();
 
   @AfterEach
   void stop() {
@@ -56,6 +60,8 @@ class RoutingIT {
                 "--join=127.0.0.1:" + seed,
                 "--set=rings.default.key_hash=mixed",
                 "--set=rings.default.num_tokens=2048", // more than fits into a buffer of HAProxy
+                "--set=dns.listen_port=" + (i == 2 ? dns : 0),
+                "--set=rings.default.instance_addr=" + (i == 3 ? LOOPBACK_NAME : "127.0.0.1"),
                 "--set=rings.default.instance_port=" + server("ring-" + i)));
       }
       DaemonProcess node = cluster.node("ring-2");
@@ -77,7 +83,7 @@ class RoutingIT {
       assertThat(
               programs.run(
                   node, "set -e; export GOPROXY=off; go mod init example\n" + get + "go run ."))
-          .containsPattern("127.0.0.1:\\d+ <nil>");
+          .containsPattern("(127.0.0.1|" + LOOPBACK_NAME + "):\\d+ <nil>");
       String urls =
           cluster.nodes.stream()
               .map(it -> "http://127.0.0.1:" + it.httpPort)
@@ -117,6 +123,7 @@ class RoutingIT {
             + folders
             + Docs.block("routing.md", "nginx")
                 .replace(":7980", ":" + node.httpPort)
+                .replace("127.0.0.53", "127.0.0.1:" + dns)
                 .replace("listen 8000", "listen 127.0.0.1:" + nginx)
             + "}");
     Files.copy(
@@ -126,6 +133,7 @@ class RoutingIT {
         folder.resolve("haproxy.cfg"),
         Docs.block("routing.md", "haproxy")
             .replace(":8001", "127.0.0.1:" + haproxy)
+            .replace("parse-resolv-conf", "nameserver test 127.0.0.1:" + dns)
             .replace("/usr/share/ring-daemon/lib/", ""));
     programs.start(node, "exec nginx -p . -c nginx.conf");
     programs.start(node, "RING_DAEMON_PORT=" + node.httpPort + " exec haproxy -f haproxy.cfg");
