@@ -42,7 +42,8 @@ type Options struct {
 	// Default: $RING_DAEMON_URL or http://127.0.0.1:7980.
 	URLs  []string
 	Token string
-	TLS   *tls.Config
+	// TLS is for https. On loopback the name in the certificate isn't compared, unless ServerName is set.
+	TLS *tls.Config
 	// OnChange is called after each change, in the client's goroutine.
 	OnChange func(before, after *Ring)
 }
@@ -71,7 +72,7 @@ func Follow(ctx context.Context, ring string, options Options) *Client {
 	}
 	path := "/api/v1/rings/" + url.PathEscape(ring) + "?tokens=true&keyHashes=" + strings.Join(keyHashes, ",")
 	c := &Client{options: options, path: path, known: make(chan struct{})}
-	c.http.Transport = &http.Transport{TLSClientConfig: options.TLS, DisableKeepAlives: true, DisableCompression: true}
+	c.http.Transport = &http.Transport{DialTLSContext: c.dialTLS, DisableKeepAlives: true, DisableCompression: true}
 	c.sent, c.owners.isUsable, c.quorums.isUsable = &Ring{}, hasOwners, hasQuorums
 	c.choose(true)
 	c.report(errors.New("no daemon has answered yet"))

@@ -32,9 +32,16 @@ class ClientCasesIT {
   }
 
   @Test
-  void goKeepsRingsAndHashesKeys() throws Exception {
+  void goKeepsRingsHashesKeysAndChecksCertificates() throws Exception {
     assertThat(
-            run("go", "test", "-C", "docs/clients/go", "-count=1", "-run=Ke[ep]|TestTokens", "."))
+            run(
+                "go",
+                "test",
+                "-C",
+                "docs/clients/go",
+                "-count=1",
+                "-run=Ke[ep]|TestTokens|TestTLS",
+                "."))
         .startsWith("ok");
   }
 

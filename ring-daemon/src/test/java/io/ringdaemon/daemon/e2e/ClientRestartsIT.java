@@ -117,9 +117,12 @@ class ClientRestartsIT {
     Files.copy(SOURCES.resolve("lookups.go.txt"), folder.resolve("main.go"));
     String get =
         Docs.block("clients.md", "shell").replace("../ring-daemon", "'" + Programs.ROOT + "'");
+    String deadProxy = "http://127.0.0.1:" + DaemonProcess.freePort(); // "off" forgives lookups
     assertThat(
             programs.run(
-                node, "set -e; export GOPROXY=off; go mod init lookups\n" + get + "go build"))
+                node,
+                "set -e; export GOPROXY=%s; go mod init lookups\n%sgo build"
+                    .formatted(deadProxy, get)))
         .startsWith("0 ");
     clients.add(programs.start(node, "exec ./lookups"));
     clients.add(
