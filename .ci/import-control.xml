@@ -384,6 +384,7 @@
       <allow pkg="io.ringdaemon.daemon.(config|local|process)" regex="true"/>
       <allow pkg="tools.jackson"/>
       <allow pkg="com.fasterxml.jackson.annotation"/>
+      <allow pkg="org.snakeyaml"/>
       <file name="HaConfig">
         <allow pkg="io.ringdaemon.hatracker"/>
       </file>

@@ -1,8 +1,8 @@
 package io.ringdaemon.daemon.config;
 
-import java.io.IOException;
 import java.io.StringReader;
 import java.util.List;
+import org.snakeyaml.engine.v2.api.LoadSettings;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonPointer;
@@ -47,9 +47,11 @@ final class YamlSource {
         throw new ConfigException(
             place(in.currentTokenLocation()) + ": expected options as \"name: value\"");
       }
-      if (in.nextToken() != null) {
-        throw new ConfigException(
-            place(in.currentTokenLocation()) + ": expected one YAML document, found another");
+      while (in.nextToken() != null) {
+        if (!in.hasToken(JsonToken.VALUE_NULL) && !in.getString().isEmpty()) { // a closing ---
+          throw new ConfigException(
+              place(in.currentTokenLocation()) + ": expected one YAML document, found another");
+        }
       }
       return new Layer(options, origins);
     } catch (JacksonException notYaml) {
@@ -57,19 +59,10 @@ final class YamlSource {
     }
   }
 
-  /**
-   * A parser of {@code text} that leaves the last place in snakeyaml's buffer free. Snakeyaml needs
-   * that place when a block ends in the first half of an emoji, and fails where the block fills the
-   * buffer.
-   */
   private static JsonParser parser(String text) {
     return ConfigMapper.YAML.createParser(
-        new StringReader(text) {
-          @Override
-          public int read(char[] buffer, int from, int length) throws IOException {
-            return super.read(buffer, from, Math.max(1, length - 1));
-          }
-        });
+        new YamlText(
+            new StringReader(text), new StringReader(text), LoadSettings.builder().build()));
   }
 
   /** The value of a single option, given outside a file. */

@@ -52,6 +52,28 @@ class ConfigSourcesTest {
   }
 
   @Test
+  void tabsMaySeparateAndDashesMayClose() {
+    DaemonConfig config =
+        ConfigFiles.read(
+            directory,
+            """
+            ---
+            node_name:\t'n'\t# \uD83D\uDE00
+            \t
+            data_dir:\t\ta\tb\t
+            server: {
+            \t\thttp_listen_port:\t1
+            }
+            ---
+            # the end
+            """);
+
+    assertThat(config.nodeName()).isEqualTo("n");
+    assertThat(config.dataDir()).isEqualTo("a\tb");
+    assertThat(config.server().httpListenPort()).isEqualTo(1);
+  }
+
+  @Test
   void everyFlagStandsForItsOptions() {
     var flags =
         new ShorthandFlags(
