@@ -1,20 +1,10 @@
 package io.ringdaemon.feature.targets;
 
-import io.ringdaemon.daemon.config.Redaction;
 import io.ringdaemon.daemon.config.TargetsConfig;
-import io.ringdaemon.daemon.process.HttpCall;
-import io.ringdaemon.text.Printable;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.HttpURLConnection;
-import java.net.Proxy;
-import java.net.URI;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -23,50 +13,48 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
-import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
+import java.util.function.Function;
 
 /**
- * Reads the files and URLs of one list. A source that can't be read keeps its last good targets.
+ * Finds the files and URLs of one list, and joins their targets.
  *
- * <p><b>Threading:</b> {@link #refresh} blocks, in one thread at a time. <b>Bounds:</b> all lists
- * share one limit of memory. While a source is read, its old targets are kept in addition.
+ * <p><b>Threading:</b> {@link #refresh} reads the files, in one thread at a time. URLs are read in
+ * the executor, and a later refresh takes their results.
  */
 final class Sources {
-  private static final long URL_INTERVAL = Duration.ofSeconds(30).toNanos();
-  private static final long RETRY = Duration.ofSeconds(10).toNanos();
-  private static final int TIMEOUT_MILLIS = 10_000;
-  private static final int MAX_PROBLEM = 300;
+  /**
+   * @param targets the same object until they change
+   * @param read whether any source was ever read
+   * @param reached whether all sources have given content, good or not
+   */
+  record Content(
+      List<Target> targets,
+      List<List<Target>> parts,
+      List<String> problems,
+      boolean read,
+      boolean reached) {}
 
-  /** {@code read}: whether any source was ever read. */
-  record Content(List<Target> targets, List<String> problems, boolean read) {}
-
-  private static final class Source {
-    private String version = "";
-    private @Nullable List<Target> targets;
-    private long bytes;
-    private String problem = "";
-  }
+  private static final Content NONE = new Content(List.of(), List.of(), List.of(), false, false);
 
   private final TargetsConfig config;
   private final AtomicLong freeMemory;
+  private final Executor urls;
   private final Map<String, Source> sources = new TreeMap<>();
   private final Map<String, List<Path>> matches = new HashMap<>(); // by pattern
-  private boolean changed;
-  private volatile Content content = new Content(List.of(), List.of(), false);
+  private volatile Content legacy = NONE;
+  private volatile Content utf8 = NONE;
 
-  Sources(TargetsConfig config, AtomicLong freeMemory) {
+  Sources(TargetsConfig config, AtomicLong freeMemory, Executor urls) {
     this.config = config;
     this.freeMemory = freeMemory;
+    this.urls = urls;
   }
 
-  /** Any thread. Its list of targets is the same object until they change. */
-  Content content() {
-    return content;
+  /** For a server that accepts any label name, or one that doesn't. Any thread. */
+  Content content(boolean utf8Names) {
+    return utf8Names ? utf8 : legacy;
   }
 
   void refresh(long nanoTime) {
@@ -76,137 +64,72 @@ final class Sources {
     matches.values().forEach(paths -> paths.forEach(path -> files.add(path.toString())));
     for (String name : List.copyOf(sources.keySet())) {
       if (!files.contains(name) && !config.urls().contains(name)) {
-        freeMemory.addAndGet(Objects.requireNonNull(sources.remove(name)).bytes);
-        changed = true;
+        Objects.requireNonNull(sources.remove(name)).remove();
       }
     }
-    files.forEach(
-        file ->
-            read(
-                file,
-                file,
-                version(Path.of(file)),
-                nanoTime,
-                () -> Files.newInputStream(Path.of(file))));
-    config
-        .urls()
-        .forEach(url -> read(url, "", "" + nanoTime / URL_INTERVAL, nanoTime, () -> open(url)));
-    sources.values().stream()
-        .map(source -> source.problem)
-        .filter(it -> !it.isEmpty())
-        .forEach(problems::add);
-    boolean read =
-        content.read || sources.values().stream().anyMatch(source -> source.targets != null);
+    config.urls().forEach(url -> source(url).refresh(nanoTime, urls));
+    files.forEach(file -> source(file).refresh(nanoTime, Runnable::run));
     if (sources.isEmpty() && problems.isEmpty()) {
       problems.add("no file matches " + String.join(", ", config.files()));
     }
-    content =
-        new Content(
-            changed
-                ? sources.values().stream()
-                    .flatMap(
-                        source -> source.targets == null ? Stream.empty() : source.targets.stream())
-                    .toList()
-                : content.targets,
-            problems,
-            read);
-    changed = false;
+    List<Source.Result> results = sources.values().stream().map(Source::result).toList();
+    utf8 = join(utf8, results, Source.Result::utf8, problems);
+    legacy = join(legacy, results, Source.Result::legacy, problems);
   }
 
+  private Source source(String name) {
+    return sources.computeIfAbsent(name, any -> new Source(name, config, freeMemory));
+  }
+
+  private Content join(
+      Content before,
+      List<Source.Result> results,
+      Function<Source.Result, Source.State> view,
+      List<String> ofPatterns) {
+    List<List<Target>> parts = new ArrayList<>();
+    List<String> problems = new ArrayList<>(ofPatterns);
+    for (Source.State state : results.stream().map(view).toList()) {
+      if (state.targets() != null) {
+        parts.add(state.targets());
+      }
+      if (!state.problem().isEmpty()) {
+        problems.add(state.problem());
+      }
+    }
+    Content same = parts.equals(utf8.parts) ? utf8 : before;
+    return new Content(
+        parts.equals(same.parts) ? same.targets : parts.stream().flatMap(List::stream).toList(),
+        parts,
+        problems,
+        before.read || !parts.isEmpty(),
+        ofPatterns.isEmpty() && results.stream().allMatch(Source.Result::reached));
+  }
+
+  /** A pattern whose folder can't be read keeps its files. */
   private void match(String pattern, List<String> problems) {
-    Path path = Path.of(pattern).toAbsolutePath();
-    // Go's patterns have no braces, and negate with ^.
-    String glob = String.valueOf(path.getFileName()).replace("{", "\\{").replace("[^", "[!");
-    try (DirectoryStream<Path> found =
-        Files.newDirectoryStream(Objects.requireNonNull(path.getParent()), glob)) {
+    try {
       matches.put(
           pattern,
-          StreamSupport.stream(found.spliterator(), false).filter(Files::isRegularFile).toList());
+          expand(Path.of(pattern).toAbsolutePath()).stream().filter(Files::isRegularFile).toList());
     } catch (IOException | RuntimeException failure) {
-      problems.add(describe(pattern, failure));
+      problems.add(Source.describe(pattern, failure));
     }
   }
 
-  /**
-   * The time of the last status change also covers new permissions, and copies that keep the
-   * modification time.
-   */
-  private static String version(Path file) {
-    try {
-      return Files.readAttributes(file, "unix:ctime,ino,size").toString();
-    } catch (IOException gone) {
-      return "unknown";
-    }
-  }
-
-  /** A source with a problem is tried again after a while, even if it looks the same. */
-  private void read(
-      String name, String file, String version, long nanoTime, Callable<InputStream> open) {
-    Source source = sources.computeIfAbsent(name, any -> new Source());
-    String attempt = version + " " + nanoTime / RETRY;
-    if (source.version.equals(source.problem.isEmpty() ? version : attempt)) {
-      return;
-    }
-    AtomicLong taken = new AtomicLong();
-    long began = System.nanoTime();
-    try (InputStream in = open.call()) {
-      List<Target> targets =
-          TargetFormat.read(
-              in,
-              file,
-              config,
-              bytes -> {
-                if (taken.addAndGet(bytes) - source.bytes > freeMemory.get()) {
-                  throw new IllegalStateException(
-                      "targets may take a quarter of the Java heap; raise -Xmx in JAVA_OPTS");
-                }
-                if (System.nanoTime() - began > 2 * URL_INTERVAL) {
-                  throw new IllegalStateException("not read within a minute");
-                }
-              });
-      freeMemory.addAndGet(source.bytes - taken.get());
-      source.bytes = taken.get();
-      if (!targets.equals(source.targets)) {
-        source.targets = targets;
-        changed = true;
+  private static List<Path> expand(Path pattern) throws IOException {
+    Path parent = Objects.requireNonNull(pattern.getParent());
+    boolean literal = Files.isDirectory(parent) || !parent.toString().matches("(?s).*[?\\[\\\\].*");
+    String name = String.valueOf(pattern.getFileName());
+    // Go's patterns have no braces, and negate with ^.
+    String glob = name.replace("{", "\\{").replace("[^", "[!");
+    List<Path> found = new ArrayList<>();
+    for (Path folder : literal ? List.of(parent) : expand(parent)) {
+      if (literal || Files.isDirectory(folder)) {
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder, glob)) {
+          entries.forEach(found::add);
+        }
       }
-      source.problem = "";
-      source.version = version;
-    } catch (Exception failure) {
-      source.problem = describe(name, failure);
-      source.version = attempt;
     }
-  }
-
-  private static InputStream open(String url) throws IOException {
-    var connection = (HttpURLConnection) URI.create(url).toURL().openConnection(Proxy.NO_PROXY);
-    connection.setConnectTimeout(TIMEOUT_MILLIS);
-    connection.setReadTimeout(TIMEOUT_MILLIS);
-    connection.setRequestProperty("Accept", "application/json");
-    int status = connection.getResponseCode();
-    if (status != 200) {
-      connection.disconnect();
-      throw new IOException("status " + status);
-    }
-    return connection.getInputStream();
-  }
-
-  private static String describe(String name, Exception failure) {
-    String why;
-    if (failure instanceof JacksonException wrong && wrong.getLocation() != null) {
-      why =
-          "line "
-              + wrong.getLocation().getLineNr()
-              + ": "
-              + wrong.getOriginalMessage().replaceAll("\\s+", " ");
-    } else if (failure instanceof AccessDeniedException) {
-      why = "the daemon's user may not read it";
-    } else {
-      why =
-          failure instanceof NoSuchFileException
-              ? "no such file or folder"
-              : HttpCall.describe(failure, Duration.ofMillis(TIMEOUT_MILLIS));
-    }
-    return Printable.text(Redaction.urls(name) + ": " + Redaction.urls(why), MAX_PROBLEM, '?');
+    return found;
   }
 }

@@ -26,14 +26,18 @@ final class TargetList {
 
   private static final int MAX_MOVES = 500;
 
+  /** What one kind of server gets. */
+  private record View(Sources.Content content, Shares shares) {}
+
   final String name;
   final Sources sources;
   private final World world;
   private final String selfId;
   private final long started;
-  private volatile Shares shares;
+  private volatile View legacy;
+  private volatile View utf8;
+  private volatile boolean utf8Names; // whether the last server that asked accepts them
   private volatile List<Shares.Move> moves = List.of();
-  private volatile Sources.Content content; // that of the shares
   private volatile boolean joined;
   private volatile boolean answered;
   private volatile long lastAsked;
@@ -46,25 +50,32 @@ final class TargetList {
     this.selfId = selfId;
     this.started = world.nanoTime();
     this.lastAsked = started;
-    this.shares = Shares.of(ring, List.of());
-    this.content = sources.content();
+    this.legacy = new View(sources.content(false), Shares.of(ring, List.of()));
+    this.utf8 = legacy;
+  }
+
+  @SuppressWarnings("ReferenceEquality") // a ring is the same object until it changes
+  void update(Ring ring) {
+    Ring before = shares().ring();
+    utf8 = view(ring, sources.content(true));
+    legacy = view(ring, sources.content(false));
+    if (joined && ring != before) {
+      moves =
+          Stream.concat(shares().movesSince(before, world.now()).stream(), moves().stream())
+              .limit(MAX_MOVES)
+              .toList();
+    }
+    joined = joined || !isStarting() || looksComplete(ring);
   }
 
   @SuppressWarnings("ReferenceEquality") // both are the same objects until they change
-  void update(Ring ring) {
-    Sources.Content now = sources.content();
-    Shares before = shares;
-    if (ring != before.ring() || now.targets() != before.targets()) {
-      shares = Shares.of(ring, now.targets());
-      if (joined) {
-        moves =
-            Stream.concat(shares.movesSince(before.ring(), world.now()).stream(), moves().stream())
-                .limit(MAX_MOVES)
-                .toList();
-      }
-    }
-    content = now;
-    joined = joined || !isStarting() || looksComplete(ring);
+  private View view(Ring ring, Sources.Content content) {
+    return new View(
+        content,
+        Stream.of(utf8.shares, legacy.shares)
+            .filter(known -> known.ring() == ring && known.targets() == content.targets())
+            .findFirst()
+            .orElseGet(() -> Shares.of(ring, content.targets())));
   }
 
   private boolean isStarting() {
@@ -83,10 +94,12 @@ final class TargetList {
   }
 
   /** This host's share. Fails with status 503, at which a server keeps the targets that it has. */
-  List<Target> answer() {
+  List<Target> answer(boolean acceptsUtf8Names) {
     lastAsked = world.nanoTime();
-    Sources.Content now = content;
-    if (!now.read() || (!answered && isStarting() && !now.problems().isEmpty())) {
+    utf8Names = acceptsUtf8Names;
+    View view = acceptsUtf8Names ? utf8 : legacy;
+    Sources.Content now = view.content;
+    if (!now.read() || (!answered && isStarting() && !now.reached())) {
       throw new HttpProblem(
           503, "The targets aren't read yet. " + String.join("; ", now.problems()));
     }
@@ -96,18 +109,22 @@ final class TargetList {
               "Waiting for the other instances of the ring, for up to a minute after the start.")
           .ofType("starting");
     }
-    List<Target> own = shares.ownedBy(selfId);
+    List<Target> own = view.shares.ownedBy(selfId);
     answered = true;
     lastAnswerHadTargets = !own.isEmpty();
     return own;
   }
 
   Shares shares() {
-    return shares;
+    return (utf8Names ? utf8 : legacy).shares;
+  }
+
+  List<String> problems() {
+    return sources.content(utf8Names).problems();
   }
 
   int owned() {
-    return shares.ownedBy(selfId).size();
+    return shares().ownedBy(selfId).size();
   }
 
   /** Those of the last hour, the latest first. */
@@ -119,7 +136,7 @@ final class TargetList {
 
   /** Targets without an owner, or this host's if no server asks for them. */
   List<Target> unscraped() {
-    Shares now = shares;
+    Shares now = shares();
     return !joined
         ? List.of()
         : now.ownedBy(
@@ -140,6 +157,6 @@ final class TargetList {
   }
 
   String path() {
-    return "/api/v1/rings/" + shares.ring().name() + "/targets/" + PercentEncoding.encode(name);
+    return "/api/v1/rings/" + shares().ring().name() + "/targets/" + PercentEncoding.encode(name);
   }
 }

@@ -30,16 +30,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
+import java.util.regex.Pattern;
 
 /** Tells the Prometheus server on this host which targets are its share. */
 public final class Targets implements Feature {
   private static final long INTERVAL_MILLIS = 1_000;
 
   private static final int MAX_PROBLEMS = 5;
+
+  /** Servers that accept any label name: Prometheus from 3 on, and vmagent, which sends Go's. */
+  private static final Pattern UTF8_AGENTS =
+      Pattern.compile("Prometheus/([3-9]|\\d\\d)|Go-http-client/");
 
   private record Row<T>(TargetList list, T item) {}
 
@@ -52,18 +58,17 @@ public final class Targets implements Feature {
   }
 
   /**
-   * One thread reads all sources, so that only one is in memory twice. Another follows the rings,
-   * so that a slow source delays no failover.
+   * One thread reads all files, so that only one is in memory twice. Another follows the rings, and
+   * each URL has its own while it is read, so that a slow source delays nothing else.
    */
   public static Feature start(NodeContext node, Map<String, RingRuntime> rings) {
-    ScheduledExecutorService threads =
-        Executors.newScheduledThreadPool(
-            2,
-            task -> {
-              Thread thread = new Thread(task, "targets");
-              thread.setDaemon(true);
-              return thread;
-            });
+    ThreadFactory factory =
+        task -> {
+          Thread thread = new Thread(task, "targets");
+          thread.setDaemon(true);
+          return thread;
+        };
+    ScheduledExecutorService threads = Executors.newScheduledThreadPool(2, factory);
     AtomicLong memory = new AtomicLong(Runtime.getRuntime().maxMemory() / 4);
     List<TargetList> lists = new ArrayList<>();
     node.config()
@@ -75,7 +80,7 @@ public final class Targets implements Feature {
               TargetList list =
                   new TargetList(
                       name,
-                      new Sources(config, memory),
+                      new Sources(config, memory, read -> factory.newThread(read).start()),
                       node.world(),
                       member.config().selfId(),
                       member.ring());
@@ -111,7 +116,7 @@ public final class Targets implements Feature {
                     ? "Start the servers."
                     : "Add " + list.path() + " to its http_sd_configs."));
       }
-      list.sources.content().problems().stream()
+      list.problems().stream()
           .limit(MAX_PROBLEMS)
           .forEach(
               problem ->
@@ -146,7 +151,10 @@ public final class Targets implements Feature {
                         && it.shares().ring().name().equals(request.pathParam("name")))
             .findFirst()
             .orElseThrow(this::notFound);
-    return Response.streamed(200, "application/json", TargetFormat.write(list.answer()));
+    boolean utf8Names =
+        request.query().text("utf8").equals("true")
+            || UTF8_AGENTS.matcher(request.header("User-Agent").orElse("")).lookingAt();
+    return Response.streamed(200, "application/json", TargetFormat.write(list.answer(utf8Names)));
   }
 
   private HttpProblem notFound() {
@@ -251,7 +259,7 @@ public final class Targets implements Feature {
                 .add(
                     "ring_daemon_targets_unreadable_sources",
                     "Files and URLs of the list that can't be read.",
-                    list -> list.sources.content().problems().size())
+                    list -> list.problems().size())
                 .build());
   }
 

@@ -17,8 +17,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -38,6 +40,7 @@ public class TargetsTest {
   @TempDir Path folder;
   private final SteppedLoop loop = new SteppedLoop();
   private final AtomicLong freeMemory = new AtomicLong(30 << 20);
+  private Executor urls = Runnable::run;
   private TargetList list;
   private Site site;
 
@@ -51,13 +54,14 @@ public class TargetsTest {
     return new Targets(List.of(test.list), () -> {});
   }
 
-  private void start(String key, String... urls) {
+  private void start(String key, String... addresses) {
     var config =
-        new TargetsConfig("", List.of(folder + "/*.json", folder + "/*.yml"), List.of(urls), key);
+        new TargetsConfig(
+            "", List.of(folder + "/*.json", folder + "/*.yml"), List.of(addresses), key);
     list =
         new TargetList(
             "node",
-            new Sources(config, freeMemory),
+            new Sources(config, freeMemory, read -> urls.execute(read)),
             loop.world(),
             "a",
             Views.ring("default", 3, ""));
@@ -99,7 +103,7 @@ public class TargetsTest {
             "[{'labels':{'version':'1.10','rack':'010','on':'true','city':'Köln','none':'','__meta_filepath':'"
                 + folder
                 + "/a.yml'},'targets':['x:1','y\\'','z']}]\n");
-    assertThat(list.sources.content().problems()).isEmpty();
+    assertThat(list.problems()).isEmpty();
   }
 
   @ParameterizedTest
@@ -123,6 +127,74 @@ public class TargetsTest {
     assertThat(after(1, ALONE).body()).isEqualTo("[]\n");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "Prometheus/2.53.0, '', false",
+    "curl/8.0, '', false",
+    "Prometheus/3.5.0, '', true",
+    "Go-http-client/1.1, '', true",
+    "Alloy/v1, ?utf8=true, true"
+  })
+  void aLabelNameReachesOnlyServersThatAcceptIt(String agent, String query, boolean accepts)
+      throws IOException {
+    start("address");
+    long all = freeMemory.get();
+    write("a.yml", "- targets: [old]");
+    write("b.yml", "- targets: [other]");
+    after(61, ALONE);
+    write("a.yml", "\n- {targets: [new], labels: {team-name: db}}");
+    after(1, ALONE);
+
+    assertThat(site.ask("GET", PATH + query, Map.of("user-agent", agent), "").body())
+        .contains("\"other\"", accepts ? "team-name" : "\"old\"")
+        .doesNotContain(accepts ? "\"old\"" : "team-name");
+    assertThat(list.problems())
+        .hasSize(accepts ? 0 : 1)
+        .allMatch(it -> it.contains("a.yml: line 2") && it.contains("team-name"));
+    Files.delete(folder.resolve("a.yml"));
+    Files.delete(folder.resolve("b.yml"));
+    after(1, ALONE);
+    assertThat(freeMemory).hasValue(all);
+  }
+
+  @Test
+  void aSecondDocumentIsReportedAndABrokenFileDelaysNoStart() throws IOException {
+    start("address");
+    write("a.yml", "- targets: [x]\n---\n- targets: [y]");
+    write("b.yml", "- targets: [y]\n\tlabels: {}");
+
+    assertThat(after(1, TWO).status()).isEqualTo(200);
+    assertThat(after(1, ALONE).body()).contains("\"x\"").doesNotContain("\"y\"");
+    assertThat(String.join("\n", list.problems()))
+        .contains("a.yml: all after the first YAML document", "b.yml: line 2", "TAB");
+  }
+
+  @Test
+  void aliasesTakeNoMoreThanTheLimitOfMemory() throws IOException {
+    start("address");
+    write(
+        "a.yml", "- targets: &a [" + "x,".repeat(1_000) + "]\n" + "- targets: *a\n".repeat(1_000));
+    freeMemory.set(1 << 20);
+
+    assertThat(after(61, ALONE).body()).contains("-Xmx");
+    assertThat(freeMemory).hasValue(1 << 20);
+  }
+
+  @Test
+  void aUrlThatIsBeingReadDelaysNoFile() throws IOException {
+    List<Runnable> reads = new ArrayList<>();
+    urls = reads::add;
+    start("address", "http://127.0.0.1:1/never-asked");
+    write("a.yml", "- targets: [x]");
+    assertThat(after(1, TWO).status()).as("the server keeps the URL's targets").isEqualTo(503);
+    assertThat(after(60, ALONE).body()).contains("\"x\"");
+
+    write("a.yml", "- targets: [changed]");
+
+    assertThat(after(30, ALONE).body()).contains("changed");
+    assertThat(reads).hasSize(1);
+  }
+
   @Test
   void targetsThatAreReplacedRefusedOrRemovedGiveTheirMemoryBack() throws IOException {
     start("address");
@@ -135,7 +207,7 @@ public class TargetsTest {
     assertThat(after(1, ALONE).body()).as("no room").contains("\"x\"");
     write("a.yml", "- targets: [smaller]");
     assertThat(after(1, ALONE).body()).contains("smaller");
-    assertThat(list.sources.content().problems()).isEmpty();
+    assertThat(list.problems()).isEmpty();
     Files.delete(folder.resolve("a.yml"));
     after(1, ALONE);
 
@@ -153,7 +225,7 @@ public class TargetsTest {
     Files.move(elsewhere.resolve("moved"), folder);
     after(1, ALONE);
 
-    assertThat(list.sources.content().problems()).isEmpty();
+    assertThat(list.problems()).isEmpty();
   }
 
   @Test
@@ -213,6 +285,14 @@ public class TargetsTest {
       server.createContext(
           "/",
           call -> {
+            call.getResponseHeaders().add("Location", "moved");
+            call.sendResponseHeaders(308, -1);
+            call.close();
+          });
+      assertThat(after(10, ALONE).body()).contains("more than 10 redirects");
+      server.createContext(
+          "/moved",
+          call -> {
             call.sendResponseHeaders(200, 0);
             call.getResponseBody()
                 .write("[{\"targets\":[\"x:1\"]}]".getBytes(StandardCharsets.UTF_8));
@@ -221,7 +301,7 @@ public class TargetsTest {
       assertThat(after(10, ALONE).body()).contains("x:1");
       server.removeContext("/");
       assertThat(after(30, ALONE).body()).contains("x:1");
-      assertThat(list.sources.content().problems()).hasSize(1);
+      assertThat(list.problems()).hasSize(1);
     } finally {
       server.stop(0);
     }
@@ -243,9 +323,6 @@ public class TargetsTest {
         .containsExactly(new Shares.Move(loop.world().now(), "b", "a", 100_000 - own));
     write("b.yml", many);
     after(1, ALONE);
-    assertThat(list.sources.content().problems())
-        .singleElement()
-        .asString()
-        .contains("b.yml", "-Xmx");
+    assertThat(list.problems()).singleElement().asString().contains("b.yml", "-Xmx");
   }
 }
