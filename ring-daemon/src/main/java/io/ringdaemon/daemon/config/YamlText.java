@@ -5,11 +5,13 @@ import java.io.IOException;
 import java.io.Reader;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.common.ScalarStyle;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.scanner.Scanner;
 import org.snakeyaml.engine.v2.scanner.ScannerImpl;
 import org.snakeyaml.engine.v2.scanner.StreamReader;
+import org.snakeyaml.engine.v2.tokens.ScalarToken;
 import org.snakeyaml.engine.v2.tokens.Token;
 
 /**
@@ -25,6 +27,7 @@ public final class YamlText extends FilterReader {
   private int brackets; // open before that token
   private boolean failed; // the scanner can't go on
   private int index; // in code points, as the scanner counts
+  private int lineStart; // the index of the latest line break
   private boolean lineIsBlank = true; // so far
 
   /** Both readers have the same text. The caller closes them. */
@@ -58,7 +61,9 @@ public final class YamlText extends FilterReader {
       if (next == '\t' && isSeparator()) {
         buffer[at] = ' ';
       }
-      lineIsBlank = next == '\n' || next == '\r' || (lineIsBlank && (next == ' ' || next == '\t'));
+      boolean lineEnds = next == '\n' || next == '\r';
+      lineStart = lineEnds ? index : lineStart;
+      lineIsBlank = lineEnds || (lineIsBlank && (next == ' ' || next == '\t'));
       index += Character.isLowSurrogate(next) ? 0 : 1;
     }
     return count;
@@ -71,7 +76,12 @@ public final class YamlText extends FilterReader {
     }
     Mark start = next.getStartMark().orElseThrow();
     boolean indents = lineIsBlank && brackets == 0 && start.getIndex() - start.getColumn() <= index;
-    return next.getTokenId() == Token.ID.StreamEnd || (start.getIndex() > index && !indents);
+    boolean inHeader = // after | or >, whose value begins in the next line
+        next instanceof ScalarToken scalar
+            && (scalar.getStyle() == ScalarStyle.LITERAL || scalar.getStyle() == ScalarStyle.FOLDED)
+            && start.getIndex() >= lineStart;
+    return next.getTokenId() == Token.ID.StreamEnd
+        || (!indents && (start.getIndex() > index || inHeader));
   }
 
   /** The token that contains or follows {@code index}; null after an error. */

@@ -63,7 +63,7 @@ class FileSdTest {
     read("yml", labels + "{v: 1.10, o: 010, x: 0x1F, on: yes, d: 2001-01-01, t: 1:30, 'e': 1e3}");
     read("yml", labels + "{a: ~, b: Null, c: NULL, d: null, e: , f: '~', g: \"null\", h: nULL}");
     read("yml", labels + "{a: !!str ~, b: !!null '', c: !!binary S8O2bG4=, d: !own x}");
-    read("yml", labels + "\n    a: |\n      x\ty\n      \tz\n    b: >-\n      x\n      y\n");
+    read("yml", labels + "\n    a: |\n      x\ty\n      \tz\n    b: >-\t#\n      x\n      y\n");
     read("yml", labels + "\n    a: |\n      no line break at the end");
     read("yml", labels + "{a: \"\\t\\u00e4\\x41\\\"\\U0001F680\", b: 'it''s', c: a#b}");
     read("yml", labels + "{a: '" + ("x" + EMOJI).repeat(2_000) + "',\tb: 'x\ty'}");
