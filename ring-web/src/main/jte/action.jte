@@ -14,4 +14,5 @@
 <p class="act"><a class="button danger" href="?ask=down">Forget ${finding.forget().size()} instances…</a> <span>${finding.action()}</span></p>
 @elseif(!finding.action().isEmpty())
 <p>${finding.action()}</p>
+@if(!finding.forget().isEmpty())@template.signIn(purpose = "forget " + (finding.forget().size() == 1 ? Wording.names(finding.forget()) : "them"))@endif
 @endif

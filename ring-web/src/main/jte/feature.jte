@@ -1,7 +1,7 @@
 @import io.ringdaemon.web.page.FeaturePage
 @import io.ringdaemon.web.health.Wording
 @param FeaturePage.View view
-!{var page = view.page(); var findings = page.findings();}
+!{var page = view.page(); var findings = page.findings(); var mayChange = view.frame().visitor().mayChange();}
 @template.layout(frame = view.frame(), content = @`
 <div class="feature" data-every-beat>
 <div class="title" data-live="title"><h1>@if(page.item().isPresent())<a href="${page.feature().path()}">${page.feature().title()}</a> / @endif<bdi>${view.frame().heading()}</bdi></h1><p>${page.subject()}</p></div>
@@ -11,7 +11,8 @@
 <section class="verdict ${first.level().style()}" aria-label="Health">
 <p class="what"><span class="sign" aria-hidden="true">${first.level().sign()}</span> <span class="vh">${first.level().word()}: </span><bdi>${first.what()}</bdi></p>
 @if(!(first.effect() + first.action()).isEmpty())<p><bdi>${first.effect()}</bdi> ${first.action()}</p>@endif
-@if(!view.actions().isEmpty())<div class="act">@template.buttons(actions = view.actions(), address = view.address(), size = "")</div>@endif
+@if(!view.actions().isEmpty() && !mayChange)@template.signIn(purpose = "make changes")
+@elseif(!view.actions().isEmpty())<div class="act">@template.buttons(actions = view.actions(), address = view.address(), size = "")</div>@endif
 @if(findings.size() > 1)<ul class="findings">@for(var other : findings.subList(1, findings.size()))@template.finding(finding = other)@endfor</ul>@endif
 </section>
 @endif
@@ -43,7 +44,7 @@
 @if(table.rows().isEmpty())
 <p>${table.empty()}</p>
 @else
-!{var actions = table.hasActions(); var brief = table.isShort();}
+!{var actions = table.hasActions() && mayChange; var brief = table.isShort();}
 <table class="${brief ? "short" : null}">
 <thead><tr>@for(var column : table.columns())<th scope="col" class="${column.number() ? "number" : null}">${column.name()}</th>@endfor@if(actions)<th scope="col"><span class="vh">Actions</span></th>@endif</tr></thead>
 <tbody>
@@ -59,6 +60,7 @@
 @endfor
 </tbody>
 </table>
+@if(table.hasActions() && !mayChange)@template.signIn(purpose = "make changes")@endif
 @if(table.more() > 0)<p>${table.more()} more. Search to find them.</p>@endif
 @endif
 </section>

@@ -14,6 +14,8 @@
 <input type="hidden" name="on" value="${!page.row().readOnly()}">
 <button name="readOnly" value="${page.row().id()}" title="A read-only instance gets no new tenants in shuffle shards. Its keys don't change.">${page.row().readOnly() ? "End read-only" : "Make read-only"}</button>
 </form>
+@else
+@template.signIn(purpose = "forget or change it")
 @endif
 </section>
 <dl class="facts" data-live="facts">

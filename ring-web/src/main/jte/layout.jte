@@ -23,13 +23,14 @@
 <a href="${link.href()}" aria-current="${link.here() ? "page" : null}"><bdi>${link.text()}</bdi>@if(!link.alarm().isEmpty()) <span class="badge ${link.style()}">${link.alarm()}</span>@endif</a>
 @endfor
 </nav>
+@if(!frame.visitor().mayChange())<a class="sign-in" href="${"/sign-in"}" title="Enter an operator's token as the password, with any user name.">Sign in</a>@endif
 </header>
 <p class="stale" id="stale" role="alert" hidden></p>
 <main id="main">
 ${content}
 </main>
 <footer>
-<p data-live="footer">View of <bdi><b>${frame.node()}</b></bdi> at <time datetime="${frame.now().machine()}">${frame.now().utc()}</time>. ring-daemon ${frame.release()}. <a href="${"/README.md"}">Documentation</a></p>
+<p data-live="footer">View of <bdi><b>${frame.node()}</b></bdi> at <time datetime="${frame.now().machine()}">${frame.now().utc()}</time>. ring-daemon ${frame.release()}.@if(!frame.visitor().account().isEmpty()) Signed in as <bdi>${frame.visitor().account()}</bdi>.@endif <a href="${"/README.md"}">Documentation</a></p>
 </footer>
 </body>
 </html>

@@ -2,7 +2,9 @@ package io.ringdaemon.web;
 
 import io.ringdaemon.web.api.PrometheusMetrics;
 import io.ringdaemon.web.api.WebRoutes;
+import io.ringdaemon.web.http.Accounts;
 import io.ringdaemon.web.http.CsrfGuard;
+import io.ringdaemon.web.http.Gate;
 import io.ringdaemon.web.http.PlainHttp;
 import io.ringdaemon.web.http.Response;
 import io.ringdaemon.web.http.Router;
@@ -17,9 +19,14 @@ public final class Site {
   public final Router router;
 
   public Site(FakeService service) {
+    this(service, Accounts.NOT_NEEDED);
+  }
+
+  public Site(FakeService service, Accounts accounts) {
     this.service = service;
     var metrics = new PrometheusMetrics();
-    this.router = WebRoutes.of(service, metrics, CsrfGuard.anyHost(), PlainHttp.gate(metrics));
+    this.router =
+        WebRoutes.of(service, metrics, CsrfGuard.anyHost(), new Gate(() -> accounts, metrics));
   }
 
   /** As a browser does. */

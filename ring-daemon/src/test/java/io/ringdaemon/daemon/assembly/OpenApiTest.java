@@ -463,6 +463,7 @@ final class OpenApiTest {
     calls.add(new Call("GET /config", "/config"));
     calls.add(new Call("GET /config", "/config", html, ""));
     calls.add(new Call("GET /health", "/health", html, ""));
+    calls.add(new Call("GET /sign-in", "/sign-in", html, ""));
     calls.add(new Call("GET /ha", "/ha", html, ""));
     calls.add(new Call("GET /ha", "/ha", json, ""));
     calls.add(new Call("GET /ha", NO_PAIRS, json, ""));

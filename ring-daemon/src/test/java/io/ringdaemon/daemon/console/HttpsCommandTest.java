@@ -125,7 +125,7 @@ class HttpsCommandTest {
             new Outcome(
                 1,
                 "",
-                "ring-daemon: Unknown token, name or password. See --token-file, --user and"
+                "ring-daemon: Unknown token. See --token-file, --user and"
                     + " --cert-file.\n"));
     assertThat(run("leave", ca(), token(TOKEN)).err()).contains("needs the operator role");
   }

@@ -7,7 +7,6 @@ import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Response;
 import io.ringdaemon.web.page.BarePage;
 import io.ringdaemon.web.page.ProblemPage;
-import java.net.URI;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -34,6 +33,9 @@ final class Problems implements ErrorPage {
           Map.entry(503, "Unavailable"),
           Map.entry(504, "Timed out"));
 
+  private static final String IN_A_BROWSER =
+      " Reload this page and enter the token as the password, with any user name.";
+
   private final DaemonState state;
 
   Problems(DaemonState state) {
@@ -43,6 +45,7 @@ final class Problems implements ErrorPage {
   @Override
   public Response of(Request request, HttpProblem problem) {
     String title = TITLES.getOrDefault(problem.status(), "Error " + problem.status());
+    String detail = problem.detail() + (problem.status() == 401 ? IN_A_BROWSER : "");
     return (request.accepts("text/html")
             ? Response.html(
                 problem.status(),
@@ -52,26 +55,17 @@ final class Problems implements ErrorPage {
                         request,
                         problem.status(),
                         title,
-                        problem.detail(),
+                        detail,
                         back(request, problem))
-                    : BarePage.render(title, problem.detail()))
+                    : BarePage.render(title, detail))
             : Response.of(problem.status(), "application/problem+json", json(problem)))
         .with(problem.headers());
   }
 
   /** The page that the reader came from, or else the page of the ring, or the overview. */
   private static String back(Request request, HttpProblem problem) {
-    try {
-      URI from = URI.create(request.header("referer").orElse(""));
-      if (request.header("host").filter(host -> host.equals(from.getRawAuthority())).isPresent()) {
-        return from.getRawSchemeSpecificPart(); // with the host, because a proxy may add a prefix
-      }
-    } catch (IllegalArgumentException malformed) {
-      // as if there were none
-    }
-    return request.path().endsWith("/ring") && !problem.type().equals("unknown-ring")
-        ? request.path()
-        : "/";
+    boolean ring = request.path().endsWith("/ring") && !problem.type().equals("unknown-ring");
+    return request.previousPage().orElse(ring ? request.path() : "/");
   }
 
   private static String json(HttpProblem problem) {

@@ -60,6 +60,7 @@ public final class WebRoutes {
         .get("/memberlist", page(pages::members))
         .post("/memberlist", pages::deleteKey)
         .get("/health", page(pages::health))
+        .get("/sign-in", now(PageRoutes::signIn))
         .get("/README.md", page(pages::docs))
         .get("/LICENSE", page(pages::docs))
         .get("/docs/{path...}", page(pages::docs))

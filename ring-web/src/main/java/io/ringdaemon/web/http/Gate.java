@@ -98,7 +98,7 @@ public final class Gate {
                         ? Optional.of(Identity.ANONYMOUS)
                         : Optional.empty());
     if (identity.isEmpty() || (!identity.get().authenticated() && !access.allows(Role.READER))) {
-      throw challenge("Sign in with a token, a name and password, or a certificate.");
+      throw challenge("Sign in with a token or a client certificate.");
     }
     return CompletableFuture.completedFuture(identity.get());
   }
@@ -168,7 +168,7 @@ public final class Gate {
           pendingRefusals.decrementAndGet();
           pendingByAddress.computeIfPresent(address, (key, count) -> count > 1 ? count - 1 : null);
           log.log(System.Logger.Level.DEBUG, "login refused reason={0}", reason);
-          throw challenge("Unknown token, name or password.");
+          throw challenge("Unknown token.");
         },
         afterMillis.apply(delay));
   }
@@ -179,7 +179,8 @@ public final class Gate {
         .withHeader("Retry-After", "2");
   }
 
-  private static HttpProblem challenge(String detail) {
+  /** 401, at which a browser asks for a user name and password. */
+  public static HttpProblem challenge(String detail) {
     return new HttpProblem(401, detail)
         .ofType("sign-in-required")
         .withHeader("WWW-Authenticate", "Basic realm=\"ring-daemon\", charset=\"UTF-8\"");

@@ -1,5 +1,6 @@
 package io.ringdaemon.web.http;
 
+import java.net.URI;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Locale;
@@ -93,6 +94,24 @@ public record Request(
   /** Whether the caller may change rings. */
   public boolean mayChange() {
     return Access.CHANGE.allows(caller.identity().role());
+  }
+
+  /** The caller's account, as {@code alice (operator)}; empty if it sent no credential. */
+  public String account() {
+    Identity identity = caller.identity();
+    return identity.authenticated() ? identity.name() + " (" + identity.role().word() + ")" : "";
+  }
+
+  /** The page of this server that the browser comes from. */
+  public Optional<String> previousPage() {
+    try {
+      URI from = URI.create(header("referer").orElse(""));
+      boolean ours = header("host").filter(host -> host.equals(from.getRawAuthority())).isPresent();
+      // With the host, because a proxy may add a prefix.
+      return ours ? Optional.of(from.getRawSchemeSpecificPart()) : Optional.empty();
+    } catch (IllegalArgumentException malformed) {
+      return Optional.empty();
+    }
   }
 
   /** A parameter of the route's pattern. */

@@ -87,9 +87,9 @@ public record FeaturePage(
             item.map(it -> frame.at(it.address)).orElse(frame),
             this,
             item.map(Item::address).orElse(feature.path()),
-            item.filter(it -> data.mayChange()).map(Item::actions).orElse(List.of()),
+            item.map(Item::actions).orElse(List.of()),
             searchable ? Optional.of(search) : Optional.empty(),
-            tables.stream().map(table -> table.view(search, data.mayChange())).toList());
+            tables.stream().map(table -> table.view(search)).toList());
     return PageRoutes.renewed(request, Response.html(200, Templates.render(data, "feature", view)));
   }
 

@@ -36,15 +36,19 @@ public record Frame(
     String reload,
     String watch,
     String mark,
-    Assets assets) {
+    Assets assets,
+    Visitor visitor) {
   private static final int SOON = 5;
   private static final int LATER = 20;
   private static final String[][] PAGES = {
-    {"Members", "/memberlist"}, {"Health", "/health"}, {"Configuration", "/config"}, {"API", "/api"}
+    {"Members", "/memberlist"}, {"Health", "/health"}, {"Config", "/config"}, {"API", "/api"}
   };
 
   /** A page in the header, with what is wrong there in a word. */
   public record Link(String text, String href, String style, String alarm, boolean here) {}
+
+  /** Who looks at the page. {@code account} is empty if they haven't signed in. */
+  public record Visitor(String account, boolean mayChange) {}
 
   static Frame of(PageData data, String here, String heading, String alarm) {
     NodeStatus node = data.node();
@@ -100,7 +104,8 @@ public record Frame(
         "?",
         Paths.watch(""),
         PageStream.mark(data.snapshot()),
-        Assets.INSTANCE);
+        Assets.INSTANCE,
+        new Visitor(Wording.shown(data.account()), data.mayChange()));
   }
 
   /** The page follows this ring alone. */
@@ -116,13 +121,25 @@ public record Frame(
         reload,
         Paths.watch(status.name()),
         Long.toString(status.index()),
-        assets);
+        assets,
+        visitor);
   }
 
   /** The page has this address, with a query. */
   Frame at(String address) {
     return new Frame(
-        title, heading, node, release, now, links, refreshSeconds, address, watch, mark, assets);
+        title,
+        heading,
+        node,
+        release,
+        now,
+        links,
+        refreshSeconds,
+        address,
+        watch,
+        mark,
+        assets,
+        visitor);
   }
 
   /** The address at which a browser without scripts loads it again and again. */
@@ -132,11 +149,12 @@ public record Frame(
 
   /** Where somebody reads an answer, a browser without scripts doesn't load the page again. */
   Frame unhurried() {
-    return new Frame(title, heading, node, release, now, links, 0, reload, watch, mark, assets);
+    return new Frame(
+        title, heading, node, release, now, links, 0, reload, watch, mark, assets, visitor);
   }
 
   /** Where somebody types or decides, the page stands still. */
   Frame still() {
-    return new Frame(title, heading, node, release, now, links, 0, reload, "", "", assets);
+    return new Frame(title, heading, node, release, now, links, 0, reload, "", "", assets, visitor);
   }
 }

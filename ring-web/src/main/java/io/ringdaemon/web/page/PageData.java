@@ -18,13 +18,19 @@ import java.util.Objects;
  *
  * @param verdicts by the name of the ring
  * @param mayChange whether the reader of the page is an operator
+ * @param account of that reader; empty if not signed in
  * @param root the way from the page to {@code /}
  */
-record PageData(Snapshot snapshot, Map<String, Verdict> verdicts, boolean mayChange, String root) {
+record PageData(
+    Snapshot snapshot,
+    Map<String, Verdict> verdicts,
+    boolean mayChange,
+    String account,
+    String root) {
   static PageData of(Snapshot snapshot, Request request) {
     Map<String, Verdict> verdicts = new HashMap<>();
     snapshot.rings().forEach(ring -> verdicts.put(ring.name(), Verdict.of(ring, snapshot.node())));
-    return new PageData(snapshot, verdicts, request.mayChange(), request.root());
+    return new PageData(snapshot, verdicts, request.mayChange(), request.account(), request.root());
   }
 
   NodeStatus node() {

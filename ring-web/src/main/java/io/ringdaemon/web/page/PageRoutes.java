@@ -9,6 +9,7 @@ import io.ringdaemon.web.RingStatus;
 import io.ringdaemon.web.Service;
 import io.ringdaemon.web.Snapshot;
 import io.ringdaemon.web.health.Wording;
+import io.ringdaemon.web.http.Gate;
 import io.ringdaemon.web.http.HttpProblem;
 import io.ringdaemon.web.http.Params;
 import io.ringdaemon.web.http.Request;
@@ -222,6 +223,20 @@ public final class PageRoutes {
 
   public Response health(Request request) {
     return Response.html(200, HealthPage.render(data(request), service.gossip()));
+  }
+
+  /**
+   * Makes a browser ask for a token until it is an operator's, and then leads back. A browser sends
+   * a password unasked to the folder in which it was asked for it, so this path must stay at the
+   * top.
+   */
+  public static Response signIn(Request request) {
+    if (!request.mayChange()) {
+      throw Gate.challenge("Changes need an operator's token.");
+    }
+    String back =
+        request.previousPage().filter(page -> !page.contains("/sign-in")).orElse(request.root());
+    return Response.empty(302).with("Location", back);
   }
 
   /** The documentation: the request's path is the name of a file. */

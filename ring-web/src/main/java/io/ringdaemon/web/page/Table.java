@@ -129,7 +129,7 @@ public final class Table<T> {
     return items.size();
   }
 
-  View view(String search, boolean mayChange) {
+  View view(String search) {
     String wanted = search.strip().toLowerCase(Locale.ROOT);
     Function<T, String> name =
         columns.values().iterator().next().andThen(cell -> cell.note + "/" + cell.text);
@@ -140,7 +140,7 @@ public final class Table<T> {
                     wanted.isEmpty() || name.apply(item).toLowerCase(Locale.ROOT).contains(wanted))
             .sorted(Comparator.comparing(item -> !warning.test(item)))
             .toList();
-    List<Row> rows = found.stream().limit(MAX_ROWS).map(item -> row(item, mayChange)).toList();
+    List<Row> rows = found.stream().limit(MAX_ROWS).map(this::row).toList();
     return new View(
         title,
         items.isEmpty() ? empty : "Nothing matches the search.",
@@ -149,8 +149,8 @@ public final class Table<T> {
         found.size() - rows.size());
   }
 
-  private Row row(T item, boolean mayChange) {
+  private Row row(T item) {
     List<Cell> cells = columns.values().stream().map(column -> column.apply(item)).toList();
-    return new Row(warning.test(item), cells, mayChange ? actions.apply(item) : List.of());
+    return new Row(warning.test(item), cells, actions.apply(item));
   }
 }

@@ -15,13 +15,17 @@ import io.ringdaemon.web.Views;
 import io.ringdaemon.web.api.PrometheusMetrics;
 import io.ringdaemon.web.api.WebRoutes;
 import io.ringdaemon.web.browser.Chromium.Mode;
+import io.ringdaemon.web.http.Accounts;
 import io.ringdaemon.web.http.CsrfGuard;
+import io.ringdaemon.web.http.Gate;
 import io.ringdaemon.web.http.HttpServer;
 import io.ringdaemon.web.http.PlainHttp;
 import java.net.InetSocketAddress;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -32,6 +36,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Every page and action in a real browser; only with the profile {@code browser}. */
@@ -68,6 +73,7 @@ final class BrowserTest {
   private static Chromium chromium;
 
   private final FakeService service = Demo.service();
+  private volatile Accounts accounts = Accounts.NOT_NEEDED;
   private HttpServer server;
   private String base;
 
@@ -92,7 +98,8 @@ final class BrowserTest {
     PrometheusMetrics metrics = new PrometheusMetrics();
     server =
         PlainHttp.server(
-            WebRoutes.of(service, metrics, CsrfGuard.anyHost(), PlainHttp.gate(metrics)), metrics);
+            WebRoutes.of(service, metrics, CsrfGuard.anyHost(), new Gate(() -> accounts, metrics)),
+            metrics);
     InetSocketAddress address =
         server.start("127.0.0.1", port).toCompletableFuture().get(10, TimeUnit.SECONDS);
     return address.getPort();
@@ -212,6 +219,39 @@ final class BrowserTest {
       Chromium.shoot(page, "forgotten-" + mode.name().toLowerCase(java.util.Locale.ROOT));
       page.context().close();
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"WIDE, reader anonymous, 0", "PHONE, reader anonymous, 0", "NO_SCRIPT, '', 1"})
+  void whoMayOnlyReadSignsInAndForgets(Mode mode, String anonymous, int promptsToRead) {
+    String worker = "worker-0123456789";
+    String operator = "t9+Zk3v/Xw81qL0cUe5mHs7dRb2nYa4gJp6iOf8TxEw=";
+    accounts =
+        Accounts.parse(
+            "accounts",
+            "%s\nworker token cron %s\noperator token admin %s"
+                .formatted(anonymous, worker, operator));
+    Page page = chromium.open(mode, base);
+    Queue<String> typed = new ArrayDeque<>(List.of(worker, "a-wrong-token", operator));
+    Chromium.answerPrompts(page, typed);
+    page.navigate("/sick/ring");
+    assertThat(typed).hasSize(3 - promptsToRead);
+    assertThat(page.locator("button.danger")).hasCount(0);
+    assertThat(chromium.faults(mode, page)).isEmpty();
+    assertThat(Chromium.width(page)).isLessThanOrEqualTo(mode.width);
+    Chromium.shoot(page, "read-only-" + mode.name().toLowerCase(java.util.Locale.ROOT));
+
+    page.getByText("Sign in to forget ring-3").click();
+    assertThat(page.locator("footer")).containsText("Signed in as admin (operator)");
+    assertThat(page).hasURL(base + "/sick/ring");
+    page.locator(".verdict button").first().click();
+
+    assertThat(page.locator(".outcome")).containsText("ring-3 was forgotten on both nodes.");
+    assertThat(service.actors).singleElement().asString().startsWith("admin (operator)");
+    assertThat(typed).isEmpty();
+    page.navigate("/example");
+    assertThat(page.locator("footer")).containsText("Signed in as admin (operator)");
+    page.context().close();
   }
 
   @Test

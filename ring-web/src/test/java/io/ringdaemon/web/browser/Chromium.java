@@ -1,8 +1,11 @@
 package io.ringdaemon.web.browser;
 
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.BrowserType;
+import com.microsoft.playwright.CDPSession;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
 import com.microsoft.playwright.Route;
@@ -16,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.stream.Stream;
 
 /** Debian's Chromium, driven by Playwright; and axe-core, which judges pages in it. */
@@ -117,6 +121,38 @@ final class Chromium implements AutoCloseable {
         });
     page.onPageError(error -> complaints.add(page.url() + ": " + error));
     return page;
+  }
+
+  /**
+   * Answers each prompt for a password with the next of {@code passwords}, and cancels it if there
+   * is none. The browser itself decides when it prompts, and to which requests it adds the
+   * password.
+   */
+  static void answerPrompts(Page page, Queue<String> passwords) {
+    CDPSession session = page.context().newCDPSession(page);
+    session.on(
+        "Fetch.requestPaused", event -> session.send("Fetch.continueRequest", replyTo(event)));
+    session.on(
+        "Fetch.authRequired",
+        event -> {
+          JsonObject typed = new JsonObject();
+          typed.addProperty("response", passwords.isEmpty() ? "CancelAuth" : "ProvideCredentials");
+          typed.addProperty("username", "anybody");
+          typed.addProperty("password", passwords.isEmpty() ? "" : passwords.remove());
+          JsonObject reply = replyTo(event);
+          reply.add("authChallengeResponse", typed);
+          session.send("Fetch.continueWithAuth", reply);
+        });
+    session.send(
+        "Fetch.enable",
+        JsonParser.parseString("{handleAuthRequests: true, patterns: [{resourceType: Document}]}")
+            .getAsJsonObject());
+  }
+
+  private static JsonObject replyTo(JsonObject event) {
+    JsonObject reply = new JsonObject();
+    reply.add("requestId", event.get("requestId"));
+    return reply;
   }
 
   /** What axe-core finds wrong with the page as it is; empty: nothing. */
