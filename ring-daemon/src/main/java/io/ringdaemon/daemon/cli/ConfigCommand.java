@@ -4,10 +4,13 @@ import io.ringdaemon.daemon.config.ConfigCheck;
 import io.ringdaemon.daemon.config.ConfigSources;
 import io.ringdaemon.daemon.config.ConfigText;
 import io.ringdaemon.daemon.config.DaemonConfig;
+import io.ringdaemon.daemon.config.DaemonUser;
 import io.ringdaemon.daemon.config.Defaults;
 import io.ringdaemon.daemon.config.ShorthandFlags;
 import io.ringdaemon.daemon.console.CliCommand;
+import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.ExitCode;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -45,7 +48,8 @@ final class ConfigCommand extends CliCommand {
       description = {
         "Check a configuration file",
         "",
-        "Reports every problem with its line, the option and what was expected."
+        "Reports every problem with its line, the option and what was expected. Run by root"
+            + " on a file of the systemd service, it also reports files that the service can't read."
       },
       footer = {
         "",
@@ -64,15 +68,45 @@ final class ConfigCommand extends CliCommand {
         description = "Replace $${VAR} and $${VAR:default} in the file.")
     private boolean expandEnv;
 
+    @Option(
+        names = "--as-user",
+        paramLabel = "NAME",
+        description =
+            "Report files that this user can't read. Needs root. Default: the service's user.")
+    private Optional<String> asUser = Optional.empty();
+
     @Override
     public Integer call() {
       var sources = new ConfigSources(Optional.of(file), expandEnv, List.of(), ShorthandFlags.NONE);
       DaemonConfig config = sources.resolve(System.getenv());
       ConfigCheck.refuseUnstartable(config);
+      checkAsDaemonUser(config);
       ConfigCheck.warnings(config)
           .forEach(warning -> err().println("ring-daemon: warning: " + warning));
       out().println(file + ": OK");
       return ExitCode.OK;
+    }
+
+    private void checkAsDaemonUser(DaemonConfig config) {
+      if (!System.getProperty("user.name").equals("root")) {
+        if (asUser.isPresent()) {
+          throw new ParameterException(commandLine(), "Only root can use --as-user.");
+        }
+        return;
+      }
+      try {
+        Optional<DaemonUser> user =
+            asUser.isPresent() ? asUser.map(DaemonUser::named) : DaemonUser.ofService(file);
+        if (user.isPresent()) {
+          user.get().refuseUnusable(file, config);
+        }
+      } catch (IOException failed) {
+        String why = "check what the daemon's user may read: " + failed.getMessage();
+        if (asUser.isPresent()) {
+          throw new CommandFailure(ExitCode.USAGE, "Can't " + why);
+        }
+        err().println("ring-daemon: warning: can't " + why);
+      }
     }
   }
 

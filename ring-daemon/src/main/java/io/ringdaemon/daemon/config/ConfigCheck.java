@@ -4,6 +4,7 @@ import io.ringdaemon.daemon.config.KvStoreConfig.Store;
 import io.ringdaemon.daemon.process.ProcessGroup;
 import io.ringdaemon.gossip.mesh.security.SecretFileException;
 import io.ringdaemon.text.Printable;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -139,6 +140,14 @@ public final class ConfigCheck {
     if (used.contains(Store.CONSUL)) {
       addUnusable(path + "consul.", kvstore.consul()::secret, problems);
     }
+    kvstore
+        .tlsFiles()
+        .filter(file -> !Files.isReadable(file))
+        .forEach(
+            file ->
+                problems.add(
+                    "%s: %s: no such file, or it may not be read"
+                        .formatted(path.substring(0, path.length() - 1), file)));
     if (used.contains(Store.CONSUL) && key.startsWith("/")) {
       problems.add(path + "prefix: keys in Consul don't begin with a slash: leave it out");
     }

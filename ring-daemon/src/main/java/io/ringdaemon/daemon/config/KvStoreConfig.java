@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import io.ringdaemon.gossip.mesh.security.SecretFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -22,6 +23,35 @@ public record KvStoreConfig(Store store, String prefix, Etcd etcd, Consul consul
             .flatMap(name -> Store.named(name).stream())
             .toList()
         : List.of(store);
+  }
+
+  /** The files with certificates and keys that the stores in use read. */
+  Stream<Path> tlsFiles() {
+    List<String> all = new ArrayList<>();
+    if (used().contains(Store.ETCD) && etcd.tlsEnabled) {
+      all.addAll(
+          List.of(
+              etcd.tlsCertPath, etcd.tlsKeyPath, etcd.tlsInsecureSkipVerify ? "" : etcd.tlsCaPath));
+    }
+    if (used().contains(Store.CONSUL) && consul.tlsEnabled) {
+      all.addAll(
+          List.of(
+              consul.tlsCertPath,
+              consul.tlsKeyPath,
+              consul.tlsInsecureSkipVerify ? "" : consul.tlsCaPath));
+    }
+    return paths(all.stream());
+  }
+
+  /** These, and the files with passwords and tokens. */
+  Stream<Path> files() {
+    String password = used().contains(Store.ETCD) ? etcd.passwordFile : "";
+    String token = used().contains(Store.CONSUL) ? consul.aclTokenFile : "";
+    return Stream.concat(tlsFiles(), paths(Stream.of(password, token)));
+  }
+
+  private static Stream<Path> paths(Stream<String> options) {
+    return options.filter(path -> !path.isEmpty()).map(Path::of);
   }
 
   /** The stores and which ones of their kind, to see whether two rings share one. */

@@ -138,6 +138,17 @@ class ConfigCheckTest {
   }
 
   @Test
+  void theCertificatesOfAStoreMustBeThere() {
+    DaemonConfig config =
+        ConfigFiles.read(
+            directory,
+            "rings: {a: {kvstore: {store: consul, consul: {tls_enabled: true, tls_ca_path: no.pem}}}}");
+
+    assertThat(ConfigCheck.problems(config))
+        .containsExactly("rings.a.kvstore: no.pem: no such file, or it may not be read");
+  }
+
+  @Test
   void tlsAndKeysTogetherAreRefused() {
     DaemonConfig config =
         ConfigFiles.read(
