@@ -34,7 +34,7 @@ final class Docs {
     return found;
   }
 
-  private static List<Command> commands(Path file) throws IOException {
+  static List<Command> commands(Path file) throws IOException {
     String page = ROOT.relativize(file).toString();
     List<Command> found = new ArrayList<>();
     String fence = ""; // of the block that the line is in
