@@ -14,6 +14,7 @@ import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.time.Duration;
@@ -326,7 +327,7 @@ public final class DaemonClient {
           String.valueOf(failure.getMessage())
               .toLowerCase(Locale.ROOT)
               .replaceAll(" *\\(.*\\)", "");
-      return unreachable(reason + ". Start the daemon with \"ring-daemon run\", or use --url=URL.");
+      return unreachable(reason + ". " + StartAdvice.of(url.isLocal(), Path.of("/")));
     }
     if (failure instanceof SSLException tls) {
       return unreachable(tlsTrouble(tls));

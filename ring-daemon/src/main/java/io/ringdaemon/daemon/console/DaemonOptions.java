@@ -38,7 +38,10 @@ public final class DaemonOptions {
       names = "--user",
       paramLabel = "NAME",
       defaultValue = "${env:RING_DAEMON_USER}",
-      description = "User name. The password comes from $$" + PASSWORD + " or a prompt.")
+      description =
+          "Send a name and password, as a proxy may need. A daemon takes a token as the password, which comes from $$"
+              + PASSWORD
+              + " or a prompt.")
   private Optional<String> user = Optional.empty();
 
   @Option(

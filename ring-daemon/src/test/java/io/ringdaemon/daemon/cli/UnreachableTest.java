@@ -4,17 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.FreePorts;
 import io.ringdaemon.daemon.console.FakeDaemon;
+import io.ringdaemon.daemon.console.StartAdvice;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -48,8 +53,18 @@ class UnreachableTest {
     expect(
         Stream.concat(command.stream(), Stream.of("--request-timeout=200ms")).toList(),
         "http://127.0.0.1:" + FreePorts.one(),
-        "Can't reach URL: connection refused. Start the daemon with \"ring-daemon run\", or use"
-            + " --url=URL.");
+        "Can't reach URL: connection refused. " + StartAdvice.of(true, Path.of("/")));
+  }
+
+  @Test
+  void theNextStepFitsHowTheDaemonIsStarted(@TempDir Path root) throws IOException {
+    Files.createFile(
+        Files.createDirectories(root.resolve("lib/systemd/system")).resolve("ring-daemon.service"));
+    assertThat(StartAdvice.of(true, root)).contains("\"ring-daemon run\"");
+
+    Files.createDirectories(root.resolve("run/systemd/system"));
+    assertThat(StartAdvice.of(true, root)).contains("\"systemctl start ring-daemon\"");
+    assertThat(StartAdvice.of(false, root)).contains("on that host");
   }
 
   @ParameterizedTest
