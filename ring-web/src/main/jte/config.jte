@@ -2,7 +2,7 @@
 @param ConfigPage page
 @template.layout(frame = page.frame(), content = @`
 <h1>Configuration</h1>
-<p>The configuration in use. Secrets are hidden. As YAML: <code>${page.command()}</code></p>
+<p>The configuration in use. Secrets are hidden. At this address, <code>curl</code> gets it as YAML.</p>
 <section aria-labelledby="difference-title">
 <h2 id="difference-title">Changed from defaults</h2>
 @if(page.difference().isBlank() || page.difference().strip().equals("{}"))

@@ -1,17 +1,21 @@
 @import io.ringdaemon.web.page.OverviewPage
+@import io.ringdaemon.web.health.Wording
 @param OverviewPage page
 @template.layout(frame = page.frame(), content = @`
 <h1>Overview</h1>
 <div data-live="alerts">
-@if(!page.alerts().isEmpty() || !page.notReady().isEmpty())
+@if(!page.problems().isEmpty())
+!{var worst = page.problems().get(0).finding().level();}
+<section class="verdict ${worst.style()}" aria-label="Health">
+<p class="what"><span class="sign" aria-hidden="true">${worst.sign()}</span> <span class="vh">${worst.word()}: </span>${Wording.count(page.problems().size() + page.otherProblems(), "problem", "problems")}</p>
 <ul class="findings">
-@for(var alert : page.alerts())
-<li class="alarm"><span class="sign" aria-hidden="true">✖</span><span class="vh">Critical: </span> <b><bdi>${alert}</bdi></b></li>
-@endfor
-@for(var reason : page.notReady())
-<li class="warning"><span class="sign" aria-hidden="true">▲</span><span class="vh">Warning: </span> Not ready: <bdi>${reason}</bdi></li>
+@for(var problem : page.problems())
+!{var level = problem.finding().level();}
+<li class="${level.style()}"><span class="sign" aria-hidden="true">${level.sign()}</span><span class="vh">${level.word()}: </span> <a href="${problem.part().href()}"><bdi>${problem.part().name()}</bdi></a>: <bdi>${problem.finding().what()}</bdi></li>
 @endfor
 </ul>
+<p><a href="${"/health"}">@if(page.otherProblems() > 0)${page.otherProblems()} more, and what to do@else What to do@endif</a></p>
+</section>
 @endif
 </div>
 <section aria-labelledby="rings-title" data-live="rings">

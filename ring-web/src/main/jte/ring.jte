@@ -24,6 +24,7 @@ If an instance goes down, others handle its keys until it is back. Replicas are 
 @endif
 </aside>
 <div class="below">
+<div data-live="voters">@if(!page.voters().isEmpty())@template.voters(voters = page.voters())@endif</div>
 @if(page.zones().isPresent())
 @template.zones(zones = page.zones().get())
 @endif

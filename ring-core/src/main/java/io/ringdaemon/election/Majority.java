@@ -46,6 +46,19 @@ public interface Majority extends LeaderLock {
   /** The voters that are reachable, which may include this node. */
   List<NodeLife> voters();
 
+  /**
+   * A voter as this node sees it.
+   *
+   * @param node the last that answered at the address; empty if none has
+   * @param problem why it couldn't elect a new leader; empty if nothing is known against it
+   */
+  record VoterStatus(String address, String node, String problem) {}
+
+  /** All voters of the list. Any thread. */
+  default List<VoterStatus> statuses() {
+    return List.of();
+  }
+
   /** What is wrong with each voter that couldn't elect a new leader. Any thread. */
   List<String> problems();
 

@@ -83,6 +83,9 @@ final class Journal {
     if (health.restarting()) {
       return "keeps its keys while its daemon is restarting";
     }
+    if (health.drained()) {
+      return "is " + health.detail();
+    }
     return health.well() ? "is healthy again" : "is " + health.status() + ": " + health.detail();
   }
 

@@ -1,5 +1,6 @@
 package io.ringdaemon.ring;
 
+import io.ringdaemon.model.InstanceDesc;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
@@ -41,6 +42,11 @@ public record Health(boolean healthy, Optional<Reason> reason, Instant since, St
   /** Its daemon restarts, and it keeps its keys meanwhile. */
   public boolean restarting() {
     return reason.filter(why -> why == Reason.RESTARTING).isPresent();
+  }
+
+  /** Its host is drained, which counts as a failing check. */
+  public boolean drained() {
+    return detail.equals(InstanceDesc.Origin.DRAINED);
   }
 
   /** Healthy and not suspected. */

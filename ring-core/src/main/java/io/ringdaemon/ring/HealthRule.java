@@ -276,7 +276,8 @@ final class HealthRule {
   }
 
   private static Health failing(InstanceDesc entry, Instant since) {
-    String detail = "its check fails: " + entry.origin().failingCheck();
+    String check = entry.origin().failingCheck();
+    String detail = check.equals(InstanceDesc.Origin.DRAINED) ? check : "its check fails: " + check;
     return unhealthy(false, Health.Reason.CHECK, since, detail);
   }
 

@@ -67,7 +67,8 @@ public final class Vote implements Majority {
   /** What this node knows about a voter. */
   private static final class Contact {
     private Optional<NodeLife> node = Optional.empty();
-    private String name = ""; // of the last node that answered
+    private Optional<NodeLife> heard = Optional.empty(); // the last node that answered
+    private String name = ""; // of that node
     private long asked;
     private @Nullable Long unansweredSince;
     private String refusal = "";
@@ -100,6 +101,7 @@ public final class Vote implements Majority {
   private Runnable lost = () -> {};
   private Loop.Timer timer;
   private volatile List<Problem> problems = List.of();
+  private volatile List<VoterStatus> statuses = List.of();
   private volatile Optional<String> advice = Optional.empty();
 
   /** Starts to vote, with a patience of 1. */
@@ -240,6 +242,7 @@ public final class Vote implements Majority {
       if (contact != null
           && request.getLife() == self.life()
           && contact.node.equals(Optional.of(from))) {
+        contact.heard = Optional.of(from);
         contact.name = from.name();
         onAnswer(contact, request, message.getAnswer());
       }
@@ -312,33 +315,41 @@ public final class Vote implements Majority {
 
   private void updateProblems() {
     List<Problem> found = new ArrayList<>();
+    List<VoterStatus> all = new ArrayList<>();
     contacts.forEach(
         (address, contact) -> {
-          if (contact.unansweredSince != null
-              && world.nanoTime() - contact.unansweredSince
-                  >= VoteTiming.validityOf(contact.answer)) {
-            found.add(
-                new Problem(
-                    contact.name,
-                    address
-                        + (contact.node.isEmpty()
-                            ? " doesn't answer (no reachable node advertises this address)"
-                            : " doesn't answer"),
-                    false));
-          } else if (!contact.refusal.isEmpty()) {
-            found.add(new Problem(contact.name, address + " " + contact.refusal, false));
-          } else if (!contact.answer.getWarning().isEmpty()) {
-            String warning = Printable.text(contact.answer.getWarning(), MAX_PROBLEM, '?');
-            found.add(new Problem(contact.name, address + " " + warning, true));
+          boolean silent =
+              contact.unansweredSince != null
+                  && world.nanoTime() - contact.unansweredSince
+                      >= VoteTiming.validityOf(contact.answer);
+          String refusal = silent ? silence(contact) : contact.refusal;
+          String problem =
+              refusal.isEmpty()
+                  ? Printable.text(contact.answer.getWarning(), MAX_PROBLEM, '?')
+                  : refusal;
+          if (!problem.isEmpty()) {
+            found.add(new Problem(contact.name, address + " " + problem, refusal.isEmpty()));
           }
+          all.add(new VoterStatus(address, contact.name, problem));
         });
     problems = List.copyOf(found);
+    statuses = List.copyOf(all);
     long ofOthers =
         contacts.values().stream()
             .filter(this::isOtherNode)
             .mapToLong(contact -> contact.answer.getTimeouts())
             .sum();
     advice = Timeouts.advice(timeouts.recent(world.nanoTime()) + ofOthers, patience);
+  }
+
+  /** A daemon without voters in its configuration ignores requests. */
+  private static String silence(Contact contact) {
+    if (contact.node.isEmpty()) {
+      return "doesn't answer (no reachable node advertises this address)";
+    }
+    return contact.node.equals(contact.heard)
+        ? "doesn't answer"
+        : "is in the cluster, but doesn't vote yet (it needs the same leader_election.voters)";
   }
 
   private boolean isOtherNode(Contact contact) {
@@ -450,6 +461,11 @@ public final class Vote implements Majority {
         .flatMap(address -> nodeAt.apply(address).stream())
         .distinct()
         .toList();
+  }
+
+  @Override
+  public List<VoterStatus> statuses() {
+    return statuses;
   }
 
   @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.node.Liveness;
+import io.ringdaemon.ring.Health;
 import io.ringdaemon.time.VirtualTime;
 import io.ringdaemon.token.Tokens;
 import java.time.Duration;
@@ -37,6 +38,10 @@ class FailingCheckTest {
     assertThat(life.present().timestamp()).isGreaterThan(before);
     assertThat(life.watcher.ring().instance("a").orElseThrow().health().detail())
         .isEqualTo("its check fails: http: status 503");
+    fails(InstanceDesc.Origin.DRAINED);
+    Health drained = life.watcher.ring().instance("a").orElseThrow().health();
+    assertThat(drained.drained()).isTrue();
+    assertThat(drained.status()).as("in the API").isEqualTo("failing");
     fails("");
     assertThat(told()).isEmpty();
     assertThat(life.state()).isEqualTo(ACTIVE);

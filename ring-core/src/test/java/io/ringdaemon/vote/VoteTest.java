@@ -4,6 +4,7 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.election.Majority.VoterStatus;
 import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.time.VirtualTime;
@@ -101,6 +102,25 @@ class VoteTest {
     assertThat(a.holds).isFalse();
     mendDisks();
     assertThat(a.holds).isTrue();
+  }
+
+  @Test
+  void aNodeWithoutVotersIsNotTakenForOneThatFailed() {
+    Courier.Receiver voter = receivers.put("b", (from, message) -> {});
+    diskFails = false;
+    time.runFor(ofSeconds(12));
+    assertThat(a.vote.problems())
+        .singleElement()
+        .asString()
+        .startsWith("b is in the cluster, but doesn't vote yet");
+
+    receivers.put("b", voter);
+    mendDisks();
+    receivers.put("b", (from, message) -> {});
+    time.runFor(ofSeconds(8));
+    assertThat(a.vote.statuses())
+        .containsExactly(
+            new VoterStatus("a", "a", ""), new VoterStatus("b", "b", "doesn't answer"));
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.ringdaemon.web;
 
 import io.ringdaemon.election.Leadership;
+import io.ringdaemon.election.Majority.VoterStatus;
 import io.ringdaemon.ring.Ring;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,6 +16,7 @@ import java.util.Optional;
  * @param leader the current leader; empty if there is none, or if this node can no longer confirm
  *     that it leads itself, for example after it was suspended
  * @param predecessor the previous leader; empty if this node knows of none
+ * @param voters empty if the leader isn't elected by vote
  * @param selfId this node's instance id in the ring
  * @param phase the state of this node's own instance; PENDING before it has registered, empty if
  *     this node only observes the ring
@@ -32,6 +34,7 @@ public record RingStatus(
     Optional<Leadership> leadership,
     Optional<Leadership.Leader> leader,
     Optional<Predecessor> predecessor,
+    List<VoterStatus> voters,
     String selfId,
     Optional<String> phase,
     long index,

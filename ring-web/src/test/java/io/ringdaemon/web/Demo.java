@@ -1,5 +1,6 @@
 package io.ringdaemon.web;
 
+import io.ringdaemon.election.Majority.VoterStatus;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.token.Tokens;
@@ -34,6 +35,11 @@ public final class Demo {
   public static FakeService service() {
     FakeService service = new FakeService().with(new ExampleFeature());
     service.with(Views.ring("default", 3, three("healthy")), "ring-1");
+    service.voters =
+        List.of(
+            new VoterStatus("127.0.0.1:7946", "ring-1", ""),
+            new VoterStatus("127.0.0.1:7947", "ring-2", ""),
+            new VoterStatus("127.0.0.1:7948", "ring-3", "doesn't answer"));
     service.put(
         Views.ring("sick", 3, three("dead")),
         service
@@ -45,6 +51,7 @@ public final class Demo {
             event(3, "health", "ring-3", "is down: its node stopped answering"),
             event(190, "leader", "ring-3", "became the leader (epoch 7)"),
             event(100_000, "joined", "ring-3", "joined")));
+    service.voters = List.of();
     service.with(
         Views.ring("few", 3, "one:ACTIVE:1000,2000000000:a two:JOINING:3000000000:b"), "one");
     service.with(

@@ -6,6 +6,7 @@ import io.ringdaemon.change.PartitionChange;
 import io.ringdaemon.command.Result;
 import io.ringdaemon.election.LeaderRecord;
 import io.ringdaemon.election.Leadership;
+import io.ringdaemon.election.Majority.VoterStatus;
 import io.ringdaemon.election.WorkLease;
 import io.ringdaemon.model.RingDesc;
 import io.ringdaemon.partition.PartitionRing;
@@ -61,6 +62,9 @@ public final class FakeService implements Service {
 
   /** Whether a wait for a change also ends at its time limit, which passes in real time. */
   public boolean waitsTimeOut = true;
+
+  /** For rings that are put from now on. */
+  public List<VoterStatus> voters = List.of();
 
   public boolean loading;
   public boolean clusterFound = true;
@@ -136,6 +140,7 @@ public final class FakeService implements Service {
             leadership,
             leadership.flatMap(it -> it.leaderAt(0)),
             predecessor,
+            voters,
             self(view),
             view.instances().isEmpty()
                 ? Optional.of("PENDING")

@@ -107,7 +107,7 @@ public final class Views {
             .withTokens(tokens)
             .withTimestamp(NOW.minus(age).getEpochSecond(), 1)
             .withRegistered(NOW.minus(Duration.ofHours(3)).getEpochSecond())
-            .withVersions(Map.of(InstanceDesc.RING_DAEMON, 1L));
+            .withVersions(Map.of(InstanceDesc.RING_DAEMON, 1L, InstanceDesc.VOTERS, 7L));
     Instant since = NOW.minus(Duration.ofMinutes(3));
     return new Instance(desc, tokens, health(health, since), since, health.equals("ahead"));
   }
@@ -124,6 +124,7 @@ public final class Views {
       case "heartbeat" ->
           ill(false, Health.Reason.HEARTBEAT, since, "no heartbeat for longer than 60 s");
       case "check" -> ill(false, Health.Reason.CHECK, since, "its check fails: disk full");
+      case "drained" -> ill(false, Health.Reason.CHECK, since, InstanceDesc.Origin.DRAINED);
       case "unheard" -> ill(true, Health.Reason.UNHEARD, since, "waiting for heartbeats");
       case "restarting" -> ill(true, Health.Reason.RESTARTING, since, "its daemon is restarting");
       case "suspected" -> ill(true, Health.Reason.SUSPECTED, since, "its node does not answer");

@@ -9,6 +9,7 @@ import io.ringdaemon.daemon.disk.EpochFile;
 import io.ringdaemon.daemon.disk.TokensFile;
 import io.ringdaemon.daemon.hooks.Hooks;
 import io.ringdaemon.election.Leadership;
+import io.ringdaemon.election.Majority;
 import io.ringdaemon.election.Policy;
 import io.ringdaemon.lifecycle.Lifecycler;
 import io.ringdaemon.lifecycle.LifecyclerConfig;
@@ -292,6 +293,7 @@ public final class RingRuntime {
         leadership,
         leadership.flatMap(it -> it.leaderAt(node.world().nanoTime())),
         leases.flatMap(LeaseService::predecessor),
+        member.majority().map(Majority::statuses).orElse(List.of()),
         member.config().selfId(),
         member.lifecycler().map(Lifecycler::phase).map(phase -> phase.state().name()),
         index,

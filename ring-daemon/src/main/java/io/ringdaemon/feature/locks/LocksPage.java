@@ -8,6 +8,7 @@ import io.ringdaemon.lock.Session;
 import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.RingStatus;
 import io.ringdaemon.web.health.Wording;
 import io.ringdaemon.web.http.HttpProblem;
 import io.ringdaemon.web.http.Request;
@@ -48,13 +49,9 @@ record LocksPage(DaemonState state, LockService locks) {
         clients.add(new Client(entry.name(), session));
       }
     }
-    String guarantee =
-        locks.strength().equals("advisory")
-            ? "During a network partition, each side can grant the same lock."
-            : "At most one client holds a lock, also during a network partition.";
     String subject =
         "Consul clients hold these locks. The leader of ring %s grants them. %s"
-            .formatted(locks.ring(), guarantee);
+            .formatted(locks.ring(), guarantee());
     List<Table<?>> tables = List.of(keys(acquired), sessions(clients, held));
     long taken = acquired.stream().filter(it -> it.holder.isPresent()).count();
     long waiting = acquired.stream().mapToLong(it -> locks.waiting(it.name)).sum();
@@ -71,6 +68,21 @@ record LocksPage(DaemonState state, LockService locks) {
         taken == 0 ? "No lock is held." : Wording.count(taken, "lock is", "locks are") + " held.";
     return new FeaturePage(summary, subject, FeaturePage.problemsOr(summary, well), tiles, tables)
         .render(state, request);
+  }
+
+  private String guarantee() {
+    if (!locks.strength().equals("advisory")) {
+      return "At most one client holds a lock, also during a network partition.";
+    }
+    boolean voted =
+        state
+            .ring(locks.ring())
+            .flatMap(RingStatus::leadership)
+            .filter(it -> it.strength().equals("strong"))
+            .isPresent();
+    return voted
+        ? "During a network partition, only the side with most voters does. A new leader can still miss a lock and grant it again."
+        : "During a network partition, each side can grant the same lock.";
   }
 
   private Table<Lock> keys(List<Lock> acquired) {

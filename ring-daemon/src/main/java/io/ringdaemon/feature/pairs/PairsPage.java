@@ -45,7 +45,9 @@ record PairsPage(DaemonState state, PairSource source) {
     return source
         .status()
         .orElseThrow(
-            () -> HttpProblem.notFound("ha isn't enabled on this node; see docs/prometheus-ha.md"));
+            () ->
+                HttpProblem.notFound(
+                    "The proxy for Prometheus pairs is off on this node. Set ha.enabled, see docs/prometheus-ha.md."));
   }
 
   Response show(Request request) {

@@ -2,9 +2,11 @@ package io.ringdaemon.feature.locks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.election.Leadership;
 import io.ringdaemon.web.FakeService;
 import io.ringdaemon.web.Site;
 import io.ringdaemon.web.TextResponse;
+import io.ringdaemon.web.Views;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -59,6 +61,17 @@ class LocksPageTest {
     for (String path : List.of("/locks", "/health", "/api/v1/health")) {
       assertThat(site.page(path).body()).contains("the disk is full", "Fix data_dir.");
     }
+    assertThat(site.page("/").body()).containsPattern("(?s)class=\"verdict .*the disk is full");
     assertThat(site.get("/metrics").body()).contains("ring_daemon_node_alerts 1.0");
+  }
+
+  @Test
+  void withVotersOnlyOneSideOfAPartitionGrants() {
+    Site site = site();
+    assertThat(site.page("/locks").body()).contains("each side can grant");
+
+    var voted = Leadership.nobody(new Leadership.Rules("lowest_token", "strong"), "a", Views.NOW);
+    service.put(Views.ring(locks.ring(), 1, "a:ACTIVE:1"), Optional.of(voted), List.of());
+    assertThat(site.page("/locks").body()).contains("only the side with most voters");
   }
 }

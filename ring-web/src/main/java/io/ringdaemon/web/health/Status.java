@@ -11,6 +11,7 @@ public enum Status {
   DOWN(Level.ALARM),
   FAILING(Level.WARNING),
   SUSPECT(Level.WARNING),
+  DRAINED(Level.WARNING),
   RESTARTING(Level.NOTICE),
   PENDING(Level.NOTICE),
   JOINING(Level.NOTICE),
@@ -29,6 +30,9 @@ public enum Status {
   }
 
   public static Status of(Instance instance) {
+    if (instance.health().drained()) {
+      return DRAINED;
+    }
     return instance.health().reason().map(Status::of).orElseGet(() -> of(instance.state()));
   }
 

@@ -4,7 +4,6 @@ import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
 
 import io.ringdaemon.election.Leadership;
-import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.ring.Health;
 import io.ringdaemon.ring.Instance;
@@ -410,12 +409,9 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
     }
 
     private void failing() {
-      List<Instance> failing = new ArrayList<>(with(Status.FAILING));
-      List<Instance> drained =
-          failing.stream()
-              .filter(one -> one.desc().origin().failingCheck().equals(InstanceDesc.Origin.DRAINED))
-              .toList();
-      if (failing.removeAll(drained)) {
+      List<Instance> failing = with(Status.FAILING);
+      List<Instance> drained = with(Status.DRAINED);
+      if (!drained.isEmpty()) {
         add(
             Level.WARNING,
             drained.size() + " drained",

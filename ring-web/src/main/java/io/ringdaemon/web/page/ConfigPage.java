@@ -2,9 +2,8 @@ package io.ringdaemon.web.page;
 
 import io.ringdaemon.web.DaemonState.Configuration;
 
-/** The configuration in use, without secrets. {@code command} prints it as YAML. */
-public record ConfigPage(
-    Frame frame, String difference, String whole, String defaults, String command) {
+/** The configuration in use, without secrets. */
+public record ConfigPage(Frame frame, String difference, String whole, String defaults) {
   static String render(PageData data, Configuration configuration) {
     return Templates.render(
         data,
@@ -13,7 +12,6 @@ public record ConfigPage(
             Frame.of(data, "/config", "Configuration", "").still(),
             configuration.difference(),
             configuration.whole(),
-            configuration.defaults(),
-            "curl http://" + data.node().httpAddress() + "/config"));
+            configuration.defaults()));
   }
 }

@@ -10,6 +10,7 @@ import io.ringdaemon.web.health.PartitionFindings;
 import io.ringdaemon.web.health.When;
 import io.ringdaemon.web.health.Wording;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -26,7 +27,20 @@ public record HealthPage(Frame frame, Finding worst, int wrong, List<Part> parts
     return Templates.render(data, "health", of(data, gossip));
   }
 
+  /** A warning or worse, and where it was found. */
+  public record Problem(Part part, Finding finding) {}
+
   static HealthPage of(PageData data, Optional<GossipStatus> gossip) {
+    List<Part> parts = parts(data, gossip);
+    List<Problem> problems = problems(parts);
+    return new HealthPage(
+        Frame.of(data, "/health", "Health", alarm(problems)),
+        problems.isEmpty() ? well("No problems found.") : named(problems.get(0)),
+        problems.size(),
+        parts);
+  }
+
+  static List<Part> parts(PageData data, Optional<GossipStatus> gossip) {
     List<Part> parts = new ArrayList<>();
     parts.add(new Part("This node", "/", node(data.node())));
     for (RingStatus status : data.rings()) {
@@ -49,28 +63,26 @@ public record HealthPage(Frame frame, Finding worst, int wrong, List<Part> parts
             feature -> parts.add(new Part(feature.title(), feature.path(), feature.problems())));
     parts.add(new Part("Members", "/memberlist", members(data)));
     gossip.ifPresent(status -> parts.add(new Part("Gossip", "/memberlist", gossip(status))));
-    List<Finding> all = parts.stream().flatMap(part -> part.findings().stream()).toList();
-    int wrong = (int) all.stream().filter(one -> one.level().compareTo(Level.WARNING) >= 0).count();
-    String alarm = wrong == 0 ? "" : wrong + (wrong == 1 ? " problem" : " problems");
-    return new HealthPage(
-        Frame.of(data, "/health", "Health", alarm),
-        wrong == 0 ? well("No problems found.") : worst(parts),
-        wrong,
-        parts);
+    return parts;
   }
 
-  /** The worst finding, with the name of its part. */
-  private static Finding worst(List<Part> parts) {
-    Finding worst = well("");
-    for (Part part : parts) {
-      for (Finding finding : part.findings()) {
-        if (finding.level().compareTo(worst.level()) > 0) {
-          String what = part.name() + ": " + finding.what();
-          worst = new Finding(finding.level(), "", what, finding.effect(), finding.action());
-        }
-      }
-    }
-    return worst;
+  /** The worst comes first. */
+  static List<Problem> problems(List<Part> parts) {
+    return parts.stream()
+        .flatMap(part -> part.findings().stream().map(finding -> new Problem(part, finding)))
+        .filter(problem -> problem.finding.level().compareTo(Level.WARNING) >= 0)
+        .sorted(Comparator.comparing((Problem problem) -> problem.finding.level()).reversed())
+        .toList();
+  }
+
+  static String alarm(List<Problem> problems) {
+    return problems.isEmpty() ? "" : Wording.count(problems.size(), "problem", "problems");
+  }
+
+  private static Finding named(Problem problem) {
+    Finding finding = problem.finding;
+    String what = problem.part.name + ": " + finding.what();
+    return new Finding(finding.level(), "", what, finding.effect(), finding.action());
   }
 
   private static Finding well(String what) {

@@ -109,18 +109,14 @@ public record InstancePage(
     return facts;
   }
 
-  /** The versions of components; those of other programs have numbers as names. */
+  /** A ring-daemon's other components are settings. Those of other programs have only numbers. */
   private static String versions(Map<Long, Long> versions) {
+    if (versions.containsKey(InstanceDesc.RING_DAEMON)) {
+      return String.valueOf(versions.get(InstanceDesc.RING_DAEMON));
+    }
     List<String> all =
         versions.entrySet().stream()
-            .filter(entry -> entry.getKey() != InstanceDesc.LEADER_POLICY)
-            .filter(entry -> entry.getKey() != InstanceDesc.REPLICATION)
-            .filter(entry -> entry.getKey() != InstanceDesc.KEY_HASH)
-            .filter(entry -> entry.getKey() >>> 32 != InstanceDesc.PARTITION_KEY_HASH)
-            .map(
-                entry ->
-                    (entry.getKey() == InstanceDesc.RING_DAEMON ? "" : entry.getKey() + ": ")
-                        + entry.getValue())
+            .map(entry -> entry.getKey() + ": " + entry.getValue())
             .toList();
     return all.isEmpty() ? NOT_REPORTED : String.join(", ", all);
   }

@@ -68,8 +68,7 @@ public record InstanceRow(
     return status.isProblem()
         ? "for "
             + Wording.age(Duration.between(instance.health().since(), now))
-            + ": "
-            + Wording.sentence(instance.health().detail())
+            + (status == Status.DRAINED ? "" : ": " + Wording.sentence(instance.health().detail()))
         : "";
   }
 

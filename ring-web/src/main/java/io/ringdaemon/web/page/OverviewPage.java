@@ -1,6 +1,7 @@
 package io.ringdaemon.web.page;
 
 import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.GossipStatus;
 import io.ringdaemon.web.NodeStatus;
 import io.ringdaemon.web.PartitionRingStatus;
 import io.ringdaemon.web.RingStatus;
@@ -12,31 +13,34 @@ import io.ringdaemon.web.page.RingPage.EventRow;
 import io.ringdaemon.web.page.RingPage.Fact;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
-/** All rings, this node, the members and recent events. */
+/** The problems of {@link HealthPage}, all rings, this node, the members and recent events. */
 public record OverviewPage(
     Frame frame,
     List<Fact> facts,
-    List<String> alerts,
-    List<String> notReady,
+    List<HealthPage.Problem> problems,
+    int otherProblems,
     List<RingLine> rings,
     List<MemberRow> members,
     int otherMembers,
     List<EventRow> events) {
+  private static final int MAX_PROBLEMS = 5;
   private static final int MAX_MEMBERS = 20;
   private static final int MAX_EVENTS = 15;
 
   /** A ring in short; {@code leader} is empty if there is none. */
   public record RingLine(String name, String href, Finding verdict, String leader, String up) {}
 
-  static String render(PageData data) {
-    return Templates.render(data, "overview", of(data));
+  static String render(PageData data, Optional<GossipStatus> gossip) {
+    return Templates.render(data, "overview", of(data, gossip));
   }
 
-  static OverviewPage of(PageData data) {
+  static OverviewPage of(PageData data, Optional<GossipStatus> gossip) {
     NodeStatus node = data.node();
     List<MemberRow> members = MembersPage.rows(data);
+    List<HealthPage.Problem> problems = HealthPage.problems(HealthPage.parts(data, gossip));
     String alarm =
         String.join(
             ", ",
@@ -46,7 +50,7 @@ public record OverviewPage(
                 .limit(2)
                 .toList());
     return new OverviewPage(
-        Frame.of(data, "/", "Overview", alarm),
+        Frame.of(data, "/", "Overview", alarm.isEmpty() ? HealthPage.alarm(problems) : alarm),
         List.of(
             new Fact("Name", Wording.shown(node.name())),
             new Fact("HTTP", Wording.shown(node.httpAddress())),
@@ -54,8 +58,8 @@ public record OverviewPage(
             new Fact("Cluster", Wording.shown(node.clusterLabel())),
             new Fact("Uptime", When.of(node.started(), node.now()).age()),
             new Fact("Version", node.release())),
-        sentences(node.alerts()),
-        sentences(node.notReadyBesideAlerts()),
+        problems.stream().limit(MAX_PROBLEMS).toList(),
+        Math.max(0, problems.size() - MAX_PROBLEMS),
         Stream.concat(
                 data.rings().stream().map(ring -> line(ring, data.verdict(ring).first())),
                 data.partitionRings().stream().map(OverviewPage::line))
@@ -67,10 +71,6 @@ public record OverviewPage(
             .sorted(Comparator.comparing((EventRow event) -> event.at().machine()).reversed())
             .limit(MAX_EVENTS)
             .toList());
-  }
-
-  private static List<String> sentences(List<String> problems) {
-    return problems.stream().map(text -> Wording.stop(Wording.sentence(text))).toList();
   }
 
   private static RingLine line(PartitionRingStatus status) {

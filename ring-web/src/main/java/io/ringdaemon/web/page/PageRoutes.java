@@ -72,7 +72,7 @@ public final class PageRoutes {
   }
 
   public Response overview(Request request) {
-    return Response.html(200, OverviewPage.render(data(request)));
+    return Response.html(200, OverviewPage.render(data(request), service.gossip()));
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.ringdaemon.web.page;
 
 import io.ringdaemon.election.Leadership;
+import io.ringdaemon.election.Majority.VoterStatus;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.web.Predecessor;
 import io.ringdaemon.web.RingStatus;
@@ -37,6 +38,7 @@ public record RingPage(
     List<Tile> tiles,
     KeyBox key,
     RingTable table,
+    List<VoterRow> voters,
     boolean forgettingHelps,
     Optional<Circle> circle,
     Optional<Zones> zones,
@@ -48,6 +50,9 @@ public record RingPage(
 
   /** A value with its name. */
   public record Fact(String name, String value) {}
+
+  /** A voter; {@code node} is empty if it is unknown. {@code style} is the class of its status. */
+  public record VoterRow(String node, String address, String status, String style, String note) {}
 
   /** An event; {@code ring} is empty on the ring's own page. */
   public record EventRow(When at, String ring, String instance, String text) {}
@@ -81,6 +86,7 @@ public record RingPage(
         List.of(leader(status), instances(ring), lookups(verdict.replicas()), replicas(verdict)),
         key,
         RingTable.of(ring, query, status),
+        status.voters().stream().map(RingPage::voter).toList(),
         Verdict.forgettingHelps(ring),
         ring.tokenCount() > 0 ? Optional.of(Circle.of(status, key, query)) : Optional.empty(),
         ring.instances().size() > Circle.MAX_LETTERS && ring.zones().size() > 1
@@ -123,6 +129,17 @@ public record RingPage(
           default -> false;
         };
     return more && Duration.between(event.at(), other.at()).abs().compareTo(SAME_EVENT) < 0;
+  }
+
+  private static VoterRow voter(VoterStatus voter) {
+    String node = Wording.shown(voter.node());
+    String address = Wording.shown(voter.address());
+    if (!voter.problem().isEmpty()) {
+      return new VoterRow(node, address, "Not voting", "alarm", Wording.sentence(voter.problem()));
+    }
+    return voter.node().isEmpty()
+        ? new VoterRow(node, address, "Waiting", "notice", "for its first answer")
+        : new VoterRow(node, address, "Voting", "well", "");
   }
 
   private static Tile leader(RingStatus status) {

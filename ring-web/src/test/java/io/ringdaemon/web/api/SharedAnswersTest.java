@@ -85,6 +85,7 @@ final class SharedAnswersTest {
         now.leadership(),
         now.leader(),
         now.predecessor(),
+        now.voters(),
         now.selfId(),
         now.phase(),
         now.index(),

@@ -2,9 +2,11 @@ package io.ringdaemon.web.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.election.Majority.VoterStatus;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.web.FakeService;
+import io.ringdaemon.web.GossipStatus;
 import io.ringdaemon.web.MemberStatus;
 import io.ringdaemon.web.RingStatus;
 import io.ringdaemon.web.Site;
@@ -195,5 +197,51 @@ final class PagesTest {
   private static MemberStatus member(String name, String state) {
     return new MemberStatus(
         name, Views.NOW, name, state, name, Views.NOW, Views.NOW, name, name, false);
+  }
+
+  @Test
+  void aDrainedInstanceIsNotCalledFailing() {
+    Site site = site("a:ACTIVE:1 b:ACTIVE:2 c:ACTIVE:3::drained");
+
+    for (String page : List.of("/", "/ring", "/ring?instance=c", "/ring?confirm=c", "/health")) {
+      assertThat(site.page(page).body())
+          .containsIgnoringCase("drained")
+          .doesNotContainIgnoringCase("fail");
+    }
+  }
+
+  @Test
+  void eachVoterIsShownWithItsStatus() {
+    FakeService service = new FakeService();
+    service.voters =
+        List.of(
+            new VoterStatus("10.0.0.5:7946", "a", ""),
+            new VoterStatus("10.0.0.6:7946", "", ""),
+            new VoterStatus("10.0.0.7:7946", "<w>", "has another list of voters"));
+
+    assertThat(new Site(service.with(Views.ring("a:ACTIVE:1"), "a")).page("/ring").body())
+        .containsSubsequence(
+            "votes of 2 of 3",
+            "10.0.0.5",
+            "Voting",
+            "10.0.0.6",
+            "Waiting",
+            "&lt;w&gt;",
+            "Not voting",
+            "another list");
+    assertThat(site(LINE).page("/ring").body()).doesNotContain("Voters");
+  }
+
+  @Test
+  void theOverviewShowsProblemsThatNoRingHas() {
+    Site site = site("a:ACTIVE:1 b:ACTIVE:2 c:ACTIVE:3");
+    assertThat(site.page("/").body()).doesNotContain("problem");
+
+    site.service.gossip = Optional.of(new GossipStatus(9, 1, 5, 0, "", List.of()));
+    assertThat(site.page("/").body())
+        .contains("<title>(1 problem)", "verdict warning", "Gossip is slow");
+    site.service.alerts.add("the disk is full");
+    assertThat(site.page("/").body())
+        .containsSubsequence("verdict alarm", "2 problems", "the disk is full", "Gossip is slow");
   }
 }
