@@ -222,7 +222,7 @@ final class BrowserTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"WIDE, reader anonymous, 0", "PHONE, reader anonymous, 0", "NO_SCRIPT, '', 1"})
+  @CsvSource({"WIDE, '', 1", "PHONE, reader anonymous, 0", "NO_SCRIPT, reader anonymous, 0"})
   void whoMayOnlyReadSignsInAndForgets(Mode mode, String anonymous, int promptsToRead) {
     String worker = "worker-0123456789";
     String operator = "t9+Zk3v/Xw81qL0cUe5mHs7dRb2nYa4gJp6iOf8TxEw=";
@@ -244,6 +244,7 @@ final class BrowserTest {
     page.getByText("Sign in to forget ring-3").click();
     assertThat(page.locator("footer")).containsText("Signed in as admin (operator)");
     assertThat(page).hasURL(base + "/sick/ring");
+    assertThat(page.locator("#live")).containsText(mode.scripts ? "Live" : "As of");
     page.locator(".verdict button").first().click();
 
     assertThat(page.locator(".outcome")).containsText("ring-3 was forgotten on both nodes.");
