@@ -258,7 +258,8 @@ public final class Daemon implements Service {
         ? SecondDaemon.command(
             config(),
             HostPort.parse(httpAddress()).orElseThrow(),
-            HostPort.parse(gossipAddress()).orElseThrow())
+            HostPort.parse(gossipAddress()).orElseThrow(),
+            System.getenv("NOTIFY_SOCKET") != null)
         : "";
   }
 

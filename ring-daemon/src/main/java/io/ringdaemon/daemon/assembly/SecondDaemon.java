@@ -12,8 +12,15 @@ import io.ringdaemon.daemon.config.MemberlistConfig;
 final class SecondDaemon {
   private SecondDaemon() {}
 
-  /** {@code http} and {@code gossip}: the addresses of the first daemon. */
-  static String command(DaemonConfig first, HostPort http, HostPort gossip) {
+  /**
+   * {@code http} and {@code gossip}: the addresses of the first daemon. {@code service}: whether
+   * systemd has started it.
+   */
+  static String command(DaemonConfig first, HostPort http, HostPort gossip, boolean service) {
+    if (service) {
+      return "# as root on this host; it says what to run on the others\n"
+          + "ring-daemon init --hosts=ADDRESS,ADDRESS,ADDRESS";
+    }
     MemberlistConfig memberlist = first.memberlist();
     boolean needsFile =
         !first.rings().equals(Defaults.CONFIG.rings())

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.daemon.config.ConfigSources;
 import io.ringdaemon.daemon.config.DaemonConfig;
+import io.ringdaemon.daemon.config.Defaults;
 import io.ringdaemon.daemon.config.HostPort;
 import io.ringdaemon.daemon.config.ShorthandFlags;
 import java.util.List;
@@ -19,7 +20,8 @@ final class SecondDaemonTest {
     return SecondDaemon.command(
         first,
         HostPort.parse("127.0.0.1:7980").orElseThrow(),
-        HostPort.parse(gossip).orElseThrow());
+        HostPort.parse(gossip).orElseThrow(),
+        false);
   }
 
   @Test
@@ -41,5 +43,14 @@ final class SecondDaemonTest {
         .startsWith("# on another host")
         .contains("--config.file=", "--set=memberlist.allow_insecure=true")
         .endsWith("--join=10.0.0.5:7946");
+  }
+
+  @Test
+  void aServiceIsNotToldToRunOneByHand() {
+    HostPort any = new HostPort("127.0.0.1", 1);
+
+    assertThat(SecondDaemon.command(Defaults.CONFIG, any, any, true))
+        .contains("ring-daemon init")
+        .doesNotContain("ring-daemon run");
   }
 }
