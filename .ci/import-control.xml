@@ -307,7 +307,7 @@
   <!--
     ring-daemon in layers; each imports only those below it (docs/dev/architecture.md):
       cli
-      assembly
+      assembly, setup
       feature.*                 none imports another
       runtime, work
       console, hooks, checks
@@ -349,6 +349,11 @@
       <file name="Main">
         <allow pkg="io.ringdaemon.feature"/>
       </file>
+    </subpackage>
+    <subpackage name="setup">
+      <allow pkg="io.ringdaemon.daemon.(setup|console|config|disk|local|process)" regex="true"/>
+      <allow pkg="picocli"/>
+      <allow pkg="tools.jackson"/>
     </subpackage>
     <subpackage name="assembly">
       <allow pkg="io.ringdaemon.daemon.(runtime|config|disk|local|process)" regex="true"/>

@@ -1,9 +1,11 @@
 # shellcheck shell=bash
-# Test hosts with a real systemd: containers that see this machine's programs through an overlay. Sourced by test-service and
-# test-restarts. As root, with the package systemd-container.
+# Test hosts with a real systemd: containers that see this machine's programs through an overlay. Sourced by test-service,
+# test-restarts and test-init. As root, with the package systemd-container.
 
 declare -A containers=() # the process of each host
 scratch=
+network=ring-daemon-test-$$
+namespaces=()
 
 await() {
   for _ in $(seq 120); do
@@ -35,6 +37,22 @@ boot() { # the host $1, with the packages in /opt and the network that option $2
   await on "$1" systemctl is-active basic.target
 }
 
+boot_connected() { # the host with the number $1 and the address 10.77.0.$1, on one switch with the others
+  if [ ${#namespaces[@]} = 0 ]; then
+    namespaces+=("$network-switch")
+    ip netns add "$network-switch"
+    ip -n "$network-switch" link add switch up type bridge
+  fi
+  namespaces+=("$network-$1")
+  ip netns add "$network-$1"
+  ip -n "$network-$1" link add eth0 up type veth peer name "port$1" netns "$network-switch"
+  ip -n "$network-$1" address add "10.77.0.$1/24" dev eth0
+  ip -n "$network-$1" link set lo up
+  ip -n "$network-switch" link set "port$1" master switch up
+  boot "$1" "--network-namespace-path=/run/netns/$network-$1"
+  rm -f "$scratch/$1/root/usr/sbin/policy-rc.d"
+}
+
 init_of() {
   pgrep -P "${containers[$1]}" -x systemd
 }
@@ -44,7 +62,10 @@ on() { # the host $1, runs the command that follows
 }
 
 remove_containers() {
-  local host
+  local host name
+  for name in "${namespaces[@]}"; do
+    ip netns del "$name" || true
+  done
   for host in "${!containers[@]}"; do
     { kill "${containers[$host]}" && wait "${containers[$host]}"; } 2>/dev/null || true
     umount "$scratch/$host/root" || return

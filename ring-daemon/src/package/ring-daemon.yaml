@@ -1,8 +1,8 @@
 # Configuration of ring-daemon. All options: ring-daemon config print --defaults, or docs/configuration.md.
 # Check a change with: ring-daemon config check /etc/ring-daemon/ring-daemon.yaml
 
-# On several hosts, set the address that other nodes reach this host at, and one or more nodes to join. Gossip beyond
-# loopback needs keys, the same on all hosts: ring-daemon keygen > gossip.keys
+# "ring-daemon init" replaces this file with that of a cluster. To form one by hand, set the address that other nodes reach this
+# host at, and one or more nodes to join. Gossip beyond loopback needs keys, the same on all hosts: see docs/security.md.
 #
 # memberlist:
 #   bind_addr: 10.0.0.5

@@ -19,6 +19,7 @@ import io.ringdaemon.daemon.runtime.Stores;
 import io.ringdaemon.feature.dns.Dns;
 import io.ringdaemon.feature.drain.Drain;
 import io.ringdaemon.feature.jobs.Jobs;
+import io.ringdaemon.feature.jobs.RefusedJobs;
 import io.ringdaemon.feature.locks.Locks;
 import io.ringdaemon.feature.pairs.Pairs;
 import io.ringdaemon.feature.targets.Targets;
@@ -190,7 +191,8 @@ public final class Startup {
     Map<String, PartitionRuntime> partitionRings =
         node.create(() -> partitionRings(node, partitionPlaces, rings));
     Locks.start(node, rings).ifPresent(run);
-    run.accept(Jobs.start(node, rings));
+    RefusedJobs refusedJobs = new RefusedJobs(loop::nanoTime, server.httpListenAddress());
+    run.accept(Jobs.start(node, rings, refusedJobs));
     run.accept(Targets.start(node, rings));
 
     Daemon daemon =
@@ -205,7 +207,8 @@ public final class Startup {
       parts.add(discovery, it -> loop.execute(it::stop));
     }
     routes.complete(
-        WebRoutes.of(daemon, metrics, guard(first), new Gate(credentials::accounts, metrics)));
+        refusedJobs.watch(
+            WebRoutes.of(daemon, metrics, guard(first), new Gate(credentials::accounts, metrics))));
     var unused =
         CompletableFuture.allOf(
                 rings.values().stream()

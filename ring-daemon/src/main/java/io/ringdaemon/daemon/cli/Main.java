@@ -7,6 +7,7 @@ import io.ringdaemon.daemon.console.ClientCommand;
 import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.DaemonClient;
 import io.ringdaemon.daemon.console.ExitCode;
+import io.ringdaemon.daemon.setup.InitCommand;
 import io.ringdaemon.feature.drain.DrainCommand;
 import io.ringdaemon.feature.jobs.JobCommand;
 import io.ringdaemon.feature.jobs.JobsCommand;
@@ -61,6 +62,7 @@ public final class Main extends CliCommand {
           ReadOnlyCommand.class,
           PartitionCommand.class,
           LeadCommand.class,
+          InitCommand.class,
           ConfigCommand.class,
           KeygenCommand.class,
           MigrateCommand.class,
@@ -72,7 +74,7 @@ public final class Main extends CliCommand {
 
   /** Headings in the list of commands, by the command that follows. */
   private static final Map<String, String> HEADINGS =
-      Map.of("run", "Run", "status", "Look", "forget", "Change", "config", "Set up");
+      Map.of("run", "Run", "status", "Look", "forget", "Change", "init", "Set up");
 
   /** Runs the command in {@code args} and ends the process with its exit code. */
   public static void main(String[] args) {

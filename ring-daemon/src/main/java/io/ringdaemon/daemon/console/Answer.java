@@ -10,8 +10,9 @@ import tools.jackson.databind.JsonNode;
  *
  * @param body missing when the answer has none
  * @param index the daemon's counter of changes, empty if it sent none
+ * @param advice what to do about a refused credential; otherwise empty
  */
-public record Answer(int status, JsonNode body, String index) {
+public record Answer(int status, JsonNode body, String index, String advice) {
   public boolean ok() {
     return status < 300;
   }
@@ -47,7 +48,7 @@ public record Answer(int status, JsonNode body, String index) {
     String detail = body.path("detail").asString("");
     String title = body.path("title").asString("");
     String told = detail.isEmpty() ? title : detail;
-    String hint = status == 401 ? " See --token-file, --user and --cert-file." : "";
+    String hint = advice.isEmpty() ? "" : " " + advice;
     return Printable.text(
         told.isEmpty() ? "The daemon answered with status " + status + "." + hint : told + hint);
   }

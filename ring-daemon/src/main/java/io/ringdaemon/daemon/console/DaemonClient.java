@@ -56,23 +56,22 @@ public final class DaemonClient {
   private static final int MAX = 64 << 20;
 
   private volatile DaemonUrl url; // with https once the daemon has asked for it
-  private final String authorization;
+  private final Credential credential;
   private volatile Optional<SSLSocketFactory> sockets;
   private final Patience patience;
   private boolean known;
 
   DaemonClient(DaemonUrl url) {
-    this(url, "", Optional.empty(), Patience.WITHOUT_RESTART);
+    this(url, Credential.NONE, Optional.empty(), Patience.WITHOUT_RESTART);
   }
 
   /**
-   * @param authorization value of that header; empty: none
    * @param sockets for https; empty: those of the JDK
    */
   DaemonClient(
-      DaemonUrl url, String authorization, Optional<SSLSocketFactory> sockets, Patience patience) {
+      DaemonUrl url, Credential credential, Optional<SSLSocketFactory> sockets, Patience patience) {
     this.url = url;
-    this.authorization = authorization;
+    this.credential = credential;
     this.sockets = sockets;
     this.patience = patience;
   }
@@ -211,7 +210,7 @@ public final class DaemonClient {
     HttpURLConnection connection = opened(call, limit, "application/json");
     int status = connection.getResponseCode();
     String index = Optional.ofNullable(connection.getHeaderField("X-Ring-Index")).orElse("");
-    return new Answer(status, body(connection, status), index);
+    return new Answer(status, body(connection, status), index, credential.advice(status));
   }
 
   /** After the head of the answer has come, and is a daemon's. */
@@ -229,8 +228,8 @@ public final class DaemonClient {
         secured.setHostnameVerifier((host, session) -> true);
       }
     }
-    if (!authorization.isEmpty()) {
-      connection.setRequestProperty("Authorization", authorization);
+    if (!credential.authorization().isEmpty()) {
+      connection.setRequestProperty("Authorization", credential.authorization());
     }
     int status = send(call, connection);
     if (status < 100 || connection.getHeaderField(HEADER) == null) {

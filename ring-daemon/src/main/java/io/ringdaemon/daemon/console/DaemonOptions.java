@@ -1,10 +1,9 @@
 package io.ringdaemon.daemon.console;
 
-import io.ringdaemon.daemon.config.Secret;
-import io.ringdaemon.gossip.mesh.security.SecretFileException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
@@ -31,7 +30,8 @@ public final class DaemonOptions {
       names = "--token-file",
       paramLabel = "FILE",
       defaultValue = "${env:RING_DAEMON_TOKEN_FILE}",
-      description = "File containing your token. Default: $$RING_DAEMON_TOKEN_FILE.")
+      description =
+          "File containing your token. Default: $$RING_DAEMON_TOKEN_FILE, or for this host's daemon one in /etc/ring-daemon.")
   private Optional<Path> tokenFile = Optional.empty();
 
   @Option(
@@ -59,14 +59,28 @@ public final class DaemonOptions {
   private Optional<Path> keyFile = Optional.empty();
 
   /**
-   * A client for this daemon that doesn't wait for a restart. Reads the files, and may ask for a
-   * password.
+   * A client for {@code job} and {@code lead}: it doesn't wait for a restart, and prefers the
+   * worker's token. Reads the files, and may ask for a password.
    */
   public DaemonClient client() {
-    return client(Patience.WITHOUT_RESTART);
+    return client(
+        Patience.WITHOUT_RESTART, List.of(Credential.WORKER_FILE, Credential.OPERATOR_FILE));
+  }
+
+  /** A client for the daemon on this port of this host. */
+  public static DaemonClient local(int port, String token) {
+    return new DaemonClient(
+        new DaemonUrl("http://127.0.0.1:" + port),
+        Credential.given("Bearer " + token),
+        Optional.empty(),
+        Patience.USUAL);
   }
 
   DaemonClient client(Patience patience) {
+    return client(patience, List.of(Credential.OPERATOR_FILE, Credential.WORKER_FILE));
+  }
+
+  private DaemonClient client(Patience patience, List<String> tokenFiles) {
     DaemonUrl daemon = DaemonUrl.parse(url);
     if (certFile.isPresent() != keyFile.isPresent()) {
       throw new CommandFailure(ExitCode.USAGE, "Use --cert-file and --key-file together.");
@@ -77,33 +91,22 @@ public final class DaemonOptions {
     boolean own = caFile.isPresent() || certFile.isPresent();
     return new DaemonClient(
         daemon,
-        authorization(),
+        credential(daemon, tokenFiles),
         own ? Optional.of(ClientTls.sockets(caFile, certFile, keyFile)) : Optional.empty(),
         patience);
   }
 
-  private String authorization() {
+  private Credential credential(DaemonUrl daemon, List<String> tokenFiles) {
     if (tokenFile.isPresent()) {
-      return "Bearer " + token(tokenFile.get());
+      return Credential.given(Credential.bearer(tokenFile.get()));
     }
-    return user.map(
-            name -> {
-              byte[] pair = (name + ":" + password(name)).getBytes(StandardCharsets.UTF_8);
-              return "Basic " + Base64.getEncoder().encodeToString(pair);
-            })
-        .orElse("");
-  }
-
-  private static String token(Path file) {
-    try {
-      String token = Secret.read(file).strip();
-      if (token.isEmpty() || token.chars().anyMatch(c -> c <= ' ' || c > '~')) {
-        throw new CommandFailure(ExitCode.USAGE, file + " must contain one line with a token.");
-      }
-      return token;
-    } catch (SecretFileException unusable) {
-      throw new CommandFailure(ExitCode.USAGE, String.valueOf(unusable.getMessage()));
+    if (user.isPresent()) {
+      byte[] pair = (user.get() + ":" + password(user.get())).getBytes(StandardCharsets.UTF_8);
+      return Credential.given("Basic " + Base64.getEncoder().encodeToString(pair));
     }
+    return certFile.isPresent()
+        ? Credential.NONE
+        : Credential.byDefault(daemon, Credential.DIRECTORY, tokenFiles);
   }
 
   private static String password(String name) {

@@ -37,6 +37,11 @@ record DaemonUrl(String base) {
     return HostPort.isLoopback(host.replaceAll("[\\[\\]]", ""));
   }
 
+  /** Whether this is the default address, also with https or as localhost. */
+  boolean isDefault() {
+    return base.matches("(?i)https?://(127\\.0\\.0\\.1|localhost):7980");
+  }
+
   DaemonUrl withTls() {
     return new DaemonUrl("https" + base.substring(base.indexOf(':')));
   }

@@ -12,7 +12,7 @@ public record RawAnswer(int status, byte[] bytes) {
   /** Why the daemon refused. */
   public String problem() {
     try {
-      return new Answer(status, JsonTree.read(bytes), "").problem();
+      return new Answer(status, JsonTree.read(bytes), "", Credential.NONE.advice(status)).problem();
     } catch (JacksonException notJson) {
       return "The daemon answered with status " + status + ".";
     }

@@ -34,33 +34,40 @@ public final class Jobs implements Feature {
   private final JobRings rings;
   private final JobErrors errors;
   private final JobHooks hooks;
+  private final RefusedJobs refused;
   private final JobApi api;
 
-  Jobs(JobRings rings, JobErrors errors, JobHooks hooks) {
+  Jobs(JobRings rings, JobErrors errors, JobHooks hooks, RefusedJobs refused) {
     this.world = rings.world();
     this.rings = rings;
     this.api = new JobApi(rings, errors);
     this.errors = errors;
     this.hooks = hooks;
+    this.refused = refused;
   }
 
   /** Reads the saved jobs, so it blocks. */
-  public static Feature start(NodeContext node, Map<String, RingRuntime> rings) {
+  public static Feature start(
+      NodeContext node, Map<String, RingRuntime> rings, RefusedJobs refused) {
     JobRings started = JobRings.start(node, rings);
     return new Jobs(
         started,
         JobErrors.start(node),
-        new JobHooks(started, node.config().jobs(), node.metrics()));
+        new JobHooks(started, node.config().jobs(), node.metrics()),
+        refused);
   }
 
   @Override
   public Optional<Summary> summary() {
     List<JobStatus> jobs = rings.jobs();
-    return jobs.isEmpty() ? Optional.empty() : Optional.of(summary(jobs));
+    return jobs.isEmpty() && refused.problem().isEmpty()
+        ? Optional.empty()
+        : Optional.of(summary(jobs));
   }
 
   private Summary summary(List<JobStatus> jobs) {
     List<Finding> problems = new ArrayList<>();
+    refused.problem().ifPresent(problems::add);
     problem(
             jobs.stream().filter(JobStatus::overdue),
             "overdue",

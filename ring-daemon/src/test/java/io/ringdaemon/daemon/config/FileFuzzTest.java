@@ -2,11 +2,13 @@ package io.ringdaemon.daemon.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.disk.DataDir;
 import io.ringdaemon.daemon.disk.EpochFile;
 import io.ringdaemon.daemon.disk.PeersFile;
 import io.ringdaemon.daemon.disk.TokensFile;
 import io.ringdaemon.daemon.local.NettyLoop;
+import io.ringdaemon.daemon.setup.JoinToken;
 import io.ringdaemon.gossip.mesh.security.Protection;
 import io.ringdaemon.gossip.mesh.security.SecretFileException;
 import io.ringdaemon.gossip.mesh.security.SharedKeys;
@@ -203,6 +205,21 @@ class FileFuzzTest {
         "operator token ci 0123456789abcdef0123\nreader anonymous\n",
         IllegalArgumentException.class,
         file -> new HttpFiles(Optional.empty(), Optional.of(file)).load());
+  }
+
+  /** With a checksum that fits, so that the fields are read. */
+  @Test
+  void joinTokens() throws Exception {
+    String fields =
+        "label=a key=MDEyMzQ1Njc4OWFiY2RlZg== operator=0123456789abcdef worker=fedcba9876543210"
+            + " seeds=10.0.0.5:7946,[::1]:1 voters=10.0.0.5 hash=mixed tokens=2048 replicas=3";
+    fuzz(
+        fields,
+        CommandFailure.class,
+        file -> {
+          String text = Files.readString(file, StandardCharsets.ISO_8859_1);
+          JoinToken.parse(JoinToken.wrap(text));
+        });
   }
 
   @Test

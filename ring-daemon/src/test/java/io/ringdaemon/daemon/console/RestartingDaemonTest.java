@@ -36,7 +36,7 @@ class RestartingDaemonTest {
 
   private static DaemonClient patient(String url) {
     return new DaemonClient(
-        new DaemonUrl(url), "", Optional.empty(), Patience.of(Duration.ofHours(1)));
+        new DaemonUrl(url), Credential.NONE, Optional.empty(), Patience.of(Duration.ofHours(1)));
   }
 
   @Test

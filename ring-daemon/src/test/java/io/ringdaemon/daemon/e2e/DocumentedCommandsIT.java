@@ -26,8 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The commands in the documentation for users work as they are written. Three hosts are started as
- * the README says; the commands run on the first of them, and those that start a daemon on a
- * fourth.
+ * docs/operations.md says; the commands run on the first of them, and those that start a daemon on
+ * a fourth.
  */
 @Tag("slow")
 class DocumentedCommandsIT {
@@ -45,6 +45,7 @@ class DocumentedCommandsIT {
     except("ring-daemon (attach|forget ring) ", "needs Loki or Mimir: scripts/interop");
     except("^curl .*--cacert", "needs HTTPS, which HttpSecurityIT tests");
     except("^apt-get |/etc/ring-daemon/", "changes this machine: CI installs the package");
+    except("ring-daemon init ", "changes this machine: InitIT, ring-daemon/src/package/test-init");
     except("^systemctl ", "needs systemd");
     except("^(docker|podman|skopeo) ", "needs a container runtime");
     except("^consul ", "needs Consul: LocksIT");
@@ -110,7 +111,7 @@ class DocumentedCommandsIT {
       for (int host = 1; host <= FOURTH; host++) {
         hosts.ask(host, "ip", "address", "add", address(host) + "/24", "dev", "net0");
       }
-      String keygen = take(commands, "ring-daemon keygen > " + KEYS);
+      String keygen = take(commands, "ring-daemon keygen > " + KEYS + " && chmod");
       succeeds(hosts, keygen);
       List<Running> daemons = startCluster(hosts, take(commands, "ring-daemon run --bind="));
       CompletableFuture<Void> further = startFurther(hosts, commands);
@@ -177,7 +178,7 @@ class DocumentedCommandsIT {
     assertThat(file.toFile().setExecutable(true)).isTrue();
   }
 
-  /** Starts the README's command on three hosts, with the host's own address. */
+  /** Starts the documented command on three hosts, with the host's own address. */
   private List<Running> startCluster(Hosts hosts, String command) throws Exception {
     String options =
         " --set locks.enabled=true --set rings.default.tokens_observe_period=1s"

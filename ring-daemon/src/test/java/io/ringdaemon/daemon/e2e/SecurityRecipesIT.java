@@ -62,6 +62,7 @@ class SecurityRecipesIT {
   /** For this test's folder, user and address. */
   private String adapted(String text) {
     return text.replace("/etc/ring-daemon", folder.resolve("etc").toString())
+        .replace(" -g ring-daemon-workers", "")
         .replace("-o ring-daemon", "-o " + USER)
         .replace("10.0.0.5", HOST);
   }

@@ -47,7 +47,8 @@ public class JobsTest {
     return new Jobs(
         rings,
         new JobErrors(world, LoneMember.NODE.name(), Optional.empty(), Optional.empty()),
-        new JobHooks(rings, hooks, Metrics.noop()));
+        new JobHooks(rings, hooks, Metrics.noop()),
+        new RefusedJobs(world::nanoTime, ""));
   }
 
   @Test

@@ -1,0 +1,182 @@
+package io.ringdaemon.daemon.setup;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.ringdaemon.daemon.console.CommandFailure;
+import io.ringdaemon.daemon.console.ExitCode;
+import io.ringdaemon.gossip.mesh.security.KeyRing;
+import io.ringdaemon.token.HashFunction;
+import java.security.SecureRandom;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.zip.CRC32;
+
+/**
+ * What all hosts of a cluster have in common, secrets included. Its text is described in
+ * docs/dev/formats.md, "The join token". Every value is safe to write between quotes in YAML.
+ *
+ * @param openPages whether HTTP listens on all addresses
+ */
+public record JoinToken(
+    String label, Secrets secrets, List<String> seeds, RingOptions ring, boolean openPages) {
+  static final String PREFIX = "ring1-";
+
+  /** Fits the line of a terminal. */
+  static final int MAX_LENGTH = 4000;
+
+  static final int NUM_TOKENS = 2048;
+
+  private static final int MAX_SEEDS = 20;
+  private static final int VOTERS = 3;
+  private static final int CHECKSUM_LENGTH = 8;
+  private static final String ADDRESS = "[\\w.:+\\[\\]-]{1,255}";
+  private static final String SECRET = "[!-~]{16,255}";
+
+  /** The key of gossip, and the tokens of the two accounts. */
+  record Secrets(String key, String operator, String worker) {
+    Secrets {
+      require("gossip key", key.matches("[A-Za-z0-9+/=]{22,44}"));
+      require("gossip key", List.of(16, 24, 32).contains(Base64.getDecoder().decode(key).length));
+      require("operator's token", operator.matches(SECRET));
+      require("worker's token", worker.matches(SECRET));
+    }
+
+    @Override
+    public String toString() {
+      return "<hidden>";
+    }
+  }
+
+  /** The options of the ring {@code default} on which all hosts should agree. */
+  record RingOptions(
+      HashFunction keyHash, int numTokens, int replicationFactor, List<String> voters) {
+    RingOptions {
+      require("voters", voters.stream().allMatch(voter -> voter.matches(ADDRESS)));
+    }
+  }
+
+  public JoinToken {
+    require("cluster label", label.matches("[\\w.-]{1,255}"));
+    require("seeds", !seeds.isEmpty() && seeds.stream().allMatch(seed -> seed.matches(ADDRESS)));
+    seeds = seeds.stream().limit(MAX_SEEDS).toList();
+  }
+
+  private static void require(String what, boolean valid) {
+    if (!valid) {
+      throw new IllegalArgumentException("invalid " + what);
+    }
+  }
+
+  /** A new cluster of these hosts. */
+  static JoinToken create(List<String> hosts, boolean openPages) {
+    var random = new SecureRandom();
+    return create(
+        "ring-" + HexFormat.of().toHexDigits(random.nextLong()),
+        new Secrets(
+            KeyRing.generate(256, random),
+            KeyRing.generate(192, random),
+            KeyRing.generate(192, random)),
+        hosts,
+        openPages);
+  }
+
+  /** The first three hosts vote, if there are so many. */
+  static JoinToken create(String label, Secrets secrets, List<String> hosts, boolean openPages) {
+    return new JoinToken(
+        label,
+        secrets,
+        hosts,
+        new RingOptions(
+            HashFunction.MIXED,
+            NUM_TOKENS,
+            3,
+            hosts.size() < VOTERS ? List.of() : hosts.subList(0, VOTERS)),
+        openPages);
+  }
+
+  JoinToken withOpenPages(boolean open) {
+    return new JoinToken(label, secrets, seeds, ring, open);
+  }
+
+  String text() {
+    return wrap(
+        String.join(
+            " ",
+            "label=" + label,
+            "key=" + secrets.key,
+            "operator=" + secrets.operator,
+            "worker=" + secrets.worker,
+            "seeds=" + String.join(",", seeds),
+            "voters=" + String.join(",", ring.voters),
+            "hash=" + ring.keyHash,
+            "tokens=" + ring.numTokens,
+            "replicas=" + ring.replicationFactor,
+            "pages=" + openPages));
+  }
+
+  /** Encodes the fields of a token, and adds prefix and checksum. */
+  public static String wrap(String fields) {
+    String body =
+        PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(fields.getBytes(US_ASCII));
+    return body + checksum(body);
+  }
+
+  private static String checksum(String body) {
+    var crc = new CRC32();
+    crc.update(body.getBytes(US_ASCII));
+    return HexFormat.of().toHexDigits((int) crc.getValue());
+  }
+
+  /** Fails with a {@link CommandFailure} that shows nothing of {@code text}. */
+  public static JoinToken parse(String text) {
+    if (!text.startsWith(PREFIX)) {
+      throw refused("No join token was given: it is one line that begins with \"" + PREFIX + "\".");
+    }
+    int end = text.length() - CHECKSUM_LENGTH;
+    if (end < PREFIX.length()
+        || text.length() > MAX_LENGTH
+        || !text.endsWith(checksum(text.substring(0, end)))) {
+      throw refused("The token is cut or damaged. Copy all of it, as one line.");
+    }
+    try {
+      byte[] fields = Base64.getUrlDecoder().decode(text.substring(PREFIX.length(), end));
+      return of(new String(fields, US_ASCII));
+    } catch (IllegalArgumentException invalid) {
+      throw refused("The token is damaged, or needs a later version of ring-daemon.");
+    }
+  }
+
+  private static JoinToken of(String text) {
+    Map<String, String> fields = new HashMap<>();
+    for (String field : text.split(" ", -1)) {
+      String[] pair = field.split("=", 2);
+      fields.put(pair[0], pair.length > 1 ? pair[1] : "");
+    }
+    return new JoinToken(
+        fields.getOrDefault("label", ""),
+        new Secrets(
+            fields.getOrDefault("key", ""),
+            fields.getOrDefault("operator", ""),
+            fields.getOrDefault("worker", "")),
+        list(fields.getOrDefault("seeds", "")),
+        new RingOptions(
+            HashFunction.named(fields.getOrDefault("hash", ""))
+                .orElseThrow(IllegalArgumentException::new),
+            Integer.parseInt(fields.getOrDefault("tokens", "")),
+            Integer.parseInt(fields.getOrDefault("replicas", "")),
+            list(fields.getOrDefault("voters", ""))),
+        "true".equals(fields.get("pages")));
+  }
+
+  private static List<String> list(String text) {
+    return text.isEmpty() ? List.of() : List.of(text.split(",", -1));
+  }
+
+  private static CommandFailure refused(String why) {
+    return new CommandFailure(
+        ExitCode.USAGE, why + " On a host of the cluster, run: ring-daemon init --print-token");
+  }
+}

@@ -1,0 +1,97 @@
+package io.ringdaemon.daemon.setup;
+
+import io.ringdaemon.daemon.console.Credential;
+import io.ringdaemon.gossip.mesh.security.Pem;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.security.cert.CertificateEncodingException;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/** Tells the operator what {@code init} has done, and what to do next. */
+record NextSteps(NodeSetup node, boolean isService, PrintWriter out) {
+  void print(List<SetupFiles.Entry> changes, boolean joining) {
+    out.println(
+        changes.isEmpty()
+            ? "Nothing has changed in %s.".formatted(node.dir())
+            : changes.stream()
+                .map(SetupFiles.Entry::name)
+                .collect(Collectors.joining(", ", "Wrote to " + node.dir() + ": ", ".")));
+    out.printf(
+        "%s (%s) %s the cluster %s, %s.%n",
+        node.name(),
+        node.address(),
+        isService ? "is in" : "is set up for",
+        node.cluster().label(),
+        role());
+    if (!isService) {
+      printStart();
+    }
+    if (!joining) {
+      printToken();
+    }
+    printAccess();
+  }
+
+  private String role() {
+    if (node.cluster().ring().voters().isEmpty()) {
+      return "which has no voters: in a network partition each side has a leader";
+    }
+    return node.witness()
+        ? "as a witness"
+        : node.votes() ? "and votes" : "and isn't one of its voters";
+  }
+
+  private void printStart() {
+    out.printf(
+        "%nStart the daemon, or restart it:%n  ring-daemon run --config.file=%s%n",
+        word(NodeSetup.CONFIG));
+    out.printf(
+        "For commands, set:%n  export RING_DAEMON_URL=http://127.0.0.1:%d RING_DAEMON_TOKEN_FILE=%s%n",
+        node.httpPort(), word(Credential.OPERATOR_FILE));
+  }
+
+  private void printToken() {
+    out.printf(
+        "%nOn each other host, run \"ring-daemon init --join%s\" and paste this token.%s%n%n%s%n%n",
+        isService ? "" : " --dir=DIR",
+        node.cluster().seeds().size() > 1 ? " A leader is elected once two hosts run." : "",
+        NodeSetup.readToken(node.dir()).text());
+    out.println(
+        "Keep it secret: it gives full access to the cluster. \"ring-daemon init --print-token\" shows it again.");
+  }
+
+  private void printAccess() {
+    out.printf(
+        "%nPages: %s/%s%n",
+        node.url(),
+        node.cluster().openPages() ? "" : " (for other hosts, repeat this with --open-pages)");
+    if (node.cluster().openPages()) {
+      out.println("  The browser may ask you to accept this certificate: SHA-256 " + fingerprint());
+    }
+    out.printf(
+        "  Sign in with any name, and the token in %s as the password.%n",
+        node.dir().resolve(Credential.OPERATOR_FILE));
+    if (isService) {
+      out.printf(
+          "Root's commands and jobs need no options. To let another user run jobs: usermod -aG %s USER%n",
+          Credential.WORKERS);
+    }
+  }
+
+  private String fingerprint() {
+    Path file = node.dir().resolve(NodeSetup.CERTIFICATE);
+    try {
+      return SetupFiles.sha256(Pem.certificates(file).get(0).getEncoded()).toUpperCase(Locale.ROOT);
+    } catch (CertificateEncodingException | IllegalArgumentException unusable) {
+      return "unknown, because of " + unusable.getMessage();
+    }
+  }
+
+  /** The path of a file as one word of a shell. */
+  private String word(String file) {
+    String path = node.dir().resolve(file).toString();
+    return path.matches("[\\w./-]+") ? path : "'" + path.replace("'", "'\\''") + "'";
+  }
+}

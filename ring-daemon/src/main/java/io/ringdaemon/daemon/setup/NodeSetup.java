@@ -1,0 +1,178 @@
+package io.ringdaemon.daemon.setup;
+
+import io.ringdaemon.daemon.config.ConfigSources;
+import io.ringdaemon.daemon.config.DaemonConfig;
+import io.ringdaemon.daemon.config.HostPort;
+import io.ringdaemon.daemon.config.RingConfig;
+import io.ringdaemon.daemon.config.Secret;
+import io.ringdaemon.daemon.console.CommandFailure;
+import io.ringdaemon.daemon.console.Credential;
+import io.ringdaemon.daemon.console.ExitCode;
+import io.ringdaemon.daemon.console.JsonTree;
+import io.ringdaemon.daemon.setup.SetupFiles.Entry;
+import io.ringdaemon.daemon.setup.SetupFiles.Reader;
+import io.ringdaemon.gossip.mesh.wire.Address;
+import java.net.Inet4Address;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * One host's part in a cluster, and the files that configure it.
+ *
+ * @param dir of the files; absolute
+ * @param name the node's name
+ */
+record NodeSetup(
+    JoinToken cluster,
+    Path dir,
+    Path dataDir,
+    String name,
+    Address address,
+    int httpPort,
+    boolean witness) {
+  static final String CONFIG = "ring-daemon.yaml";
+  static final String KEYS = "gossip.keys";
+  static final String CERTIFICATE = "http.pem";
+  private static final String PRIVATE_KEY = "http-key.pem";
+  private static final String ACCOUNTS = "http.auth";
+
+  boolean votes() {
+    return cluster.ring().voters().contains(address.toString());
+  }
+
+  /** Where this node's pages are. */
+  String url() {
+    return (cluster.openPages() ? "https://" + address.host() : "http://127.0.0.1")
+        + ":"
+        + httpPort;
+  }
+
+  /** A certificate that is there is kept: it may be the operator's own. */
+  List<Entry> files() {
+    JoinToken.Secrets secrets = cluster.secrets();
+    List<Entry> files = new ArrayList<>();
+    files.add(new Entry(KEYS, secrets.key() + "\n", Reader.DAEMON));
+    files.add(new Entry(ACCOUNTS, accounts(), Reader.DAEMON));
+    files.add(new Entry(Credential.OPERATOR_FILE, secrets.operator() + "\n", Reader.OWNER));
+    files.add(new Entry(Credential.WORKER_FILE, secrets.worker() + "\n", Reader.WORKERS));
+    if (cluster.openPages()
+        && !(Files.exists(dir.resolve(CERTIFICATE)) && Files.exists(dir.resolve(PRIVATE_KEY)))) {
+      var made = SelfSignedCertificate.create(name, address.ip(), Instant.now());
+      files.add(new Entry(CERTIFICATE, made.certificate(), Reader.EVERYONE));
+      files.add(new Entry(PRIVATE_KEY, made.key(), Reader.DAEMON));
+    }
+    files.add(new Entry(CONFIG, configuration(), Reader.EVERYONE));
+    return files;
+  }
+
+  private String accounts() {
+    return """
+        # Accounts for HTTP: see docs/security.md. The tokens are in %s and %s.
+        operator token operator sha256:%s
+        worker   token worker   sha256:%s
+        %sreader anonymous
+        """
+        .formatted(
+            Credential.OPERATOR_FILE,
+            Credential.WORKER_FILE,
+            SetupFiles.sha256(cluster.secrets().operator()),
+            SetupFiles.sha256(cluster.secrets().worker()),
+            cluster.openPages() ? "# To let everyone read who reaches the port:\n# " : "");
+  }
+
+  String configuration() {
+    JoinToken.RingOptions ring = cluster.ring();
+    List<String> lines = new ArrayList<>();
+    lines.add(
+        "# Written by \"ring-daemon init\". You may edit it. All options: docs/configuration.md.");
+    lines.add("node_name: " + quoted(name));
+    lines.add("data_dir: " + quoted(dataDir));
+    lines.add("restart_grace: 30s");
+    lines.add("");
+    lines.add("server:");
+    lines.add("  http_listen_port: " + httpPort);
+    lines.add("  auth_file: " + quoted(dir.resolve(ACCOUNTS)));
+    if (cluster.openPages()) {
+      String any = address.ip() instanceof Inet4Address ? "0.0.0.0" : "::";
+      lines.add("  http_listen_address: " + quoted(any));
+      lines.add("  tls_cert_path: " + quoted(dir.resolve(CERTIFICATE)));
+      lines.add("  tls_key_path: " + quoted(dir.resolve(PRIVATE_KEY)));
+    }
+    lines.add("");
+    lines.add("memberlist:");
+    lines.add("  bind_addr: " + quoted(HostPort.host(address.host())));
+    lines.add("  bind_port: " + address.port());
+    lines.add("  join_members: " + list(cluster.seeds()));
+    lines.add("  cluster_label: " + quoted(cluster.label()));
+    lines.add("  encryption_keys_file: " + quoted(dir.resolve(KEYS)));
+    lines.add("");
+    lines.add("rings:");
+    lines.add("  default:");
+    lines.add(witness ? "    register: false" : "    num_tokens: " + ring.numTokens());
+    lines.add("    key_hash: " + ring.keyHash());
+    lines.add("    replication_factor: " + ring.replicationFactor());
+    lines.add("    leader_election:");
+    lines.add("      voters: " + list(ring.voters()));
+    return String.join("\n", lines) + "\n";
+  }
+
+  private static String list(List<String> values) {
+    return values.stream().map(NodeSetup::quoted).collect(Collectors.joining(", ", "[", "]"));
+  }
+
+  private static String quoted(Object value) {
+    return JsonTree.NODES.stringNode(value.toString()).toString();
+  }
+
+  /** The token for what the files in {@code dir} say now, so that it follows a rotated key. */
+  static JoinToken readToken(Path dir) {
+    DaemonConfig config = ConfigSources.of(dir.resolve(CONFIG)).resolve(Map.of());
+    RingConfig ring = config.rings().get("default");
+    String keys = config.memberlist().encryptionKeysFile();
+    try {
+      if (ring == null || keys.isEmpty()) {
+        throw new IllegalArgumentException("it needs the ring default and shared keys");
+      }
+      return new JoinToken(
+          config.memberlist().clusterLabel(),
+          readSecrets(dir, Path.of(keys)),
+          config.memberlist().joinMembers(),
+          new JoinToken.RingOptions(
+              ring.keyHash(),
+              ring.register() ? ring.numTokens() : JoinToken.NUM_TOKENS,
+              ring.replicationFactor(),
+              ring.leaderElection().voters()),
+          !HostPort.isLoopback(config.server().httpListenAddress()));
+    } catch (IllegalArgumentException unusable) {
+      throw new CommandFailure(
+          ExitCode.NO, "Can't make a token from " + dir + ": " + unusable.getMessage());
+    }
+  }
+
+  static JoinToken.Secrets readSecrets(Path dir, Path keys) {
+    try {
+      return new JoinToken.Secrets(
+          firstKey(Secret.read(keys)),
+          Secret.read(dir.resolve(Credential.OPERATOR_FILE)).strip(),
+          Secret.read(dir.resolve(Credential.WORKER_FILE)).strip());
+    } catch (IllegalArgumentException unusable) {
+      throw new CommandFailure(
+          ExitCode.NO,
+          "Can't read the cluster's secrets: %s. Restore them with \"ring-daemon init --join --force\" and the token of another host."
+              .formatted(unusable.getMessage()));
+    }
+  }
+
+  private static String firstKey(String keys) {
+    return keys.lines()
+        .map(line -> line.replaceFirst("#.*", "").strip())
+        .filter(line -> !line.isEmpty())
+        .findFirst()
+        .orElse("");
+  }
+}

@@ -1,0 +1,237 @@
+package io.ringdaemon.daemon.setup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.ringdaemon.daemon.console.CommandFailure;
+import io.ringdaemon.daemon.console.ExitCode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Changes the files of a host, and can undo that. It knows an edited file by {@link #RECORD}, which
+ * says what {@code init} last wrote. Secrets are never readable by others, not even briefly.
+ */
+final class SetupFiles {
+  /**
+   * The cluster's label and seeds, and the SHA-256 of each file: docs/dev/formats.md, "The join
+   * token".
+   */
+  static final String RECORD = "init.state";
+
+  private static final String CLUSTER = "cluster";
+  private static final String SEEDS = "seeds";
+  private static final String OLD_DATA = "before-init-";
+
+  /** Who may read a file, beside the user who runs {@code init}. */
+  enum Reader {
+    OWNER,
+    DAEMON,
+    WORKERS,
+    EVERYONE
+  }
+
+  record Entry(String name, String text, Reader reader) {}
+
+  private interface Step {
+    void run() throws IOException;
+  }
+
+  private final Installation installation;
+  private final Path dir;
+  private final Map<String, String> recorded = new TreeMap<>();
+  private final Deque<Step> undo = new ArrayDeque<>();
+  private final List<Path> replaced = new ArrayList<>();
+
+  SetupFiles(Installation installation) throws IOException {
+    this.installation = installation;
+    dir = installation.dir();
+    if (Files.exists(dir.resolve(RECORD))) {
+      read(dir.resolve(RECORD))
+          .lines()
+          .map(line -> line.split(" ", 2))
+          .filter(words -> words.length == 2)
+          .forEach(words -> recorded.put(words[0], words[1]));
+    }
+  }
+
+  boolean isSetUp() {
+    return recorded.containsKey(CLUSTER);
+  }
+
+  /** The label with which this host was set up; empty if it wasn't. */
+  String label() {
+    return recorded.getOrDefault(CLUSTER, "");
+  }
+
+  /** The seeds with which this host was set up. */
+  List<String> seeds() {
+    return List.of(recorded.getOrDefault(SEEDS, "").split(",", -1));
+  }
+
+  /** Whether this host was set up for this cluster, or has been given its label since. */
+  boolean belongsTo(JoinToken cluster) throws IOException {
+    Path config = dir.resolve(NodeSetup.CONFIG);
+    String label =
+        "(?m)^\\s+cluster_label: *[\"']?" + Pattern.quote(cluster.label()) + "[\"']?\\s*$";
+    return cluster.label().equals(label())
+        || (isSetUp()
+            && Files.exists(config)
+            && Pattern.compile(label).matcher(read(config)).find());
+  }
+
+  /**
+   * Those of {@code wanted} that have to be written. Without {@code force}, an edited file is kept
+   * if {@code init} has nothing new for it, and is a failure otherwise.
+   */
+  List<Entry> changes(List<Entry> wanted, boolean force) throws IOException {
+    List<Entry> changes = new ArrayList<>();
+    List<String> edited = new ArrayList<>();
+    for (Entry entry : wanted) {
+      Path file = dir.resolve(entry.name);
+      String last = recorded.getOrDefault(entry.name, "");
+      if (!Files.exists(file)) {
+        changes.add(entry);
+        continue;
+      }
+      String text = read(file);
+      if (text.equals(entry.text)) {
+        continue;
+      }
+      if (force || sha256(text).equals(last) || installation.isDefault(text)) {
+        changes.add(entry);
+      } else if (!sha256(entry.text).equals(last)) {
+        edited.add(file.toString());
+      }
+    }
+    if (!edited.isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.NO,
+          "Somebody has edited %s. To replace that, add --force."
+              .formatted(String.join(", ", edited)));
+    }
+    return changes;
+  }
+
+  void write(JoinToken cluster, List<Entry> changes) throws IOException {
+    if (!Files.exists(dir)) {
+      Files.createDirectories(
+          dir, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+      undo.push(() -> Files.delete(dir));
+    }
+    for (Entry entry : changes) {
+      write(entry);
+      recorded.put(entry.name, sha256(entry.text));
+    }
+    recorded.put(CLUSTER, cluster.label());
+    recorded.put(SEEDS, String.join(",", cluster.seeds()));
+    var record = new StringBuilder();
+    recorded.forEach((name, value) -> record.append(name + " " + value + "\n"));
+    write(new Entry(RECORD, record.toString(), Reader.OWNER));
+  }
+
+  private void write(Entry entry) throws IOException {
+    Path file = dir.resolve(entry.name);
+    Path next = Files.createTempFile(dir, entry.name, ".new"); // only its owner can read it
+    undo.push(() -> Files.deleteIfExists(next));
+    Files.writeString(next, entry.text, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+    installation.permit(next, entry.reader);
+    if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+      Path old = Files.createTempFile(dir, entry.name, ".old");
+      move(file, old);
+      replaced.add(old);
+    }
+    move(next, file);
+  }
+
+  /**
+   * Empties the data directory into a folder within it. What a daemon has stored alone or in
+   * another cluster must not reach this one: its table of jobs could replace the cluster's.
+   */
+  void setDataAside() throws IOException {
+    Path data = installation.dataDir();
+    if (!Files.isDirectory(data)) {
+      return;
+    }
+    List<Path> stored = stored(data);
+    Path aside = Files.createTempDirectory(data, OLD_DATA);
+    undo.push(() -> Files.delete(aside));
+    for (Path file : stored) {
+      move(file, aside.resolve(file.getFileName()));
+    }
+    undo.push(
+        () -> {
+          for (Path file : stored(data)) {
+            delete(file);
+          }
+        });
+  }
+
+  private static List<Path> stored(Path data) throws IOException {
+    try (Stream<Path> files = Files.list(data)) {
+      return files
+          .filter(file -> !file.getFileName().toString().matches(OLD_DATA + ".*|lost\\+found"))
+          .toList();
+    }
+  }
+
+  private static void delete(Path file) throws IOException {
+    if (Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)) {
+      for (Path below : stored(file)) {
+        delete(below);
+      }
+    }
+    Files.delete(file);
+  }
+
+  private void move(Path from, Path to) throws IOException {
+    Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+    undo.push(() -> Files.move(to, from, StandardCopyOption.ATOMIC_MOVE));
+  }
+
+  /** Deletes the files that were replaced. */
+  void commit() throws IOException {
+    undo.clear();
+    for (Path old : replaced) {
+      Files.delete(old);
+    }
+  }
+
+  /** Undoes every change. The daemon must not run. */
+  void rollBack() throws IOException {
+    while (!undo.isEmpty()) {
+      undo.pop().run();
+    }
+  }
+
+  private static String read(Path file) throws IOException {
+    return new String(Files.readAllBytes(file), UTF_8);
+  }
+
+  static String sha256(String text) {
+    return sha256(text.getBytes(UTF_8));
+  }
+
+  static String sha256(byte[] bytes) {
+    try {
+      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
+    } catch (NoSuchAlgorithmException impossible) {
+      throw new IllegalStateException("every JDK has SHA-256", impossible);
+    }
+  }
+}

@@ -1,0 +1,134 @@
+package io.ringdaemon.daemon.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringdaemon.FreePorts;
+import io.ringdaemon.daemon.cli.Outcome;
+import io.ringdaemon.daemon.harness.DaemonProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * From three empty directories to a protected cluster, with the commands that {@code init} prints.
+ * ring-daemon/src/package/test-init does the same with the package.
+ */
+@Tag("slow")
+class InitIT {
+  private static final String PROGRAM =
+      Path.of(System.getProperty("project.root"), "scripts/ring-daemon").toString();
+
+  @TempDir Path folder;
+
+  private final int ports = FreePorts.run(6);
+  private final String hosts = "--hosts=" + String.join(",", gossip(0), gossip(1), gossip(2));
+  private final List<Process> daemons = new ArrayList<>();
+
+  @AfterEach
+  void stop() {
+    daemons.forEach(daemon -> daemon.destroyForcibly().onExit().join());
+  }
+
+  private String gossip(int host) {
+    return "127.0.0.1:" + (ports + host);
+  }
+
+  private Path dir(int host) {
+    return folder.resolve("host-" + host);
+  }
+
+  private Outcome init(int host, String name, String input, String... options) throws Exception {
+    List<String> command = new ArrayList<>(List.of(PROGRAM, "init", "--dir=" + dir(host)));
+    command.addAll(List.of("--address=" + gossip(host), "--http-port=" + (ports + 3 + host)));
+    command.add("--node-name=" + name);
+    command.addAll(List.of(options));
+    Path out = folder.resolve("out");
+    Path err = folder.resolve("err");
+    int code =
+        new ProcessBuilder(command)
+            .redirectInput(Files.writeString(folder.resolve("in"), input).toFile())
+            .redirectOutput(out.toFile())
+            .redirectError(err.toFile())
+            .start()
+            .waitFor();
+    return new Outcome(code, Files.readString(out), Files.readString(err));
+  }
+
+  private void start(int host, Outcome init) throws IOException {
+    assertThat(init.code()).as(init.err()).isZero();
+    String printed =
+        init.out()
+            .lines()
+            .filter(line -> line.startsWith("  ring-daemon run "))
+            .findFirst()
+            .orElseThrow();
+    daemons.add(
+        new ProcessBuilder(printed.strip().replaceFirst("ring-daemon", PROGRAM).split(" ", -1))
+            .redirectErrorStream(true)
+            .redirectOutput(folder.resolve(host + ".log").toFile())
+            .start());
+    await(() -> ask(host, "operator", "members").code() == 0);
+  }
+
+  private void refused(String name, String token, String reason) throws Exception {
+    Outcome outcome = init(1, name, token, "--join");
+    assertThat(outcome.err()).contains(reason);
+    assertThat(outcome.code()).isEqualTo(1);
+    assertThat(dir(1)).doesNotExist();
+  }
+
+  /** {@code account}: empty for none. */
+  private Outcome ask(int host, String account, String... command) {
+    List<String> args = new ArrayList<>(List.of(command));
+    args.add(1, "--url=http://127.0.0.1:" + (ports + 3 + host));
+    if (!account.isEmpty()) {
+      args.add(1, "--token-file=" + dir(host).resolve(account + ".token"));
+    }
+    return Outcome.of(args.toArray(String[]::new));
+  }
+
+  private void await(Callable<Boolean> condition) {
+    try {
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(3))
+          .pollInterval(Duration.ofMillis(300))
+          .until(condition);
+    } catch (RuntimeException late) {
+      throw new AssertionError(DaemonProcess.tail("host-0", folder.resolve("0.log")), late);
+    }
+  }
+
+  @Test
+  void twoHostsAndAWitness() throws Exception {
+    String foreign =
+        Outcome.of("init", hosts, "--address=" + gossip(0), "--dir=" + folder.resolve("other"))
+            .out();
+    Outcome first = init(0, "host-0", "", hosts);
+    String token = Outcome.of("init", "--print-token", "--dir=" + dir(0)).out();
+    refused("host-1", token, "no host answers");
+    start(0, first);
+    refused("host-1", foreign, "of another cluster");
+    refused("host-0", token, "already has the name host-0");
+
+    start(1, init(1, "host-1", token, "--join"));
+    start(2, init(2, "host-2", token, "--join", "--witness"));
+
+    await(() -> ask(1, "", "leader", "-o", "json").out().contains("\"strong\""));
+    await(() -> ask(1, "", "ring").out().matches("(?s).*host-0.*ACTIVE.*host-1.*ACTIVE.*"));
+    assertThat(ask(1, "", "ring").out()).doesNotContain("host-2");
+    await(() -> ask(1, "", "job", "backup", "--every=1h", "--", "true").err().contains("Sign in"));
+    await(() -> ask(1, "", "status").out().contains("no token of a worker or operator: backup"));
+    assertThat(folder.resolve("1.log")).content().contains("job=backup is refused");
+    await(() -> ask(1, "worker", "read-only", "on").err().contains("operator role"));
+    await(() -> ask(1, "operator", "read-only", "on").code() == 0);
+  }
+}

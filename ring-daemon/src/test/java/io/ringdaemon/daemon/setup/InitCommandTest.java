@@ -1,0 +1,246 @@
+package io.ringdaemon.daemon.setup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ringdaemon.FreePorts;
+import io.ringdaemon.daemon.cli.Outcome;
+import io.ringdaemon.daemon.config.ConfigSources;
+import io.ringdaemon.daemon.config.DaemonConfig;
+import io.ringdaemon.daemon.config.RingConfig;
+import io.ringdaemon.daemon.console.CommandFailure;
+import io.ringdaemon.daemon.console.ExitCode;
+import io.ringdaemon.gossip.mesh.security.Pem;
+import io.ringdaemon.gossip.mesh.wire.Address;
+import io.ringdaemon.token.HashFunction;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code init} on the first host, which contacts nobody. InitIT has the hosts that join. */
+class InitCommandTest {
+  @TempDir Path dir;
+
+  private final int port = FreePorts.run(4);
+  private final List<String> hosts =
+      Stream.of(0, 1, 2, 3).map(i -> "127.0.0.1:" + (port + i)).toList();
+
+  private Outcome init(int count, int own, String... more) {
+    List<String> args = new ArrayList<>(List.of("init", "--dir=" + dir, "--node-name=a"));
+    args.add("--hosts=" + String.join(",", hosts.subList(0, count)));
+    args.add("--address=" + hosts.get(own));
+    args.addAll(List.of(more));
+    return Outcome.of(args.toArray(String[]::new));
+  }
+
+  private String token() {
+    return Outcome.of("init", "--print-token", "--dir=" + dir).out();
+  }
+
+  private DaemonConfig config() {
+    Path file = dir.resolve("ring-daemon.yaml");
+    assertThat(Outcome.of("config", "check", file.toString()))
+        .isEqualTo(new Outcome(0, file + ": OK\n", ""));
+    return ConfigSources.of(file).resolve(Map.of());
+  }
+
+  private RingConfig ring() {
+    return Objects.requireNonNull(config().rings().get("default"));
+  }
+
+  /** Mode and text of everything below the directory. */
+  private Map<Path, String> state() throws IOException {
+    Map<Path, String> state = new TreeMap<>();
+    try (Stream<Path> files = Files.walk(dir)) {
+      for (Path file : files.toList()) {
+        state.put(
+            dir.relativize(file),
+            PosixFilePermissions.toString(Files.getPosixFilePermissions(file))
+                + (Files.isDirectory(file) ? "" : Files.readString(file)));
+      }
+    }
+    return state;
+  }
+
+  @Test
+  void aNewClusterIsProtectedAndItsFirstThreeHostsVote() throws IOException {
+    Outcome outcome = init(4, 0);
+
+    assertThat(outcome.out())
+        .contains("\n" + token(), "ring-daemon run --config.file=" + dir, "operator.token");
+    assertThat(config().restartGrace()).isEqualTo(Duration.ofSeconds(30));
+    assertThat(config().server().credentials()).isTrue();
+    assertThat(config().server().httpListenAddress()).isEqualTo("127.0.0.1");
+    assertThat(config().memberlist().joinMembers()).isEqualTo(hosts);
+    assertThat(ring().keyHash()).isEqualTo(HashFunction.MIXED);
+    assertThat(ring().numTokens()).isEqualTo(2048);
+    assertThat(ring().leaderElection().voters()).isEqualTo(hosts.subList(0, 3));
+    assertThat(state().values()).allMatch(file -> file.startsWith("------", 3));
+  }
+
+  @Test
+  void twoHostsHaveNoVotersAndAreToldSo() {
+    assertThat(init(2, 0).out()).contains("no voters");
+    assertThat(ring().leaderElection().voters()).isEmpty();
+  }
+
+  @Test
+  void aWitnessMustBeAVoterAndPassesOnTheRingsOptions() {
+    assertThat(init(4, 3, "--witness").err()).contains("first three");
+    assertThat(init(4, 2, "--witness").code()).isZero();
+    assertThat(ring().register()).isFalse();
+    assertThat(JoinToken.parse(token().strip()).ring().numTokens()).isEqualTo(2048);
+  }
+
+  @Test
+  void openPagesHaveHttpsAndNoAnonymousReaders() throws Exception {
+    init(3, 0);
+    JoinToken before = JoinToken.parse(token().strip());
+
+    Outcome outcome = init(3, 0, "--open-pages");
+
+    assertThat(JoinToken.parse(token().strip())).isEqualTo(before.withOpenPages(true));
+    assertThat(config().server().httpListenAddress()).isEqualTo("0.0.0.0");
+    assertThat(config().server().tls()).isTrue();
+    assertThat(Files.readAllLines(dir.resolve("http.auth"))).doesNotContain("reader anonymous");
+    X509Certificate certificate = Pem.certificates(dir.resolve("http.pem")).get(0);
+    certificate.verify(certificate.getPublicKey());
+    certificate.checkValidity();
+    assertThat(certificate.getSubjectAlternativeNames())
+        .contains(List.of(7, "127.0.0.1"), List.of(2, "a"));
+    assertThat(outcome.out()).containsIgnoringCase(SetupFiles.sha256(certificate.getEncoded()));
+    assertThat(init(3, 0, "--open-pages").out()).contains("Nothing has changed");
+  }
+
+  @Test
+  void anEditSurvivesARepetitionAndIsReplacedOnlyByForce() throws IOException {
+    init(3, 0);
+    String token = token();
+    Path file = dir.resolve("ring-daemon.yaml");
+    Files.writeString(file, Files.readString(file) + "locks: {enabled: true}\n");
+    Files.writeString(file, Files.readString(file).replace("2048", "512"));
+    Map<Path, String> edited = state();
+
+    assertThat(init(3, 0).code()).isZero();
+    assertThat(init(3, 0, "--witness").err()).contains("edited " + file, "--force");
+    assertThat(state()).isEqualTo(edited);
+
+    Files.writeString(file, "broken: [");
+    assertThat(init(3, 0, "--force").code()).isZero();
+    assertThat(config().locks().enabled()).isFalse();
+    assertThat(token()).isEqualTo(token);
+    assertThat(state().keySet()).isEqualTo(edited.keySet());
+  }
+
+  @Test
+  void otherHostsAreAnotherClusterWhichGetsNoneOfTheOldData() throws IOException {
+    init(3, 0);
+    String token = token();
+    Path jobs = Files.createDirectories(dir.resolve("data")).resolve("default.jobs");
+    Files.writeString(jobs, "old");
+
+    assertThat(init(4, 0).err()).contains("other --hosts", "--force");
+    assertThat(token()).isEqualTo(token);
+
+    assertThat(init(4, 0, "--force").code()).isZero();
+    assertThat(JoinToken.parse(token().strip()).secrets().key())
+        .isNotEqualTo(JoinToken.parse(token.strip()).secrets().key());
+    assertThat(jobs).doesNotExist();
+    assertThat(state().keySet().stream().map(Path::toString))
+        .anyMatch(path -> path.matches("data/before-init-.*/default.jobs"));
+  }
+
+  @Test
+  void theTokenFollowsARotatedKey() throws IOException {
+    init(3, 0);
+    String key = Outcome.of("keygen").out().strip();
+    Path keys = dir.resolve("gossip.keys");
+    Files.writeString(keys, "# new\n" + key + "\n" + Files.readString(keys));
+
+    assertThat(JoinToken.parse(token().strip()).secrets().key()).isEqualTo(key);
+  }
+
+  @Test
+  void aPortThatIsTakenChangesNothing() throws IOException {
+    try (var taken = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+      assertThat(init(3, 0).err()).contains("Can't listen on 127.0.0.1:" + taken.getLocalPort());
+    }
+    assertThat(dir).isEmptyDirectory();
+  }
+
+  @Test
+  void aTokenAsAnArgumentIsRefusedAndNotShown() {
+    Outcome outcome = Outcome.of("init", "--join", "ring1-secret");
+
+    assertThat(outcome.code()).isEqualTo(2);
+    assertThat(outcome.err()).contains("standard input").doesNotContain("secret");
+  }
+
+  /** Starts only while it has the configuration "old", and stores tokens at each attempt. */
+  private final class BrokenService implements Installation {
+    private boolean running = true;
+
+    @Override
+    public Path dir() {
+      return dir;
+    }
+
+    @Override
+    public Path dataDir() {
+      return dir.resolve("data");
+    }
+
+    @Override
+    public boolean isRunning() {
+      return running;
+    }
+
+    @Override
+    public void control(String verb) {
+      running = false;
+      try {
+        if (!verb.equals("stop")
+            && !Files.readString(dir.resolve("ring-daemon.yaml")).equals("old")) {
+          Files.writeString(Files.createDirectory(dataDir().resolve("new")).resolve("tokens"), "");
+          throw new CommandFailure(ExitCode.NO, "no start");
+        }
+      } catch (IOException failed) {
+        throw new AssertionError(failed);
+      }
+      running = !verb.equals("stop");
+    }
+  }
+
+  @Test
+  void aServiceThatDoesNotStartGetsItsFilesAndDataBack() throws IOException {
+    var service = new BrokenService();
+    Files.writeString(dir.resolve("ring-daemon.yaml"), "old");
+    Files.writeString(Files.createDirectory(service.dataDir()).resolve("default.jobs"), "old");
+    Map<Path, String> before = state();
+    Address address = Address.canonical(hosts.get(0)).orElseThrow();
+    var node =
+        new NodeSetup(
+            JoinToken.create(hosts, true), dir, service.dataDir(), "a", address, 1, false);
+    var files = new SetupFiles(service);
+    List<SetupFiles.Entry> changes = files.changes(node.files(), true);
+
+    assertThatThrownBy(() -> new HostChange(service, files, node).enter(changes, false))
+        .hasMessage("no start");
+
+    assertThat(state()).isEqualTo(before);
+    assertThat(service.isRunning()).isTrue();
+  }
+}
