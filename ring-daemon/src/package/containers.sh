@@ -6,6 +6,7 @@ declare -A containers=() # the process of each host
 scratch=
 network=ring-daemon-test-$$
 namespaces=()
+readarray -t hierarchies < <(findmnt -n -o TARGET -t cgroup2 && findmnt -n -o TARGET -t cgroup -O name=systemd)
 
 await() {
   for _ in $(seq 120); do
@@ -30,9 +31,16 @@ boot() { # the host $1, with the packages in /opt and the network that option $2
   mkdir -p "$scratch/$1"/{changes,work,root}
   mount -t overlay overlay -o "lowerdir=/,upperdir=$scratch/$1/changes,workdir=$scratch/$1/work" "$root"
   cp "$scratch"/*.deb "$root/opt/"
-  [ ! -d /sys/fs/cgroup/systemd ] || export SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=0
-  systemd-nspawn -q -M "ring-daemon-test-$$-$1" -D "$root" "$2" --register=no --keep-unit --resolv-conf=off --timezone=off \
-    --link-journal=no --console=pipe -b -- --unit=basic.target systemd.firstboot=no </dev/null >"$scratch/$1/console" 2>&1 &
+  (
+    # Units of one name on two hosts must not share a control group. With version 1 of those, systemd can miss that one is empty.
+    for hierarchy in "${hierarchies[@]}"; do
+      remove_group "$hierarchy/$network-$1" # of an earlier boot
+      mkdir "$hierarchy/$network-$1"
+      echo "$BASHPID" >"$hierarchy/$network-$1/cgroup.procs"
+    done
+    SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=1 exec systemd-nspawn -q -M "$network-$1" -D "$root" "$2" --register=no --keep-unit \
+      --resolv-conf=off --timezone=off --link-journal=no --console=pipe -b -- --unit=basic.target systemd.firstboot=no
+  ) </dev/null >"$scratch/$1/console" 2>&1 &
   containers[$1]=$!
   await on "$1" systemctl is-active basic.target
 }
@@ -53,6 +61,10 @@ boot_connected() { # the host with the number $1 and the address 10.77.0.$1, on 
   rm -f "$scratch/$1/root/usr/sbin/policy-rc.d"
 }
 
+remove_group() {
+  [ ! -d "$1" ] || find "$1" -depth -type d -delete || true
+}
+
 init_of() {
   pgrep -P "${containers[$1]}" -x systemd
 }
@@ -62,12 +74,15 @@ on() { # the host $1, runs the command that follows
 }
 
 remove_containers() {
-  local host name
+  local host name hierarchy
   for name in "${namespaces[@]}"; do
     ip netns del "$name" || true
   done
   for host in "${!containers[@]}"; do
     { kill "${containers[$host]}" && wait "${containers[$host]}"; } 2>/dev/null || true
+    for hierarchy in "${hierarchies[@]}"; do
+      remove_group "$hierarchy/$network-$host"
+    done
     umount "$scratch/$host/root" || return
   done
   rm -rf --one-file-system "$scratch"
