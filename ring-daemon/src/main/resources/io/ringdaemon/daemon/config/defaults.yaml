@@ -361,7 +361,7 @@ rings:
       on_leader_stop: []
 
     # Health checks of the application, at most 16. While one fails, the instance is unhealthy and can't lead. Each check has
-    # exactly one of http, tcp and exec. See docs/elections.md.
+    # exactly one of http, tcp and exec. See docs/operations.md.
     #   name: ""           # Shown on pages, in metrics and in the ring, at most 64 characters. Empty: made from the check.
     #   http: ""           # URL that must answer with a 2xx status.
     #   tcp: ""            # HOST:PORT that must accept a connection.

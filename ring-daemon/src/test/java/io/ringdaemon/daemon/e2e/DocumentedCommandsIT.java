@@ -215,7 +215,7 @@ class DocumentedCommandsIT {
           try {
             for (String command : starts) {
               Path home = home("further-" + starts.indexOf(command));
-              String example = Docs.block("../README.md", "yaml");
+              String example = Docs.block("configuration.md", "yaml");
               Files.writeString(
                   home.resolve("ring.yaml"), example.replace(address(1), address(FOURTH)));
               Running daemon = start(hosts, FOURTH, home, command);
