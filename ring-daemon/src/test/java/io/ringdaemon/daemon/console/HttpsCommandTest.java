@@ -123,10 +123,7 @@ class HttpsCommandTest {
     assertThat(run("rings", ca(), token(TOKEN + "x")))
         .isEqualTo(
             new Outcome(
-                1,
-                "",
-                "ring-daemon: Unknown token. See --token-file, --user and"
-                    + " --cert-file.\n"));
+                1, "", "ring-daemon: Unknown token. See --token-file, --user and --cert-file.\n"));
     assertThat(run("leave", ca(), token(TOKEN)).err()).contains("needs the operator role");
   }
 

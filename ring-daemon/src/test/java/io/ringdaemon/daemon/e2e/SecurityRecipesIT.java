@@ -118,7 +118,8 @@ class SecurityRecipesIT {
 
       String forget = ring + "/instances/none -X DELETE";
       assertThat(shell(forget)).contains("\"status\":401");
-      assertThat(shell(forget + " -u anybody:$(cat etc/operator.token)")).contains("\"status\":404");
+      assertThat(shell(forget + " -u anybody:$(cat etc/operator.token)"))
+          .contains("\"status\":404");
       Files.writeString(folder.resolve("client.py"), PYTHON);
       Files.writeString(folder.resolve("client.go"), GO);
       Path clients = Programs.ROOT.resolve("docs/clients");
