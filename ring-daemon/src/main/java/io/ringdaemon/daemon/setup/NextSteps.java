@@ -58,8 +58,9 @@ record NextSteps(NodeSetup node, boolean isService, PrintWriter out) {
         isService ? "" : " --dir=DIR",
         node.cluster().seeds().size() > 1 ? " A leader is elected once two hosts run." : "",
         NodeSetup.readToken(node.dir()).text());
-    out.println(
-        "Keep it secret: it gives full access to the cluster. \"ring-daemon init --print-token\" shows it again.");
+    out.printf(
+        "Keep it secret: it gives full access to the cluster. To show it again: ring-daemon init --print-token%s%n",
+        isService ? "" : " --dir=" + word(""));
   }
 
   private void printAccess() {

@@ -15,7 +15,7 @@ import io.ringdaemon.gossip.mesh.wire.Address;
 import java.net.Inet4Address;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +62,7 @@ record NodeSetup(
     files.add(new Entry(Credential.WORKER_FILE, secrets.worker() + "\n", Reader.WORKERS));
     if (cluster.openPages()
         && !(Files.exists(dir.resolve(CERTIFICATE)) && Files.exists(dir.resolve(PRIVATE_KEY)))) {
-      var made = SelfSignedCertificate.create(name, address.ip(), Instant.now());
+      var made = SelfSignedCertificate.create(name, address.ip(), InstantSource.system().instant());
       files.add(new Entry(CERTIFICATE, made.certificate(), Reader.EVERYONE));
       files.add(new Entry(PRIVATE_KEY, made.key(), Reader.DAEMON));
     }

@@ -11,7 +11,7 @@ import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipalNotFoundException;
 import java.time.Duration;
-import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 
@@ -85,7 +85,7 @@ final class PackageInstallation implements Installation {
 
   @Override
   public void control(String verb) {
-    long began = Instant.now().getEpochSecond();
+    long began = InstantSource.system().instant().getEpochSecond();
     String failure = run("systemctl", verb, SERVICE).failure(TIMEOUT);
     if (!failure.isEmpty()) {
       String why =
