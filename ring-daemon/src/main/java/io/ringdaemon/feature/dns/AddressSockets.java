@@ -87,9 +87,10 @@ final class AddressSockets {
       report("this host has more than " + MAX_ADDRESSES + " addresses");
       addresses = addresses.subList(0, MAX_ADDRESSES);
     }
-    for (InetAddress address : List.copyOf(sockets.keySet())) {
-      if (!addresses.contains(address)) {
-        sockets.remove(address).channel().close();
+    for (Map.Entry<InetAddress, ChannelFuture> known : Map.copyOf(sockets).entrySet()) {
+      if (!addresses.contains(known.getKey())) {
+        sockets.remove(known.getKey());
+        known.getValue().channel().close();
       }
     }
     for (InetAddress address : addresses) {
