@@ -165,7 +165,7 @@ class DnsTest {
   }
 
   private static InetAddress answerSource(InetAddress server, int port) throws IOException {
-    try (DatagramSocket socket = new DatagramSocket(0, InetAddress.getByName("127.0.0.1"))) {
+    try (DatagramSocket socket = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
       socket.setSoTimeout(30_000);
       DatagramPacket packet = new DatagramPacket(new byte[12], 12, server, port); // only a header
       socket.send(packet);
