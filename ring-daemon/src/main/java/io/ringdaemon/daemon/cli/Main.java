@@ -30,9 +30,12 @@ import picocli.CommandLine.ParameterException;
     name = "ring-daemon",
     customSynopsis = "ring-daemon COMMAND [OPTIONS]",
     commandListHeading = "",
-    description =
-        "Shares keys among your hosts with a hash ring, and elects a leader. No quorum needed to"
-            + " lead.",
+    description = {
+      "Runs cron jobs and services on one of several hosts, elects a leader, and tells which host"
+          + " handles a key.",
+      "",
+      "One small daemon on each host is all it needs: no etcd, Consul or ZooKeeper."
+    },
     footer = {
       "",
       "Run \"ring-daemon COMMAND --help\" for options and examples.",
