@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# Test hosts with a real systemd: containers that see this machine's programs through an overlay. Sourced by test-service,
-# test-restarts and test-init. As root, with the package systemd-container.
+# Test hosts with a real systemd: containers that see this machine's programs through an overlay. Sourced by the tests
+# beside this file. As root, with the package systemd-container.
 
 declare -A containers=() # the process of each host
 scratch=
@@ -59,6 +59,12 @@ boot_connected() { # the host with the number $1 and the address 10.77.0.$1, on 
   ip -n "$network-switch" link set "port$1" master switch up
   boot "$1" "--network-namespace-path=/run/netns/$network-$1"
   rm -f "$scratch/$1/root/usr/sbin/policy-rc.d"
+}
+
+reboot_connected() { # the host $1, which has lost its power
+  wait "${containers[$1]}" || true
+  umount "$scratch/$1/root"
+  boot "$1" "--network-namespace-path=/run/netns/$network-$1"
 }
 
 remove_group() {
