@@ -19,11 +19,9 @@ import org.junit.jupiter.api.io.TempDir;
 class LocalClusterIT {
   @TempDir Path folder;
 
-  private static Process start(int ports, Path output) throws IOException {
-    return new ProcessBuilder(
-            Path.of(System.getProperty("project.root"), "scripts/local-cluster").toString(),
-            "3",
-            "--port-base=" + ports)
+  private static Process start(String command, Path output) throws IOException {
+    return new ProcessBuilder("sh", "-ec", command)
+        .directory(Path.of(System.getProperty("project.root")).toFile())
         .redirectErrorStream(true)
         .redirectOutput(output.toFile())
         .start();
@@ -33,7 +31,7 @@ class LocalClusterIT {
   void oneCommandShowsAClusterAndStopsItAtTheEnd() throws Exception {
     Path output = folder.resolve("output");
     int ports = FreePorts.run(103);
-    Process script = start(ports, output);
+    Process script = start("exec scripts/local-cluster 3 --port-base " + ports, output);
     try {
       Awaitility.await()
           .atMost(Duration.ofMinutes(4))
@@ -44,10 +42,13 @@ class LocalClusterIT {
       assertThat(lines).anyMatch(line -> line.startsWith("page:") && line.endsWith("/ring"));
       assertThat(lines)
           .anyMatch(line -> line.startsWith("leader:") && line.contains("3 instances ACTIVE"));
+      assertThat(lines).anyMatch(line -> line.matches("key: +user-42 is handled by ring-[123]"));
+      assertThat(trySuggestions(lines)).contains("user-43").containsOnlyOnce("hello\n");
       List<ProcessHandle> daemons = script.descendants().filter(one -> isDaemon(one)).toList();
       assertThat(daemons).hasSize(3);
       Path refusal = folder.resolve("refusal");
-      assertThat(start(ports, refusal).waitFor()).isEqualTo(1);
+      assertThat(start("scripts/local-cluster --port-base=" + ports, refusal).waitFor())
+          .isEqualTo(1);
       assertThat(refusal).content().contains("port " + ports + " is taken", "--port-base=");
       script.destroy(); // as Ctrl-C, which is ignored where tests run in the background
       assertThat(script.waitFor(30, TimeUnit.SECONDS)).isTrue();
@@ -59,6 +60,16 @@ class LocalClusterIT {
       script.descendants().forEach(ProcessHandle::destroyForcibly);
       script.destroyForcibly();
     }
+  }
+
+  /** Runs the commands that the script suggests, and returns what they print. */
+  private String trySuggestions(List<String> lines) throws Exception {
+    Path output = folder.resolve("tried");
+    List<String> commands =
+        lines.stream().filter(line -> line.contains("scripts/ring-daemon ")).toList();
+    int code = start(String.join("\n", commands), output).waitFor();
+    assertThat(code).as(Files.readString(output)).isZero();
+    return Files.readString(output);
   }
 
   private static boolean isDaemon(ProcessHandle process) {
