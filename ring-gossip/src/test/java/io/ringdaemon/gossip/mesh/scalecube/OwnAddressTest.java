@@ -94,7 +94,8 @@ class OwnAddressTest {
 
     network("//10.0.0.3");
     cluster.time.runFor(Duration.ofSeconds(20));
-    assertThat(node.mesh.problems().toString()).contains("no longer has the address 10.0.0.2");
+    assertThat(node.mesh.problems().toString())
+        .contains("no longer has the address 10.0.0.2", "or its link is down");
 
     network("//10.0.0.2");
     cluster.time.runFor(Duration.ofSeconds(20));
