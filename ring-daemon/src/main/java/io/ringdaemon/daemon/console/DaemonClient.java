@@ -1,14 +1,10 @@
 package io.ringdaemon.daemon.console;
 
 import io.ringdaemon.text.Failures;
+import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.net.ConnectException;
-import java.net.HttpURLConnection;
 import java.net.NoRouteToHostException;
-import java.net.Proxy;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.URI;
@@ -37,8 +33,7 @@ import tools.jackson.databind.node.MissingNode;
 
 /**
  * Sends requests to a daemon. Never hangs: every request has a time limit, and responses that
- * aren't from a ring-daemon are refused. Uses HttpURLConnection, because java.net.http takes longer
- * to start than the rest of a command.
+ * aren't from a ring-daemon are refused.
  *
  * <p>{@link #get(String)} and {@link #change} wait for a daemon that is restarting. They repeat a
  * request only if it can't have had an effect: no connection was made, or the daemon said that it
@@ -53,6 +48,9 @@ public final class DaemonClient {
   /** What our own side of a TLS handshake may take on a busy host: not the daemon's silence. */
   private static final Duration HANDSHAKE = Duration.ofSeconds(3);
 
+  /** An unused connection is kept this long. A firewall may forget an older one. */
+  private static final Duration KEEP_ALIVE = Duration.ofSeconds(5);
+
   private static final int MAX = 64 << 20;
 
   private volatile DaemonUrl url; // with https once the daemon has asked for it
@@ -60,6 +58,8 @@ public final class DaemonClient {
   private volatile Optional<SSLSocketFactory> sockets;
   private final Patience patience;
   private boolean known;
+  private @Nullable DaemonConnection idle; // guarded by this: a request may outlast its caller
+  private long idleSince;
 
   DaemonClient(DaemonUrl url) {
     this(url, Credential.NONE, Optional.empty(), Patience.WITHOUT_RESTART);
@@ -76,14 +76,10 @@ public final class DaemonClient {
     this.patience = patience;
   }
 
-  /** Loads what the first request needs. For that the JDK searches every jar for plug-ins. */
+  /** Loads what the first response needs. */
   public static void prepare() {
-    try {
-      URI.create("http://127.0.0.1").toURL().openConnection(Proxy.NO_PROXY); // doesn't connect
-      JsonTree.read("{}".getBytes(StandardCharsets.UTF_8));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    JsonTree.read("{}".getBytes(StandardCharsets.UTF_8));
+    Ages.NOW.of("2000-01-01T00:00:00Z");
   }
 
   public Answer get(String path) {
@@ -100,14 +96,9 @@ public final class DaemonClient {
 
   /** Whatever the daemon answers there, as it is; larger than 64 MiB is cut. */
   public RawAnswer raw(String path) {
-    return within(
-        patience.change(),
-        () -> {
-          HttpURLConnection connection =
-              opened(new Call("GET", path, null, false), patience.change(), "*/*");
-          int status = connection.getResponseCode();
-          return new RawAnswer(status, bytes(connection, status));
-        });
+    var call = new Call("GET", path, null, false);
+    Response response = within(patience.change(), () -> exchange(call, patience.change(), "*/*"));
+    return new RawAnswer(response.head().status(), response.body());
   }
 
   /**
@@ -121,12 +112,7 @@ public final class DaemonClient {
         return version;
       }
     }
-    Answer answer =
-        acrossRestart(() -> answer(new Call(method, path, body, true), patience.change()));
-    // A request that is sent only once loses the body of a 401, which has the reason.
-    return answer.status() == 401
-        ? answer(new Call(method, path, body, false), patience.change())
-        : answer;
+    return acrossRestart(() -> answer(new Call(method, path, body, true), patience.change()));
   }
 
   /** Changes something that the daemon does at once, or fails within {@code limit}. */
@@ -143,9 +129,12 @@ public final class DaemonClient {
   /**
    * A request.
    *
-   * @param once otherwise HttpURLConnection sends it again if the connection ends without an answer
+   * @param once otherwise it is sent again if the connection ends without an answer
    */
   private record Call(String method, String path, @Nullable JsonNode body, boolean once) {}
+
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  private record Response(DaemonConnection.Head head, byte[] body) {}
 
   private Answer acrossRestart(Supplier<Answer> request) {
     long end = System.nanoTime() + patience.restart().toNanos();
@@ -166,7 +155,13 @@ public final class DaemonClient {
   }
 
   private Answer answer(Call call, Duration limit) {
-    return within(limit, () -> exchange(call, limit));
+    Response response = within(limit, () -> exchange(call, limit, "application/json"));
+    DaemonConnection.Head head = response.head();
+    return new Answer(
+        head.status(),
+        json(response),
+        head.header("X-Ring-Index"),
+        credential.advice(head.status()));
   }
 
   /** What {@code exchange} gives; each of its reads has the limit too. */
@@ -206,68 +201,92 @@ public final class DaemonClient {
     return within(limit, exchange);
   }
 
-  private Answer exchange(Call call, Duration limit) throws IOException {
-    HttpURLConnection connection = opened(call, limit, "application/json");
-    int status = connection.getResponseCode();
-    String index = Optional.ofNullable(connection.getHeaderField("X-Ring-Index")).orElse("");
-    return new Answer(status, body(connection, status), index, credential.advice(status));
+  private Response exchange(Call call, Duration limit, String accept) throws IOException {
+    URI target = URI.create(url + call.path());
+    JsonNode json = call.body();
+    byte[] body = json == null ? new byte[0] : json.toString().getBytes(StandardCharsets.UTF_8);
+    String authorization = credential.authorization();
+    String headers =
+        ("Accept: " + accept + "\r\nUser-Agent: ring-daemon\r\n")
+            + (authorization.isEmpty() ? "" : "Authorization: " + authorization + "\r\n")
+            + (call.once() ? "Content-Type: application/json\r\n" : "");
+    for (boolean mayRepeat = !call.once(); ; mayRepeat = false) {
+      // If a used connection ends, nobody knows whether the daemon had closed it before.
+      DaemonConnection connection = mayRepeat ? takeIdle() : null;
+      if (connection == null) {
+        connection = connect(target, limit);
+      }
+      DaemonConnection.Head head;
+      try {
+        head = connection.send(call.method(), target, headers, body, (int) limit.toMillis());
+      } catch (IOException failed) {
+        connection.close();
+        boolean ended = failed instanceof SocketException || failed instanceof EOFException;
+        if (mayRepeat && (ended || failed instanceof SSLException)) {
+          continue;
+        }
+        throw call.once() && ended ? new UnansweredException(failed) : failed;
+      }
+      return receive(connection, head);
+    }
   }
 
-  /** After the head of the answer has come, and is a daemon's. */
-  private HttpURLConnection opened(Call call, Duration limit, String accept) throws IOException {
-    var connection =
-        (HttpURLConnection) URI.create(url + call.path()).toURL().openConnection(Proxy.NO_PROXY);
-    connection.setRequestMethod(call.method());
-    connection.setConnectTimeout((int) Math.min(patience.read().toMillis(), limit.toMillis()));
-    connection.setReadTimeout((int) limit.toMillis());
-    connection.setInstanceFollowRedirects(false);
-    connection.setRequestProperty("Accept", accept);
-    if (connection instanceof HttpsURLConnection secured) {
-      sockets.ifPresent(secured::setSSLSocketFactory);
-      if (sockets.isPresent() && url.isLocal()) {
-        secured.setHostnameVerifier((host, session) -> true);
+  private DaemonConnection connect(URI target, Duration limit) throws IOException {
+    int millis = (int) Math.min(patience.read().toMillis(), limit.toMillis());
+    if (!url.secured()) {
+      return DaemonConnection.open(target, 80, millis);
+    }
+    SSLSocketFactory tls = sockets.orElseGet(HttpsURLConnection::getDefaultSSLSocketFactory);
+    boolean checkName = sockets.isEmpty() || !url.isLocal();
+    return DaemonConnection.open(target, 443, millis)
+        .withTls(tls, target, checkName, (int) limit.toMillis());
+  }
+
+  /** Reads the body if the head is a daemon's, and keeps or closes the connection. */
+  private Response receive(DaemonConnection connection, DaemonConnection.Head head)
+      throws IOException {
+    boolean keep = false;
+    try {
+      if (!head.headers().containsKey(HEADER)) {
+        throw foreign();
+      }
+      if (head.headers().containsKey("Upgrade") && !url.secured() && url.isLocal()) {
+        throw new TlsRequiredException();
+      }
+      var response = new Response(head, connection.body(head, MAX + 1));
+      keep = connection.reusable();
+      return response;
+    } finally {
+      if (keep) {
+        setIdle(connection);
+      } else {
+        connection.close();
       }
     }
-    if (!credential.authorization().isEmpty()) {
-      connection.setRequestProperty("Authorization", credential.authorization());
-    }
-    int status = send(call, connection);
-    if (status < 100 || connection.getHeaderField(HEADER) == null) {
-      throw foreign();
-    }
-    if (!url.secured() && url.isLocal() && connection.getHeaderField("Upgrade") != null) {
-      throw new TlsRequiredException();
-    }
-    return connection;
   }
 
-  /** Returns the status of the answer. */
-  private static int send(Call call, HttpURLConnection connection) throws IOException {
-    JsonNode body = call.body();
-    if (body == null && !call.once()) {
-      return connection.getResponseCode();
+  private synchronized @Nullable DaemonConnection takeIdle() {
+    if (System.nanoTime() - idleSince > KEEP_ALIVE.toNanos()) {
+      setIdle(null);
     }
-    byte[] bytes = body == null ? new byte[0] : body.toString().getBytes(StandardCharsets.UTF_8);
-    connection.setDoOutput(true);
-    connection.setRequestProperty("Content-Type", "application/json");
-    if (call.once()) {
-      connection.setFixedLengthStreamingMode(bytes.length);
+    DaemonConnection taken = idle;
+    idle = null;
+    return taken;
+  }
+
+  private synchronized void setIdle(@Nullable DaemonConnection connection) {
+    if (idle != null) {
+      idle.close();
     }
-    OutputStream out = connection.getOutputStream(); // connects
-    try {
-      out.write(bytes);
-      out.close();
-      return connection.getResponseCode();
-    } catch (SocketException lost) {
-      throw new UnansweredException(lost);
-    }
+    idle = connection;
+    idleSince = System.nanoTime();
   }
 
   /** The connection ended after a change was sent. */
   private static final class UnansweredException extends IOException {
     private static final long serialVersionUID = 1;
 
-    private UnansweredException(SocketException cause) {
+    private UnansweredException(IOException cause) {
       super(cause);
     }
   }
@@ -277,26 +296,18 @@ public final class DaemonClient {
     private static final long serialVersionUID = 1;
   }
 
-  private static byte[] bytes(HttpURLConnection connection, int status) throws IOException {
-    try (InputStream in =
-        status < 400 ? connection.getInputStream() : connection.getErrorStream()) {
-      return in == null ? new byte[0] : in.readNBytes(MAX + 1);
+  private JsonNode json(Response response) {
+    byte[] bytes = response.body();
+    if (bytes.length == 0) {
+      return MissingNode.getInstance();
     }
-  }
-
-  private JsonNode body(HttpURLConnection connection, int status) throws IOException {
+    String type = response.head().header("Content-Type").toLowerCase(Locale.ROOT);
+    boolean json =
+        type.startsWith("application/json") || type.startsWith("application/problem+json");
+    if (!json || bytes.length > MAX) {
+      throw foreign();
+    }
     try {
-      byte[] bytes = bytes(connection, status);
-      if (bytes.length == 0) {
-        return MissingNode.getInstance();
-      }
-      String type =
-          Optional.ofNullable(connection.getContentType()).orElse("").toLowerCase(Locale.ROOT);
-      boolean json =
-          type.startsWith("application/json") || type.startsWith("application/problem+json");
-      if (!json || bytes.length > MAX) {
-        throw foreign();
-      }
       return JsonTree.read(bytes);
     } catch (JacksonException notJson) {
       throw foreign();
