@@ -50,6 +50,12 @@ final class LeaderCommand extends ClientCommand {
 
   private String ring = "";
 
+  LeaderCommand() {}
+
+  LeaderCommand(Optional<String> name) {
+    this.name = name;
+  }
+
   @Override
   protected int ask(DaemonClient daemon) {
     if (self && watch) {

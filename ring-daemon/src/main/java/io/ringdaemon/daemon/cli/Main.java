@@ -13,10 +13,12 @@ import io.ringdaemon.feature.jobs.JobCommand;
 import io.ringdaemon.feature.jobs.JobsCommand;
 import io.ringdaemon.feature.lead.LeadCommand;
 import java.io.PrintWriter;
+import java.nio.charset.Charset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help;
@@ -105,9 +107,19 @@ public final class Main extends CliCommand {
     // Otherwise picocli opens every jar to look for Groovy, and prepares types that no option has.
     System.setProperty("picocli.disable.closures", "true");
     System.setProperty("picocli.converters.excludes", "java[.](sql|time)[.].*");
-    int code = commandLineFor(args).execute(args);
+    int code = execute(args);
     System.out.flush();
     System.exit(code);
+  }
+
+  static int execute(String... args) {
+    Optional<ClientCommand> frequent = Shortcut.find(args);
+    if (frequent.isEmpty()) {
+      return commandLineFor(args).execute(args);
+    }
+    var out = new PrintWriter(System.out, true, Charset.defaultCharset());
+    var err = new PrintWriter(System.err, true, Charset.defaultCharset());
+    return Shortcut.run(frequent.get(), args[0], out, err);
   }
 
   /** The command line with all commands. */
@@ -132,7 +144,10 @@ public final class Main extends CliCommand {
 
   private static CommandLine newCommandLine(List<Class<? extends CliCommand>> commands) {
     CommandLine line = new CommandLine(new Main());
-    commands.forEach(line::addSubcommand);
+    for (Class<? extends CliCommand> command : commands) {
+      line.addSubcommand(
+          command); // a reference to this method would keep picocli out of the archive
+    }
     return configured(line);
   }
 
@@ -142,7 +157,8 @@ public final class Main extends CliCommand {
     layOutHelp(line);
     line.setUsageHelpWidth(100);
     line.setUsageHelpLongOptionsMaxWidth(34);
-    line.setParameterExceptionHandler((wrong, args) -> WrongUsage.tell(wrong));
+    line.setParameterExceptionHandler(
+        (wrong, args) -> WrongUsage.tell(wrong, wrong.getCommandLine().getErr()));
     line.setExecutionExceptionHandler((failure, command, result) -> fail(failure, command));
     return line;
   }
@@ -198,12 +214,16 @@ public final class Main extends CliCommand {
     throw new ParameterException(commandLine(), "No command given.");
   }
 
+  static int tell(CommandFailure failure, PrintWriter err) {
+    err.println("ring-daemon: " + failure.getMessage());
+    err.flush();
+    return failure.exitCode();
+  }
+
   private static int fail(Exception failure, CommandLine command) throws Exception {
     PrintWriter err = command.getErr();
     if (failure instanceof CommandFailure known) {
-      err.println("ring-daemon: " + known.getMessage());
-      err.flush();
-      return known.exitCode();
+      return tell(known, err);
     }
     if (failure instanceof ConfigException config) {
       config.problems().forEach(problem -> err.println("ring-daemon: " + problem));

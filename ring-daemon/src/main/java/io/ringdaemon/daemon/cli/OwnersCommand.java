@@ -44,7 +44,7 @@ final class OwnersCommand extends ClientCommand {
       paramLabel = "NAME KEY",
       hideParamSyntax = true,
       description = "The ring and the keys to look up. A single word is a key in the first ring.")
-  private List<String> words;
+  private List<String> words = List.of();
 
   @Option(
       names = "--operation",
@@ -55,6 +55,12 @@ final class OwnersCommand extends ClientCommand {
             + " data."
       })
   private Optional<String> operation = Optional.empty();
+
+  OwnersCommand() {}
+
+  OwnersCommand(List<String> words) {
+    this.words = words;
+  }
 
   @Override
   protected int ask(DaemonClient daemon) {

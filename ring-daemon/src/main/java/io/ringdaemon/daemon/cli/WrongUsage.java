@@ -19,9 +19,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
 final class WrongUsage {
   private WrongUsage() {}
 
-  static int tell(ParameterException wrong) {
+  static int tell(ParameterException wrong, PrintWriter err) {
     CommandLine command = wrong.getCommandLine();
-    PrintWriter err = command.getErr();
     String meant = meant(wrong).map(name -> " Did you mean \"" + name + "\"?").orElse("");
     err.println("ring-daemon: " + problem(wrong) + meant);
     err.println("See \"" + command.getCommandSpec().qualifiedName() + " --help\".");

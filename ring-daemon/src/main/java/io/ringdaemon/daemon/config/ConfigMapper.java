@@ -6,7 +6,6 @@ import io.ringdaemon.time.GoDuration;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -58,10 +57,6 @@ final class ConfigMapper {
                   .addDeserializer(double.class, new NumberReader())
                   .addDeserializer(boolean.class, new BooleanReader()))
           .build();
-
-  /** No-break spaces, spaces without width, and byte order marks. */
-  private static final Pattern STRAY =
-      Pattern.compile("^[\\u00A0\\u200B\\u2060\\uFEFF]+|[\\u00A0\\u200B\\u2060\\uFEFF]+$");
 
   private ConfigMapper() {}
 
@@ -139,12 +134,7 @@ final class ConfigMapper {
   }
 
   private static String text(JsonParser in) {
-    return withoutStray(in.getString());
-  }
-
-  /** {@code text} without invisible characters at its ends, which came along when it was copied. */
-  static String withoutStray(String text) {
-    return STRAY.matcher(text).replaceAll("");
+    return StrayCharacters.strip(in.getString());
   }
 
   /** The number or boolean in a text, read as YAML; {@code in} itself if there is none. */

@@ -12,7 +12,7 @@ public record Secret(String text) {
   /** The text of {@code file}, without a byte order mark. Fails with a SecretFileException. */
   public static String read(Path file) {
     byte[] bytes = SecretFile.text(file).getBytes(StandardCharsets.ISO_8859_1);
-    return ConfigMapper.withoutStray(new String(bytes, StandardCharsets.UTF_8));
+    return StrayCharacters.strip(new String(bytes, StandardCharsets.UTF_8));
   }
 
   public boolean isEmpty() {

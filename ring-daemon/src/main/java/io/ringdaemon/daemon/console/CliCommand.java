@@ -2,6 +2,8 @@ package io.ringdaemon.daemon.console;
 
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -19,15 +21,29 @@ public abstract class CliCommand implements Callable<Integer> {
   @SuppressWarnings("unused") // picocli reads it
   private boolean help;
 
+  private @Nullable Direct direct;
+
+  /** What a command that picocli hasn't read has in place of {@link #spec}. */
+  private record Direct(PrintWriter out, PrintWriter err, Supplier<CommandLine> line) {}
+
+  /**
+   * Prepares a call without picocli, in which options keep their initial values.
+   *
+   * @param line only asked for to report wrong usage
+   */
+  public final void bypassParser(PrintWriter out, PrintWriter err, Supplier<CommandLine> line) {
+    direct = new Direct(out, err, line);
+  }
+
   protected final CommandLine commandLine() {
-    return spec.commandLine();
+    return direct == null ? spec.commandLine() : direct.line().get();
   }
 
   public final PrintWriter out() {
-    return commandLine().getOut();
+    return direct == null ? commandLine().getOut() : direct.out();
   }
 
   protected final PrintWriter err() {
-    return commandLine().getErr();
+    return direct == null ? commandLine().getErr() : direct.err();
   }
 }

@@ -23,16 +23,15 @@ public abstract class ClientCommand extends CliCommand {
   public static final String CONNECTION = "connection";
 
   @Mixin(name = CONNECTION)
-  private ClientOptions daemon;
+  private ClientOptions daemon = new ClientOptions();
 
   @Option(
       names = {"-o", "--output"},
       paramLabel = "FORMAT",
-      defaultValue = "table",
       order = 90,
       completionCandidates = Forms.class,
       description = "table, json or yaml (default: table).")
-  private String output;
+  private String output = "table";
 
   private Form form = Form.TABLE;
 
@@ -53,22 +52,22 @@ public abstract class ClientCommand extends CliCommand {
   @Override
   public final Integer call() {
     if (!outputIsFile()) {
-      form =
-          Stream.of(Form.values())
-              .filter(it -> it.name().equalsIgnoreCase(output))
-              .findFirst()
-              .orElseThrow(
-                  () ->
-                      new ParameterException(
-                          commandLine(),
-                          Printable.text(
-                              "Invalid --output \""
-                                  + output
-                                  + "\". Choose from: table, json, yaml.")));
+      form = chosenForm();
     }
     int code = ask(daemon.client());
     out().flush();
     return code;
+  }
+
+  private Form chosenForm() {
+    for (Form one : Form.values()) {
+      if (one.name().equalsIgnoreCase(output)) {
+        return one;
+      }
+    }
+    throw new ParameterException(
+        commandLine(),
+        Printable.text("Invalid --output \"" + output + "\". Choose from: table, json, yaml."));
   }
 
   /** Sends the request, prints the response and returns the exit code. */

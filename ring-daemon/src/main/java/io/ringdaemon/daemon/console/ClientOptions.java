@@ -14,16 +14,15 @@ import picocli.CommandLine.Option;
 public final class ClientOptions {
   private static final Duration MAX_TIMEOUT = Duration.ofHours(1);
 
-  @Mixin private DaemonOptions daemon;
+  @Mixin private DaemonOptions daemon = new DaemonOptions();
 
   @Option(
       names = "--request-timeout",
       paramLabel = "DURATION",
-      defaultValue = "${env:RING_DAEMON_REQUEST_TIMEOUT}",
       description =
           "How long to wait for an answer, and for a daemon that is restarting. Default:"
               + " $$RING_DAEMON_REQUEST_TIMEOUT, or 1.5s, 8s for a change and 5s for a restart.")
-  private Optional<String> timeout = Optional.empty();
+  private Optional<String> timeout = DaemonOptions.variable("RING_DAEMON_REQUEST_TIMEOUT");
 
   public DaemonClient client() {
     return daemon.client(

@@ -14,49 +14,43 @@ public final class DaemonOptions {
   @Option(
       names = "--url",
       paramLabel = "URL",
-      defaultValue = "${env:RING_DAEMON_URL:-" + DaemonUrl.DEFAULT + "}",
       description =
           "Daemon to connect to. Default: $$RING_DAEMON_URL or " + DaemonUrl.DEFAULT + ".")
-  private String url;
+  private String url = variable("RING_DAEMON_URL").orElse(DaemonUrl.DEFAULT);
 
   @Option(
       names = "--ca-file",
       paramLabel = "FILE",
-      defaultValue = "${env:RING_DAEMON_CA_FILE}",
       description = "CA certificate for https (PEM). Default: $$RING_DAEMON_CA_FILE.")
-  private Optional<Path> caFile = Optional.empty();
+  private Optional<Path> caFile = variable("RING_DAEMON_CA_FILE").map(Path::of);
 
   @Option(
       names = "--token-file",
       paramLabel = "FILE",
-      defaultValue = "${env:RING_DAEMON_TOKEN_FILE}",
       description =
           "File containing your token. Default: $$RING_DAEMON_TOKEN_FILE, or for this host's daemon one in /etc/ring-daemon.")
-  private Optional<Path> tokenFile = Optional.empty();
+  private Optional<Path> tokenFile = variable("RING_DAEMON_TOKEN_FILE").map(Path::of);
 
   @Option(
       names = "--user",
       paramLabel = "NAME",
-      defaultValue = "${env:RING_DAEMON_USER}",
       description =
           "Send a name and password, as a proxy may need. A daemon takes a token as the password, which comes from $$"
               + PASSWORD
               + " or a prompt.")
-  private Optional<String> user = Optional.empty();
+  private Optional<String> user = variable("RING_DAEMON_USER");
 
   @Option(
       names = "--cert-file",
       paramLabel = "FILE",
-      defaultValue = "${env:RING_DAEMON_CERT_FILE}",
       description = "Client certificate (PEM). Default: $$RING_DAEMON_CERT_FILE.")
-  private Optional<Path> certFile = Optional.empty();
+  private Optional<Path> certFile = variable("RING_DAEMON_CERT_FILE").map(Path::of);
 
   @Option(
       names = "--key-file",
       paramLabel = "FILE",
-      defaultValue = "${env:RING_DAEMON_KEY_FILE}",
       description = "Client key (PEM). Default: $$RING_DAEMON_KEY_FILE.")
-  private Optional<Path> keyFile = Optional.empty();
+  private Optional<Path> keyFile = variable("RING_DAEMON_KEY_FILE").map(Path::of);
 
   /**
    * A client for {@code job} and {@code lead}: it doesn't wait for a restart, and prefers the
@@ -109,8 +103,13 @@ public final class DaemonOptions {
         : Credential.byDefault(daemon, Credential.DIRECTORY, tokenFiles);
   }
 
+  /** Defaults are initial values, so that they also hold without picocli. */
+  static Optional<String> variable(String name) {
+    return Optional.ofNullable(System.getenv(name));
+  }
+
   private static String password(String name) {
-    return Optional.ofNullable(System.getenv(PASSWORD))
+    return variable(PASSWORD)
         .or(() -> Prompt.secret("Password of " + name + ": ").map(String::new))
         .orElseThrow(
             () ->
