@@ -293,6 +293,10 @@
       <allow pkg="io.etcd"/>
       <allow pkg="io.grpc"/>
       <allow class="java.net.URI"/>
+      <file name="EtcdLoader">
+        <allow class="java.io.File"/>
+        <allow pkg="java.net"/>
+      </file>
     </subpackage>
     <subpackage name="consul">
       <allow pkg="java.net"/>

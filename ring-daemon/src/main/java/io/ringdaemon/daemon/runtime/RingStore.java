@@ -13,8 +13,7 @@ import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.store.Backend;
 import io.ringdaemon.store.consul.ConsulBackend;
 import io.ringdaemon.store.consul.ConsulLock;
-import io.ringdaemon.store.etcd.EtcdBackend;
-import io.ringdaemon.store.etcd.EtcdLock;
+import io.ringdaemon.store.etcd.EtcdStore;
 import io.ringdaemon.store.multi.MultiKvStore;
 import io.ringdaemon.time.World;
 import java.lang.System.Logger.Level;
@@ -65,8 +64,8 @@ public record RingStore(
   @Nullable LeaderLock lock(String candidate) {
     String at = LOCKS + key + "/";
     Backend backend = locking.orElse(null);
-    if (backend instanceof EtcdBackend etcd) {
-      return new EtcdLock(local, etcd, at, candidate);
+    if (backend instanceof EtcdStore etcd) {
+      return etcd.lock(local, at, candidate);
     }
     return backend instanceof ConsulBackend consul
         ? new ConsulLock(local, consul, at + "lock", candidate)

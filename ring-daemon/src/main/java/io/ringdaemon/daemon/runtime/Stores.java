@@ -11,7 +11,7 @@ import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.store.Backend;
 import io.ringdaemon.store.RemoteKvStore;
 import io.ringdaemon.store.consul.ConsulBackend;
-import io.ringdaemon.store.etcd.EtcdBackend;
+import io.ringdaemon.store.etcd.EtcdStore;
 import io.ringdaemon.store.multi.MultiKvStore;
 import io.ringdaemon.time.World;
 import java.time.Duration;
@@ -96,7 +96,7 @@ public final class Stores {
         options,
         same ->
             remote(
-                new EtcdBackend(StoreOptions.etcd(options)),
+                EtcdStore.open(StoreOptions.etcd(options)),
                 options.maxRetries(),
                 RemoteKvStore.Settings.DEFAULTS.conflictPause()));
   }

@@ -16,9 +16,10 @@ import io.etcd.jetcd.options.PutOption;
 import io.etcd.jetcd.options.WatchOption;
 import io.etcd.jetcd.watch.WatchEvent;
 import io.etcd.jetcd.watch.WatchResponse;
-import io.ringdaemon.store.Backend;
 import io.ringdaemon.store.StoreException;
+import io.ringdaemon.store.StoreLock;
 import io.ringdaemon.store.Stored;
+import io.ringdaemon.time.World;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -34,7 +35,7 @@ import java.util.function.Function;
  *
  * <p><b>Threading:</b> any thread. <b>Bounds:</b> every request has the configured deadline.
  */
-public final class EtcdBackend implements Backend {
+public final class EtcdBackend implements EtcdStore {
   /** By default etcd accepts requests of 1.5 MiB; the rest of a request is small. */
   private static final int MAX_BYTES = (3 << 19) - 4096;
 
@@ -56,6 +57,11 @@ public final class EtcdBackend implements Backend {
   public EtcdBackend(EtcdConfig config) {
     this.config = config;
     this.client = EtcdClient.of(config);
+  }
+
+  @Override
+  public StoreLock lock(World world, String prefix, String candidate) {
+    return new EtcdLock(world, this, prefix, candidate);
   }
 
   EtcdConfig config() {
