@@ -13,6 +13,8 @@ import java.io.PrintWriter;
 import java.io.Writer;
 import java.net.HttpURLConnection;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,10 +23,11 @@ import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine;
 
 /**
- * Uses every part once, two daemons on free loopback ports and the commands that ask them, so that
- * the launcher can archive the classes they need: also those of a leader that leaves and of the one
- * that follows, which would else be loaded while nobody leads. Ends normally after at most {@link
- * #MAX_SECONDS}, whatever fails.
+ * Uses every part of two daemons on free loopback ports once, so that the launcher can archive the
+ * classes they need: also those of a leader that leaves and of the one that follows, which would
+ * else be loaded while nobody leads. Commands have an archive of their own, so {@link
+ * CommandWarmup} runs as another process. Ends normally after at most {@link #MAX_SECONDS},
+ * whatever fails.
  */
 public final class Warmup {
   private static final long MAX_SECONDS = 30;
@@ -34,16 +37,9 @@ public final class Warmup {
 
   private Warmup() {}
 
-  /** Takes a directory for the daemons' data. */
-  public static void main(String[] args) {
-    var limit =
-        new Thread(
-            () -> {
-              LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(MAX_SECONDS));
-              System.exit(0);
-            });
-    limit.setDaemon(true);
-    limit.start();
+  /** Takes a directory for the daemons' data, and the command line of {@link CommandWarmup}. */
+  public static void main(String[] args) throws IOException, InterruptedException {
+    limitTime();
     LogSetup.start(LogLevel.INFO, LogFormat.TEXT, System.err);
     Daemon one = Startup.start(config("one", args[0], List.of()), false);
     Daemon other = Startup.start(config("other", args[0], List.of(one.gossipAddress())), false);
@@ -57,8 +53,21 @@ public final class Warmup {
     while (!leads(second)) {
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
     }
+    runThird(args[0]);
+    runCommands(second, Path.of(args[0]), List.of(args).subList(1, args.length));
     leave(second);
     System.exit(0);
+  }
+
+  static void limitTime() {
+    var limit =
+        new Thread(
+            () -> {
+              LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(MAX_SECONDS));
+              System.exit(0);
+            });
+    limit.setDaemon(true);
+    limit.start();
   }
 
   private static void leave(Daemon daemon) {
@@ -67,16 +76,32 @@ public final class Warmup {
   }
 
   private static void use(Daemon daemon) {
-    String url = "--url=http://" + daemon.httpAddress();
-    for (String command :
-        List.of(
-            "status", "rings", "members", "ring default", "owners default key", "leader default")) {
-      quietly((command + " " + url).split(" "));
-    }
     quietly("config", "print", "--diff");
     quietly("run", "--help");
-    quietly("forget", "default", "nobody", url);
     LOOKS.forEach(path -> status(daemon, path));
+  }
+
+  /** Starts a daemon as users do, and doesn't wait for it: the commands take longer. */
+  private static void runThird(String directory) {
+    String[] line = {
+      "run",
+      "--node-name=third",
+      "--http=127.0.0.1:0",
+      "--bind=127.0.0.1:0",
+      "--data-dir=" + directory + "/third"
+    };
+    new Thread(() -> Main.execute(line)).start();
+  }
+
+  private static void runCommands(Daemon daemon, Path directory, List<String> line)
+      throws IOException, InterruptedException {
+    var commands = new ProcessBuilder(line).inheritIO();
+    Map<String, String> variables = commands.environment();
+    variables.keySet().removeIf(name -> name.startsWith("RING_DAEMON_"));
+    variables.put("RING_DAEMON_URL", "http://" + daemon.httpAddress());
+    variables.put(
+        "RING_DAEMON_TOKEN_FILE", Files.writeString(directory.resolve("token"), "any").toString());
+    commands.start().waitFor();
   }
 
   private static boolean ready(Daemon daemon) {

@@ -69,6 +69,77 @@ class LauncherTest {
     assertThat(found.output().startsWith(home.toString())).isEqualTo(taken);
   }
 
+  /** Runs {@code script} with the launcher's functions, and echo in place of Java. */
+  private BoundedRun.Outcome run(String script, Map<String, String> variables) {
+    String before = ". src/package/launcher.sh; cd \"$0\"; java=echo; set_class_path '' .; ";
+    return BoundedRun.run(
+        List.of("sh", "-euc", before + script, home.toString()), variables, LIMIT);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "run, a.jsa, Serial, ./ring-core.jar:./netty.jar",
+    "migrate, a.jsa, Serial, ./ring-core.jar:./netty.jar",
+    "job, a-commands.jsa, Serial, ./ring-core.jar:./netty.jar",
+    "forget, a-commands.jsa, G1, ./ring-core.jar:./netty.jar",
+    "leader, a-commands.jsa, G1, ./ring-core.jar"
+  })
+  void eachCommandGetsItsArchiveCollectorAndJars(
+      String command, String archive, String collector, String jars) throws IOException {
+    for (String file :
+        List.of("a.jsa", "a-commands.jsa", "grpc-api.jar", "netty.jar", "ring-core.jar")) {
+      Files.writeString(home.resolve(file), "any");
+    }
+    run("archive=a ring_daemon_signals=; start " + command + " >flags", Map.of("JAVA_OPTS", ""));
+
+    assertThat(home.resolve("flags"))
+        .content()
+        .contains("File=" + archive + " ", "Use" + collector + "GC")
+        .contains("etcd.jars=./grpc-api.jar -cp " + jars + " ");
+  }
+
+  @Test
+  void aCollectorOfTheUserIsTheOnlyOne() {
+    run("archive=; start leader >flags", Map.of("JAVA_TOOL_OPTIONS", "-XX:+UseSerialGC"));
+
+    assertThat(home.resolve("flags")).content().contains("Main leader").doesNotContain("GC");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', 0, Tier4", "small, 0, TieredStopAtLevel=1", "tiny, 2, use default or small"})
+  void aProfileChoosesTheCompiler(String profile, int code, String printed) {
+    BoundedRun.Outcome outcome =
+        run(
+            "archive=; (start run) >flags; grep -o -e Tier4 -e 'TieredStop[^ ]*' flags",
+            Map.of("RING_DAEMON_PROFILE", profile, "JAVA_OPTS", ""));
+
+    assertThat(outcome.code()).isEqualTo(code);
+    assertThat(outcome.output()).contains(printed);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "true, fits",
+    "ln -s bin/java link; java=link, fits",
+    "touch -t 202101010000 a.jar, old",
+    "mkdir lib; touch lib/modules, old",
+    "java=/bin/true, none",
+    "mkdir moved; mv classes-* moved; folder=$0/moved, none"
+  })
+  void anArchiveIsOnlyForItsJavaFolderAndJars(String change, String found) {
+    String script =
+        """
+        java=$0/bin/java folder=$0
+        make_archive "$0"
+        touch -t 201901010000 a.jar
+        touch -t 202001010000 classes-*
+        %s
+        if find_archive "$folder" a.jar; then echo fits; elif [ "$archive" ]; then echo old; else echo none; fi
+        """;
+
+    assertThat(run(script.formatted(change), Map.of()).output()).isEqualTo(found);
+  }
+
   @Test
   void aFolderWithAColonIsRefused() {
     BoundedRun.Outcome refused = start("C.UTF-8", "/opt/a:b/lib");
