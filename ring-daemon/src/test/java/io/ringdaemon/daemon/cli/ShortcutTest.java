@@ -47,7 +47,7 @@ class ShortcutTest {
   @ValueSource(strings = {"leader", "owners key"})
   void wrongUsageThatOnlyTheDaemonShowsIsReportedAlike(String line) {
     try (var daemon = new FakeDaemon().answer(RINGS, 200, "{'rings':[]}")) {
-      compare(daemon, line, 2, "no rings yet.\nSee \"ring-daemon " + line.split(" ")[0]);
+      compare(daemon, line, 2, "no rings yet.\nSee \"ring-daemon " + line.split(" ", 2)[0]);
     }
   }
 
