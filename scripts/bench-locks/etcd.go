@@ -9,31 +9,31 @@ import (
 )
 
 // etcd speaks the JSON form of etcd's API. A lock is a key that is created only if there is none, with the lease of its holder.
-type etcd struct{}
+type etcd struct{ *cluster }
 
 func text64(text string) string { return base64.StdEncoding.EncodeToString([]byte(text)) }
 
-func (etcd) session(at int) string {
-	text, _ := call(at, "POST", "/v3/lease/grant", `{"TTL": 600}`)
+func (c etcd) session(at int) string {
+	text, _ := c.call(at, "POST", "/v3/lease/grant", `{"TTL": 3600}`)
 	var made struct{ ID string }
 	check(json.Unmarshal([]byte(text), &made))
 	return made.ID
 }
 
-func (etcd) acquire(at int, key, session string) bool {
-	text, _ := call(at, "POST", "/v3/kv/txn", fmt.Sprintf(
+func (c etcd) acquire(at int, key, session string) bool {
+	text, _ := c.call(at, "POST", "/v3/kv/txn", fmt.Sprintf(
 		`{"compare": [{"key": "%s", "target": "CREATE", "create_revision": "0"}],
 		  "success": [{"request_put": {"key": "%s", "value": "eA==", "lease": "%s"}}]}`, text64(key), text64(key), session))
 	return strings.Contains(text, `"succeeded":true`)
 }
 
-func (etcd) release(at int, key, session string) {
-	call(at, "POST", "/v3/kv/deleterange", fmt.Sprintf(`{"key": "%s"}`, text64(key)))
+func (c etcd) release(at int, key, session string) {
+	c.call(at, "POST", "/v3/kv/deleterange", fmt.Sprintf(`{"key": "%s"}`, text64(key)))
 }
 
-func (etcd) watch(at int, key, session string) func() {
+func (c etcd) watch(at int, key, session string) func() {
 	for {
-		text, _ := call(at, "POST", "/v3/kv/range", fmt.Sprintf(`{"key": "%s"}`, text64(key)))
+		text, _ := c.call(at, "POST", "/v3/kv/range", fmt.Sprintf(`{"key": "%s"}`, text64(key)))
 		var found struct {
 			Header struct {
 				Revision int64 `json:",string"`
@@ -43,7 +43,7 @@ func (etcd) watch(at int, key, session string) func() {
 		check(json.Unmarshal([]byte(text), &found))
 		if len(found.Kvs) == 1 && found.Kvs[0].Lease == session {
 			return func() {
-				stream := send(at, "POST", "/v3/watch", fmt.Sprintf(
+				stream := c.send(at, "POST", "/v3/watch", fmt.Sprintf(
 					`{"create_request": {"key": "%s", "start_revision": "%d"}}`, text64(key), found.Header.Revision+1))
 				defer stream.Body.Close()
 				lines := bufio.NewScanner(stream.Body)

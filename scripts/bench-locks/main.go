@@ -1,9 +1,10 @@
 // Measures locks: acquisitions, hand-overs, and the memory of 10,000 clients that wait for a change.
 //
-//	bench-locks consul|etcd PID HOST:PORT...
+//	bench-locks NAME:PORT:PID,PID,PID...
 //
-// Clients speak Consul's HTTP API or etcd's, and spread over the addresses. PID is the process at the first one, whose memory is
-// measured.
+// Each argument is a cluster whose servers listen on loopback, from PORT on. Clients spread over the servers, and speak etcd's API to
+// the cluster named etcd, and Consul's to all others. The clusters take turns, so that whatever disturbs the machine disturbs all of
+// them. Rates are compared with those of the first.
 package main
 
 import (
@@ -11,7 +12,8 @@ import (
 	"io"
 	"net/http"
 	"os"
-	"sort"
+	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -20,12 +22,13 @@ import (
 const (
 	clients  = 16
 	warmUps  = 3
-	duration = 8 * time.Second
-	handOver = 200
+	rounds   = 5
+	duration = 5 * time.Second
+	handOver = 50 // in each round
 	waiting  = 10_000
 )
 
-// server is an API for locks. Clients name a server by its place among the addresses.
+// server is an API for locks. Clients name a server by its place in the cluster.
 type server interface {
 	session(at int) string
 	acquire(at int, key, session string) bool
@@ -34,26 +37,48 @@ type server interface {
 	watch(at int, key, session string) func()
 }
 
-var (
-	servers = os.Args[3:]
-	client  = &http.Client{Timeout: time.Minute, Transport: &http.Transport{MaxIdleConnsPerHost: 100}}
-)
+// cluster is the servers of one program, and what was measured of them.
+type cluster struct {
+	name     string
+	port     int
+	pids     []string
+	api      server
+	sessions []string // of each client
 
-func send(at int, method, path, body string) *http.Response {
-	request, err := http.NewRequest(method, "http://"+servers[at%len(servers)]+path, strings.NewReader(body))
+	rates, cpu                []float64 // of each round: acquisitions a second, and milliseconds for each
+	alone, crowded, handOvers []float64 // milliseconds, of all rounds
+}
+
+var client = &http.Client{Timeout: time.Minute, Transport: &http.Transport{MaxIdleConnsPerHost: 100}}
+
+func connect(argument string) *cluster {
+	parts := strings.Split(argument, ":")
+	c := &cluster{name: parts[0], port: number(parts[1]), pids: strings.Split(parts[2], ",")}
+	c.api = consul{c}
+	if c.name == "etcd" {
+		c.api = etcd{c}
+	}
+	for i := range clients {
+		c.sessions = append(c.sessions, c.api.session(i))
+	}
+	return c
+}
+
+func (c *cluster) send(at int, method, path, body string) *http.Response {
+	request, err := http.NewRequest(method, fmt.Sprint("http://127.0.0.1:", c.port+at%len(c.pids), path), strings.NewReader(body))
 	check(err)
 	answer, err := client.Do(request)
 	check(err)
 	return answer
 }
 
-func call(at int, method, path, body string) (string, http.Header) {
-	answer := send(at, method, path, body)
+func (c *cluster) call(at int, method, path, body string) (string, http.Header) {
+	answer := c.send(at, method, path, body)
 	defer answer.Body.Close()
 	text, err := io.ReadAll(answer.Body)
 	check(err)
 	if answer.StatusCode != 200 && answer.StatusCode != 404 {
-		check(fmt.Errorf("%s %s: %d %s", method, path, answer.StatusCode, text))
+		check(fmt.Errorf("%s: %s %s: %d %s", c.name, method, path, answer.StatusCode, text))
 	}
 	return string(text), answer.Header
 }
@@ -65,32 +90,37 @@ func check(err error) {
 	}
 }
 
-func report(what string, times []time.Duration) {
-	sort.Slice(times, func(i, j int) bool { return times[i] < times[j] })
-	fmt.Printf("  %s: median %.1f ms, p99 %.1f ms\n", what, millis(times[len(times)/2]), millis(times[len(times)*99/100]))
+func number(text string) int {
+	n, err := strconv.Atoi(text)
+	check(err)
+	return n
+}
+
+func percentile(values []float64, percent int) float64 {
+	return slices.Sorted(slices.Values(values))[len(values)*percent/100]
 }
 
 func millis(d time.Duration) float64 { return float64(d.Microseconds()) / 1000 }
 
 // Each client acquires and releases a key of its own.
-func acquisitions(api server, clients int, duration time.Duration) []time.Duration {
-	var all []time.Duration
+func (c *cluster) acquisitions(clients int, duration time.Duration) []float64 {
+	var all []float64
 	var lock sync.Mutex
 	var done sync.WaitGroup
 	for i := 0; i < clients; i++ {
 		done.Add(1)
 		go func() {
 			defer done.Done()
-			id, key := api.session(i), fmt.Sprint("bench/", i)
-			var own []time.Duration
+			id, key := c.sessions[i], fmt.Sprint("bench/", i)
+			var own []float64
 			for began := time.Now(); time.Since(began) < duration; {
 				start := time.Now()
 				at := i + len(own) // otherwise a single client's times depend on whether its server leads
-				if !api.acquire(at, key, id) {
-					check(fmt.Errorf("%s was not acquired", key))
+				if !c.api.acquire(at, key, id) {
+					check(fmt.Errorf("%s: %s was not acquired", c.name, key))
 				}
-				own = append(own, time.Since(start))
-				api.release(at, key, id)
+				own = append(own, millis(time.Since(start)))
+				c.api.release(at, key, id)
 			}
 			lock.Lock()
 			all = append(all, own...)
@@ -102,11 +132,10 @@ func acquisitions(api server, clients int, duration time.Duration) []time.Durati
 }
 
 // From the release by one client until another, which waits for that at another server, has the lock.
-func handOvers(api server) {
-	ids := []string{api.session(0), api.session(1)}
+func handOvers(api server, ids []string) []float64 {
 	const key = "bench/leader"
 	api.acquire(0, key, ids[0])
-	var times []time.Duration
+	var times []float64
 	for i := 0; i < handOver; i++ {
 		holder, next := i%2, (i+1)%2
 		changed := api.watch(next, key, ids[holder])
@@ -120,14 +149,37 @@ func handOvers(api server) {
 		time.Sleep(5 * time.Millisecond) // so that it waits
 		start := time.Now()
 		api.release(holder, key, ids[holder])
-		times = append(times, (<-acquired).Sub(start))
+		times = append(times, millis((<-acquired).Sub(start)))
 	}
-	report("from a release until the next client has the lock", times)
 	api.release(handOver%2, key, ids[handOver%2])
+	return times
 }
 
-func resident() int {
-	status, err := os.ReadFile("/proc/" + os.Args[2] + "/status")
+// The processor time that all servers have used, in milliseconds.
+func (c *cluster) used() float64 {
+	ticks := 0
+	for _, pid := range c.pids {
+		stat, err := os.ReadFile("/proc/" + pid + "/stat")
+		check(err)
+		fields := strings.Fields(string(stat))
+		ticks += number(fields[13]) + number(fields[14])
+	}
+	return float64(ticks) * 10
+}
+
+func (c *cluster) round() {
+	before, start := c.used(), time.Now()
+	times := c.acquisitions(clients, duration)
+	c.rates = append(c.rates, float64(len(times))/time.Since(start).Seconds())
+	c.cpu = append(c.cpu, (c.used()-before)/float64(len(times)))
+	c.crowded = append(c.crowded, times...)
+	c.alone = append(c.alone, c.acquisitions(1, time.Second)...)
+	c.handOvers = append(c.handOvers, handOvers(c.api, c.sessions)...)
+}
+
+// Kilobytes, of the first server.
+func (c *cluster) resident() int {
+	status, err := os.ReadFile("/proc/" + c.pids[0] + "/status")
 	check(err)
 	kilobytes := 0
 	for _, line := range strings.Split(string(status), "\n") {
@@ -137,25 +189,26 @@ func resident() int {
 }
 
 // Memory once it has stopped growing.
-func settled() int {
-	last := resident()
+func (c *cluster) settled() int {
+	last := c.resident()
 	for i := 0; i < 8; i++ {
 		time.Sleep(time.Second)
-		now := resident()
+		now := c.resident()
 		if now < last+last/100 {
 			break
 		}
 		last = now
 	}
-	return resident()
+	return c.resident()
 }
 
-func memory(api server) {
+// Until all waiting clients have their answer after a change, and the memory that they take.
+func (c *cluster) waiters() string {
 	const key = "bench/watched"
-	id := api.session(0)
+	api, id := c.api, c.sessions[0]
 	api.acquire(0, key, id)
 	changed := api.watch(0, key, id)
-	before := resident()
+	before := c.resident()
 	var answered sync.WaitGroup
 	for i := 0; i < waiting; i++ {
 		answered.Add(1)
@@ -164,28 +217,53 @@ func memory(api server) {
 			changed()
 		}()
 	}
-	after := settled()
+	after := c.settled()
 	start := time.Now()
 	api.release(0, key, id)
 	answered.Wait()
-	fmt.Printf("  %d waiting clients: %d MiB more, all answered %.0f ms after a change\n",
-		waiting, (after-before)/1024, millis(time.Since(start)))
+	return fmt.Sprintf("%.1f s; %d MiB", time.Since(start).Seconds(), (after-before)/1024)
 }
 
 func main() {
-	var api server = consul{}
-	if os.Args[1] == "etcd" {
-		api = etcd{}
+	var all []*cluster
+	for _, argument := range os.Args[1:] {
+		all = append(all, connect(argument))
 	}
-	fmt.Printf("  %d clients, acquisitions a second in each 10 s after the start:", clients)
-	for i := 0; i < warmUps; i++ {
-		fmt.Printf(" %d", len(acquisitions(api, clients, 10*time.Second))/10)
+	row := func(title string, cell func(*cluster) string) {
+		fmt.Printf("%-46s", title)
+		for _, c := range all {
+			fmt.Printf(" %15s", cell(c))
+		}
+		fmt.Println()
 	}
-	fmt.Println()
-	report("acquisition, 1 client", acquisitions(api, 1, duration/2))
-	all := acquisitions(api, clients, duration)
-	fmt.Printf("  %d clients: %.0f acquisitions and as many releases a second\n", clients, float64(len(all))/duration.Seconds())
-	report(fmt.Sprintf("acquisition, %d clients", clients), all)
-	handOvers(api)
-	memory(api)
+	spread := func(times []float64) string {
+		return fmt.Sprintf("%.1f; %.1f", percentile(times, 50), percentile(times, 99))
+	}
+	row("", func(c *cluster) string { return c.name })
+	fmt.Printf("Acquisitions a second by %d clients, and as many releases\n", clients)
+	for i := range warmUps {
+		row(fmt.Sprintf("  warming up, %d to %d s", 10*i, 10*i+10), func(c *cluster) string {
+			return strconv.Itoa(len(c.acquisitions(clients, 10*time.Second)) / 10)
+		})
+	}
+	for i := range rounds {
+		row(fmt.Sprint("  round ", i+1), func(c *cluster) string {
+			c.round()
+			return fmt.Sprintf("%.0f", c.rates[i])
+		})
+	}
+	row("  median", func(c *cluster) string { return fmt.Sprintf("%.0f", percentile(c.rates, 50)) })
+	row("  median of the rounds' ratios to "+all[0].name, func(c *cluster) string {
+		var ratios []float64
+		for i, rate := range c.rates {
+			ratios = append(ratios, rate/all[0].rates[i])
+		}
+		return fmt.Sprintf("%.2f", percentile(ratios, 50))
+	})
+	row("  processor time of all servers for each, ms", func(c *cluster) string { return fmt.Sprintf("%.2f", percentile(c.cpu, 50)) })
+	fmt.Println("Milliseconds: median; p99")
+	row("  an acquisition, 1 client", func(c *cluster) string { return spread(c.alone) })
+	row(fmt.Sprintf("  an acquisition, %d clients", clients), func(c *cluster) string { return spread(c.crowded) })
+	row("  from a release until the next client has it", func(c *cluster) string { return spread(c.handOvers) })
+	row(fmt.Sprintf("%d waiting clients: all answered; memory", waiting), (*cluster).waiters)
 }
