@@ -406,6 +406,7 @@
       <allow pkg="com.fasterxml.jackson.annotation"/>
     </subpackage>
     <subpackage name="local">
+      <allow class="io.ringdaemon.gossip.mesh.wire.IoLoop"/>
       <allow pkg="io.netty"/>
       <allow pkg="tools.jackson"/>
       <allow pkg="com.fasterxml.jackson.annotation"/>

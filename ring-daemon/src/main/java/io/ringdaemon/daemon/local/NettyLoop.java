@@ -1,11 +1,11 @@
 package io.ringdaemon.daemon.local;
 
-import io.netty.util.concurrent.DefaultEventExecutor;
-import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.channel.EventLoop;
+import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.util.concurrent.Future;
+import io.ringdaemon.gossip.mesh.wire.IoLoop;
 import io.ringdaemon.metrics.Latency;
 import io.ringdaemon.metrics.Metrics;
-import io.ringdaemon.time.Loop;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -15,14 +15,13 @@ import java.util.concurrent.atomic.LongAdder;
  * The daemon's loop: one thread, on Netty's executor. A task that throws is counted and logged, and
  * the next one runs; after a {@linkplain FatalError fatal error} the process ends.
  */
-public final class NettyLoop implements Loop {
+public final class NettyLoop implements IoLoop {
   private static final System.Logger LOG = System.getLogger("io.ringdaemon.loop");
 
   private static final long BEAT_MILLIS = 1_000;
   private static final long LOG_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  private final DefaultEventExecutor executor =
-      new DefaultEventExecutor(new DefaultThreadFactory("ring-loop", true));
+  private final SingleThreadIoEventLoop executor = IoLoop.newThread("ring-loop");
   private final LongAdder failures;
   private final Latency lateness;
   private volatile long lastBeat = System.nanoTime();
@@ -51,6 +50,11 @@ public final class NettyLoop implements Loop {
   public Duration stalled() {
     long late = nanoTime() - lastBeat - TimeUnit.MILLISECONDS.toNanos(BEAT_MILLIS);
     return Duration.ofNanos(Math.max(0, late));
+  }
+
+  @Override
+  public EventLoop eventLoop() {
+    return executor;
   }
 
   @Override

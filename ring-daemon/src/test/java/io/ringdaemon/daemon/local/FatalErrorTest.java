@@ -2,7 +2,10 @@ package io.ringdaemon.daemon.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.EventExecutor;
+import io.ringdaemon.gossip.mesh.wire.IoLoop;
 import io.ringdaemon.metrics.Metrics;
 import java.io.File;
 import java.lang.System.Logger.Level;
@@ -58,7 +61,14 @@ class FatalErrorTest {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx64m",
                 "-cp",
-                classPath(Failing.class, NettyLoop.class, Metrics.class, EventExecutor.class),
+                classPath(
+                    Failing.class,
+                    NettyLoop.class,
+                    Metrics.class,
+                    IoLoop.class,
+                    EventExecutor.class,
+                    EventLoop.class,
+                    ByteBuf.class),
                 Failing.class.getName(),
                 where)
             .redirectErrorStream(true)

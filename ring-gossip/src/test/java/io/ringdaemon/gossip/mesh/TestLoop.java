@@ -1,26 +1,18 @@
 package io.ringdaemon.gossip.mesh;
 
-import io.ringdaemon.time.Loop;
+import io.netty.channel.EventLoop;
+import io.ringdaemon.gossip.mesh.wire.IoLoop;
 import io.ringdaemon.time.World;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.SplittableRandom;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.LoggerFactory;
 
 /** A loop on a thread of its own, for tests with real sockets. */
-public final class TestLoop implements Loop, AutoCloseable {
-  private volatile Thread thread;
-  private final ScheduledExecutorService executor =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            thread = new Thread(task, "test-loop");
-            thread.setDaemon(true);
-            return thread;
-          });
+public final class TestLoop implements IoLoop, AutoCloseable {
+  private final EventLoop executor = IoLoop.newThread("test-loop");
 
   /** A world with this loop and the real clock. */
   public World world(long seed) {
@@ -28,8 +20,13 @@ public final class TestLoop implements Loop, AutoCloseable {
   }
 
   @Override
+  public EventLoop eventLoop() {
+    return executor;
+  }
+
+  @Override
   public boolean inside() {
-    return Thread.currentThread() == thread;
+    return executor.inEventLoop();
   }
 
   @Override
@@ -50,7 +47,7 @@ public final class TestLoop implements Loop, AutoCloseable {
 
   @Override
   public void close() {
-    executor.shutdownNow();
+    var unused = executor.shutdownGracefully(0, 0, TimeUnit.SECONDS);
   }
 
   private static Runnable guarded(Runnable task) {

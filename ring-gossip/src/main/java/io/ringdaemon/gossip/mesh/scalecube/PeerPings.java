@@ -286,7 +286,7 @@ final class PeerPings implements FailureDetector {
       }
     }
 
-    /** The answer may have arrived already, so the wire's thread reads what there is first. */
+    /** The answer may have arrived already, so the wire reads what there is first. */
     private void onTimeout() {
       checkLateness(world.nanoTime() - due);
       wire.later(Duration.ZERO, () -> world.loop().execute(this::askOthers));

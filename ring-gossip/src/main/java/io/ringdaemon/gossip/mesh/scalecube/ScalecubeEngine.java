@@ -76,7 +76,7 @@ public final class ScalecubeEngine implements MeshEngine {
 
   /** Creates a mesh with this engine. */
   public static PeerMesh mesh(MeshConfig config, World world, Metrics metrics, PeerMemory memory) {
-    return mesh(config, world, metrics, memory, new NettyWire(), HostNetwork.SYSTEM);
+    return mesh(config, world, metrics, memory, new NettyWire(world.loop()), HostNetwork.SYSTEM);
   }
 
   static PeerMesh mesh(

@@ -13,7 +13,8 @@ import java.util.function.Function;
  * NettyWire} uses TCP; tests use memory and virtual time.
  *
  * <p><b>Threading:</b> methods may be called from any thread, and don't block unless noted.
- * Callbacks run on the wire's thread, in order for each pipe.
+ * Callbacks run on the wire's thread, in order for each pipe. Once a pipe is {@linkplain
+ * Pipe#introduced introduced}, that may be the loop's.
  */
 public interface Wire extends NetworkServices {
   /** Maximum size of a frame before encryption. */
@@ -42,7 +43,7 @@ public interface Wire extends NetworkServices {
       Function<Pipe, PipeListener> connected,
       Consumer<String> failed);
 
-  /** Runs {@code task} after {@code delay}, on the wire's own thread; not after it was closed. */
+  /** Runs {@code task} after {@code delay}, once the introduced pipes have been read again. */
   void later(Duration delay, Runnable task);
 
   /** One connection, as its owner sees it. */
@@ -62,7 +63,7 @@ public interface Wire extends NetworkServices {
      */
     Optional<String> certificateMismatch(String host);
 
-    /** The peer's introduction was accepted, so it may send large frames. */
+    /** The peer's introduction was accepted, so it may send large frames. On the loop, once. */
     void introduced();
 
     /** Pauses or resumes reading. */

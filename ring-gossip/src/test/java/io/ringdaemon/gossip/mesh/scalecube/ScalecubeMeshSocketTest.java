@@ -56,7 +56,7 @@ class ScalecubeMeshSocketTest extends MeshContract {
               loop.world(1),
               Metrics.noop(),
               PeerMemory.NONE,
-              new NettyWire(),
+              new NettyWire(loop),
               none);
       assertThatThrownBy(
               () ->

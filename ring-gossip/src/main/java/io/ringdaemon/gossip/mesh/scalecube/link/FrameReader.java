@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Bounds:</b> frames of {@link #SMALL} bytes until the peer has introduced itself, then of
  * {@link Wire#MAX_FRAME}; {@link Memory} for the unfinished frames of all connections.
  *
- * <p><b>Threading:</b> confined to the I/O thread, except {@link #introduced}.
+ * <p><b>Threading:</b> confined to the thread of its channel.
  */
 final class FrameReader extends ChannelInboundHandlerAdapter {
   static final int SMALL = 4 << 10;
@@ -29,7 +29,7 @@ final class FrameReader extends ChannelInboundHandlerAdapter {
    * Memory for the unfinished frames of all connections. Small frames don't count, so pings always
    * get through. If there is no memory for a large frame, the connections with the oldest
    * unfinished frames are closed. So a client that announces frames without sending them can't
-   * block others. Confined to the I/O thread.
+   * block others. Confined to the loop, which reads all introduced connections.
    */
   static final class Memory {
     static final int MAX = 16 << 20;
@@ -48,14 +48,14 @@ final class FrameReader extends ChannelInboundHandlerAdapter {
     }
 
     private void release(FrameReader reader) {
-      if (unfinished.remove(reader)) {
+      if (reader.introduced && unfinished.remove(reader)) {
         bytes -= reader.length;
       }
     }
   }
 
   private final Memory memory;
-  private volatile boolean introduced;
+  private boolean introduced;
   private @Nullable ChannelHandlerContext context;
   private int lengthBytes; // of the length that have arrived
   private int length;
@@ -67,7 +67,7 @@ final class FrameReader extends ChannelInboundHandlerAdapter {
     this.memory = memory;
   }
 
-  /** The peer's introduction was accepted: large frames are allowed. Any thread. */
+  /** The peer's introduction was accepted: large frames are allowed. */
   void introduced() {
     introduced = true;
   }

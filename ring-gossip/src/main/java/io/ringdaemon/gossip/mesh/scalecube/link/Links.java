@@ -293,7 +293,7 @@ public final class Links {
           broken(ConnectionFailure.of("memory"));
           return;
         }
-        Frame parsed = parse(frame); // on this thread, to keep the loop free
+        Frame parsed = parse(frame); // a stranger's frame is parsed off the loop
         world
             .loop()
             .execute(

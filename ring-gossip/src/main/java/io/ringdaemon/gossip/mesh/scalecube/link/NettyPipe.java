@@ -5,6 +5,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.EventLoop;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.TooLongFrameException;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
@@ -15,14 +16,20 @@ import io.ringdaemon.gossip.mesh.security.TlsFailures;
 import io.ringdaemon.gossip.mesh.security.TlsPipeline;
 import io.ringdaemon.gossip.mesh.wire.Wire;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A TCP connection. Passes the frames from its {@link FrameReader} to its listener.
+ *
+ * <p><b>Threading:</b> {@link #introduced} moves the channel from the I/O thread to the loop. Calls
+ * are postponed meanwhile, because Netty would neither keep their order nor find the selector.
  *
  * <p><b>Bounds:</b> 32 MiB wait to be written, on all connections together; beyond that, frames
  * larger than {@link FrameReader#SMALL} are lost.
@@ -31,20 +38,28 @@ final class NettyPipe extends SimpleChannelInboundHandler<byte[]> implements Wir
   private static final long MAX_UNSENT = 32L << 20;
 
   private final Channel channel;
+  private final EventLoop loop;
   private final Credentials credentials;
   private final FrameReader reader;
   private final AtomicLong unsent; // bytes, of all connections
   private final Function<Wire.Pipe, Wire.PipeListener> owner;
-  private Wire.@Nullable PipeListener listener; // set and read on the I/O thread
+  private Wire.@Nullable PipeListener listener; // set before the move
   private boolean broken;
+  private final AtomicBoolean closed = new AtomicBoolean();
+  private final Queue<Runnable> postponed =
+      new ArrayDeque<>(); // guarded by this, like the next two
+  private long postponedBytes;
+  private boolean moving;
 
   NettyPipe(
       Channel channel,
+      EventLoop loop,
       Credentials credentials,
       FrameReader reader,
       AtomicLong unsent,
       Function<Wire.Pipe, Wire.PipeListener> owner) {
     this.channel = channel;
+    this.loop = loop;
     this.credentials = credentials;
     this.reader = reader;
     this.unsent = unsent;
@@ -65,7 +80,11 @@ final class NettyPipe extends SimpleChannelInboundHandler<byte[]> implements Wir
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
-    if (listener != null) {
+    reportClosed();
+  }
+
+  private void reportClosed() {
+    if (listener != null && closed.compareAndSet(false, true)) {
       listener.closed();
     }
   }
@@ -102,13 +121,13 @@ final class NettyPipe extends SimpleChannelInboundHandler<byte[]> implements Wir
   }
 
   @Override
-  public boolean writable() {
-    return channel.isWritable();
+  public synchronized boolean writable() {
+    return channel.isWritable() && postponedBytes <= Wire.MAX_FRAME;
   }
 
   @Override
   public void send(byte[] frame, Wire.Delivery delivery) {
-    if (!channel.isWritable()) {
+    if (!writable()) {
       delivery.lost(channel.isActive() ? "not_writable" : "unreachable");
       return;
     }
@@ -118,6 +137,10 @@ final class NettyPipe extends SimpleChannelInboundHandler<byte[]> implements Wir
       delivery.lost("memory");
       return;
     }
+    run(() -> write(frame, size, delivery), size);
+  }
+
+  private void write(byte[] frame, int size, Wire.Delivery delivery) {
     ByteBuf bytes = channel.alloc().buffer(size);
     bytes.writeInt(frame.length).writeBytes(frame);
     channel
@@ -135,6 +158,10 @@ final class NettyPipe extends SimpleChannelInboundHandler<byte[]> implements Wir
 
   @Override
   public void close() {
+    run(this::closeAfterWrites, 0);
+  }
+
+  private void closeAfterWrites() {
     if (!channel.isWritable()) {
       ChannelFuture unused = channel.close();
       return;
@@ -160,12 +187,52 @@ final class NettyPipe extends SimpleChannelInboundHandler<byte[]> implements Wir
 
   @Override
   public void introduced() {
-    reader.introduced();
+    synchronized (this) {
+      moving = true;
+    }
+    channel.deregister().addListener(left -> loop.execute(this::register));
+  }
+
+  private void register() {
+    loop.register(channel).addListener(done -> onMoved(done.isSuccess()));
+  }
+
+  private void onMoved(boolean registered) {
+    if (registered) {
+      reader.introduced();
+      channel.flush(); // the new selector doesn't know of a write that waits for room
+    } else {
+      reportClosed(); // Netty doesn't report the end of a channel that has no thread
+    }
+    for (Runnable call = nextPostponed(); call != null; call = nextPostponed()) {
+      call.run();
+    }
+  }
+
+  /** Runs a call on the channel now, or after the move. It writes so many {@code bytes}. */
+  private void run(Runnable call, int bytes) {
+    synchronized (this) {
+      if (moving) {
+        postponed.add(call);
+        postponedBytes += bytes;
+        return;
+      }
+    }
+    call.run();
+  }
+
+  /** The move ends only with the last call, so that a frame sent by a callback overtakes none. */
+  private synchronized @Nullable Runnable nextPostponed() {
+    moving = !postponed.isEmpty();
+    if (!moving) {
+      postponedBytes = 0;
+    }
+    return postponed.poll();
   }
 
   @Override
   public void reading(boolean on) {
-    channel.config().setAutoRead(on);
+    run(() -> channel.config().setAutoRead(on), 0);
   }
 
   @Override

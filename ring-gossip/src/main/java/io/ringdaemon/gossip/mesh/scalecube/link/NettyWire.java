@@ -2,10 +2,12 @@ package io.ringdaemon.gossip.mesh.scalecube.link;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
@@ -15,8 +17,10 @@ import io.ringdaemon.gossip.mesh.security.Credentials;
 import io.ringdaemon.gossip.mesh.security.Side;
 import io.ringdaemon.gossip.mesh.security.TlsPipeline;
 import io.ringdaemon.gossip.mesh.wire.Address;
+import io.ringdaemon.gossip.mesh.wire.IoLoop;
 import io.ringdaemon.gossip.mesh.wire.NettyNetwork;
 import io.ringdaemon.gossip.mesh.wire.Wire;
+import io.ringdaemon.time.Loop;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -29,11 +33,12 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * TCP connections, with or without TLS, by Netty on NIO. TLS handshakes are computed on a thread of
- * their own, so that they delay no ping. {@link FrameReader} splits the stream into frames.
+ * TCP connections, with or without TLS, by Netty on NIO. A connection begins on the I/O thread, so
+ * that strangers can't keep the loop busy, and moves to the loop when its peer is accepted. TLS
+ * handshakes are computed on a third thread. {@link FrameReader} splits the stream into frames.
  *
  * <p><b>Bounds:</b> 1 MiB of unsent data per connection, 1,024 handshake steps; a connection whose
- * step finds no room is closed.
+ * step finds no room is closed. One read of at most 64 KiB per connection in each turn of a thread.
  */
 public final class NettyWire extends NettyNetwork implements Wire {
   private static final int HANDSHAKE_TASKS = 1_024;
@@ -41,11 +46,17 @@ public final class NettyWire extends NettyNetwork implements Wire {
   /** Frames that are sent in a row share a system call and a packet. */
   private static final int MAX_UNFLUSHED = 16;
 
+  private final EventLoop loop;
   private final ExecutorService handshakes = pool("mesh-tls", 1, HANDSHAKE_TASKS);
   private final FrameReader.Memory unfinished = new FrameReader.Memory();
   private final AtomicLong unsent = new AtomicLong();
 
   private volatile Credentials credentials = new Credentials.None();
+
+  /** Unless {@code loop} is an {@link IoLoop}, the I/O thread takes its place. */
+  public NettyWire(Loop loop) {
+    this.loop = loop instanceof IoLoop io ? io.eventLoop() : group.next();
+  }
 
   @Override
   public CompletionStage<Void> close() {
@@ -114,8 +125,7 @@ public final class NettyWire extends NettyNetwork implements Wire {
   @Override
   public void later(Duration delay, Runnable task) {
     try {
-      ScheduledFuture<?> unused =
-          group.next().schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+      ScheduledFuture<?> unused = loop.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException e) {
       return; // it is being closed
     }
@@ -127,6 +137,9 @@ public final class NettyWire extends NettyNetwork implements Wire {
       @Override
       protected void initChannel(Channel channel) {
         channels.add(channel);
+        channel
+            .config()
+            .setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator().maxMessagesPerRead(1));
         Credentials used = credentials;
         Duration tlsTimeout = Links.HANDSHAKE_TIMEOUT.plusSeconds(1); // so that Links reports it
         TlsPipeline.prepare(channel.pipeline(), used, side, host, port, tlsTimeout, handshakes);
@@ -135,7 +148,7 @@ public final class NettyWire extends NettyNetwork implements Wire {
             .pipeline()
             .addLast(new FlushConsolidationHandler(MAX_UNFLUSHED, true))
             .addLast(reader)
-            .addLast(new NettyPipe(channel, used, reader, unsent, owner));
+            .addLast(new NettyPipe(channel, loop, used, reader, unsent, owner));
       }
     };
   }

@@ -26,6 +26,7 @@ class NettyPipeTest {
   private final NettyPipe pipe =
       new NettyPipe(
           channel,
+          channel.eventLoop(),
           new Credentials.None(),
           new FrameReader(new FrameReader.Memory()),
           new AtomicLong(),
