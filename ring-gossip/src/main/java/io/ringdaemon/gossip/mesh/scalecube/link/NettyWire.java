@@ -38,7 +38,7 @@ import java.util.function.Function;
  * handshakes are computed on a third thread. {@link FrameReader} splits the stream into frames.
  *
  * <p><b>Bounds:</b> 1 MiB of unsent data per connection, 1,024 handshake steps; a connection whose
- * step finds no room is closed. One read of at most 64 KiB per connection in each turn of a thread.
+ * step finds no room is closed. One read of at most 8 KiB per connection in each turn of a thread.
  */
 public final class NettyWire extends NettyNetwork implements Wire {
   private static final int HANDSHAKE_TASKS = 1_024;
@@ -139,7 +139,8 @@ public final class NettyWire extends NettyNetwork implements Wire {
         channels.add(channel);
         channel
             .config()
-            .setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator().maxMessagesPerRead(1));
+            .setRecvByteBufAllocator(
+                new AdaptiveRecvByteBufAllocator(64, 2048, 8 << 10).maxMessagesPerRead(1));
         Credentials used = credentials;
         Duration tlsTimeout = Links.HANDSHAKE_TIMEOUT.plusSeconds(1); // so that Links reports it
         TlsPipeline.prepare(channel.pipeline(), used, side, host, port, tlsTimeout, handshakes);
