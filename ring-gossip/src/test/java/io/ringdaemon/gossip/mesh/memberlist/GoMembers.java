@@ -45,6 +45,13 @@ import java.util.stream.Collectors;
  */
 final class GoMembers {
   private static final Duration SOON = Duration.ofSeconds(30);
+
+  /**
+   * When joins overlap, gossip can miss a node. A push/pull repairs that, and a Go member begins
+   * its first one up to a minute after its start.
+   */
+  private static final Duration AFTER_PUSH_PULL = Duration.ofMinutes(3);
+
   private static final String KEY = "MDEyMzQ1Njc4OWFiY2RlZg==";
 
   /** A process of the Go program. */
@@ -151,7 +158,7 @@ final class GoMembers {
                   && go2.members().equals(all)
                   && a.in(PeerState.ALIVE).equals(Set.of("b", "go1", "go2"))
                   && b.in(PeerState.ALIVE).equals(Set.of("a", "go1", "go2")),
-          SOON);
+          AFTER_PUSH_PULL);
       long[] calm = {System.nanoTime(), 0}; // since when, and how many changes had been seen then
       say(
           "nobody is suspected for 30 s", // on a busy machine somebody can stand still before
