@@ -85,7 +85,8 @@ remove_containers() {
     ip netns del "$name" || true
   done
   for host in "${!containers[@]}"; do
-    { kill "${containers[$host]}" && wait "${containers[$host]}"; } 2>/dev/null || true
+    # No orderly shutdown: after a failed test, that could wait for a unit that never stops.
+    { kill -s KILL "$(init_of "$host")" && wait "${containers[$host]}"; } 2>/dev/null || true
     for hierarchy in "${hierarchies[@]}"; do
       remove_group "$hierarchy/$network-$host"
     done
