@@ -86,7 +86,8 @@ remove_containers() {
   done
   for host in "${!containers[@]}"; do
     # No orderly shutdown: after a failed test, that could wait for a unit that never stops.
-    { kill -s KILL "$(init_of "$host")" && wait "${containers[$host]}"; } 2>/dev/null || true
+    kill -s KILL "$(init_of "$host")" 2>/dev/null || kill "${containers[$host]}" 2>/dev/null || true
+    wait "${containers[$host]}" 2>/dev/null || true
     for hierarchy in "${hierarchies[@]}"; do
       remove_group "$hierarchy/$network-$host"
     done
