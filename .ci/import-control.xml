@@ -34,6 +34,7 @@
   <subpackage name="token">
     <allow pkg="io.ringdaemon.token"/>
     <allow class="io.ringdaemon.kv.Hashes"/>
+    <allow class="io.ringdaemon.text.Printable"/>
   </subpackage>
   <subpackage name="model">
     <allow pkg="io.ringdaemon.model"/>

@@ -8,6 +8,7 @@ import io.ringdaemon.token.Tokens;
 import java.util.Collections;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -29,6 +30,7 @@ final class EntryBody {
       ReadOnly readOnly,
       NavigableMap<Long, Long> versions,
       Origin origin,
+      Optional<Registrant> registrant,
       ByteString unknown) {
     private Draft draft() {
       Draft draft = new Draft(id);
@@ -40,6 +42,7 @@ final class EntryBody {
       draft.readOnly = readOnly;
       draft.versions = versions;
       draft.origin = origin;
+      draft.registrant = registrant;
       draft.unknown = unknown;
       return draft;
     }
@@ -47,16 +50,20 @@ final class EntryBody {
     private int memory() {
       int text = id.length() + addr.length() + zone.length();
       int ofOrigin = origin.node().name().length() + origin.failingCheck().length();
+      // The tokens of a registration aren't in its entry, but each view has them.
+      int derived = registrant.map(it -> it.weight() * Registrant.TOKENS_PER_WEIGHT).orElse(0);
       return ENTRY
           + 2 * (text + ofOrigin)
-          + TOKEN * tokens.size()
+          + registrant.map(Registrant::memory).orElse(0)
+          + TOKEN * Math.max(tokens.size(), derived)
           + VERSION * versions.size()
           + unknown.size();
     }
 
     String describe() {
       return "%s zone=%s tokens=%s registered=%d %s versions=%s %s unknown=%d B"
-          .formatted(addr, zone, tokens, registered, readOnly, versions, origin, unknown.size());
+              .formatted(addr, zone, tokens, registered, readOnly, versions, origin, unknown.size())
+          + registrant.map(it -> " " + it).orElse("");
     }
   }
 
@@ -71,6 +78,7 @@ final class EntryBody {
     ReadOnly readOnly = ReadOnly.NEVER;
     Map<Long, Long> versions = Map.of();
     Origin origin = Origin.UNKNOWN;
+    Optional<Registrant> registrant = Optional.empty();
     ByteString unknown = ByteString.EMPTY;
 
     Draft(String id) {
@@ -110,6 +118,7 @@ final class EntryBody {
                 ? Collections.emptyNavigableMap()
                 : Collections.unmodifiableNavigableMap(new TreeMap<>(draft.versions)),
             draft.origin,
+            draft.registrant,
             draft.unknown);
     this.memory = fields.memory();
   }

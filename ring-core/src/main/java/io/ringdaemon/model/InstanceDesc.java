@@ -225,6 +225,11 @@ public final class InstanceDesc implements EntryMap.Entry<InstanceDesc> {
     return body.fields.origin();
   }
 
+  /** The process that registered this instance; empty in a ring of daemons. */
+  public Optional<Registrant> registrant() {
+    return body.fields.registrant();
+  }
+
   /** Fields that this version doesn't know, passed on unchanged. */
   public ByteString unknown() {
     return body.fields.unknown();
@@ -294,6 +299,14 @@ public final class InstanceDesc implements EntryMap.Entry<InstanceDesc> {
 
   public InstanceDesc withOrigin(Origin origin) {
     return with(body.with(draft -> draft.origin = origin));
+  }
+
+  public InstanceDesc withZone(String zone) {
+    return with(body.with(draft -> draft.zone = zone));
+  }
+
+  public InstanceDesc withRegistrant(Registrant registrant) {
+    return with(body.with(draft -> draft.registrant = Optional.of(registrant)));
   }
 
   public InstanceDesc withUnknown(ByteString unknown) {

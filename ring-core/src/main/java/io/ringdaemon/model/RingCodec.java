@@ -110,6 +110,19 @@ public final class RingCodec implements Codec<RingDesc> {
                 proto
                     .setRestartLife(restart.life())
                     .setRestartGraceMillis((int) restart.grace().toMillis()));
+    entry
+        .registrant()
+        .ifPresent(
+            process ->
+                proto
+                    .setIncarnation(process.incarnation())
+                    .setRegisteredMillis(process.registeredMillis())
+                    .setRegisteredZone(process.zone())
+                    .setWeight(process.weight())
+                    .setReplicas(process.replicas())
+                    .setSpread(process.spread().ordinal())
+                    .putAllLabels(process.labels())
+                    .setExpired(process.expired()));
     if (!entry.unknown().isEmpty()) {
       proto.setUnknownFields(CanonicalProtobuf.unknownFields(entry.unknown()));
     }
@@ -139,8 +152,33 @@ public final class RingCodec implements Codec<RingDesc> {
             new NodeLife(proto.getNode(), proto.getLife()),
             proto.getFailingCheck(),
             restart(proto));
+    draft.registrant = registrant(id, proto);
     draft.unknown = proto.getUnknownFields().toByteString();
     return new InstanceDesc(new EntryBody(draft), time(proto.getTimestamp()), proto.getSequence());
+  }
+
+  private static Optional<Registrant> registrant(
+      String id, io.ringdaemon.proto.InstanceDesc proto) {
+    if (proto.getIncarnation().isEmpty()) {
+      return Optional.empty();
+    }
+    if (Integer.toUnsignedLong(proto.getSpread()) >= Spread.values().length) {
+      throw new MalformedValueException("instance %s has an unknown spread".formatted(id));
+    }
+    try {
+      return Optional.of(
+          new Registrant(
+              proto.getIncarnation(),
+              proto.getRegisteredMillis(),
+              proto.getRegisteredZone(),
+              proto.getWeight(),
+              proto.getReplicas(),
+              Spread.values()[proto.getSpread()],
+              proto.getLabelsMap(),
+              proto.getExpired()));
+    } catch (IllegalArgumentException invalid) {
+      throw new MalformedValueException("instance " + id + ": " + invalid.getMessage(), invalid);
+    }
   }
 
   private static Optional<Restart> restart(io.ringdaemon.proto.InstanceDesc proto) {

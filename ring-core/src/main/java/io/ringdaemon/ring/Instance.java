@@ -2,8 +2,10 @@ package io.ringdaemon.ring;
 
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.InstanceState;
+import io.ringdaemon.model.Registrant;
 import io.ringdaemon.token.Tokens;
 import java.time.Instant;
+import java.util.Map;
 
 /**
  * An instance in a view.
@@ -32,6 +34,21 @@ public record Instance(
 
   public String zone() {
     return desc.zone();
+  }
+
+  /** The node name of the daemon that speaks for it; empty if that isn't known. */
+  public String host() {
+    return desc.origin().node().name();
+  }
+
+  /** Names the process that registered it, and differs after a restart. Empty for a daemon. */
+  public String incarnation() {
+    return desc.registrant().map(Registrant::incarnation).orElse("");
+  }
+
+  /** The labels that its process registered, sorted by name. */
+  public Map<String, String> labels() {
+    return desc.registrant().map(Registrant::labels).orElse(Map.of());
   }
 
   /** Whether it may serve {@code operation}. */

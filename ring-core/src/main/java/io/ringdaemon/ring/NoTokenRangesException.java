@@ -1,6 +1,6 @@
 package io.ringdaemon.ring;
 
-/** Asked for the token ranges of an instance where the answer is not a few ranges of its zone. */
+/** Never thrown, because every ring has token ranges. It stays for programs that catch it. */
 public final class NoTokenRangesException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -31,6 +31,7 @@ public final class Ring {
   private final Topology topology;
   private final StateBits states;
   private @Nullable KeyOwners lookup; // created on first use in a subring; the race is harmless
+  private @Nullable Holders holders; // created on first use, too
 
   private Ring(
       RingOptions options,
@@ -308,6 +309,40 @@ public final class Ring {
   }
 
   /**
+   * The first {@code count} healthy ACTIVE instances for {@code key}, whatever the ring's number of
+   * replicas is. They are in different zones as long as there are enough. Fewer if the ring has
+   * fewer; none if no instance serves.
+   */
+  public List<Instance> liveOwners(int key, int count) {
+    if (count < 1) {
+      throw new IllegalArgumentException("the number of owners must be 1 or more, not " + count);
+    }
+    return holders().owners(key, count);
+  }
+
+  /**
+   * The instances that store {@code key} now: its {@link #liveOwners(int)}, and the healthy JOINING
+   * instances that will be owners. In ring order; may be empty.
+   */
+  public List<Instance> holders(int key) {
+    return holders().of(key);
+  }
+
+  private Holders holders() {
+    Holders known = holders;
+    if (known == null) {
+      known = Holders.now(this);
+      holders = known;
+    }
+    return known;
+  }
+
+  /** The keys whose {@link #holders(int)} include the instance; none if it is unknown. */
+  public TokenRanges heldRanges(String id) {
+    return hasInstance(id) ? holders().ranges(ordinal(id)) : TokenRanges.NONE;
+  }
+
+  /**
    * The instances to ask about {@code key}, up to three, in a form that {@link PackedOwners} reads.
    * Takes nanoseconds and allocates nothing. Instances that can't serve are left out.
    *
@@ -355,11 +390,10 @@ public final class Ring {
   }
 
   /**
-   * The keys of which an instance has a replica: those it owns among the tokens of its zone.
+   * The keys of which an instance has a replica while all instances are ACTIVE and healthy. {@link
+   * #heldRanges} takes states and health into account.
    *
    * @throws UnknownInstanceException there is no such instance
-   * @throws NoTokenRangesException the ring isn't zone aware with as many zones as replicas, or the
-   *     instance has no zone; otherwise each zone has exactly one replica of a key
    */
   public TokenRanges tokenRanges(String id) {
     return WholeRing.tokenRanges(this, ordinal(id));

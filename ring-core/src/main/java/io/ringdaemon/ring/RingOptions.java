@@ -1,7 +1,9 @@
 package io.ringdaemon.ring;
 
+import io.ringdaemon.model.Spread;
 import io.ringdaemon.token.HashFunction;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * The settings of a ring that lookups depend on.
@@ -11,6 +13,8 @@ import java.time.Duration;
  * @param learnsTimeouts whether instances of other programs have longer timeouts if they send
  *     heartbeats less often
  * @param keyHash maps text keys to the circle
+ * @param spread present in a ring of applications. With {@link Spread#HOSTS}, the zone of each
+ *     instance is its host
  */
 public record RingOptions(
     String name,
@@ -18,7 +22,11 @@ public record RingOptions(
     boolean zoneAware,
     Duration heartbeatTimeout,
     boolean learnsTimeouts,
-    HashFunction keyHash) {
+    HashFunction keyHash,
+    Optional<Spread> spread) {
+  /** How long a registration counts as healthy if this node has never met its host. */
+  private static final Duration UNMET_HOST_TIMEOUT = Duration.ofMinutes(1);
+
   public RingOptions {
     if (replicationFactor < 1) {
       throw new IllegalArgumentException(
@@ -28,6 +36,36 @@ public record RingOptions(
       throw new IllegalArgumentException(
           "heartbeat_timeout must be positive, not " + heartbeatTimeout);
     }
+  }
+
+  /** Of a ring of daemons. */
+  public RingOptions(
+      String name,
+      int replicationFactor,
+      boolean zoneAware,
+      Duration heartbeatTimeout,
+      boolean learnsTimeouts,
+      HashFunction keyHash) {
+    this(
+        name,
+        replicationFactor,
+        zoneAware,
+        heartbeatTimeout,
+        learnsTimeouts,
+        keyHash,
+        Optional.empty());
+  }
+
+  /** Of a ring of applications. */
+  public static RingOptions ofApplications(String name, int replicas, Spread spread) {
+    return new RingOptions(
+        name,
+        replicas,
+        spread != Spread.ANYWHERE,
+        UNMET_HOST_TIMEOUT,
+        false,
+        HashFunction.MIXED,
+        Optional.of(spread));
   }
 
   /** With the default hash of keys. */
@@ -48,7 +86,17 @@ public record RingOptions(
 
   public RingOptions withKeyHash(HashFunction hash) {
     return new RingOptions(
-        name, replicationFactor, zoneAware, heartbeatTimeout, learnsTimeouts, hash);
+        name, replicationFactor, zoneAware, heartbeatTimeout, learnsTimeouts, hash, spread);
+  }
+
+  /** Whether processes register in this ring, and not daemons. */
+  public boolean isOfApplications() {
+    return spread.isPresent();
+  }
+
+  /** Whether instances have their host in place of a zone. */
+  public boolean hostsAreZones() {
+    return spread.equals(Optional.of(Spread.HOSTS));
   }
 
   /** How many instances must be able to serve a key, if {@code found} are responsible for it. */

@@ -86,19 +86,12 @@ final class WholeRing {
 
   static TokenRanges tokenRanges(Ring ring, int ordinal) {
     int zone = ring.roster().zoneOf(ordinal);
-    if (!ring.options().zoneAware()) {
-      throw new NoTokenRangesException(ring.name(), "it is not zone aware");
+    if (!ring.options().zoneAware()
+        || ring.zones().size() != ring.options().replicationFactor()
+        || zone < 0) {
+      return Holders.atRest(ring).ranges(ordinal);
     }
-    if (ring.zones().size() != ring.options().replicationFactor()) {
-      throw new NoTokenRangesException(
-          ring.name(),
-          "%d replicas, but %d zones"
-              .formatted(ring.options().replicationFactor(), ring.zones().size()));
-    }
-    if (zone < 0) {
-      String id = ring.instances().get(ordinal).id();
-      throw new NoTokenRangesException(ring.name(), "instance " + id + " has no zone");
-    }
+    // Each zone has one replica of every key, so only the tokens of its own zone matter.
     TokenIndex index = ring.index();
     int[] places = new int[index.size()];
     int count = 0;

@@ -30,6 +30,7 @@ public final class ShuffleShard {
   private static final long NO_LOOKBACK = Long.MAX_VALUE;
 
   private final Ring ring;
+  private final boolean byZone;
   private final List<String> zones;
   private final int[] zoneOf;
   private final int[] inZone;
@@ -45,7 +46,9 @@ public final class ShuffleShard {
     this.ring = ring;
     List<Instance> instances = ring.instances();
     int count = instances.size();
-    zones = ring.options().zoneAware() ? ring.zones() : List.of("");
+    // With one instance from each host, a shard would grow with the cluster.
+    byZone = ring.options().zoneAware() && !ring.options().hostsAreZones();
+    zones = byZone ? ring.zones() : List.of("");
     zoneOf = new int[count];
     inZone = new int[zones.size()];
     registered = new long[count];
@@ -53,7 +56,7 @@ public final class ShuffleShard {
     readOnlyUpdated = new long[count];
     for (int i = 0; i < count; i++) {
       InstanceDesc desc = instances.get(i).desc();
-      zoneOf[i] = ring.options().zoneAware() ? zones.indexOf(desc.zone()) : 0;
+      zoneOf[i] = byZone ? zones.indexOf(desc.zone()) : 0;
       inZone[zoneOf[i]]++;
       registered[i] = desc.registered();
       readOnly[i] = desc.readOnly().on();
@@ -180,7 +183,7 @@ public final class ShuffleShard {
     for (int zone = 0; zone < zones.size(); zone++) {
       int wanted = size / zones.size() + (size % zones.size() > 0 ? 1 : 0);
       // A zone taken as a whole includes instances without tokens; the search never finds them.
-      if (size <= 0 || (ring.options().zoneAware() && wanted >= inZone[zone])) {
+      if (size <= 0 || (byZone && wanted >= inZone[zone])) {
         addAll(chosen, zone, since);
       } else if (ring.tokenCount() > 0) {
         add(chosen, zone, wanted, new GoRandom(ShardSeed.of(identifier, zones.get(zone))), since);

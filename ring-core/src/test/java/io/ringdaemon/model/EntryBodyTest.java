@@ -10,6 +10,7 @@ import io.ringdaemon.token.Tokens;
 import java.lang.reflect.RecordComponent;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** A new field fails these tests until it is in the example, is copied, and is on the wire. */
@@ -27,6 +28,8 @@ final class EntryBodyTest {
     draft.readOnly = new ReadOnly(true, 2_000);
     draft.versions = Map.of(1L, 2L);
     draft.origin = new Origin(new NodeLife("node", 3), "check");
+    draft.registrant =
+        Optional.of(new Registrant("f00", 4, "b", 2, 3, Spread.ZONES, Map.of("v", "1"), true));
     draft.unknown = ByteString.copyFrom(new byte[] {(byte) 0xA0, 6, 1}); // field 100 = 1
     return new EntryBody(draft);
   }

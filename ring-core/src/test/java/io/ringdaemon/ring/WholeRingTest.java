@@ -119,13 +119,16 @@ class WholeRingTest {
         .hasToString("[Range[start=10, end=24], Range[start=50, end=74]]");
     assertThat(ring.tokenRanges("C").keys()).isEqualTo(1L << 32);
     assertThatThrownBy(() -> ring.tokenRanges("D")).isInstanceOf(UnknownInstanceException.class);
-    assertThatThrownBy(() -> Rings.of("A@x:ACTIVE:1", 2, true).tokenRanges("A"))
-        .isInstanceOf(NoTokenRangesException.class)
-        .hasMessageContaining("2 replicas, but 1 zones");
-    assertThatThrownBy(() -> Rings.of("A@x:ACTIVE:1", 1, false).tokenRanges("A"))
-        .isInstanceOf(NoTokenRangesException.class);
-    assertThatThrownBy(() -> Rings.of("A:ACTIVE:1", 1, true).tokenRanges("A"))
-        .isInstanceOf(NoTokenRangesException.class)
-        .hasMessageContaining("instance A has no zone");
+  }
+
+  @Test
+  void everyRingHasTokenRangesWhateverTheStates() {
+    String instances = "A:ACTIVE:100 B:JOINING:200 C:LEAVING:300";
+
+    assertThat(Rings.of(instances, 1, false).tokenRanges("B").text()).isEqualTo("100-199");
+    assertThat(Rings.of(instances, 2, false).tokenRanges("C").text()).isEqualTo("100-299");
+    assertThat(Rings.of(instances, 2, true).tokenRanges("A").text())
+        .isEqualTo("0-99,200-4294967295");
+    assertThat(Rings.of("A@x:ACTIVE:1", 2, true).tokenRanges("A").keys()).isEqualTo(1L << 32);
   }
 }

@@ -11,7 +11,6 @@ import io.ringdaemon.model.RingDesc;
 import io.ringdaemon.node.Liveness;
 import io.ringdaemon.ring.EmptyRingException;
 import io.ringdaemon.ring.Instance;
-import io.ringdaemon.ring.NoTokenRangesException;
 import io.ringdaemon.ring.Operation;
 import io.ringdaemon.ring.ReplicationSet;
 import io.ringdaemon.ring.Ring;
@@ -97,6 +96,9 @@ record ReferenceAnswers(RingOptions options, RingDesc value, List<String> lines)
     for (String line : lines) {
       String question = line.substring(0, line.indexOf(" = "));
       String[] words = question.split(" ", -1);
+      if (words[0].equals("ranges") && line.endsWith(" = error")) {
+        continue; // dskit has ranges only in rings with one replica in each zone
+      }
       String ours =
           switch (words[0]) {
             case "owners" -> set(() -> ring.owners(ring.tokenOf(words[1]), operation(words[2])));
@@ -212,13 +214,9 @@ record ReferenceAnswers(RingOptions options, RingDesc value, List<String> lines)
   }
 
   private static String ranges(Ring ring, String id) {
-    try {
-      return ring.tokenRanges(id).ranges().stream()
-          .map(range -> range.start() + "," + range.end())
-          .collect(Collectors.joining(","));
-    } catch (NoTokenRangesException none) {
-      return "error";
-    }
+    return ring.tokenRanges(id).ranges().stream()
+        .map(range -> range.start() + "," + range.end())
+        .collect(Collectors.joining(","));
   }
 
   private static String ids(List<Instance> instances) {
