@@ -142,6 +142,9 @@
   <subpackage name="job">
     <allow pkg="io.ringdaemon.(job|text|metrics|time|node|kv|ring|election|command|member|table|proto)" regex="true"/>
   </subpackage>
+  <subpackage name="registration">
+    <allow pkg="io.ringdaemon.(registration|time|node|kv|model|ring|member)" regex="true"/>
+  </subpackage>
   <subpackage name="member">
     <allow pkg="io.ringdaemon.(metrics|time|node|kv|token|model|ring|partition|lifecycle|election|command|change)" regex="true"/>
   </subpackage>

@@ -5,7 +5,7 @@
 <h2 id="instances-title">Instances</h2>
 @if(table.search())
 <form method="get" action="${page.action()}#instances-title" class="filter" role="search" aria-label="Instances">
-<label for="q">Search by ID or address</label>
+<label for="q">Search by ${table.ofApplications() ? "ID, address, host or label" : "ID or address"}</label>
 <input id="q" name="q" value="${table.text()}" autocomplete="off" spellcheck="false">
 @if(!table.zones().isEmpty())
 <label for="zone">Zone</label>
@@ -53,10 +53,11 @@
 @for(var row : table.rows())
 <tr class="${row.style()}">
 @if(select)<td class="pick"><input type="checkbox" name="select" value="${row.id()}" aria-label="Select ${row.name()}"></td>@endif
-<th scope="row">@if(!row.letter().isEmpty())<span class="mark ${row.colour()}" aria-hidden="true">${row.letter()}</span>@endif<span class="who"><a class="id" href="${row.href()}">${row.name()}</a>@if(row.leader()) <span class="badge lead">leader</span>@endif<span class="sub"><bdi>${row.addr()}</bdi>@if(row.self()) · this node@endif@if(row.readOnly()) · read-only@endif</span></span></th>
+<th scope="row">@if(!row.letter().isEmpty())<span class="mark ${row.colour()}" aria-hidden="true">${row.letter()}</span>@endif<span class="who"><a class="id" href="${row.href()}">${row.name()}</a>@if(row.leader()) <span class="badge lead">leader</span>@endif<span class="sub"><bdi>${row.addr()}</bdi>@if(row.self()) · this node@endif@if(row.readOnly()) · read-only@endif</span>@if(!row.labels().isEmpty())<span class="sub"><bdi>${row.labels()}</bdi></span>@endif</span></th>
+@if(table.ofApplications())<td class="wide-only"><bdi>${row.host()}</bdi></td>@endif
 @if(!table.zones().isEmpty())<td class="wide-only"><bdi>${row.zone()}</bdi></td>@endif
 <td class="status"><span class="health ${row.style()}">${row.status()}</span>@if(!row.note().isEmpty())<span class="sub"><bdi>${row.note()}</bdi></span>@endif</td>
-<td class="nowrap wide-only">${row.lastContact()}</td>
+<td class="nowrap wide-only">${table.ofApplications() ? row.age() : row.lastContact()}</td>
 <td class="nowrap wide-only"><svg class="bar" width="90" height="8" aria-hidden="true"><rect class="ground" width="90" height="8" rx="4"/><rect class="${row.letter().isEmpty() ? "filled" : row.colour()}" width="${row.bar()}%" height="8" rx="4"/></svg> ${row.share()}</td>
 <td class="do wide-only">@if(page.mayChange() && row.down() && page.forgettingHelps())<button class="danger small" form="forget-one" name="forget" value="${row.id()}">Forget<span class="vh"> ${row.name()}</span></button>@else<a class="more" href="${row.href()}" aria-label="More about ${row.name()}">⋯</a>@endif</td>
 </tr>

@@ -27,6 +27,11 @@ public interface Codec<V extends Mergeable<V>> {
     return Optional.empty();
   }
 
+  /** The limits that gossip applies to such values. */
+  default Quota quota() {
+    return Quota.CLUSTER;
+  }
+
   /** The value as readable text. */
   default String text(V value) {
     return value.toString();

@@ -22,6 +22,10 @@ public final class Watchers<V> {
     return () -> watchers.remove(watcher);
   }
 
+  public boolean isEmpty() {
+    return watchers.isEmpty();
+  }
+
   public void tell(V value) {
     for (Consumer<V> watcher : List.copyOf(watchers)) {
       try {

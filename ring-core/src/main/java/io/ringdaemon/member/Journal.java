@@ -66,6 +66,9 @@ final class Journal {
   }
 
   private boolean compare(Instance before, Instance after, Instant now) {
+    if (!before.incarnation().equals(after.incarnation())) {
+      add(new Event(now, "joined", after.id(), "is a new process on " + after.host()));
+    }
     if (before.state() != after.state()) {
       add(
           new Event(

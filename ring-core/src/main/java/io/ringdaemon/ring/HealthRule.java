@@ -2,6 +2,7 @@ package io.ringdaemon.ring;
 
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.InstanceState;
+import io.ringdaemon.model.Registrant;
 import io.ringdaemon.node.Liveness;
 import io.ringdaemon.token.Tokens;
 import java.time.Duration;
@@ -277,7 +278,10 @@ final class HealthRule {
 
   private static Health failing(InstanceDesc entry, Instant since) {
     String check = entry.origin().failingCheck();
-    String detail = check.equals(InstanceDesc.Origin.DRAINED) ? check : "its check fails: " + check;
+    boolean isCheck =
+        !check.equals(InstanceDesc.Origin.DRAINED)
+            && entry.registrant().filter(Registrant::expired).isEmpty();
+    String detail = isCheck ? "its check fails: " + check : check;
     return unhealthy(false, Health.Reason.CHECK, since, detail);
   }
 

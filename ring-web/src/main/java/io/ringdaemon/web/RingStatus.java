@@ -2,6 +2,7 @@ package io.ringdaemon.web;
 
 import io.ringdaemon.election.Leadership;
 import io.ringdaemon.election.Majority.VoterStatus;
+import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,7 +18,9 @@ import java.util.Optional;
  *     that it leads itself, for example after it was suspended
  * @param predecessor the previous leader; empty if this node knows of none
  * @param voters empty if the leader isn't elected by vote
- * @param selfId this node's instance id in the ring
+ * @param selfId this node's instance id in the ring; empty in a ring of applications
+ * @param nodeName of this node
+ * @param restartGrace how long this node's instances keep their keys while it restarts
  * @param phase the state of this node's own instance; PENDING before it has registered, empty if
  *     this node only observes the ring
  * @param index increases when state, tokens, health or leader change, never for a heartbeat
@@ -36,6 +39,8 @@ public record RingStatus(
     Optional<Predecessor> predecessor,
     List<VoterStatus> voters,
     String selfId,
+    String nodeName,
+    Duration restartGrace,
     Optional<String> phase,
     long index,
     Duration observePeriod,
@@ -51,6 +56,18 @@ public record RingStatus(
 
   public Optional<String> leaderId() {
     return leader.map(Leadership.Leader::instanceId);
+  }
+
+  /** Whether {@code instance} is this node's own, or a process that has registered here. */
+  public boolean isLocal(Instance instance) {
+    return ring.options().isOfApplications()
+        ? instance.host().equals(nodeName)
+        : instance.id().equals(selfId);
+  }
+
+  /** The same, but an observer speaks for nobody, even if an instance has its name. */
+  public boolean speaksFor(Instance instance) {
+    return isLocal(instance) && (phase.isPresent() || ring.options().isOfApplications());
   }
 
   /** Whether this node leads. */

@@ -142,6 +142,8 @@ public final class FakeService implements Service {
             predecessor,
             voters,
             self(view),
+            "ring-1",
+            Duration.ZERO,
             view.instances().isEmpty()
                 ? Optional.of("PENDING")
                 : Optional.of(view.instances().get(0).state().name()),

@@ -2,8 +2,11 @@ package io.ringdaemon.web;
 
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.InstanceState;
+import io.ringdaemon.model.Registrant;
 import io.ringdaemon.model.RingDesc;
+import io.ringdaemon.model.Spread;
 import io.ringdaemon.model.TokenConflicts;
+import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.partition.OwnerDesc;
 import io.ringdaemon.partition.PartitionDesc;
 import io.ringdaemon.partition.PartitionEntry;
@@ -72,6 +75,33 @@ public final class Views {
   public static Ring mixed(Ring ring) {
     return Ring.of(
         ring.options().withKeyHash(HashFunction.MIXED), ring.version(), NOW, ring.instances());
+  }
+
+  /**
+   * A ring of applications from a line such as {@code w-1@host-a w-2@host-b:JOINING
+   * w-3@host-b:expired}. Each process has the label {@code note} with text that looks like HTML.
+   */
+  public static Ring applications(String name, int replicas, Spread spread, String line) {
+    List<Instance> instances = new ArrayList<>();
+    for (String word : line.split(" ", -1)) {
+      String[] parts = (word + ":ACTIVE").split("[@:]", -1);
+      boolean expired = parts[2].equals("expired");
+      long registered = NOW.minusSeconds(300).toEpochMilli();
+      var process =
+          new Registrant(
+              "first", registered, "", 1, replicas, spread, Map.of("note", "<b>x</b>"), expired);
+      InstanceDesc entry =
+          InstanceDesc.of(parts[0], "10.0.0.1:" + (9000 + instances.size()), parts[1])
+              .withState(expired ? InstanceState.ACTIVE : InstanceState.valueOf(parts[2]))
+              .withTokens(process.tokens(name, parts[0]))
+              .withOrigin(new InstanceDesc.Origin(new NodeLife(parts[1], 1), ""))
+              .withRegistrant(process)
+              .withTimestamp(1, 1);
+      Optional<Health.Reason> reason = Optional.of(Health.Reason.CHECK).filter(any -> expired);
+      var health = new Health(!expired, reason, NOW, expired ? "it has expired" : "");
+      instances.add(new Instance(entry, entry.tokens(), health, NOW, false));
+    }
+    return Ring.of(RingOptions.ofApplications(name, replicas, spread), "0", NOW, instances);
   }
 
   public static List<Instance> instances(String line) {

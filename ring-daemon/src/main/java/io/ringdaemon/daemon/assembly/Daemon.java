@@ -13,6 +13,7 @@ import io.ringdaemon.daemon.config.HttpFiles;
 import io.ringdaemon.daemon.config.Version;
 import io.ringdaemon.daemon.local.LogSetup;
 import io.ringdaemon.daemon.local.NettyLoop;
+import io.ringdaemon.daemon.runtime.ApplicationRings;
 import io.ringdaemon.daemon.runtime.Gossip;
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.PartitionRuntime;
@@ -21,6 +22,7 @@ import io.ringdaemon.election.WorkLease;
 import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.gossip.mesh.security.WatchedFiles;
 import io.ringdaemon.partition.PartitionRingDesc;
+import io.ringdaemon.registration.Registrar;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.GossipStatus;
@@ -67,6 +69,7 @@ public final class Daemon implements Service {
   private final NodeContext node;
   private volatile Map<String, RingRuntime> rings; // replaced by the loop
   private volatile Map<String, PartitionRuntime> partitionRings;
+  private final ApplicationRings applications; // a ring of daemons hides one of the same name
   private final List<Feature> features;
   private final HttpCredentials credentials;
   private final NettyLoop loop;
@@ -85,6 +88,7 @@ public final class Daemon implements Service {
       NodeContext node,
       Map<String, RingRuntime> rings,
       Map<String, PartitionRuntime> partitionRings,
+      ApplicationRings applications,
       List<Feature> features,
       HttpCredentials credentials,
       NettyLoop loop,
@@ -93,6 +97,7 @@ public final class Daemon implements Service {
     this.node = node;
     this.rings = rings;
     this.partitionRings = partitionRings;
+    this.applications = applications;
     this.features = features;
     this.credentials = credentials;
     this.loop = loop;
@@ -137,6 +142,7 @@ public final class Daemon implements Service {
                     (name, ring) ->
                         Optional.ofNullable(rings.get(name)).ifPresent(it -> it.reload(ring))));
     loop.execute(() -> rings.values().forEach(ring -> ring.restartGrace(now.restartGrace())));
+    applications.restartGrace(now.restartGrace());
     LogSetup.level(now.server().logLevel());
     config.set(now);
     refusedReload = "";
@@ -211,7 +217,12 @@ public final class Daemon implements Service {
   public Snapshot snapshot() {
     return new Snapshot(
         status(),
-        rings.values().stream().map(RingRuntime::status).toList(),
+        Stream.concat(
+                rings.values().stream().map(RingRuntime::status),
+                applications.views().stream()
+                    .filter(view -> !rings.containsKey(view.name()))
+                    .flatMap(view -> applications.status(view.name()).stream()))
+            .toList(),
         partitionRings.values().stream().map(PartitionRuntime::status).toList(),
         members(),
         features.stream().flatMap(feature -> feature.summary().stream()).toList());
@@ -237,6 +248,12 @@ public final class Daemon implements Service {
     if (!hiddenRings.isEmpty()) {
       alerts.add(hiddenRings);
     }
+    rings.keySet().stream()
+        .filter(name -> applications.view(name).isPresent())
+        .map(
+            "Applications on other hosts have registered in a ring \"%s\", but here that is the name of a ring of daemons, so this node shows only that one. Rename one of the two."
+                ::formatted)
+        .forEach(alerts::add);
     return new NodeStatus(
         node.self().name(),
         Instant.ofEpochMilli(node.self().life()),
@@ -265,7 +282,9 @@ public final class Daemon implements Service {
 
   @Override
   public Optional<RingStatus> ring(String name) {
-    return Optional.ofNullable(rings.get(name)).map(RingRuntime::status);
+    return Optional.ofNullable(rings.get(name))
+        .map(RingRuntime::status)
+        .or(() -> applications.status(name));
   }
 
   @Override
@@ -276,18 +295,21 @@ public final class Daemon implements Service {
   @Override
   public boolean loading(String name) {
     RingRuntime ring = rings.get(name);
-    return ring != null && !ring.member().loaded();
+    return ring == null ? applications.loading() : !ring.member().loaded();
   }
 
   @Override
   public boolean clusterFound(String name) {
     RingRuntime ring = rings.get(name);
-    return ring != null && ring.member().clusterFound();
+    return ring == null
+        ? rings.values().stream().allMatch(any -> any.member().clusterFound())
+        : ring.member().clusterFound();
   }
 
   @Override
   public Optional<Ring> view(String name) {
-    return Optional.ofNullable(rings.get(name)).map(ring -> ring.member().ring());
+    RingRuntime ring = rings.get(name);
+    return ring == null ? applications.view(name) : Optional.of(ring.member().ring());
   }
 
   private List<MemberStatus> members() {
@@ -363,7 +385,9 @@ public final class Daemon implements Service {
 
   @Override
   public CompletionStage<RingStatus> changed(String ring, long index, Duration wait) {
-    return known(ring).changed(index, wait);
+    return rings.containsKey(ring)
+        ? known(ring).changed(index, wait)
+        : applications.changed(ring, index, wait);
   }
 
   private RingRuntime known(String name) {
@@ -379,9 +403,13 @@ public final class Daemon implements Service {
     return within(
         CompletableFuture.supplyAsync(
                 () ->
-                    known(ring)
-                        .member()
-                        .change(change, terms.id(), terms.baseVersions(), terms.actor()),
+                    rings.containsKey(ring)
+                        ? known(ring)
+                            .member()
+                            .change(change, terms.id(), terms.baseVersions(), terms.actor())
+                        : applications
+                            .known(ring)
+                            .change(change, terms.id(), terms.baseVersions(), terms.actor()),
                 changes)
             .thenCompose(result -> result));
   }
@@ -417,7 +445,7 @@ public final class Daemon implements Service {
   public CompletionStage<List<Sighting>> gone(String ring, List<String> ids) {
     return onLoop(
         () -> {
-          Ring view = known(ring).member().ring();
+          Ring view = view(ring).orElseGet(() -> applications.known(ring).ring());
           List<String> here = ids.stream().filter(view::hasInstance).toList();
           Sighting own = new Sighting(node.self().name(), true, here, Duration.ZERO);
           return forgetCheck
@@ -470,7 +498,7 @@ public final class Daemon implements Service {
         () -> {
           if (!leaving) {
             leaving = true;
-            CompletionStage<Void> left = CompletableFuture.completedFuture(null);
+            CompletionStage<Void> left = applications.leave(restart);
             for (PartitionRuntime ring : partitionRings.values()) {
               left =
                   left.runAfterBoth(
@@ -495,6 +523,7 @@ public final class Daemon implements Service {
   void stopRings() {
     partitionRings.values().forEach(ring -> ring.member().stop());
     rings.values().forEach(ring -> ring.member().stop());
+    applications.registrar().ifPresent(Registrar::stop);
   }
 
   private void stop() {

@@ -9,6 +9,7 @@ import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.daemon.runtime.Stores;
 import io.ringdaemon.gossip.replica.Replica;
 import io.ringdaemon.gossip.store.GossipKvStore;
+import io.ringdaemon.kv.Quota;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.RingDesc;
 import io.ringdaemon.partition.OwnerDesc;
@@ -60,7 +61,10 @@ final class Discovery {
   private void search() {
     for (Replica.KeyValue<?> found : gossip.keyValues()) {
       String key = found.key().name();
-      if (known.contains(key) || key.length() > RingConfig.MAX_KEY || found.value().isDeleted()) {
+      if (found.key().codec().quota() == Quota.APPLICATIONS
+          || known.contains(key)
+          || key.length() > RingConfig.MAX_KEY
+          || found.value().isDeleted()) {
         continue;
       }
       if (known.size() >= MAX_FOUND) {

@@ -9,6 +9,7 @@ import io.ringdaemon.daemon.config.ServerConfig;
 import io.ringdaemon.daemon.disk.DataDir;
 import io.ringdaemon.daemon.local.NettyLoop;
 import io.ringdaemon.daemon.local.Watchdog;
+import io.ringdaemon.daemon.runtime.ApplicationRings;
 import io.ringdaemon.daemon.runtime.Gossip;
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.PartitionRuntime;
@@ -22,14 +23,17 @@ import io.ringdaemon.feature.jobs.Jobs;
 import io.ringdaemon.feature.jobs.RefusedJobs;
 import io.ringdaemon.feature.locks.Locks;
 import io.ringdaemon.feature.pairs.Pairs;
+import io.ringdaemon.feature.registrations.Registrations;
 import io.ringdaemon.feature.targets.Targets;
 import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.hatracker.ElectedReplicasCodec;
 import io.ringdaemon.kv.Codec;
 import io.ringdaemon.lock.LockKeeper;
 import io.ringdaemon.member.RingMember;
+import io.ringdaemon.model.ApplicationRingCodec;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.partition.PartitionRingCodec;
+import io.ringdaemon.registration.Registrar;
 import io.ringdaemon.time.World;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.api.PrometheusMetrics;
@@ -82,7 +86,10 @@ public final class Startup {
   static final List<Codec<?>> GOSSIPED =
       Stream.<Codec<?>>concat(
               RingValue.ALL.stream().map(RingValue::codec),
-              Stream.of(PartitionRingCodec.INSTANCE, ElectedReplicasCodec.INSTANCE))
+              Stream.of(
+                  ApplicationRingCodec.INSTANCE,
+                  PartitionRingCodec.INSTANCE,
+                  ElectedReplicasCodec.INSTANCE))
           .toList();
 
   private Startup() {}
@@ -185,8 +192,13 @@ public final class Startup {
     Dns.start(first.dns(), metrics).ifPresent(run);
 
     Map<String, RingRuntime> rings = node.create(() -> rings(node, places));
+    ApplicationRings applications = node.create(() -> new ApplicationRings(node));
     run.accept(
-        Drain.start(node, rings, features)); // first, so that a drained instance never gets keys
+        Drain.start(
+            node,
+            rings,
+            applications,
+            features)); // first, so that a drained instance never gets keys
     loop.execute(() -> rings.values().forEach(ring -> ring.member().start()));
     Map<String, PartitionRuntime> partitionRings =
         node.create(() -> partitionRings(node, partitionPlaces, rings));
@@ -194,12 +206,21 @@ public final class Startup {
     RefusedJobs refusedJobs = new RefusedJobs(loop::nanoTime, server.httpListenAddress());
     run.accept(Jobs.start(node, rings, refusedJobs));
     run.accept(Targets.start(node, rings));
+    run.accept(Registrations.start(node, applications));
 
     Daemon daemon =
         node.create(
             () ->
                 new Daemon(
-                    config, node, rings, partitionRings, features, credentials, loop, parts));
+                    config,
+                    node,
+                    rings,
+                    partitionRings,
+                    applications,
+                    features,
+                    credentials,
+                    loop,
+                    parts));
     parts.add(daemon, it -> loop.execute(it::stopRings));
     if (first.discoverRings()) {
       Discovery discovery =
@@ -214,6 +235,7 @@ public final class Startup {
                 rings.values().stream()
                     .map(ring -> ring.member().whenLoaded().toCompletableFuture())
                     .toArray(CompletableFuture<?>[]::new))
+            .thenRunAsync(() -> applications.registrar().ifPresent(Registrar::onClusterKnown), loop)
             .thenRunAsync(watchdog::ready, node.answers());
     return daemon;
   }

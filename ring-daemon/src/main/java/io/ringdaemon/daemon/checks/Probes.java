@@ -20,7 +20,7 @@ import java.util.concurrent.Executors;
 import java.util.function.Function;
 
 /** Health checks by HTTP, TCP and command. */
-final class Probes {
+public final class Probes {
   private static final int MAX_LENGTH = 120;
 
   private Probes() {}
@@ -35,12 +35,12 @@ final class Probes {
         : tcp(HostPort.parse(check.tcp()).orElseThrow());
   }
 
-  private static Probe http(URI url) {
+  public static Probe http(URI url) {
     HttpRequest request = HttpRequest.newBuilder(url).build();
     return limit -> HttpCall.send(request, limit).thenApply(outcome -> shorten(outcome.failure()));
   }
 
-  private static Probe tcp(HostPort to) {
+  public static Probe tcp(HostPort to) {
     return onOwnThread(
         "tcp",
         limit -> {

@@ -12,6 +12,7 @@ import io.ringdaemon.feature.drain.DrainCommand;
 import io.ringdaemon.feature.jobs.JobCommand;
 import io.ringdaemon.feature.jobs.JobsCommand;
 import io.ringdaemon.feature.lead.LeadCommand;
+import io.ringdaemon.feature.registrations.RegisterCommand;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
 import java.util.ArrayList;
@@ -53,6 +54,7 @@ public final class Main extends CliCommand {
           LeaveCommand.class,
           DrainCommand.class,
           JobCommand.class,
+          RegisterCommand.class,
           StatusCommand.class,
           RingsCommand.class,
           RingCommand.class,

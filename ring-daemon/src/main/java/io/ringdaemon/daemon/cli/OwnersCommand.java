@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.cli;
 
 import io.ringdaemon.daemon.console.Answer;
 import io.ringdaemon.daemon.console.ClientCommand;
+import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.DaemonClient;
 import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.daemon.console.JsonTree;
@@ -51,10 +52,17 @@ final class OwnersCommand extends ClientCommand {
       paramLabel = "OP",
       description = {
         "live: the instances that handle the key now (default).",
+        "holders: those, and the JOINING instances that must get writes already.",
         "read, write, write-no-extend, reporting: the instances that must answer for replicated"
             + " data."
       })
   private Optional<String> operation = Optional.empty();
+
+  @Option(
+      names = "--count",
+      paramLabel = "N",
+      description = "How many live owners to show. Default: as many as the ring has replicas.")
+  private Optional<String> count = Optional.empty();
 
   OwnersCommand() {}
 
@@ -69,12 +77,16 @@ final class OwnersCommand extends ClientCommand {
     ArrayNode all = JsonTree.NODES.arrayNode();
     var table = new Table("KEY", "OWNERS", "CAN FAIL");
     List<String> failures = new ArrayList<>();
+    String choice =
+        operation.map(name -> "&operation=" + PercentEncoding.encode(name)).orElse("")
+            + count.map(number -> "&count=" + PercentEncoding.encode(number)).orElse("");
     for (String key : words.subList(named ? 1 : 0, words.size())) {
-      String choice =
-          operation.map(name -> "&operation=" + PercentEncoding.encode(name)).orElse("");
       Answer answer =
           daemon.get(ringPath(ring) + "/owners?key=" + PercentEncoding.encode(key) + choice);
-      if (!answer.ok() && words.size() > 2) {
+      if (named && answer.isProblem("unknown-ring")) {
+        throw unknownRing(ring, answer);
+      }
+      if (words.size() > 2 && isAboutKey(answer)) {
         failures.add(Printable.text(key + ": " + answer.problem()));
         continue;
       }
@@ -87,5 +99,20 @@ final class OwnersCommand extends ClientCommand {
     print(all, table);
     failures.forEach(failure -> err().println("ring-daemon: " + failure));
     return failures.isEmpty() ? ExitCode.OK : ExitCode.NO;
+  }
+
+  /** Any other problem would be the same for every key. */
+  private static boolean isAboutKey(Answer answer) {
+    return answer.isProblem("too-few-healthy-instances")
+        || answer.body().path("parameter").asString("").equals("key");
+  }
+
+  /** The word may be a key. But it may be a mistyped ring, too, so it isn't looked up as a key. */
+  private static CommandFailure unknownRing(String word, Answer answer) {
+    return new CommandFailure(
+        ExitCode.NO,
+        Printable.text(
+            "%s \"%s\" is taken as the ring. To look up several keys, name the ring first: ring-daemon owners %s KEY KEY..."
+                .formatted(answer.problem(), word, answer.body().at("/rings/0").asString("NAME"))));
   }
 }

@@ -50,7 +50,9 @@ public record DaemonConfig(
 
   private static final Pattern NAME =
       Pattern.compile("[A-Za-z0-9]([A-Za-z0-9._-]{0,252}[A-Za-z0-9])?");
-  private static final Pattern RING =
+
+  /** The name of a ring. */
+  public static final Pattern RING =
       Pattern.compile("[A-Za-z0-9]([A-Za-z0-9._-]{0,126}[A-Za-z0-9])?");
 
   private static final Pattern PATTERN = Pattern.compile("[A-Za-z0-9._*-]{1,200}");

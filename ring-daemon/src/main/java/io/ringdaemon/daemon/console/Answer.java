@@ -21,10 +21,15 @@ public record Answer(int status, JsonNode body, String index, String advice) {
     return status == 404;
   }
 
+  /** Whether the daemon has refused with this type of problem, such as {@code unknown-ring}. */
+  public boolean isProblem(String type) {
+    return !ok() && body.path("type").asString("").endsWith("/" + type);
+  }
+
   /** Whether the daemon has done nothing, because it is starting. Other 503s don't promise that. */
   boolean starting() {
     return status == 503
-        && (body.path("type").asString("").endsWith("/starting")
+        && (isProblem("starting")
             || body.path("detail").asString("").equals("this daemon is starting"));
   }
 
@@ -39,7 +44,7 @@ public record Answer(int status, JsonNode body, String index, String advice) {
 
   /** Why the daemon refused. */
   public String problem() {
-    if (body.path("type").asString("").endsWith("/unknown-ring")) {
+    if (isProblem("unknown-ring")) {
       List<String> rings = new ArrayList<>();
       body.path("rings").forEach(ring -> rings.add(ring.asString("")));
       return Printable.text(

@@ -120,6 +120,11 @@ public final class DaemonClient {
     return answer(new Call(method, path, null, false), limit);
   }
 
+  /** The same with a body. The request may be sent twice, so it must be idempotent. */
+  public Answer changeWithin(String method, String path, JsonNode body, Duration limit) {
+    return answer(new Call(method, path, body, false), limit);
+  }
+
   /** The address asked. */
   @Override
   public String toString() {
@@ -209,7 +214,7 @@ public final class DaemonClient {
     String headers =
         ("Accept: " + accept + "\r\nUser-Agent: ring-daemon\r\n")
             + (authorization.isEmpty() ? "" : "Authorization: " + authorization + "\r\n")
-            + (call.once() ? "Content-Type: application/json\r\n" : "");
+            + (call.once() || json != null ? "Content-Type: application/json\r\n" : "");
     for (boolean mayRepeat = !call.once(); ; mayRepeat = false) {
       // If a used connection ends, nobody knows whether the daemon had closed it before.
       DaemonConnection connection = mayRepeat ? takeIdle() : null;

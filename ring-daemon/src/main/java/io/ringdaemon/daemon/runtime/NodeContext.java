@@ -1,6 +1,7 @@
 package io.ringdaemon.daemon.runtime;
 
 import io.ringdaemon.daemon.config.DaemonConfig;
+import io.ringdaemon.daemon.config.HostPort;
 import io.ringdaemon.daemon.disk.DataDir;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.node.NodeLife;
@@ -29,6 +30,18 @@ public record NodeContext(
     Optional<Gossip> gossip,
     Metrics metrics,
     ScheduledExecutorService answers) {
+
+  /** The name or IP address at which others reach this host. */
+  public String host() {
+    String advertised = config.memberlist().advertiseAddr();
+    return advertised.isEmpty()
+        ? gossip
+            .flatMap(it -> HostPort.parse(it.mesh().self().address()))
+            .or(() -> HostPort.parse(httpAddress))
+            .orElseThrow()
+            .host()
+        : advertised;
+  }
 
   /** The same result; whatever is done with it isn't done on the loop. */
   public <T> CompletionStage<T> offLoop(CompletionStage<T> result) {

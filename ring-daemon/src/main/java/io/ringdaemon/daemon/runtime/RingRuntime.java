@@ -60,6 +60,7 @@ public final class RingRuntime {
   private final Optional<LeaseService> leases;
   private final Optional<Hooks> hooks;
   private final LongPolls<String, RingStatus> polls;
+  private volatile Duration restartGrace = Duration.ZERO;
 
   /**
    * {@code found}: the ring was found in gossip, so nobody has configured how often its instances
@@ -196,16 +197,7 @@ public final class RingRuntime {
   /** Where others reach the application; by default on the host at which they reach this node. */
   private static String instanceAddr(NodeContext node, RingConfig ring) {
     HostPort http = HostPort.parse(node.httpAddress()).orElseThrow();
-    String gossip =
-        node.gossip()
-            .flatMap(it -> HostPort.parse(it.mesh().self().address()))
-            .map(HostPort::host)
-            .orElse("");
-    String host =
-        Stream.of(ring.instanceAddr(), node.config().memberlist().advertiseAddr(), gossip)
-            .filter(one -> !one.isEmpty())
-            .findFirst()
-            .orElse(http.host());
+    String host = ring.instanceAddr().isEmpty() ? node.host() : ring.instanceAddr();
     return new HostPort(host, ring.instancePort() == 0 ? http.port() : ring.instancePort())
         .toString();
   }
@@ -261,6 +253,7 @@ public final class RingRuntime {
   }
 
   public void restartGrace(Duration grace) {
+    restartGrace = grace;
     member.lifecycler().ifPresent(lifecycler -> lifecycler.restartGrace(grace));
   }
 
@@ -295,6 +288,8 @@ public final class RingRuntime {
         leases.flatMap(LeaseService::predecessor),
         member.majority().map(Majority::statuses).orElse(List.of()),
         member.config().selfId(),
+        node.self().name(),
+        restartGrace,
         member.lifecycler().map(Lifecycler::phase).map(phase -> phase.state().name()),
         index,
         options.tokensObservePeriod(),

@@ -156,10 +156,7 @@ public record RingStore(
 
   /** The same as a sentence for a page, with the age of what is shown. Any thread. */
   Optional<String> alert() {
-    boolean full =
-        gossip.stream()
-            .flatMap(it -> it.keyValues().stream())
-            .anyMatch(keyValue -> keyValue.full() && keyValue.key().name().equals(key));
+    boolean full = gossip.filter(it -> it.isFull(key)).isPresent();
     return full ? Optional.of(FULL) : trouble().map(trouble -> trouble.sentence(local.now()));
   }
 

@@ -58,7 +58,8 @@ public final class LeasedCommand implements AutoCloseable {
   public enum Kind {
     LEADER(Duration.ofSeconds(2)),
     SERVICE(Duration.ofSeconds(2)),
-    CRON(Duration.ofMinutes(1));
+    CRON(Duration.ofMinutes(1)),
+    REGISTERED(Duration.ofMinutes(1));
 
     /** The time to start the command. */
     private final Duration starting;
@@ -118,7 +119,9 @@ public final class LeasedCommand implements AutoCloseable {
     Path copy = directory.resolve("copy");
     // Only the runs of jobs are recorded with their standard error.
     List<Path> pipes =
-        kind == Kind.LEADER ? List.of(pipe) : List.of(pipe, copy, directory.resolve("errors"));
+        kind == Kind.SERVICE || kind == Kind.CRON
+            ? List.of(pipe, copy, directory.resolve("errors"))
+            : List.of(pipe);
     List<RandomAccessFile> both = new ArrayList<>();
     OutputStream watchdog = null;
     try {

@@ -27,6 +27,7 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -121,13 +122,13 @@ record Zone(DaemonState state) {
             .ring(name)
             .or(() -> ringNames().filter(name::equalsIgnoreCase).findFirst().flatMap(state::ring))
             .orElse(null);
+    if (state.loading(ring == null ? name : ring.name())) {
+      return DnsResponseCode.SERVFAIL;
+    }
     if (ring == null) { // resolvers ask for each parent of a name, and give up at NXDOMAIN
       return ringNames().anyMatch(it -> it.toLowerCase(Locale.ROOT).endsWith("." + name))
           ? DnsResponseCode.NOERROR
           : DnsResponseCode.NXDOMAIN;
-    }
-    if (state.loading(ring.name())) {
-      return DnsResponseCode.SERVFAIL;
     }
     Stream<String> addresses =
         leader
@@ -135,21 +136,30 @@ record Zone(DaemonState state) {
             : ring.ring().instances().stream()
                 .filter(one -> one.serves(Operation.LIVE))
                 .map(Instance::address);
-    List<HostPort> instances =
-        new ArrayList<>(addresses.distinct().flatMap(it -> HostPort.parse(it).stream()).toList());
+    List<String> instances = new ArrayList<>(addresses.distinct().toList());
     Collections.shuffle(instances);
     if (question.type().equals(DnsRecordType.SRV)) {
-      instances.forEach(instance -> addService(question.name(), instance, entries));
+      instances.stream()
+          .flatMap(it -> HostPort.parse(it).stream())
+          .forEach(instance -> addService(question.name(), instance, entries));
     } else {
       addresses(
               question,
               instances.stream()
-                  .flatMap(it -> HttpCall.addresses(it.host()).stream())
+                  .flatMap(it -> host(it).stream())
+                  .flatMap(host -> HttpCall.addresses(host).stream())
                   .distinct()
                   .map(InetAddress::getAddress))
           .forEach(entries::add);
     }
     return DnsResponseCode.NOERROR;
+  }
+
+  /** A process that has registered without a port has only a host as its address. */
+  private static Optional<String> host(String address) {
+    return HostPort.parse(address)
+        .map(HostPort::host)
+        .or(() -> Optional.of(address).filter(HostPort::isHost));
   }
 
   private Stream<String> ringNames() {

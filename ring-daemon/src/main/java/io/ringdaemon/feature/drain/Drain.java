@@ -1,5 +1,6 @@
 package io.ringdaemon.feature.drain;
 
+import io.ringdaemon.daemon.runtime.ApplicationRings;
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.election.Majority;
@@ -22,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -36,8 +38,12 @@ public final class Drain implements Feature {
 
   private record Status(boolean drained, List<String> remaining, List<String> warnings) {}
 
+  /** The rings of applications: how to drain this host's instances, and the current views. */
+  record Applications(Consumer<Boolean> drain, Supplier<List<Ring>> views) {}
+
   private final Executor loop;
   private final List<RingMember> members;
+  private final Applications applications;
   private final Supplier<Stream<String>> work;
   private final Function<Boolean, CompletionStage<Void>> save;
   private volatile boolean drained;
@@ -45,22 +51,28 @@ public final class Drain implements Feature {
   Drain(
       Executor loop,
       List<RingMember> members,
+      Applications applications,
       Supplier<Stream<String>> work,
       Function<Boolean, CompletionStage<Void>> save) {
     this.loop = loop;
     this.members = members;
+    this.applications = applications;
     this.work = work;
     this.save = save;
   }
 
   /** Reads a file, so it blocks. {@code features} may still grow. */
   public static Feature start(
-      NodeContext node, Map<String, RingRuntime> rings, List<Feature> features) {
+      NodeContext node,
+      Map<String, RingRuntime> rings,
+      ApplicationRings applications,
+      List<Feature> features) {
     Path file = node.dataDir().resolve(FILE);
     Drain drain =
         new Drain(
             node.world().loop(),
             rings.values().stream().map(RingRuntime::member).toList(),
+            new Applications(applications::drain, applications::views),
             () ->
                 Stream.concat(
                     rings.values().stream().flatMap(ring -> ring.work().stream()),
@@ -75,6 +87,7 @@ public final class Drain implements Feature {
   private void set(boolean on) {
     drained = on;
     members.forEach(member -> member.drain(on));
+    applications.drain.accept(on);
   }
 
   /** Each ring reports its drained instances. */
@@ -131,6 +144,12 @@ public final class Drain implements Feature {
               "The ring %s needs %d voters, and %s."
                   .formatted(ring.name(), votes.needed(), warning));
         }
+      }
+    }
+    for (Ring ring : drained ? applications.views.get() : List.<Ring>of()) {
+      if (ring.instances().stream().anyMatch(one -> one.health().drained())
+          && ring.instances().stream().noneMatch(one -> one.serves(Operation.LIVE))) {
+        warnings.add("No other instance of the ring " + ring.name() + " can take over.");
       }
     }
     return Json.response(200, new Status(drained, remaining, warnings));

@@ -11,9 +11,11 @@ import io.ringdaemon.LoneNode;
 import io.ringdaemon.feature.drain.DrainTest;
 import io.ringdaemon.feature.jobs.JobsTest;
 import io.ringdaemon.feature.pairs.FakePairs;
+import io.ringdaemon.feature.registrations.RegistrationsTest;
 import io.ringdaemon.feature.targets.TargetsTest;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.RingDesc;
+import io.ringdaemon.model.Spread;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.ring.RingOptions;
@@ -81,6 +83,7 @@ final class OpenApiTest {
           .with(pairs.feature())
           .with(JobsTest.feature(NODE))
           .with(DrainTest.feature(NODE))
+          .with(RegistrationsTest.feature(NODE))
           .with(targets);
   private final Site site = new Site(service);
   private final JsonNode document = JSON.readTree(site.get("/api/v1/openapi.json").body());
@@ -105,6 +108,7 @@ final class OpenApiTest {
         List.of(new RingStatus.Event(Views.NOW, "forgotten", "x", "forgotten by 192.0.2.1")));
     service.with(Views.ring("bare", 3, ""));
     service.with(zoned(), "b");
+    service.with(Views.applications("processes", 2, Spread.HOSTS, "w-1@ring-1 w-2@ring-2"));
     service.with(Views.ring("own", 3, "a:ACTIVE:10"));
     service.with(Views.partitions("parts", "0:ACTIVE:a 1:INACTIVE 2:PENDING:b,gone 9:-:x"), seen);
     service.with(Views.partitions("idle", "0:PENDING"), seen);
@@ -126,7 +130,6 @@ final class OpenApiTest {
     service.gossip = Optional.of(new GossipStatus(3, 0.1, 0.2, 0, "", List.of(MESSAGE)));
   }
 
-  /** As many zones as replicas, so that token ranges exist. */
   private static Ring zoned() {
     List<Instance> some = Views.instances("a:ACTIVE:10:z1 b:ACTIVE:20:z2 c:ACTIVE:30:z3");
     List<InstanceDesc> entries = some.stream().map(Instance::desc).toList();
@@ -367,6 +370,15 @@ final class OpenApiTest {
             "DELETE /api/v1/drain")) {
       calls.add(new Call(call, call.replaceAll(".* ", "")));
     }
+    String registration = RING + "/registrations/{id}";
+    String worker = "/api/v1/rings/cache/registrations/w";
+    for (String body : List.of("{\"incarnation\":\"a\"}", "{\"incarnation\":\"b\"}", "{}")) {
+      calls.add(new Call("PUT " + registration, worker, Map.of(), body));
+    }
+    for (String query : List.of("", "?incarnation=b", "?incarnation=a")) {
+      calls.add(new Call("DELETE " + registration, worker + query));
+    }
+    calls.add(new Call("GET " + RING, "/api/v1/rings/processes?tokens=true&keyHashes=mixed"));
     calls.add(new Call("GET /owner", "/owner?key=k&ring=own"));
     calls.add(new Call("GET /owner", "/owner?key=k&ring=bare"));
   }

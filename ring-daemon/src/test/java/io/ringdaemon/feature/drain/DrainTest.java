@@ -20,6 +20,7 @@ public class DrainTest {
     return new Drain(
         node.world.loop(),
         List.of(node.member),
+        new Drain.Applications(on -> {}, List::of),
         Stream::empty,
         on -> CompletableFuture.failedFuture(new IOException("disk full")));
   }
@@ -46,6 +47,7 @@ public class DrainTest {
           new Drain(
               node.world.loop(),
               List.of(node.member),
+              new Drain.Applications(on -> {}, List::of),
               Stream::empty,
               on -> {
                 saved.add(on);

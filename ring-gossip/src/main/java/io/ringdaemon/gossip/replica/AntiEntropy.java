@@ -11,12 +11,15 @@ import io.ringdaemon.gossip.replica.Message.Stamps;
 import io.ringdaemon.gossip.replica.Message.Summary;
 import io.ringdaemon.gossip.replica.Message.Updates;
 import io.ringdaemon.gossip.replica.Replica.EventTime;
+import io.ringdaemon.kv.Codec;
 import io.ringdaemon.kv.DateLimit;
+import io.ringdaemon.kv.Quota;
 import io.ringdaemon.node.NodeLife;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,7 +52,7 @@ final class AntiEntropy {
   private static final int MAX_PEERS = 1_000;
 
   private final Slots slots;
-  private final List<String> codecs;
+  private final Map<String, Quota> codecs = new LinkedHashMap<>(); // by their ids
   private final AnswerLimit limit;
   private final RequestedEntries requested;
   private final RecentChanges recentChanges;
@@ -60,7 +63,7 @@ final class AntiEntropy {
 
   AntiEntropy(
       Slots slots,
-      List<String> codecs,
+      Collection<Codec<?>> codecs,
       AnswerLimit limit,
       RequestedEntries requested,
       RecentChanges recentChanges,
@@ -68,7 +71,7 @@ final class AntiEntropy {
     this.recentChanges = recentChanges;
     this.gone = gone;
     this.slots = slots;
-    this.codecs = codecs;
+    codecs.forEach(codec -> this.codecs.put(codec.id(), codec.quota()));
     this.limit = limit;
     this.requested = requested;
   }
@@ -90,7 +93,7 @@ final class AntiEntropy {
             exchanges.start(to, nanos),
             false,
             slots.sums(),
-            codecs,
+            List.copyOf(codecs.keySet()),
             recent,
             Optional.ofNullable(goneKnown.get(to)).orElseGet(() -> gone.get().hash()),
             0,
@@ -192,7 +195,10 @@ final class AntiEntropy {
         shown.addAll(messages);
       }
     }
-    theirs.keySet().removeIf(key -> !slots.hasRoom(key));
+    theirs
+        .values()
+        .removeIf(
+            sum -> !slots.hasRoom(sum.key(), codecs.getOrDefault(sum.codec(), Quota.CLUSTER)));
     for (KeySum unknown : theirs.values()) {
       differing.add(new KeySum(unknown.key(), unknown.codec(), 0, 0, 0));
       shown.add(DigestMessages.nothing(request.exchange(), unknown.key(), unknown.codec(), false));

@@ -11,6 +11,7 @@ import io.ringdaemon.gossip.replica.Message.Root;
 import io.ringdaemon.gossip.replica.Message.Stamps;
 import io.ringdaemon.gossip.replica.Message.Summary;
 import io.ringdaemon.gossip.replica.Message.Updates;
+import io.ringdaemon.kv.Codec;
 import io.ringdaemon.kv.DateLimit;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.Mergeable;
@@ -72,18 +73,22 @@ public final class Replica {
   /**
    * Creates an empty replica.
    *
-   * @param codecs ids of the codecs this node supports
+   * @param codecs that this node supports
    * @param gone returns the dead and departed processes, which a peer may need
    */
-  public Replica(Retention retention, List<String> codecs, Supplier<GoneProcesses> gone) {
+  public Replica(Retention retention, Collection<Codec<?>> codecs, Supplier<GoneProcesses> gone) {
     this.slots = new Slots(retention);
-    this.antiEntropy =
-        new AntiEntropy(slots, List.copyOf(codecs), limit, requested, recentChanges, gone);
+    this.antiEntropy = new AntiEntropy(slots, codecs, limit, requested, recentChanges, gone);
   }
 
   /** The value of the key, or the empty value. */
   public <V extends Mergeable<V>> V get(Key<V> key) {
     return slots.of(key).map(Slot::value).orElse(key.codec().empty());
+  }
+
+  /** The key of this name, with the codec of its value; empty if it has none. */
+  public Optional<Key<?>> key(String name) {
+    return slots.named(name).map(slot -> slot.key);
   }
 
   /** All keys and values. */
@@ -115,6 +120,11 @@ public final class Replica {
   /** Registers a key that this node uses. Values of another type are then refused from peers. */
   public void use(Key<?> key) {
     slots.use(key);
+  }
+
+  /** Undoes {@link #use}, for a key that is no longer watched. */
+  public void release(Key<?> key) {
+    slots.release(key);
   }
 
   /** Changes the value on this node. */

@@ -3,6 +3,7 @@ package io.ringdaemon.gossip.replica;
 import io.ringdaemon.gossip.replica.Message.KeySum;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.Mergeable;
+import io.ringdaemon.kv.Quota;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,6 +27,10 @@ final class Slot<V extends Mergeable<V>> {
     this.key = key;
     this.value = key.codec().empty();
     this.updated = now;
+  }
+
+  Quota quota() {
+    return key.codec().quota();
   }
 
   V value() {

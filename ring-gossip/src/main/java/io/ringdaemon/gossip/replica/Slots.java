@@ -6,13 +6,16 @@ import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.Mergeable;
 import io.ringdaemon.kv.Mergeable.Checked;
 import io.ringdaemon.kv.Mergeable.Purged;
+import io.ringdaemon.kv.Quota;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
@@ -22,18 +25,18 @@ import java.util.concurrent.atomic.LongAdder;
  * generation are merged. So a deleted key stays deleted even if a peer missed the deletion, and can
  * be written again. Confined to its replica.
  *
- * <p><b>Bounds:</b> {@link #MAX} keys and those that this node uses; further keys are refused and
- * counted; entries by {@link Capacity}; tombstones by age and number.
+ * <p><b>Bounds:</b> for each {@link Quota}, {@link #MAX} keys and those that this node uses;
+ * further keys are refused and counted; entries by {@link Capacity}; tombstones by age and number.
  */
 final class Slots {
-  static final int MAX = 1_000;
+  static final int MAX = Quota.MAX_KEYS;
 
   /** A reserved entry id that stands for the generation of the key. */
   static final String GENERATION = "";
 
   private final Replica.Retention retention;
   private final Map<String, Slot<?>> slots = new TreeMap<>();
-  private final Capacity capacity = new Capacity(Runtime.getRuntime().maxMemory() / 4);
+  private final Map<Quota, Capacity> capacities = new EnumMap<>(Quota.class);
   private final Map<String, String> codecs =
       new HashMap<>(); // by key, for keys that this node uses
   private final LongAdder foreign = new LongAdder();
@@ -42,6 +45,9 @@ final class Slots {
 
   Slots(Replica.Retention retention) {
     this.retention = retention;
+    for (Quota quota : Quota.values()) {
+      capacities.put(quota, new Capacity(quota.maxBytes()));
+    }
   }
 
   Optional<Slot<?>> named(String key) {
@@ -66,6 +72,11 @@ final class Slots {
     }
   }
 
+  /** Undoes {@link #use}. */
+  void release(Key<?> key) {
+    codecs.remove(key.name());
+  }
+
   <V extends Mergeable<V>> Optional<Slot<V>> getOrCreate(Key<V> key, Instant now) {
     String codec = key.codec().id();
     if (!codecs.getOrDefault(key.name(), codec).equals(codec)) {
@@ -73,7 +84,7 @@ final class Slots {
       return Optional.empty();
     }
     if (!slots.containsKey(key.name())) {
-      if (!hasRoom(key.name())) {
+      if (!hasRoom(key.name(), key.codec().quota())) {
         refused.increment();
         return Optional.empty();
       }
@@ -83,8 +94,10 @@ final class Slots {
   }
 
   /** Whether this key may be added. Those that this node uses always may. */
-  boolean hasRoom(String key) {
-    return slots.size() < MAX || codecs.containsKey(key);
+  boolean hasRoom(String key, Quota quota) {
+    return slots.size() < MAX
+        || codecs.containsKey(key)
+        || slots.values().stream().filter(slot -> slot.quota() == quota).count() < MAX;
   }
 
   Collection<Slot<?>> all() {
@@ -134,7 +147,8 @@ final class Slots {
       slot.startGeneration(update.generation(), now);
       changed.add(GENERATION);
     }
-    V admitted = capacity.admitted(slot, update.value(), memory());
+    Capacity capacity = Objects.requireNonNull(capacities.get(slot.quota()));
+    V admitted = capacity.admitted(slot, update.value(), memory(slot.quota()));
     V before = slot.value();
     Checked<V> checked = before.merge(admitted, now);
     checked
@@ -144,35 +158,39 @@ final class Slots {
             change -> {
               slot.merged(checked.merged().value(), change, now);
               changed.addAll(change.content());
-              if (expires(update.value(), now)) {
+              if (expires(update, now)) {
                 dropExpired(slot, before, changed, now);
               }
             });
     return new Outcome(changed, checked.refused());
   }
 
-  private long memory() {
+  private long memory(Quota quota) {
     long memory = 0;
     for (Slot<?> slot : slots.values()) {
-      memory += slot.memory();
+      memory += slot.quota() == quota ? slot.memory() : 0;
     }
     return memory;
   }
 
   /** Tombstones older than this are dropped. */
-  private Instant expiry(Instant now) {
-    return now.minus(retention.tombstones());
+  private Instant expiry(Key<?> key, Instant now) {
+    return now.minus(key.codec().quota().tombstoneAge(retention.tombstones()));
   }
 
   private <V extends Mergeable<V>> boolean isExpiredDeletion(Update<V> update, Instant now) {
-    Instant before = expiry(now);
+    Instant before = expiry(update.key(), now);
     return update.generation() > 0
         && update.generation() < before.toEpochMilli()
         && update.value().withoutTombstones(before, Integer.MAX_VALUE).value().isDeleted();
   }
 
-  private <V extends Mergeable<V>> boolean expires(V arrived, Instant now) {
-    return arrived.withoutTombstones(expiry(now), Integer.MAX_VALUE).expired() > 0;
+  private <V extends Mergeable<V>> boolean expires(Update<V> arrived, Instant now) {
+    return arrived
+            .value()
+            .withoutTombstones(expiry(arrived.key(), now), Integer.MAX_VALUE)
+            .expired()
+        > 0;
   }
 
   /**
@@ -182,7 +200,7 @@ final class Slots {
    */
   private <V extends Mergeable<V>> void dropExpired(
       Slot<V> slot, V before, List<String> changed, Instant now) {
-    V kept = slot.value().withoutTombstones(expiry(now), Integer.MAX_VALUE).value();
+    V kept = slot.value().withoutTombstones(expiry(slot.key, now), Integer.MAX_VALUE).value();
     V after = before.changeTo(kept, now).map(removal -> kept.merge(removal).value()).orElse(kept);
     slot.set(after, now);
     List<String> gone = new ArrayList<>(changed);
@@ -205,7 +223,8 @@ final class Slots {
       }
       purge(slot, now);
       slot.resetRefusedEntries();
-      boolean remembered = slot.generation() >= expiry(now).toEpochMilli() && slot.generation() > 0;
+      boolean remembered =
+          slot.generation() >= expiry(slot.key, now).toEpochMilli() && slot.generation() > 0;
       boolean empty =
           slot.generation() > 0 ? slot.value().isDeleted() : slot.value().content().isEmpty();
       if (empty && !remembered) {
@@ -229,7 +248,8 @@ final class Slots {
   }
 
   private <V extends Mergeable<V>> void purge(Slot<V> slot, Instant now) {
-    Purged<V> purged = slot.value().withoutTombstones(expiry(now), retention.mostTombstones());
+    Purged<V> purged =
+        slot.value().withoutTombstones(expiry(slot.key, now), retention.mostTombstones());
     if (purged.expired() + purged.pushedOut() > 0) {
       slot.purged(purged.value());
       forgottenTombstones.add(purged.pushedOut());
@@ -248,7 +268,7 @@ final class Slots {
 
   /** Entries refused because there are too many, or too much memory is used. Any thread. */
   long refusedEntries() {
-    return capacity.refused();
+    return capacities.values().stream().mapToLong(Capacity::refused).sum();
   }
 
   /** Tombstones dropped early because there were too many. Any thread. */

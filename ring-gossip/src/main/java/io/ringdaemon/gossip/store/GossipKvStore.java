@@ -1,5 +1,6 @@
 package io.ringdaemon.gossip.store;
 
+import io.etcd.jetcd.Watch;
 import io.ringdaemon.gossip.mesh.Mesh;
 import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.gossip.mesh.PeerState;
@@ -84,6 +85,7 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
   private final PeerClocks clocks;
   private final GossipConfig config;
   private final MessageCodec codec;
+  private final List<String> codecIds;
   private final DskitCodec dskit;
   private final Replica replica;
   private final MeshLiveness liveness;
@@ -98,6 +100,7 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
   private final Map<String, WatchedKey<?>> watched = new TreeMap<>();
   private final List<Consumer<Peer>> peerListeners = new ArrayList<>();
   private final List<Consumer<String>> nodeListeners = new ArrayList<>();
+  private final List<Consumer<Key<?>>> keyListeners = new ArrayList<>();
   private final List<Consumer<BroughtBack>> returnListeners = new ArrayList<>();
   private final RepeatedRemovals removals = new RepeatedRemovals();
 
@@ -145,12 +148,13 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
     this.changedAt = world.nanoTime();
     this.config = config;
     this.codec = new MessageCodec(codecs);
+    this.codecIds = codecs.stream().<String>map(Codec::id).toList();
     this.dskit = new DskitCodec(codecs, config.leftIngestersTimeout());
     this.liveness = new MeshLiveness(world, mesh, clocks, restarts);
     this.replica =
         new Replica(
             new Replica.Retention(config.tombstoneRetention(), MAX_TOMBSTONES),
-            codecs.stream().<String>map(Codec::id).toList(),
+            codecs,
             liveness::gone);
     this.routing = new Routing(world, mesh, config.gossipNodes(), config.zoneRouting());
     this.metrics = new GossipMetrics(metrics, replica);
@@ -220,6 +224,11 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
     return keyValues;
   }
 
+  /** Whether entries of this key were refused lately, for lack of room. Any thread. */
+  public boolean isFull(String key) {
+    return keyValues.stream().anyMatch(known -> known.full() && known.key().name().equals(key));
+  }
+
   /** The most recent messages. Any thread. */
   public MessageHistory history() {
     return history;
@@ -259,6 +268,17 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
    */
   public void listenToLiveness(Consumer<String> listener) {
     nodeListeners.add(listener);
+  }
+
+  /**
+   * Calls {@code listener} on the loop with each key that nobody watches: with those known now, and
+   * later whenever one changes.
+   */
+  public void listenToUnwatchedKeys(Consumer<Key<?>> listener) {
+    keyListeners.add(listener);
+    keyValues.stream()
+        .filter(known -> !watched.containsKey(known.key().name()))
+        .forEach(known -> listener.accept(known.key()));
   }
 
   /** Calls {@code listener} on the loop after a removal had to be repeated. */
@@ -386,9 +406,15 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
 
   @Override
   public <V extends Mergeable<V>> Watch watch(Key<V> key, Consumer<V> watcher) {
-    Watch watch = watched(key).watchers.add(watcher);
+    WatchedKey<V> watchedKey = watched(key);
+    Watch watch = watchedKey.watchers.add(watcher);
     watcher.accept(replica.get(key));
-    return watch;
+    return () -> {
+      watch.cancel();
+      if (watchedKey.watchers.isEmpty() && watched.remove(key.name(), watchedKey)) {
+        replica.release(key);
+      }
+    };
   }
 
   @SuppressWarnings("unchecked") // a key's name and codec belong together
@@ -503,6 +529,9 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
       deliver(from, direct);
     }
     if (message instanceof Message.Summary summary) {
+      if (!summary.answer()) {
+        routing.knowsAllCodecs(from, summary.codecs().containsAll(codecIds));
+      }
       liveness.onReport(summary.gone()).forEach(this::livenessChanged);
     }
     execute(todo, this::notifyWatchersLater);
@@ -745,7 +774,14 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
       startComparisons();
       keyValues = replica.keyValues();
     }
-    changed.forEach(key -> Optional.ofNullable(watched.get(key)).ifPresent(notifier));
+    for (String name : changed) {
+      WatchedKey<?> watchedKey = watched.get(name);
+      if (watchedKey != null) {
+        notifier.accept(watchedKey);
+      } else {
+        replica.key(name).ifPresent(key -> keyListeners.forEach(listener -> listener.accept(key)));
+      }
+    }
     if (contacted) {
       completeFirstContact();
     }

@@ -65,7 +65,7 @@ public final class GossipBench {
   private static Replica replica() {
     return new Replica(
         new Replica.Retention(Duration.ofDays(2), 10_000),
-        List.of("ringDesc", "leaderRecord"),
+        List.of(RingCodec.INSTANCE, LeaderRecordCodec.INSTANCE),
         () -> new GoneProcesses(List.of(), 0));
   }
 

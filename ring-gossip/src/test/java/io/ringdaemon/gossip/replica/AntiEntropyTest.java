@@ -70,7 +70,7 @@ class AntiEntropyTest {
       Replica replica =
           new Replica(
               new Replica.Retention(Duration.ofHours(10), 100),
-              List.of("ringDesc", "leaderRecord"),
+              List.of(RingCodec.INSTANCE, LeaderRecordCodec.INSTANCE),
               () -> new GoneProcesses(gone.getOrDefault(peer(name), List.of()), nanos));
       replicas.put(peer(name), replica);
       return replica;

@@ -32,7 +32,7 @@ class CapacityTest {
   private final Replica replica =
       new Replica(
           new Replica.Retention(Duration.ofDays(2), 10_000),
-          List.of("ringDesc"),
+          List.of(RingCodec.INSTANCE),
           () -> new GoneProcesses(List.of(), 0));
 
   @Test

@@ -34,7 +34,7 @@ class ReplicaTest {
   private static Replica empty() {
     return new Replica(
         new Replica.Retention(Duration.ofHours(1), 100),
-        List.of("ringDesc"),
+        List.of(RingCodec.INSTANCE),
         () -> new GoneProcesses(List.of(), 0));
   }
 

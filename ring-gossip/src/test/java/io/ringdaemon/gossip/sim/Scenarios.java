@@ -58,7 +58,8 @@ public final class Scenarios {
             JobStories.ALL,
             TableStories.ALL,
             RestartStories.ALL,
-            LeaseStories.ALL)
+            LeaseStories.ALL,
+            RegistrationStories.ALL)
         .flatMap(List::stream)
         .toList();
   }

@@ -10,7 +10,9 @@ import io.ringdaemon.gossip.store.GossipKvStore;
 import io.ringdaemon.gossip.wire.MessageCodec;
 import io.ringdaemon.job.JobCodec;
 import io.ringdaemon.job.JobMember;
+import io.ringdaemon.kv.Codec;
 import io.ringdaemon.kv.Key;
+import io.ringdaemon.kv.Quota;
 import io.ringdaemon.lifecycle.Lifecycler;
 import io.ringdaemon.lifecycle.LifecyclerConfig;
 import io.ringdaemon.lifecycle.Phase;
@@ -18,12 +20,15 @@ import io.ringdaemon.lock.LockMember;
 import io.ringdaemon.lock.LockTableCodec;
 import io.ringdaemon.lock.LockView;
 import io.ringdaemon.lock.SavedLocks;
+import io.ringdaemon.member.ApplicationRing;
 import io.ringdaemon.member.PartitionMember;
 import io.ringdaemon.member.RingMember;
+import io.ringdaemon.model.ApplicationRingCodec;
 import io.ringdaemon.model.RingCodec;
 import io.ringdaemon.model.RingDesc;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.partition.PartitionRingCodec;
+import io.ringdaemon.registration.Registrar;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.time.VirtualTime;
@@ -32,7 +37,9 @@ import io.ringdaemon.vote.Vote;
 import io.ringdaemon.vote.VoterList;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -77,6 +84,8 @@ public final class SimNode {
   private final long diedWithEpoch;
   private final Optional<Tokens> diedWithTokens;
   private RingMember member;
+  private Registrar registrar;
+  private final Map<String, ApplicationRing> applications = new HashMap<>();
   private JobMember jobs;
   private RingDesc seen = RingDesc.EMPTY;
   private boolean left;
@@ -99,12 +108,15 @@ public final class SimNode {
             loop.world(),
             mesh,
             sim.config().gossip(),
-            List.of(
-                sim.codec(),
-                LeaderRecordCodec.INSTANCE,
-                PartitionRingCodec.INSTANCE,
-                LockTableCodec.INSTANCE,
-                JobCodec.INSTANCE),
+            Stream.<Codec<?>>of(
+                    sim.codec(),
+                    LeaderRecordCodec.INSTANCE,
+                    PartitionRingCodec.INSTANCE,
+                    LockTableCodec.INSTANCE,
+                    JobCodec.INSTANCE,
+                    ApplicationRingCodec.INSTANCE)
+                .filter(codec -> codec.quota() == Quota.CLUSTER || !sim.older.contains(name))
+                .toList(),
             gauges);
   }
 
@@ -115,6 +127,18 @@ public final class SimNode {
           member = new RingMember(memberConfig(), surroundings());
           member.lifecycler().ifPresent(lifecycler -> lifecycler.restartGrace(sim.restartGrace));
           store.listenToLiveness(member::refresh);
+          registrar =
+              new Registrar(
+                  store.world(),
+                  mesh.self().id(),
+                  store,
+                  store.liveness(),
+                  16 << 20,
+                  (ring, event) -> {});
+          registrar.listen(ring -> applications.put(ring.ring().name(), ring));
+          store.listenToLiveness(registrar::refresh);
+          store.listenToUnwatchedKeys(registrar::onKey);
+          member.whenLoaded().thenRun(registrar::onClusterKnown);
           store.start().thenRun(member::start);
         });
   }
@@ -229,6 +253,15 @@ public final class SimNode {
     return jobs;
   }
 
+  Registrar registrar() {
+    return registrar;
+  }
+
+  /** Empty unless it follows a ring of applications with this name. */
+  Optional<ApplicationRing> applications(String ring) {
+    return Optional.ofNullable(applications.get(ring)).filter(it -> !it.stopped());
+  }
+
   public String name() {
     return name;
   }
@@ -321,12 +354,17 @@ public final class SimNode {
 
   /** SIGTERM: leaves the ring, then the mesh; {@link #running} is false when it has ended. */
   public void leave() {
-    end(() -> beforeLeaving.get().thenCompose(done -> member.leave()));
+    end(
+        () ->
+            registrar
+                .depart(Duration.ZERO)
+                .thenCompose(done -> beforeLeaving.get())
+                .thenCompose(done -> member.leave()));
   }
 
   /** SIGUSR1: the same, but it announces a restart. */
   public void announceRestart() {
-    end(member::restart);
+    end(() -> member.restart().runAfterBoth(registrar.depart(sim.restartGrace), () -> {}));
   }
 
   /** It announces a restart, and then neither ends nor leaves the mesh. */

@@ -1,11 +1,13 @@
 package io.ringdaemon.web.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.ringdaemon.model.Registrant;
 import io.ringdaemon.ring.Health;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.web.LastContact;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param status whether it works, as this node sees it: {@link Health#status}
  * @param reason why the status isn't healthy
  * @param lastHeartbeatAt last contact with its node, or its last heartbeat; null if there was none
+ * @param registration null in a ring of daemons. It stands between {@code status} and {@code
+ *     tokens}, where released copies of haproxy.lua skip it whatever its labels are called
  * @param tokens null unless asked for
  */
 record InstanceJson(
@@ -32,7 +36,30 @@ record InstanceJson(
     String statusChangedAt,
     boolean clockSkewed,
     @Nullable String readOnlyChangedAt,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Registration registration,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<Long> tokens) {
+
+  /** What the process has registered. */
+  record Registration(
+      String incarnation,
+      String host,
+      @Nullable String zone,
+      int weight,
+      int replicas,
+      String spread,
+      Map<String, String> labels) {
+
+    static Registration of(Registrant process, String host) {
+      return new Registration(
+          process.incarnation(),
+          host,
+          Json.orNull(process.zone()),
+          process.weight(),
+          process.replicas(),
+          process.spread().toString(),
+          process.labels());
+    }
+  }
 
   static InstanceJson of(Instance instance, LastContact lastContact, boolean withTokens) {
     Health health = instance.health();
@@ -51,6 +78,7 @@ record InstanceJson(
         Json.time(health.since()),
         instance.clockOff(),
         seconds(instance.desc().readOnly().updated()),
+        instance.desc().registrant().map(it -> Registration.of(it, instance.host())).orElse(null),
         withTokens ? instance.owned().longs().boxed().toList() : null);
   }
 

@@ -28,7 +28,7 @@ public final class Json {
   }
 
   /** A body as {@code shape}; 400 when it isn't. */
-  static <T> T read(String body, Class<T> shape) {
+  public static <T> T read(String body, Class<T> shape) {
     try {
       T value = MAPPER.readValue(body, shape);
       if (value == null) {

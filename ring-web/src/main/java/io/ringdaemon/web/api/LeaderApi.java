@@ -80,6 +80,7 @@ final class LeaderApi {
     return new RingFollower(
             service,
             MAX_SILENCE,
+            sink,
             status -> {
               EventStream.Event event = events.of(status, "leader", LeaderApi::event);
               if (!event.id().equals(sent.getAndSet(event.id()))) {

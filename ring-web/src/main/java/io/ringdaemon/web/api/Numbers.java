@@ -5,14 +5,14 @@ import io.ringdaemon.web.http.HttpProblem;
 import java.time.Duration;
 
 /** Numbers and durations out of an address. */
-final class Numbers {
+public final class Numbers {
   private static final Duration MAX_WAIT = Duration.ofMinutes(10);
   private static final Duration MAX_LOOKBACK = Duration.ofDays(3650);
 
   private Numbers() {}
 
   /** A duration such as {@code 30s} or {@code 5m}, or seconds; at most ten minutes. */
-  static Duration wait(String text) {
+  public static Duration wait(String text) {
     Duration wait =
         GoDuration.parse(text.matches("[0-9]{1,9}") ? text + "s" : text)
             .filter(duration -> !duration.isNegative())
@@ -32,6 +32,14 @@ final class Numbers {
   static int size(String text) {
     if (!text.matches("[0-9]{1,9}")) {
       throw invalid("size", text, "the number of instances, or 0 for all");
+    }
+    return Integer.parseInt(text);
+  }
+
+  /** How many owners a lookup shall return. */
+  static int count(String text) {
+    if (!text.matches("[1-9][0-9]{0,2}|1000")) {
+      throw invalid("count", text, "a number from 1 to 1000");
     }
     return Integer.parseInt(text);
   }

@@ -2,7 +2,6 @@ package io.ringdaemon.web.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ringdaemon.ring.EmptyRingException;
-import io.ringdaemon.ring.Operation;
 import io.ringdaemon.ring.ReplicationSet;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.ring.TooFewHealthyInstancesException;
@@ -23,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class OwnersApi {
   private static final int MAX_KEYS = 10_000;
   private static final int MAX_KEY = 4096;
+  private static final int MAX_OWNERS = 100_000;
 
   private record Owners(
       String ring,
@@ -43,7 +43,8 @@ final class OwnersApi {
       @Nullable Integer found,
       @Nullable List<String> unhealthy) {}
 
-  private record Many(@Nullable List<@Nullable String> keys, @Nullable String operation) {}
+  private record Many(
+      @Nullable List<@Nullable String> keys, @Nullable String operation, @Nullable String count) {}
 
   private record Owning(String ring, boolean isOwner) {}
 
@@ -77,9 +78,9 @@ final class OwnersApi {
     }
     String key = given.orElse(null);
     int point = key == null ? Numbers.token(query.text("token")) : ring.tokenOf(checked(key));
-    Operation operation = query.first("operation").map(OwnersApi::operation).orElse(Operation.LIVE);
+    Lookup lookup = Lookup.of(query.first("operation"), query.first("count"));
     try {
-      Owners owners = found(ring, key, point, operation);
+      Owners owners = found(ring, key, point, lookup);
       OwnerJson first = owners.instances().get(0);
       return Json.response(200, owners).with(headers("X-Ring-Owner", first.id(), first.address()));
     } catch (EmptyRingException e) {
@@ -94,8 +95,8 @@ final class OwnersApi {
   }
 
   /**
-   * For load balancers and scripts: 200 if this node's instance owns the key, 503 if not or if that
-   * isn't known yet.
+   * For load balancers and scripts: 200 if an instance of this node owns the key, 503 if not or if
+   * that isn't known yet.
    */
   Response owning(Request request) {
     String key =
@@ -106,11 +107,8 @@ final class OwnersApi {
     RingStatus status = rings.namedOrFirst(request);
     int point = status.ring().tokenOf(checked(key));
     boolean owns =
-        status.phase().isPresent()
-            && rings.knows(status.name())
-            && status.ring().liveOwners(point).stream()
-                .limit(1)
-                .anyMatch(owner -> owner.id().equals(status.selfId()));
+        rings.knows(status.name())
+            && status.ring().liveOwners(point).stream().limit(1).anyMatch(status::speaksFor);
     return Json.response(owns ? 200 : 503, new Owning(status.name(), owns));
   }
 
@@ -130,10 +128,17 @@ final class OwnersApi {
   Response many(Request request) {
     Ring ring = rings.view(request);
     Many many = Json.read(request.body().text(), Many.class);
-    Operation operation = many.operation() == null ? Operation.LIVE : operation(many.operation());
+    Lookup lookup =
+        Lookup.of(Optional.ofNullable(many.operation()), Optional.ofNullable(many.count()));
     List<Owners> results = new ArrayList<>();
-    for (String key : keys(many.keys())) {
-      results.add(foundOrNot(ring, key, operation));
+    List<String> keys = keys(many.keys());
+    if (many.count() != null && (long) keys.size() * Numbers.count(many.count()) > MAX_OWNERS) {
+      throw HttpProblem.invalidParameter(
+          "count",
+          "One request can ask for %d owners in total. Send fewer keys.".formatted(MAX_OWNERS));
+    }
+    for (String key : keys) {
+      results.add(foundOrNot(ring, key, lookup));
     }
     return Json.response(200, new Results(results));
   }
@@ -154,34 +159,34 @@ final class OwnersApi {
     return checked;
   }
 
-  private static Owners found(Ring ring, @Nullable String key, int point, Operation operation) {
-    ReplicationSet set = ring.owners(point, operation);
+  private static Owners found(Ring ring, @Nullable String key, int point, Lookup lookup) {
+    ReplicationSet set = lookup.finder().find(ring, point);
     return new Owners(
         ring.name(),
         key,
         Integer.toUnsignedLong(point),
-        operation.name(),
+        lookup.name(),
         set.instances().stream().map(OwnerJson::of).toList(),
         set.minSuccess(),
         set.maxErrors(),
         null);
   }
 
-  private static Owners foundOrNot(Ring ring, String key, Operation operation) {
+  private static Owners foundOrNot(Ring ring, String key, Lookup lookup) {
     int point = ring.tokenOf(key);
     try {
-      return found(ring, key, point, operation);
+      return found(ring, key, point, lookup);
     } catch (EmptyRingException e) {
       return failed(
           ring,
           key,
-          operation,
+          lookup,
           new Failure("/problems/empty-ring", String.valueOf(e.getMessage()), null, null, null));
     } catch (TooFewHealthyInstancesException e) {
       return failed(
           ring,
           key,
-          operation,
+          lookup,
           new Failure(
               "/problems/too-few-healthy-instances",
               String.valueOf(e.getMessage()),
@@ -191,9 +196,9 @@ final class OwnersApi {
     }
   }
 
-  private static Owners failed(Ring ring, String key, Operation operation, Failure failure) {
+  private static Owners failed(Ring ring, String key, Lookup lookup, Failure failure) {
     long token = Integer.toUnsignedLong(ring.tokenOf(key));
-    return new Owners(ring.name(), key, token, operation.name(), List.of(), 0, 0, failure);
+    return new Owners(ring.name(), key, token, lookup.name(), List.of(), 0, 0, failure);
   }
 
   static String checked(String key) {
@@ -201,15 +206,5 @@ final class OwnersApi {
       throw HttpProblem.invalidParameter("key", "A key can have up to " + MAX_KEY + " characters.");
     }
     return key;
-  }
-
-  private static Operation operation(String name) {
-    return Operation.named(name)
-        .orElseThrow(
-            () ->
-                HttpProblem.invalidParameter(
-                    "operation",
-                    "Unknown operation \"%s\": use live, read, write, write-no-extend or reporting."
-                        .formatted(name)));
   }
 }

@@ -40,12 +40,14 @@ final class RingApi {
 
   private record Events(String ring, List<EventJson> events) {}
 
+  private record FeedName(String ring, boolean withTokens) {}
+
   private final DaemonState state;
   private final RingPoll poll;
   private final KeyHashGuard keyHashes = new KeyHashGuard();
   private final SharedAnswers<String> summaries;
   private final SharedAnswers<Body.Bytes> rings;
-  private final Map<String, RingFeed> feeds = new ConcurrentHashMap<>(); // two for each ring
+  private final Map<FeedName, RingFeed> feeds = new ConcurrentHashMap<>();
 
   RingApi(DaemonState state, RingPoll poll) {
     this.state = state;
@@ -70,7 +72,7 @@ final class RingApi {
         ring.instances().size(),
         (int) ring.instances().stream().filter(one -> one.health().well()).count(),
         status.store(),
-        status.phase().isPresent() && ring.instance(status.selfId()).isPresent());
+        ring.instances().stream().anyMatch(status::speaksFor));
   }
 
   private String sharedSummary(RingStatus status) {
@@ -83,8 +85,7 @@ final class RingApi {
     String form = "tokens=" + tokens(request);
     if (request.accepts("text/event-stream")) {
       String name = poll.view(request).name();
-      RingFeed feed =
-          feeds.computeIfAbsent(form + " " + name, any -> new RingFeed(tokens(request)));
+      RingFeed feed = feed(new FeedName(name, tokens(request)));
       RingStatus first = poll.ring(request);
       keyHashes.check(request, first.ring());
       return Response.events(new RingStream(state, first, feed)).now();
@@ -106,6 +107,13 @@ final class RingApi {
                         form,
                         now ->
                             Body.Bytes.of(Json.write(RingJson.of(now, tokens(request))) + "\n")))));
+  }
+
+  private RingFeed feed(FeedName name) {
+    if (!feeds.containsKey(name)) { // rings of applications come and go
+      feeds.keySet().removeIf(other -> state.view(other.ring).isEmpty());
+    }
+    return feeds.computeIfAbsent(name, any -> new RingFeed(name.withTokens));
   }
 
   /** Whoever asks for tokens computes owners. */

@@ -38,7 +38,7 @@ final class RingEvents implements EventStream {
 
   @Override
   public Runnable open(Sink sink) {
-    return new RingFollower(state, LOOK, new Client(sink)::tell).from(first);
+    return new RingFollower(state, LOOK, sink, new Client(sink)::tell).from(first);
   }
 
   /** Time and a hash: unique, apart from hash collisions within a millisecond. */

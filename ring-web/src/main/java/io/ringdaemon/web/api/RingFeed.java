@@ -58,7 +58,10 @@ final class RingFeed {
   /** The state that {@code status} has. Heartbeats don't make another one. */
   synchronized State state(RingStatus status) {
     State known = latest;
-    if (known != null && seen.refersTo(status.ring()) && sameLeader(known, status)) {
+    if (known != null
+        && seen.refersTo(status.ring())
+        && sameLeader(known, status)
+        && known.head.restartGraceMillis() == status.restartGrace().toMillis()) {
       return known;
     }
     State now = new State(status);

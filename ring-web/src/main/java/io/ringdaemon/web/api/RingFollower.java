@@ -2,13 +2,14 @@ package io.ringdaemon.web.api;
 
 import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.RingStatus;
+import io.ringdaemon.web.http.EventStream;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
  * Tells of a ring for one client of a stream: now, at each change, and at the latest after some
- * time, until it is stopped.
+ * time, until it is stopped. Ends the stream if the ring no longer exists.
  *
  * <p><b>Threading:</b> any thread; one call of {@code tell} at a time.
  */
@@ -16,11 +17,14 @@ import java.util.function.Consumer;
 final class RingFollower {
   private final DaemonState state;
   private final Duration atLatest;
+  private final EventStream.Sink sink;
   private final Consumer<RingStatus> tell;
   private volatile CompletableFuture<RingStatus> change = new CompletableFuture<>();
   private volatile boolean stopped;
 
-  RingFollower(DaemonState state, Duration atLatest, Consumer<RingStatus> tell) {
+  RingFollower(
+      DaemonState state, Duration atLatest, EventStream.Sink sink, Consumer<RingStatus> tell) {
+    this.sink = sink;
     this.state = state;
     this.atLatest = atLatest;
     this.tell = tell;
@@ -40,7 +44,14 @@ final class RingFollower {
     if (stopped) {
       next.cancel(false); // the client went meanwhile
     }
-    next.thenAccept(this::next);
+    next.whenComplete(
+        (later, failure) -> {
+          if (failure == null) {
+            next(later);
+          } else if (!stopped) {
+            sink.end();
+          }
+        });
   }
 
   private void stop() {

@@ -1,6 +1,8 @@
 package io.ringdaemon.web.api;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ringdaemon.election.Leadership;
+import io.ringdaemon.model.Spread;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.web.RingStatus;
 import java.util.List;
@@ -10,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * A ring as this node sees it, with what a client needs to look up owners by itself.
  *
  * @param epoch of the leader; 0 if there is none
+ * @param spread null in a ring of daemons
  */
 record RingJson(
     String ring,
@@ -20,6 +23,8 @@ record RingJson(
     int replicationFactor,
     boolean zoneAware,
     String keyHash,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String spread,
+    long restartGraceMillis,
     List<InstanceJson> instances) {
 
   static RingJson of(RingStatus status, boolean withTokens) {
@@ -41,11 +46,23 @@ record RingJson(
         ring.options().replicationFactor(),
         ring.options().zoneAware(),
         ring.options().keyHash().toString(),
+        ring.options().spread().map(Spread::toString).orElse(null),
+        status.restartGrace().toMillis(),
         instances);
   }
 
   RingJson with(List<InstanceJson> instances) {
     return new RingJson(
-        ring, hash, leaderId, epoch, selfId, replicationFactor, zoneAware, keyHash, instances);
+        ring,
+        hash,
+        leaderId,
+        epoch,
+        selfId,
+        replicationFactor,
+        zoneAware,
+        keyHash,
+        spread,
+        restartGraceMillis,
+        instances);
   }
 }

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends one client a whole ring, and then what changes. A client that reads slowly gets several
- * changes as one. The stream ends if the ring's hash of keys changes, because the client may not
- * know the new one.
+ * changes as one. The stream ends if the ring's replicas, spread or hash of keys change, because
+ * only the first event has them.
  */
 final class RingStream implements EventStream {
   private static final Duration MAX_SILENCE = Duration.ofMinutes(5);
@@ -31,8 +31,9 @@ final class RingStream implements EventStream {
     return new RingFollower(
             state,
             MAX_SILENCE,
+            sink,
             status -> {
-              if (status.ring().options().keyHash() == first.ring().options().keyHash()) {
+              if (status.ring().options().equals(first.ring().options())) {
                 RingFeed.State now = feed.state(status);
                 sink.sendLatest(() -> client.next(now));
               } else {

@@ -1,9 +1,9 @@
 package io.ringdaemon.web.api;
 
-import io.ringdaemon.ring.NoTokenRangesException;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.shard.Lookback;
 import io.ringdaemon.shard.ShuffleShard;
+import io.ringdaemon.token.TokenRanges;
 import io.ringdaemon.web.http.HttpProblem;
 import io.ringdaemon.web.http.Params;
 import io.ringdaemon.web.http.Request;
@@ -53,24 +53,23 @@ final class ShardApi {
     return tenant;
   }
 
-  /** The keys that an instance holds a replica of, as inclusive ranges. */
+  /**
+   * The keys of which an instance has a replica while all instances serve, as inclusive ranges.
+   * With {@code ?held=true}, those that it holds now.
+   */
   Response tokenRanges(Request request) {
     Ring ring = rings.view(request);
     String id = request.pathParam("id");
     if (!ring.hasInstance(id)) {
       throw RingApi.unknown(ring.name(), id);
     }
-    try {
-      return Json.response(
-          200,
-          new Ranges(
-              ring.name(),
-              id,
-              ring.tokenRanges(id).ranges().stream()
-                  .map(range -> List.of(range.start(), range.end()))
-                  .toList()));
-    } catch (NoTokenRangesException e) {
-      throw new HttpProblem(409, String.valueOf(e.getMessage())).ofType("no-token-ranges");
-    }
+    TokenRanges ranges =
+        request.query().text("held").equals("true") ? ring.heldRanges(id) : ring.tokenRanges(id);
+    return Json.response(
+        200,
+        new Ranges(
+            ring.name(),
+            id,
+            ranges.ranges().stream().map(range -> List.of(range.start(), range.end())).toList()));
   }
 }

@@ -36,6 +36,9 @@ final class Layout {
   private static final Pattern LOCAL =
       Pattern.compile("(127\\.[0-9.]+|localhost|0\\.0\\.0\\.0|\\[[0:]+1?]):\\d+");
 
+  /** Workers that nobody connects to have only a host as their address. */
+  private static final Pattern WITH_PORT = Pattern.compile("(\\[.*]|[^:]*):\\d+");
+
   private final Ring ring;
   private final RingOptions options;
   private final List<Instance> owners; // the instances that have tokens
@@ -52,6 +55,11 @@ final class Layout {
             .filter(one -> !one.zone().isEmpty())
             .collect(groupingBy(Instance::zone, TreeMap::new, summingInt(Layout::tokens)));
     this.zoneless = owners.stream().filter(one -> one.zone().isEmpty()).toList();
+    if (options.isOfApplications()) {
+      findings.addAll(ApplicationLayout.findings(ring));
+      addresses();
+      return;
+    }
     if (options.zoneAware() && options.replicationFactor() > 1) {
       tooFewZones();
       withoutZone();
@@ -136,6 +144,8 @@ final class Layout {
     List<Instance> up =
         ring.instances().stream()
             .filter(one -> one.health().well() && !one.address().isEmpty())
+            .filter(
+                one -> !options.isOfApplications() || WITH_PORT.matcher(one.address()).matches())
             .toList();
     List<Instance> same =
         up.stream()
@@ -147,7 +157,9 @@ final class Layout {
     List<Instance> local =
         up.stream().filter(one -> LOCAL.matcher(one.address()).matches()).toList();
     String action =
-        "Set instance_addr and instance_port to where other hosts reach the application.";
+        options.isOfApplications()
+            ? "Register with the address and port at which other hosts reach the process."
+            : "Set instance_addr and instance_port to where other hosts reach the application.";
     if (same.size() > 1) {
       add(
           Level.NOTICE,

@@ -1,9 +1,11 @@
 package io.ringdaemon.web.health;
 
+import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Operation;
 import io.ringdaemon.ring.Owners;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.token.Tokens;
+import java.util.function.Predicate;
 
 /**
  * How many healthy owners the keys of a ring have, estimated from evenly spaced keys.
@@ -21,6 +23,10 @@ public record Replicas(int wanted, int needed, int fewest, double lost, boolean 
     int wanted = ring.options().replicationFactor();
     int needed = wanted / 2 + 1;
     boolean lookups = ring.instances().stream().anyMatch(one -> one.serves(Operation.LIVE));
+    if (ring.options().isOfApplications()) { // they have no quorums: others take over
+      int owners = Math.min(wanted, places(ring, one -> one.serves(Operation.LIVE)));
+      return new Replicas(wanted, 1, owners, lookups ? 0 : 1, lookups);
+    }
     if (ring.tokenCount() == 0) {
       // In some rings of Mimir and Tempo, instances never have tokens.
       return new Replicas(wanted, needed, lookups ? wanted : 0, lookups ? 0 : 1, lookups);
@@ -34,5 +40,15 @@ public record Replicas(int wanted, int needed, int fewest, double lost, boolean 
       lost += owners.quorum() ? 0 : 1;
     }
     return new Replicas(wanted, needed, fewest, (double) lost / SAMPLES, lookups);
+  }
+
+  /** How many replicas the {@code counted} instances of a ring of applications can hold. */
+  static int places(Ring ring, Predicate<Instance> counted) {
+    return (int)
+        ring.instances().stream()
+            .filter(counted)
+            .map(one -> ring.options().zoneAware() ? one.zone() : one.id())
+            .distinct()
+            .count();
   }
 }

@@ -1,6 +1,7 @@
 package io.ringdaemon.web.health;
 
 import io.ringdaemon.model.InstanceState;
+import io.ringdaemon.model.Registrant;
 import io.ringdaemon.ring.Health;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.web.Finding.Level;
@@ -34,6 +35,14 @@ public enum Status {
       return DRAINED;
     }
     return instance.health().reason().map(Status::of).orElseGet(() -> of(instance.state()));
+  }
+
+  /**
+   * Whether it wouldn't rejoin if it were forgotten: it is down, or its registration has expired.
+   */
+  public static boolean isGone(Instance instance) {
+    return of(instance) == DOWN
+        || instance.desc().registrant().filter(Registrant::expired).isPresent();
   }
 
   // Without defaults, so that a new reason or state can't be forgotten here.

@@ -72,6 +72,7 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
     private final NodeStatus node;
     private final Instant now;
     private final int size;
+    private final boolean ofApplications;
     private final List<Instance> down;
     private final Replicas replicas;
     private final Layout layout;
@@ -83,6 +84,7 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
       this.node = node;
       this.now = status.now();
       this.size = ring.instances().size();
+      this.ofApplications = ring.options().isOfApplications();
       this.down = with(Status.DOWN);
       this.replicas = Replicas.of(ring);
       this.layout = new Layout(ring);
@@ -164,7 +166,9 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
                   : "Restarted instances rejoin on their own. Forget only those that aren't coming"
                       + " back.";
       String action = cutOff() ? "First check this node's network. " + restart : restart;
-      if (forget && status.leadership().isEmpty() && down.get(0).desc().ofRingDaemon()) {
+      if (ofApplications) {
+        action += " An instance is down while the daemon of its host is.";
+      } else if (forget && status.leadership().isEmpty() && down.get(0).desc().ofRingDaemon()) {
         action += " Without leader_election, auto_forget doesn't do that.";
       }
       findings.add(
@@ -173,9 +177,18 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
               down.size() + " down",
               whatIsDown(zone),
               since() + newLeader() + keys() + partition(),
-              zone.isEmpty() ? action : "Check zone " + zone + ". " + action,
+              zone.isEmpty() ? action : "Check " + place() + " " + zone + ". " + action,
               forget ? down.stream().map(Instance::id).toList() : List.of(),
               ""));
+    }
+
+    /** What the zones of the instances stand for. */
+    private String place() {
+      return ring.options().hostsAreZones() ? "host" : "zone";
+    }
+
+    private String inPlace() {
+      return ring.options().hostsAreZones() ? "on host " : "in zone ";
     }
 
     /** Whether this node sees none of several others, so the cause is probably here. */
@@ -184,7 +197,7 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
     }
 
     private boolean isSelf(Instance instance) {
-      return instance.id().equals(status.selfId());
+      return status.isLocal(instance);
     }
 
     private String whatIsDown(String zone) {
@@ -197,7 +210,7 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
       String count =
           Wording.number(down.size()) + " of " + Wording.number(size) + " instances are down";
       if (!zone.isEmpty()) {
-        return count + ", all in zone " + zone + ".";
+        return count + ", all " + inPlace() + zone + ".";
       }
       return count
           + ": "
@@ -230,7 +243,7 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
               Wording.names(
                   counts.entrySet().stream()
                       .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
-                      .map(zone -> zone.getValue() + " in zone " + Wording.shown(zone.getKey()))
+                      .map(zone -> zone.getValue() + " " + inPlace() + Wording.shown(zone.getKey()))
                       .toList()));
     }
 
@@ -368,6 +381,8 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
             "Key lookups are failing.",
             "No instance is healthy and active.",
             "Start an instance.");
+      } else if (ofApplications) {
+        return; // they have no quorums, and ApplicationLayout counts their replicas
       } else if (size == 1 && !node.secondDaemon().isEmpty()) {
         findings.add(
             new Finding(
@@ -425,7 +440,11 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
             Level.WARNING,
             failing.size() + " failing",
             names(failing)
-                + (single ? " is failing its health check." : " are failing their health checks."),
+                + (ofApplications
+                    ? (single ? " is failing." : " are failing.")
+                    : single
+                        ? " is failing its health check."
+                        : " are failing their health checks."),
             (single
                     ? Wording.capital(Wording.sentence(failing.get(0).health().detail())) + ". "
                     : "")
@@ -500,7 +519,9 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
               Level.NOTICE,
               "",
               names(found) + (single ? " is " : " are ") + moving.word() + ".",
-              effect(moving, single ? "It" : "They", single ? "s" : ""),
+              ofApplications
+                  ? effectOnApplications(moving)
+                  : effect(moving, single ? "It" : "They", single ? "s" : ""),
               "");
         }
       }
@@ -513,6 +534,14 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
             "It owns no keys.",
             "/ready says why.");
       }
+    }
+
+    private static String effectOnApplications(Status moving) {
+      return switch (moving) {
+        case RESTARTING -> "Only the daemon restarts. No key moves.";
+        case LEAVING -> "A process that leaves hands its keys over first.";
+        default -> "A new process fetches its keys, and serves once it says that it is ready.";
+      };
     }
 
     private String effect(Status moving, String who, String ending) {
@@ -550,6 +579,7 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
    */
   public static boolean forgettingHelps(Ring ring) {
     long up = ring.instances().stream().filter(one -> one.health().healthy()).count();
-    return up > ring.options().replicationFactor() / 2 && ring.hearsOtherPrograms();
+    return ring.options().isOfApplications() // they have no quorums
+        || (up > ring.options().replicationFactor() / 2 && ring.hearsOtherPrograms());
   }
 }

@@ -48,7 +48,7 @@ public record HttpLimits(
           Duration.ofSeconds(30),
           Duration.ofSeconds(2),
           2000,
-          Duration.ofSeconds(10));
+          Duration.ofSeconds(5));
 
   /** The same limits with another maximum of connections. */
   public HttpLimits withConnections(int max) {

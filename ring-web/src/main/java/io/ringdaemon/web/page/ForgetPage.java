@@ -39,7 +39,7 @@ public record ForgetPage(
   static ForgetPage of(PageData data, RingStatus status, List<Instance> leaving, String wrong) {
     Ring ring = status.ring();
     List<String> running =
-        leaving.stream().filter(one -> Status.of(one) != Status.DOWN).map(Instance::id).toList();
+        leaving.stream().filter(one -> !Status.isGone(one)).map(Instance::id).toList();
     boolean single = leaving.size() == 1;
     List<String> others =
         data.rings().stream()
@@ -69,7 +69,7 @@ public record ForgetPage(
   private static String what(Instance one, RingStatus status) {
     String name = Wording.shown(one.id());
     String age = Wording.age(Duration.between(one.health().since(), status.now()));
-    return switch (Status.of(one)) {
+    return switch (Status.isGone(one) ? Status.DOWN : Status.of(one)) {
       case DOWN -> name + " has been down for " + age + ".";
       case HEALTHY -> name + " is healthy. Forgetting it only interrupts it.";
       default -> name + " is " + Status.of(one).word() + ", but still running.";
@@ -101,13 +101,17 @@ public record ForgetPage(
                 effects.add(
                     Wording.shown(id) + " is the leader. Another instance will take over."));
     if (!running.isEmpty()) {
+      String what = status.ring().options().isOfApplications() ? "process" : "daemon";
       effects.add(
           single
-              ? "It's still running, so it will rejoin immediately. To remove it permanently, stop"
-                  + " its daemon instead."
+              ? "It's still running, so it will rejoin immediately. To remove it permanently, stop its "
+                  + what
+                  + " instead."
               : "These are still running and will rejoin immediately: "
                   + Wording.names(running)
-                  + ". To remove one permanently, stop its daemon instead.");
+                  + ". To remove one permanently, stop its "
+                  + what
+                  + " instead.");
     }
     if (running.size() < leaving.size()) {
       effects.add(

@@ -65,7 +65,7 @@ final class Forgetting {
   }
 
   private static boolean isDown(Instance instance) {
-    return Status.of(instance) == Status.DOWN;
+    return Status.isGone(instance);
   }
 
   Response ask(List<String> ids, int code, String wrong) {

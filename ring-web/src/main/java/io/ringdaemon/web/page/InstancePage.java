@@ -1,6 +1,7 @@
 package io.ringdaemon.web.page;
 
 import io.ringdaemon.model.InstanceDesc;
+import io.ringdaemon.model.Registrant;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.token.Tokens;
@@ -90,7 +91,9 @@ public record InstancePage(
     Instant now = status.now();
     List<Fact> facts = new ArrayList<>();
     facts.add(new Fact("Address", orElse(desc.addr(), NOT_REPORTED)));
-    facts.add(new Fact("Zone", orElse(one.zone(), "none")));
+    facts.add(
+        new Fact(
+            "Zone", orElse(desc.registrant().map(Registrant::zone).orElse(one.zone()), "none")));
     facts.add(new Fact("State", one.state() + " for " + When.of(one.stateSince(), now).age()));
     facts.add(new Fact("Last contact", InstanceRow.lastContact(one, status)));
     facts.add(new Fact("Registered", moment(desc.registered(), now)));
@@ -99,7 +102,14 @@ public record InstancePage(
             "Read-only",
             desc.readOnly().on() ? "yes, since " + moment(desc.readOnly().updated(), now) : "no"));
     facts.add(new Fact("Node", orElse(desc.origin().node().name(), "not a ring-daemon instance")));
-    if (desc.origin().node().life() > 0) {
+    if (desc.registrant().isPresent()) {
+      facts.add(new Fact("Incarnation", Wording.shown(one.incarnation())));
+      facts.add(new Fact("Weight", Integer.toString(desc.registrant().get().weight())));
+      one.labels()
+          .forEach(
+              (name, value) ->
+                  facts.add(new Fact("Label " + Wording.shown(name), Wording.sentence(value))));
+    } else if (desc.origin().node().life() > 0) {
       facts.add(new Fact("Process started", moment(desc.origin().node().life() / 1000, now)));
     }
     facts.add(new Fact("Protocol version", versions(desc.versions())));

@@ -1,21 +1,26 @@
 package io.ringdaemon.web.page;
 
+import io.ringdaemon.model.Registrant;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.web.RingStatus;
 import io.ringdaemon.web.health.Status;
+import io.ringdaemon.web.health.When;
 import io.ringdaemon.web.health.Wording;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * An instance in a table.
  *
  * @param id as it is, for forms; {@code name} is for the eye
+ * @param age of its process, and {@code labels} as one line: both empty in a ring of daemons
  * @param status in one word; {@code style} is its class in the style sheet
  * @param note since when it isn't healthy, and why; empty if it is
  * @param bar its share of the keys as a width from 0 to 100
- * @param down whether its node is gone, so that it doesn't rejoin when it is forgotten
+ * @param down whether its node or its process is gone, so that it doesn't rejoin when it is
+ *     forgotten
  */
 public record InstanceRow(
     String letter,
@@ -24,6 +29,9 @@ public record InstanceRow(
     String name,
     String addr,
     String zone,
+    String host,
+    String age,
+    String labels,
     String status,
     String style,
     String note,
@@ -50,6 +58,9 @@ public record InstanceRow(
         Wording.shown(id),
         instance.desc().addr().isEmpty() ? "no address" : Wording.shown(instance.desc().addr()),
         Wording.shown(instance.zone()),
+        Wording.shown(instance.host()),
+        instance.desc().registrant().map(process -> age(process, ring.now())).orElse(""),
+        Wording.sentence(labels(instance)),
         Wording.capital(status.word()),
         status.level().style(),
         note(instance, status, ring.now()),
@@ -57,11 +68,22 @@ public record InstanceRow(
         small ? Wording.percent(share) : Wording.timesAverage(share * size),
         Long.toString(Math.round(Math.min(100, share * (small ? 100 : 50 * size)))),
         ring.leaderId().filter(id::equals).isPresent(),
-        ring.selfId().equals(id),
+        ring.isLocal(instance),
         instance.desc().readOnly().on(),
-        status == Status.DOWN,
+        Status.isGone(instance),
         Paths.instance(ring.name(), id),
         Paths.confirm(ring.name(), id));
+  }
+
+  private static String age(Registrant process, Instant now) {
+    return When.of(Instant.ofEpochMilli(process.registeredMillis()), now).age();
+  }
+
+  /** As in {@code team=web, version=7}. */
+  static String labels(Instance instance) {
+    return instance.labels().entrySet().stream()
+        .map(label -> label.getKey() + "=" + label.getValue())
+        .collect(Collectors.joining(", "));
   }
 
   private static String note(Instance instance, Status status, Instant now) {

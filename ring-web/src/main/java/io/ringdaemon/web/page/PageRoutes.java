@@ -146,8 +146,14 @@ public final class PageRoutes {
    */
   public Response ringPage(Request request) {
     PageData data = data(request);
-    RingStatus status = ring(data.snapshot(), request);
     Params query = request.query();
+    if (query.has("done")
+        && request.pathParams().containsKey("name")
+        && data.snapshot().ring(request.pathParam("name")).isEmpty()) {
+      // The last instance of a ring of applications was forgotten, so the ring is gone.
+      return Response.empty(302).with("Location", request.root());
+    }
+    RingStatus status = ring(data.snapshot(), request);
     Forgetting forgetting = new Forgetting(service, outcomes, data, status);
     if (query.has("confirm")) {
       return forgetting.ask(query.all("confirm").stream().distinct().toList(), 200, "");
@@ -254,6 +260,9 @@ public final class PageRoutes {
     String name = request.query().text("ring");
     if (!name.isEmpty() && service.ring(name).isEmpty()) {
       throw unknownRing(service.snapshot(), name);
+    }
+    if (!streams.containsKey(name)) { // rings of applications come and go
+      streams.keySet().removeIf(other -> !other.isEmpty() && service.view(other).isEmpty());
     }
     return Response.events(streams.computeIfAbsent(name, ring -> new PageStream(service, ring)));
   }

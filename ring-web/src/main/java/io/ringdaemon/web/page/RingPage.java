@@ -89,7 +89,9 @@ public record RingPage(
         status.voters().stream().map(RingPage::voter).toList(),
         Verdict.forgettingHelps(ring),
         ring.tokenCount() > 0 ? Optional.of(Circle.of(status, key, query)) : Optional.empty(),
-        ring.instances().size() > Circle.MAX_LETTERS && ring.zones().size() > 1
+        ring.instances().size() > Circle.MAX_LETTERS
+                && ring.zones().size() > 1
+                && !ring.options().hostsAreZones()
             ? Optional.of(Zones.of(ring, query, status))
             : Optional.empty(),
         outcomes.shown(query.done(), status, data.members()),
@@ -221,8 +223,12 @@ public record RingPage(
     }
     List<String> zones =
         ring.zones().stream().filter(zone -> !zone.isEmpty()).map(Wording::shown).toList();
-    String perZone = ring.options().zoneAware() ? " (one replica per zone)" : "";
-    facts.add(new Fact("Zones", zones.isEmpty() ? "none" : Wording.names(zones) + perZone));
+    String place = ring.options().hostsAreZones() ? "host" : "zone";
+    String perZone = ring.options().zoneAware() ? " (one replica per " + place + ")" : "";
+    facts.add(
+        new Fact(
+            Wording.capital(place) + "s",
+            zones.isEmpty() ? "none" : Wording.names(zones) + perZone));
     facts.add(new Fact("Tokens", Wording.number(ring.tokenCount())));
     facts.add(
         new Fact(

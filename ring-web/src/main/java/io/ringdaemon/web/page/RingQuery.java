@@ -69,8 +69,16 @@ record RingQuery(
   }
 
   boolean matchesTextAndZone(Instance instance) {
-    return (text.isEmpty() || contains(instance.id()) || contains(instance.desc().addr()))
+    return (text.isEmpty()
+            || contains(instance.id())
+            || contains(instance.desc().addr())
+            || isInRegistration(instance))
         && (zone.isEmpty() || instance.zone().equals(zone.equals(NO_ZONE) ? "" : zone));
+  }
+
+  private boolean isInRegistration(Instance instance) {
+    return instance.desc().registrant().isPresent()
+        && (contains(instance.host()) || contains(InstanceRow.labels(instance)));
   }
 
   private boolean contains(String name) {

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * the address of the page says otherwise.
  *
  * @param zones what can be chosen as zone; empty if there are no zones
+ * @param ofApplications whether instances are processes, which have a host, an age and labels
  * @param search whether the form to search is shown; a small ring doesn't need it
  * @param select whether several instances can be selected
  * @param from place of the first row, from 1
@@ -30,6 +31,7 @@ public record RingTable(
     List<Chip> chips,
     List<Column> columns,
     List<Option> zones,
+    boolean ofApplications,
     boolean search,
     boolean select,
     Map<String, String> hidden,
@@ -62,7 +64,8 @@ public record RingTable(
             .toList();
     int pages = Math.max(1, (found.size() + PAGE - 1) / PAGE);
     int page = Math.min(query.page(), pages);
-    boolean zones = ring.zones().stream().anyMatch(zone -> !zone.isEmpty());
+    boolean zones =
+        !ring.options().hostsAreZones() && ring.zones().stream().anyMatch(zone -> !zone.isEmpty());
     return new RingTable(
         found.stream()
             .skip((long) (page - 1) * PAGE)
@@ -70,8 +73,9 @@ public record RingTable(
             .map(i -> InstanceRow.of(all.get(i), i, status))
             .toList(),
         chips(all, query),
-        columns(query, zones),
+        columns(query, zones, ring.options().isOfApplications()),
         zones ? zones(ring, query) : List.of(),
+        ring.options().isOfApplications(),
         all.size() > GLANCE || query.filters(),
         all.size() > GLANCE || all.stream().filter(one -> Status.of(one).isProblem()).count() > 1,
         query.hidden("q", "zone"),
@@ -100,6 +104,8 @@ public record RingTable(
         switch (down ? sort.substring(1) : sort) {
           case "id" -> Comparator.naturalOrder();
           case "zone" -> by(all, Instance::zone);
+          case "host" -> by(all, Instance::host);
+          case "age" -> by(all, one -> -one.desc().registered());
           case "contact" -> by(all, one -> -lastContact.with(one).getEpochSecond());
           case "share" -> Comparator.comparingDouble(i -> shares[i]);
           default -> by(all, Status::of);
@@ -112,14 +118,18 @@ public record RingTable(
     return Comparator.comparing((Integer i) -> key.apply(all.get(i)));
   }
 
-  private static List<Column> columns(RingQuery query, boolean zones) {
+  private static List<Column> columns(RingQuery query, boolean zones, boolean ofApplications) {
     List<Column> columns = new ArrayList<>();
     columns.add(column(query, "Instance", "id"));
+    if (ofApplications) {
+      columns.add(column(query, "Host", "host"));
+    }
     if (zones) {
       columns.add(column(query, "Zone", "zone"));
     }
     columns.add(column(query, "Status", "status"));
-    columns.add(column(query, "Last contact", "contact"));
+    columns.add(
+        ofApplications ? column(query, "Age", "age") : column(query, "Last contact", "contact"));
     columns.add(column(query, "Share of keys", "share"));
     return columns;
   }

@@ -71,11 +71,11 @@ final class ShardsTest {
   }
 
   @Test
-  void rangesOfARingWithoutZonesAreAConflictWithItsOptions() {
+  void aRingWithoutZonesHasRangesToo() {
     TextResponse response = site.get("/api/v1/rings/default/instances/i-0001/token-ranges");
 
-    assertThat(response.status()).isEqualTo(409);
-    assertThat(response.body()).contains("\"/problems/no-token-ranges\"");
+    assertThat(response.status()).isEqualTo(200);
+    assertThat(response.body()).contains("\"ranges\":[[");
     assertThat(site.get("/api/v1/rings/default/instances/x/token-ranges").status()).isEqualTo(404);
   }
 }

@@ -87,6 +87,8 @@ final class SharedAnswersTest {
         now.predecessor(),
         now.voters(),
         now.selfId(),
+        now.nodeName(),
+        now.restartGrace(),
         now.phase(),
         now.index(),
         now.observePeriod(),

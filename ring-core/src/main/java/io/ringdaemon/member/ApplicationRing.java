@@ -1,0 +1,182 @@
+package io.ringdaemon.member;
+
+import io.ringdaemon.change.Change;
+import io.ringdaemon.change.Effect;
+import io.ringdaemon.command.Result;
+import io.ringdaemon.kv.Key;
+import io.ringdaemon.kv.KvStore;
+import io.ringdaemon.model.ApplicationRingCodec;
+import io.ringdaemon.model.InstanceDesc;
+import io.ringdaemon.model.RingDesc;
+import io.ringdaemon.node.Liveness;
+import io.ringdaemon.ring.Instance;
+import io.ringdaemon.ring.InstanceChange;
+import io.ringdaemon.ring.Ring;
+import io.ringdaemon.ring.RingWatcher;
+import io.ringdaemon.time.World;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * One node's view of a ring of applications, with its events and the changes that operators make.
+ * Every daemon follows every such ring. It has no leader, so each node executes the changes that it
+ * is asked for. The entries are written by {@code registration.Registrar}.
+ *
+ * <p><b>Threading:</b> confined to the loop, except for methods that say otherwise.
+ */
+public final class ApplicationRing {
+  private final World world;
+  private final KvStore store;
+  private final Key<RingDesc> key;
+  private final Liveness liveness;
+  private final LongSupplier nextIndex;
+  private final DerivedRingStore derived;
+  private final Journal journal;
+  private final UnhealthyTimes unhealthy = new UnhealthyTimes();
+  private final List<Runnable> listeners = new ArrayList<>();
+  private final KvStore.Watch watch;
+  private Follower follower;
+  private volatile Ring ring;
+  private volatile long index;
+  private volatile boolean stopped;
+
+  /** The parts that depend on the ring's options, and are replaced when those change. */
+  private record Follower(RingWatcher watcher, LeaderCommands<Change, Effect> changes) {}
+
+  /**
+   * @param nextIndex returns a greater number each time, also for a later ring of the same name
+   * @param log receives each event once
+   */
+  public ApplicationRing(
+      World world,
+      String name,
+      KvStore store,
+      Liveness liveness,
+      LongSupplier nextIndex,
+      Consumer<Event> log) {
+    this.world = world;
+    this.store = store;
+    this.key = ApplicationRingCodec.key(name);
+    this.liveness = liveness;
+    this.nextIndex = nextIndex;
+    this.derived = new DerivedRingStore(world.loop(), name, store);
+    this.journal = new Journal(log);
+    this.follower = follow();
+    this.ring = follower.watcher.ring();
+    this.index = nextIndex.getAsLong();
+    this.watch = store.watch(key, this::onValue);
+  }
+
+  private Follower follow() {
+    RingWatcher watcher = new RingWatcher(world, derived.options(), derived, key, liveness);
+    watcher.listen(this::onRing);
+    var editor = new RingEditor(world, "", derived, key, watcher, liveness, journal, null, null);
+    return new Follower(
+        watcher, new LeaderCommands<>(world, Optional::empty, editor, null, Effect::memory));
+  }
+
+  private void onValue(RingDesc value) {
+    derived.derive(value);
+    if (derived.options().equals(ring.options())) {
+      derived.tellWatchers();
+    } else {
+      follower.watcher.stop();
+      follower = follow();
+      onRing(follower.watcher.ring());
+    }
+  }
+
+  private void onRing(Ring next) {
+    Ring before = ring;
+    ring = next;
+    if (journal.add(InstanceChange.between(before, next), next.asOf())
+        || !next.version().equals(before.version())) {
+      announce();
+    }
+  }
+
+  private void announce() {
+    index = nextIndex.getAsLong();
+    List.copyOf(listeners).forEach(Runnable::run);
+  }
+
+  /** The current view. Any thread. */
+  public Ring ring() {
+    return ring;
+  }
+
+  /** Increases when instances, their states or their health change. Any thread. */
+  public long index() {
+    return index;
+  }
+
+  /** Newest first. Any thread. */
+  public List<Event> events() {
+    return journal.events();
+  }
+
+  /** Calls {@code listener} on the loop each time {@link #index} has increased. */
+  public void listen(Runnable listener) {
+    listeners.add(listener);
+  }
+
+  /** The value as it is gossiped: with tombstones, and without tokens. */
+  public RingDesc value() {
+    return store.get(key);
+  }
+
+  /** Writes an entry or a tombstone, dated so that it replaces the one that is known here. */
+  public void write(InstanceDesc entry) {
+    var unused = // gossip accepts every change of this node
+        store.cas(
+            key,
+            value ->
+                value.with(
+                    entry.withTimestamp(
+                        value.timestampFor(entry.id(), world.now()),
+                        value.entry(entry.id()).map(InstanceDesc::sequence).orElse(0L) + 1)));
+  }
+
+  /** Adds an event to the journal. */
+  public void note(String kind, String id, String text) {
+    journal.add(new Event(world.now(), kind, id, text));
+  }
+
+  /** See {@link LeaderCommands#submit}. */
+  public CompletionStage<Result<Effect>> change(
+      Change change, String id, List<String> baseVersions, String actor) {
+    return follower.changes.submit(change, id, baseVersions, actor);
+  }
+
+  /** The instances that have been unhealthy for {@code time}. Must be called every few seconds. */
+  public List<Instance> unhealthyFor(Duration time) {
+    long nanos = world.nanoTime();
+    unhealthy.update(ring, liveness, nanos);
+    return ring.instances().stream()
+        .filter(one -> unhealthy.of(one.id(), nanos).compareTo(time) >= 0)
+        .toList();
+  }
+
+  /** Must be called when the liveness of a node has changed. */
+  public void refresh(String node) {
+    follower.watcher.refresh(node);
+  }
+
+  /** Stops following, and tells the listeners a last time. */
+  public void stop() {
+    stopped = true;
+    watch.cancel();
+    follower.watcher.stop();
+    announce();
+  }
+
+  /** Any thread. */
+  public boolean stopped() {
+    return stopped;
+  }
+}

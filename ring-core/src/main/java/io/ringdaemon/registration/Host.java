@@ -1,0 +1,55 @@
+package io.ringdaemon.registration;
+
+import io.ringdaemon.model.InstanceDesc;
+import io.ringdaemon.model.InstanceDesc.Restart;
+import io.ringdaemon.node.NodeLife;
+import io.ringdaemon.ring.Ring;
+import io.ringdaemon.time.World;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** What all registrations of one daemon have in common. Confined to the loop. */
+final class Host {
+  final World world;
+  final NodeLife self;
+
+  /** Why no instance of this host can serve, such as a drain; empty if they can. */
+  String problem = "";
+
+  /** Present once this daemon has announced a restart. */
+  Optional<Restart> restart = Optional.empty();
+
+  /**
+   * Present once this daemon stops: the elapsed time until which other nodes leave its instances
+   * their keys. All confirmations end then.
+   */
+  OptionalLong validUntil = OptionalLong.empty();
+
+  /** Whether the processes of this daemon's earlier life have had time to register again. */
+  boolean clientsReturned;
+
+  Host(World world, NodeLife self) {
+    this.world = world;
+    this.self = self;
+  }
+
+  boolean stopping() {
+    return validUntil.isPresent();
+  }
+
+  /** Whether the entry was written for this host, perhaps by an earlier process of its daemon. */
+  boolean wrote(InstanceDesc entry) {
+    return entry.origin().node().name().equals(self.name());
+  }
+
+  /** Whether the process of an entry keeps its id: it is renewed, and its node isn't down. */
+  boolean isHeld(InstanceDesc entry, Ring view) {
+    NodeLife node = entry.origin().node();
+    boolean abandoned = clientsReturned && wrote(entry) && !node.equals(self);
+    boolean down =
+        view.instance(entry.id())
+            .filter(one -> one.desc().origin().node().equals(node) && one.health().down())
+            .isPresent();
+    return !entry.registrant().orElseThrow().expired() && !abandoned && !down;
+  }
+}

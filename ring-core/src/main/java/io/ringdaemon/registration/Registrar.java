@@ -1,0 +1,405 @@
+package io.ringdaemon.registration;
+
+import io.ringdaemon.collect.BoundedMap;
+import io.ringdaemon.kv.Key;
+import io.ringdaemon.kv.KvStore;
+import io.ringdaemon.kv.Quota;
+import io.ringdaemon.member.ApplicationRing;
+import io.ringdaemon.member.Event;
+import io.ringdaemon.model.ApplicationRingCodec;
+import io.ringdaemon.model.InstanceDesc;
+import io.ringdaemon.model.InstanceDesc.Origin;
+import io.ringdaemon.model.InstanceDesc.Restart;
+import io.ringdaemon.model.Registrant;
+import io.ringdaemon.node.Liveness;
+import io.ringdaemon.node.NodeLife;
+import io.ringdaemon.registration.RegistrationRefusedException.Reason;
+import io.ringdaemon.ring.Instance;
+import io.ringdaemon.time.PeriodicTask;
+import io.ringdaemon.time.World;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A daemon's part in all rings of applications: it follows them, speaks for the processes of its
+ * host, and removes entries that nobody stands behind. It stores nothing, because each request
+ * contains all that is needed to register the process again.
+ *
+ * <p><b>Guarantees:</b> among nodes that reach each other, an id ends up with one process. A new
+ * process gets it only if the holder has expired or its node is down. If two have it after a race
+ * or a partition, the later registration keeps it. <b>Not guaranteed:</b> one holder during a
+ * partition.
+ *
+ * <p><b>Threading:</b> confined to the loop. <b>Bounds:</b> {@link #MAX_RINGS}, {@link
+ * #MAX_REGISTRATIONS} and {@link Quota#APPLICATIONS}.
+ */
+public final class Registrar {
+  public static final int MAX_RINGS = 200;
+  public static final int MAX_REGISTRATIONS = 256;
+
+  /** How long after a start the processes of this host get to register again. */
+  private static final Duration RETURN_TIME = Duration.ofSeconds(3);
+
+  private static final Duration FORGET_AFTER = Duration.ofMinutes(10);
+  private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(5);
+
+  /** How long gossip gets to spread the announcement of a restart. */
+  private static final Duration ANNOUNCING_TIME = Duration.ofSeconds(1);
+
+  private record Name(String ring, String id) {}
+
+  private record Incarnation(Name name, String incarnation) {}
+
+  private final Host host;
+  private final KvStore store;
+  private final Liveness liveness;
+  private final long maxBytes;
+  private final BiConsumer<String, Event> log;
+  private final Map<String, ApplicationRing> rings = new TreeMap<>();
+  private final Map<Name, LocalRegistration> local = new LinkedHashMap<>();
+  private final List<Consumer<ApplicationRing>> ringListeners = new ArrayList<>();
+
+  /** Those that have left lately. A renewal that was under way must not bring them back. */
+  private final Set<Incarnation> left =
+      Collections.newSetFromMap(BoundedMap.fifo(4 * MAX_REGISTRATIONS));
+
+  private final CompletableFuture<Void> loaded = new CompletableFuture<>();
+  private @Nullable PeriodicTask sweeps; // runs while there are rings
+  private long index;
+  private boolean clusterKnown;
+  private boolean drained;
+
+  /**
+   * @param maxBytes of all rings of applications together
+   * @param log receives each event once, with the name of its ring
+   */
+  public Registrar(
+      World world,
+      NodeLife self,
+      KvStore store,
+      Liveness liveness,
+      long maxBytes,
+      BiConsumer<String, Event> log) {
+    this.host = new Host(world, self);
+    this.store = store;
+    this.liveness = liveness;
+    this.maxBytes = maxBytes;
+    this.log = log;
+  }
+
+  /**
+   * Must be called once the cluster's values have arrived. Until then only processes that were
+   * registered before are accepted, because a new one could take an id that is in use.
+   */
+  public void onClusterKnown() {
+    clusterKnown = true;
+    host.world
+        .loop()
+        .after(
+            RETURN_TIME,
+            () -> {
+              host.clientsReturned = true;
+              loaded.complete(null);
+            });
+  }
+
+  /**
+   * Whether lookups can be answered. After a restart of all daemons, the first process to return
+   * would otherwise own every key. Any thread.
+   */
+  public boolean loaded() {
+    return loaded.isDone();
+  }
+
+  /** Calls {@code listener} with each ring that this node begins to follow. */
+  public void listen(Consumer<ApplicationRing> listener) {
+    ringListeners.add(listener);
+  }
+
+  /** Must be called with each key of the store that has changed and isn't watched. */
+  public void onKey(Key<?> key) {
+    ApplicationRingCodec.ringAt(key).ifPresent(this::follow);
+  }
+
+  private ApplicationRing follow(String name) {
+    ApplicationRing known = rings.get(name);
+    if (known != null) {
+      return known;
+    }
+    var ring =
+        new ApplicationRing(
+            host.world, name, store, liveness, () -> ++index, event -> log.accept(name, event));
+    rings.put(name, ring);
+    // Later, so that a write never happens in the middle of the notification of another one.
+    Runnable checkSoon = () -> host.world.loop().execute(() -> check(name, ring));
+    ring.listen(checkSoon);
+    checkSoon.run();
+    ringListeners.forEach(listener -> listener.accept(ring));
+    if (sweeps == null) {
+      sweeps = PeriodicTask.start(host.world, SWEEP_INTERVAL, 0.2, this::sweep);
+    }
+    return ring;
+  }
+
+  /** Must be called when the liveness of a node has changed. */
+  public void refresh(String node) {
+    rings.values().forEach(ring -> ring.refresh(node));
+  }
+
+  /**
+   * Registers a process, or renews its registration. See {@link LocalRegistration#renew}. Throws or
+   * fails with {@link RegistrationRefusedException}.
+   */
+  public CompletableFuture<Confirmation> put(RegistrationRequest request, Duration wait) {
+    assert host.world.loop().inside() : "outside the loop";
+    Name name = new Name(request.ring(), request.id());
+    LocalRegistration before = local.get(name);
+    if (before != null && isSameProcess(before.request().process(), request)) {
+      RegistrationRequest known = before.request();
+      checkMemory(request);
+      return before.renew(
+          request.dated(known.process().registeredMillis()).notBefore(known.state()), wait);
+    }
+    RegistrationRequest accepted = accept(name, request);
+    if (before != null) {
+      before.end();
+    }
+    var registration =
+        new LocalRegistration(host, follow(name.ring), accepted, () -> local.remove(name));
+    local.put(name, registration);
+    return registration.renew(accepted, wait);
+  }
+
+  private static boolean isSameProcess(Registrant process, RegistrationRequest request) {
+    return process.incarnation().equals(request.process().incarnation());
+  }
+
+  /** Decides about a process that has no registration here, and dates it. */
+  private RegistrationRequest accept(Name name, RegistrationRequest request) {
+    if (left.contains(new Incarnation(name, request.process().incarnation()))) {
+      throw new RegistrationRefusedException(
+          Reason.ID_TAKEN, "This incarnation has left the ring. Register with a new one.");
+    }
+    if (host.stopping() || !(clusterKnown || request.isReturning())) {
+      throw new RegistrationRefusedException(
+          Reason.UNAVAILABLE,
+          "This daemon is %s. Try again in a moment."
+              .formatted(host.stopping() ? "stopping" : "starting"));
+    }
+    RegistrationRequest dated =
+        entry(name)
+            .map(entry -> succeeding(entry, request))
+            .orElseGet(() -> datedAfter(0, request));
+    checkCounts(name);
+    checkMemory(dated);
+    return dated;
+  }
+
+  private RegistrationRequest succeeding(InstanceDesc entry, RegistrationRequest request) {
+    Registrant holder = entry.registrant().orElseThrow();
+    if (isSameProcess(holder, request)) {
+      return request.dated(holder.registeredMillis()).notBefore(entry.state());
+    }
+    if (host.isHeld(entry, follow(request.ring()).ring())
+        && !(request.isReturning() && request.process().outranks(holder))) {
+      throw RegistrationRefusedException.takenBy(entry);
+    }
+    return datedAfter(holder.registeredMillis(), request);
+  }
+
+  /** A new process is later than the one that it replaces, even if that one's clock was ahead. */
+  private RegistrationRequest datedAfter(long millis, RegistrationRequest request) {
+    return request.isReturning()
+        ? request
+        : request.dated(Math.max(host.world.now().toEpochMilli(), millis + 1));
+  }
+
+  private Optional<InstanceDesc> entry(Name name) {
+    return store.get(ApplicationRingCodec.key(name.ring)).instance(name.id);
+  }
+
+  private void checkCounts(Name name) {
+    if (local.size() >= MAX_REGISTRATIONS && !local.containsKey(name)) {
+      throw tooMany(
+          "This daemon has %d registrations, which is the limit. Use fewer processes with a higher weight."
+              .formatted(MAX_REGISTRATIONS));
+    }
+    ApplicationRing ring = rings.get(name.ring);
+    if ((ring == null || !isInUse(ring))
+        && rings.values().stream().filter(Registrar::isInUse).count() >= MAX_RINGS) {
+      throw tooMany(
+          "The cluster has %d rings of applications, which is the limit. Use one of them, or remove one."
+              .formatted(MAX_RINGS));
+    }
+    if (ring == null && rings.size() >= Quota.MAX_KEYS) {
+      throw tooMany(
+          "%d rings of applications were in use within an hour, which is the limit. Use one of their names."
+              .formatted(Quota.MAX_KEYS));
+    }
+  }
+
+  private static boolean isInUse(ApplicationRing ring) {
+    return ring.ring().instanceCount() > 0;
+  }
+
+  /** Only a request that needs more memory than its entry has can be refused. */
+  private void checkMemory(RegistrationRequest request) {
+    Optional<InstanceDesc> entry = entry(new Name(request.ring(), request.id()));
+    InstanceDesc base = entry.orElseGet(() -> InstanceDesc.of(request.id(), request.address(), ""));
+    long more =
+        base.withRegistrant(request.process()).memory() - entry.map(InstanceDesc::memory).orElse(0);
+    if (more > 0
+        && rings.values().stream().mapToLong(ring -> ring.value().memory()).sum() + more
+            > maxBytes) {
+      throw tooMany(
+          "Rings of applications may take %d MiB, an eighth of the heap, and that is used up. Use lower weights, or raise -Xmx in JAVA_OPTS on all hosts."
+              .formatted(maxBytes >> 20));
+    }
+  }
+
+  private static RegistrationRefusedException tooMany(String message) {
+    return new RegistrationRefusedException(Reason.TOO_MANY, message);
+  }
+
+  /**
+   * Removes the instance of a process that leaves. Does nothing if it is gone already.
+   *
+   * @throws RegistrationRefusedException the id belongs to another process
+   */
+  public void delete(String ring, String id, String incarnation) {
+    assert host.world.loop().inside() : "outside the loop";
+    Name name = new Name(ring, id);
+    LocalRegistration registration = local.get(name);
+    Optional<InstanceDesc> entry = entry(name);
+    if (registration != null
+        && registration.request().process().incarnation().equals(incarnation)) {
+      registration.remove();
+    } else if (entry.isPresent()) { // this daemon has restarted, or the process has moved
+      if (!entry.get().registrant().orElseThrow().incarnation().equals(incarnation)) {
+        throw RegistrationRefusedException.takenBy(entry.get());
+      }
+      follow(ring).write(InstanceDesc.tombstone(id, 0));
+    } else if (!clusterKnown) {
+      throw new RegistrationRefusedException(
+          Reason.UNAVAILABLE, "This daemon is starting. Try again in a moment.");
+    }
+    left.add(new Incarnation(name, incarnation));
+  }
+
+  private void check(String name, ApplicationRing ring) {
+    if (ring.stopped()) {
+      return;
+    }
+    registrations().stream()
+        .filter(one -> one.request().ring().equals(name))
+        .forEach(LocalRegistration::check);
+    // A node that was cut off for longer than tombstones last brings back entries of processes
+    // that have left. They would count as healthy for as long as this daemon runs.
+    for (InstanceDesc entry : ring.value().instances()) {
+      if (entry.origin().node().equals(host.self)
+          && !local.containsKey(new Name(name, entry.id()))) {
+        ring.write(InstanceDesc.tombstone(entry.id(), 0));
+      }
+    }
+  }
+
+  private void sweep() {
+    updateHostProblem();
+    for (ApplicationRing ring : List.copyOf(rings.values())) {
+      String name = ring.ring().name();
+      forgetAbandoned(name, ring);
+      if (ring.value().entries().isEmpty()
+          && local.keySet().stream().noneMatch(one -> one.ring.equals(name))) {
+        rings.remove(name);
+        ring.stop();
+      }
+    }
+    if (rings.isEmpty()) {
+      stopSweeps();
+    }
+  }
+
+  private void forgetAbandoned(String name, ApplicationRing ring) {
+    for (Instance one : ring.unhealthyFor(LocalRegistration.KEPT_EXPIRED)) {
+      if (host.wrote(one.desc()) && !local.containsKey(new Name(name, one.id()))) {
+        forget(ring, one, "its process hasn't returned after the daemon's start");
+      }
+    }
+    for (Instance one : ring.unhealthyFor(FORGET_AFTER)) {
+      if (one.health().down() && liveness.reachesMost()) {
+        forget(ring, one, "it has been down for 10 minutes");
+      }
+    }
+  }
+
+  private static void forget(ApplicationRing ring, Instance instance, String why) {
+    ring.write(InstanceDesc.tombstone(instance.id(), 0));
+    ring.note("forgotten", instance.id(), "was forgotten, because " + why);
+  }
+
+  /** A drained host's instances are failing, so they give up their keys. */
+  public void drain(boolean on) {
+    drained = on;
+    updateHostProblem();
+  }
+
+  /** If other nodes can't reach this one, its instances are down for them, and so they are here. */
+  private void updateHostProblem() {
+    String problem = liveness.unreachable().orElse(drained ? Origin.DRAINED : "");
+    if (!problem.equals(host.problem)) {
+      host.problem = problem;
+      registrations().forEach(LocalRegistration::update);
+    }
+  }
+
+  /**
+   * Tells the processes and the other nodes that this daemon stops. Its instances keep their keys
+   * for {@code grace}; with zero they are down as soon as this node has left. Completes when the
+   * daemon can leave the mesh.
+   */
+  public CompletionStage<Void> depart(Duration grace) {
+    host.validUntil = OptionalLong.of(host.world.nanoTime() + grace.toNanos());
+    CompletableFuture<Void> announced = new CompletableFuture<>();
+    if (grace.isZero() || local.isEmpty()) {
+      announced.complete(null);
+    } else {
+      host.restart = Optional.of(new Restart(host.self.life(), grace));
+      registrations().forEach(LocalRegistration::update);
+      host.world.loop().after(ANNOUNCING_TIME, () -> announced.complete(null));
+    }
+    registrations().forEach(LocalRegistration::answerWaiting);
+    return announced;
+  }
+
+  /** Stops all timers and watches. The last views remain. */
+  public void stop() {
+    stopSweeps();
+    rings.values().forEach(ApplicationRing::stop);
+    registrations().forEach(LocalRegistration::end);
+  }
+
+  private void stopSweeps() {
+    if (sweeps != null) {
+      sweeps.stop();
+      sweeps = null;
+    }
+  }
+
+  /** A copy, because a registration that ends removes itself. */
+  private List<LocalRegistration> registrations() {
+    return List.copyOf(local.values());
+  }
+}

@@ -1,0 +1,268 @@
+package io.ringdaemon.registration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ringdaemon.change.Change;
+import io.ringdaemon.kv.InMemoryKvStore;
+import io.ringdaemon.kv.KvStore;
+import io.ringdaemon.member.ApplicationRing;
+import io.ringdaemon.model.InstanceDesc;
+import io.ringdaemon.model.InstanceState;
+import io.ringdaemon.model.Registrant;
+import io.ringdaemon.model.RingDesc;
+import io.ringdaemon.model.Spread;
+import io.ringdaemon.node.Liveness;
+import io.ringdaemon.node.NodeLife;
+import io.ringdaemon.registration.RegistrationRefusedException.Reason;
+import io.ringdaemon.ring.Ring;
+import io.ringdaemon.ring.RingOptions;
+import io.ringdaemon.time.VirtualTime;
+import io.ringdaemon.token.Tokens;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The rules of one daemon. Those between daemons are in the simulation's RegistrationStories. */
+final class RegistrarTest {
+  private static final Duration SECOND = Duration.ofSeconds(1);
+  private static final Duration TTL = Duration.ofSeconds(10);
+
+  private final VirtualTime time = new VirtualTime(1);
+  private final VirtualTime.Node loop = time.node();
+  private final KvStore store = new InMemoryKvStore(loop.world());
+  private final Map<String, ApplicationRing> rings = new HashMap<>();
+  private Registrar registrar = start(1);
+
+  private Registrar start(long life) {
+    NodeLife self = new NodeLife("host", life);
+    Liveness liveness =
+        new Liveness() {
+          @Override
+          public Report of(NodeLife node) {
+            return new Report(node.equals(self) ? State.ALIVE : State.DEAD, Instant.EPOCH);
+          }
+
+          @Override
+          public boolean replacesHeartbeats() {
+            return true;
+          }
+        };
+    var started = new Registrar(loop.world(), self, store, liveness, 16 << 20, (ring, event) -> {});
+    started.listen(ring -> rings.put(ring.ring().name(), ring));
+    loop.enter(started::onClusterKnown);
+    return started;
+  }
+
+  private static RegistrationRequest request(
+      String ring,
+      String id,
+      String incarnation,
+      InstanceState state,
+      int replicas,
+      Spread spread) {
+    var process = new Registrant(incarnation, 0, "", 1, replicas, spread, Map.of(), false);
+    return new RegistrationRequest(ring, id, state, "10.0.0.1:1", process, "", TTL);
+  }
+
+  private static RegistrationRequest request(String id, String incarnation, InstanceState state) {
+    return request("cache", id, incarnation, state, 1, Spread.HOSTS);
+  }
+
+  private static RegistrationRequest request(String id, String incarnation) {
+    return request(id, incarnation, InstanceState.ACTIVE);
+  }
+
+  private CompletableFuture<Confirmation> put(RegistrationRequest request, Duration wait) {
+    List<CompletableFuture<Confirmation>> answer = new ArrayList<>();
+    loop.enter(() -> answer.add(registrar.put(request, wait)));
+    return answer.get(0);
+  }
+
+  private Confirmation put(RegistrationRequest request) {
+    return put(request, Duration.ZERO).getNow(null);
+  }
+
+  private Ring view() {
+    return rings.get("cache").ring();
+  }
+
+  private String status(String id) {
+    return view().instance(id).map(one -> one.health().status()).orElse("absent");
+  }
+
+  private void assertRefused(Reason reason, ThrowingCallable request) {
+    assertThatThrownBy(request)
+        .isInstanceOfSatisfying(
+            RegistrationRefusedException.class, it -> assertThat(it.reason()).isEqualTo(reason));
+  }
+
+  @Test
+  void anIdHasTheSameTokensAfterAnyRestartButNoneAreGossiped() {
+    put(request("w", "a"));
+    Tokens tokens = view().instance("w").orElseThrow().owned();
+    loop.enter(() -> registrar.delete("cache", "w", "a"));
+    put(request("w", "b"));
+
+    assertThat(tokens.size()).isEqualTo(512);
+    assertThat(view().instance("w").orElseThrow().owned()).isEqualTo(tokens);
+    assertThat(rings.get("cache").value().instance("w").orElseThrow().tokens().size()).isZero();
+  }
+
+  @Test
+  void aRenewalWritesNothingAndWaitsAThirdOfTheTtlAtMost() {
+    assertThat(put(request("w", "a"), TTL)).isDone();
+    RingDesc before = rings.get("cache").value();
+
+    CompletableFuture<Confirmation> renewal = put(request("w", "a"), TTL);
+    time.runFor(Duration.ofSeconds(3));
+    assertThat(renewal).isNotDone();
+    time.runFor(SECOND);
+
+    assertThat(renewal.getNow(null).validFor()).isEqualTo(TTL);
+    assertThat(rings.get("cache").value()).isEqualTo(before);
+  }
+
+  @Test
+  void aSilentProcessFailsAfterItsTtlAndIsRemovedAMinuteLater() {
+    put(request("w", "a"));
+    time.runFor(Duration.ofMillis(9_900));
+    assertThat(status("w")).isEqualTo("healthy");
+    assertRefused(Reason.ID_TAKEN, () -> put(request("w", "b")));
+
+    time.runFor(SECOND);
+    assertThat(status("w")).isEqualTo("failing");
+    time.runFor(Duration.ofMinutes(1));
+    assertThat(status("w")).isEqualTo("absent");
+  }
+
+  @Test
+  void anAbortedRenewalCountsOnlyIfItIsNotRepeatedWithinASecond() {
+    put(request("w", "a"));
+    put(request("w", "a"), TTL).cancel(false);
+    time.runFor(Duration.ofMillis(900));
+    CompletableFuture<Confirmation> repeated = put(request("w", "a"), TTL);
+    time.runFor(Duration.ofSeconds(2));
+    assertThat(status("w")).isEqualTo("healthy");
+
+    repeated.cancel(false);
+    time.runFor(Duration.ofMillis(1_100));
+    assertThat(status("w")).isEqualTo("failing");
+    put(request("w", "b"));
+    assertThat(view().instance("w").orElseThrow().incarnation()).isEqualTo("b");
+    time.runFor(Duration.ofSeconds(5));
+    assertThat(status("w")).isEqualTo("healthy");
+  }
+
+  @Test
+  void lateRequestsUndoNeitherAStateNorTheEnd() {
+    put(request("w", "a", InstanceState.LEAVING));
+    assertThat(put(request("w", "a", InstanceState.JOINING)).registration().state())
+        .isEqualTo(InstanceState.LEAVING);
+
+    assertRefused(Reason.ID_TAKEN, () -> loop.enter(() -> registrar.delete("cache", "w", "b")));
+    loop.enter(() -> registrar.delete("cache", "w", "a"));
+    assertRefused(Reason.ID_TAKEN, () -> put(request("w", "a")));
+    assertThat(status("w")).isEqualTo("absent");
+  }
+
+  @Test
+  void theMostReplicasAndTheWidestSpreadCount() {
+    put(request("cache", "old", "a", InstanceState.ACTIVE, 3, Spread.ANYWHERE));
+    put(request("cache", "new", "a", InstanceState.ACTIVE, 2, Spread.ZONES));
+    assertThat(view().options()).isEqualTo(RingOptions.ofApplications("cache", 3, Spread.ZONES));
+    assertThat(view().liveOwners(0)).as("a host without a zone is one zone").hasSize(1);
+
+    loop.enter(() -> registrar.delete("cache", "new", "a"));
+    put(request("cache", "other", "a", InstanceState.ACTIVE, 1, Spread.ANYWHERE));
+    assertThat(view().liveOwners(0)).hasSize(2);
+  }
+
+  @Test
+  void aDrainMakesRegistrationsFailButKeepsTheirIds() {
+    put(request("w", "a"));
+    loop.enter(() -> registrar.drain(true));
+    put(request("later", "a"));
+    assertThat(view().instances()).allMatch(one -> one.health().drained());
+    assertRefused(Reason.ID_TAKEN, () -> put(request("w", "b")));
+
+    loop.enter(() -> registrar.drain(false));
+    assertThat(view().instances()).allMatch(one -> one.health().well());
+  }
+
+  @Test
+  void operatorsChangeTheRingByTheVersionThatTheySee() {
+    put(request("w", "a"));
+    List<String> seen = List.of(view().version());
+    loop.enter(() -> rings.get("cache").change(new Change.SetReadOnly("w", true), "", seen, "me"));
+    put(request("w", "a", InstanceState.LEAVING));
+    time.runFor(SECOND);
+
+    assertThat(view().instance("w").orElseThrow().desc().readOnly().on()).isTrue();
+    assertThat(rings.get("cache").value().instance("w").orElseThrow().tokens().size()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 30})
+  void theLastAnswerOfADaemonHoldsForItsGrace(int seconds) {
+    put(request("w", "a"));
+    CompletableFuture<Confirmation> waiting = put(request("w", "a"), TTL);
+
+    loop.enter(() -> registrar.depart(Duration.ofSeconds(seconds)));
+
+    assertThat(waiting.getNow(null).validFor()).isEqualTo(Duration.ofSeconds(seconds));
+    assertRefused(Reason.UNAVAILABLE, () -> put(request("new", "a")));
+  }
+
+  @Test
+  void aDaemonRemovesEntriesOfItsEarlierLifeThatNobodyRenews() {
+    put(request("gone", "a"));
+    RegistrationRequest returning = put(request("back", "a")).registration();
+    loop.enter(registrar::stop);
+
+    registrar = start(2);
+    for (int i = 0; i < 16; i++) {
+      assertThat(put(returning).registration()).isEqualTo(returning);
+      time.runFor(Duration.ofSeconds(5));
+    }
+
+    assertThat(status("gone")).isEqualTo("absent");
+    assertThat(status("back")).isEqualTo("healthy");
+  }
+
+  @Test
+  void anEntryThatAnotherNodeBringsBackIsRemovedAgain() {
+    put(request("w", "a"));
+    InstanceDesc old = rings.get("cache").value().instance("w").orElseThrow();
+    loop.enter(() -> registrar.delete("cache", "w", "a"));
+
+    loop.enter(() -> rings.get("cache").write(old));
+    time.runFor(SECOND);
+
+    assertThat(status("w")).isEqualTo("absent");
+  }
+
+  @Test
+  void beyondALimitOnlyNewRegistrationsAreRefused() {
+    for (int i = 0; i < Registrar.MAX_RINGS; i++) {
+      put(request("ring-" + i, "w", "a", InstanceState.ACTIVE, 1, Spread.HOSTS));
+    }
+    assertRefused(Reason.TOO_MANY, () -> put(request("w", "a")));
+    assertThat(rings).doesNotContainKey("cache");
+    loop.enter(() -> registrar.delete("ring-0", "w", "a"));
+
+    for (int i = Registrar.MAX_RINGS - 1; i < Registrar.MAX_REGISTRATIONS; i++) {
+      put(request("w-" + i, "a"));
+    }
+    assertRefused(Reason.TOO_MANY, () -> put(request("one-more", "a")));
+    assertThat(put(request("w-200", "a", InstanceState.LEAVING))).isNotNull();
+  }
+}

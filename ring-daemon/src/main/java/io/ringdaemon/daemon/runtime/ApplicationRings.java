@@ -1,0 +1,182 @@
+package io.ringdaemon.daemon.runtime;
+
+import io.ringdaemon.daemon.config.KvStoreConfig;
+import io.ringdaemon.gossip.store.GossipKvStore;
+import io.ringdaemon.kv.Quota;
+import io.ringdaemon.member.ApplicationRing;
+import io.ringdaemon.member.Event;
+import io.ringdaemon.model.ApplicationRingCodec;
+import io.ringdaemon.registration.Registrar;
+import io.ringdaemon.ring.Ring;
+import io.ringdaemon.web.RingStatus;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+/**
+ * The rings of applications in a daemon, as pages, routes and commands see them. A ring is shown
+ * while it has an instance. Clients that already follow it keep following while it is empty, so
+ * they hear of its next instance at once.
+ *
+ * <p><b>Threading:</b> any thread, unless a method says otherwise.
+ */
+public final class ApplicationRings {
+  private static final System.Logger LOG = System.getLogger("io.ringdaemon");
+
+  private record Followed(ApplicationRing ring, LongPolls<String, RingStatus> polls) {
+    boolean isInUse() {
+      return ring.ring().instanceCount() > 0;
+    }
+  }
+
+  private final NodeContext node;
+  private final Optional<Registrar> registrar;
+  private final Map<String, Followed> rings = new ConcurrentSkipListMap<>();
+  private volatile Duration restartGrace;
+
+  /** On the loop. Without gossip there are no such rings. */
+  public ApplicationRings(NodeContext node) {
+    this.node = node;
+    this.restartGrace = node.config().restartGrace();
+    this.registrar = node.gossip().map(gossip -> registrar(node, gossip.store()));
+    registrar.ifPresent(
+        it -> {
+          GossipKvStore store = node.gossip().orElseThrow().store();
+          it.listen(this::add);
+          store.listenToLiveness(it::refresh);
+          store.listenToUnwatchedKeys(it::onKey);
+        });
+  }
+
+  private static Registrar registrar(NodeContext node, GossipKvStore store) {
+    return new Registrar(
+        store.world(),
+        node.self(),
+        store,
+        store.liveness(),
+        Quota.APPLICATIONS.maxBytes(),
+        ApplicationRings::log);
+  }
+
+  /** These events aren't counted in metrics, because the names of such rings have no bound. */
+  private static void log(String ring, Event event) {
+    LOG.log(
+        event.kind().equals("conflict") ? Level.WARNING : Level.INFO,
+        "{0} ring={1} instance={2} {3}",
+        event.kind(),
+        ring,
+        event.instance(),
+        event.text());
+  }
+
+  private void add(ApplicationRing ring) {
+    String name = ring.ring().name();
+    var polls =
+        new LongPolls<String, RingStatus>(node.world().loop(), node.answers(), () -> status(ring));
+    rings.put(name, new Followed(ring, polls));
+    ring.listen(
+        () -> {
+          if (ring.stopped()) {
+            rings.remove(name);
+          }
+          polls.wake(List.of(name));
+        });
+  }
+
+  /** Empty without gossip. It must be used on the loop. */
+  public Optional<Registrar> registrar() {
+    return registrar;
+  }
+
+  public void restartGrace(Duration grace) {
+    restartGrace = grace;
+  }
+
+  /** Whether lookups must wait, because processes may still return after this daemon's start. */
+  public boolean loading() {
+    return registrar.filter(it -> !it.loaded()).isPresent();
+  }
+
+  /** Sorted by name. */
+  public List<Ring> views() {
+    return rings.values().stream().filter(Followed::isInUse).map(it -> it.ring.ring()).toList();
+  }
+
+  public Optional<Ring> view(String name) {
+    return inUse(name).map(ApplicationRing::ring);
+  }
+
+  public Optional<RingStatus> status(String name) {
+    return inUse(name).map(this::status);
+  }
+
+  private Optional<ApplicationRing> inUse(String name) {
+    return Optional.ofNullable(rings.get(name)).filter(Followed::isInUse).map(Followed::ring);
+  }
+
+  private RingStatus status(ApplicationRing ring) {
+    Instant now = node.world().now();
+    long index =
+        ring.index(); // before the view: a reader must never get a later index than its view
+    Ring view = ring.ring();
+    Gossip gossip = node.gossip().orElseThrow();
+    String key = ApplicationRingCodec.key(view.name()).name();
+    return new RingStatus(
+        view,
+        now,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        List.of(),
+        "",
+        node.self().name(),
+        restartGrace,
+        Optional.empty(),
+        index,
+        Duration.ZERO,
+        KvStoreConfig.Store.MEMBERLIST.word(),
+        Optional.of(key),
+        new PeerContacts(gossip.mesh(), now),
+        RingRuntime.events(ring.events()),
+        gossip.store().isFull(key)
+            ? List.of(
+                "Instances may be missing here, because rings of applications have used up their eighth of the heap. Raise -Xmx in JAVA_OPTS.")
+            : List.of());
+  }
+
+  /** See {@link RingRuntime#changed}. Fails for a ring that isn't followed. */
+  public CompletionStage<RingStatus> changed(String name, long index, Duration wait) {
+    Followed followed = rings.get(name);
+    return followed == null
+        ? CompletableFuture.failedFuture(new NoSuchElementException("no ring " + name))
+        : followed.polls.ask(name, () -> followed.ring.index() != index, wait);
+  }
+
+  /** The ring, even if it has just lost its last instance. */
+  public ApplicationRing known(String name) {
+    Followed followed = rings.get(name);
+    if (followed == null) {
+      throw new NoSuchElementException("no ring " + name);
+    }
+    return followed.ring;
+  }
+
+  /** On the loop. */
+  public void drain(boolean on) {
+    registrar.ifPresent(it -> it.drain(on));
+  }
+
+  /** See {@link Registrar#depart}. On the loop. */
+  public CompletionStage<Void> leave(boolean restart) {
+    return registrar
+        .map(it -> it.depart(restart ? restartGrace : Duration.ZERO))
+        .orElse(CompletableFuture.completedFuture(null));
+  }
+}

@@ -1,0 +1,181 @@
+package io.ringdaemon.feature.registrations;
+
+import io.ringdaemon.daemon.config.HostPort;
+import io.ringdaemon.daemon.runtime.ApplicationRings;
+import io.ringdaemon.daemon.runtime.NodeContext;
+import io.ringdaemon.registration.Confirmation;
+import io.ringdaemon.registration.Registrar;
+import io.ringdaemon.registration.RegistrationRefusedException;
+import io.ringdaemon.registration.RegistrationRequest;
+import io.ringdaemon.text.Failures;
+import io.ringdaemon.time.World;
+import io.ringdaemon.web.DaemonState;
+import io.ringdaemon.web.Feature;
+import io.ringdaemon.web.api.Json;
+import io.ringdaemon.web.api.Numbers;
+import io.ringdaemon.web.http.Access;
+import io.ringdaemon.web.http.HttpProblem;
+import io.ringdaemon.web.http.Request;
+import io.ringdaemon.web.http.Response;
+import io.ringdaemon.web.http.Router;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/**
+ * The routes by which a process registers, renews and leaves. {@link Registrar} has the rules.
+ *
+ * <p><b>Threading:</b> any thread. <b>Bounds:</b> one waiting request for each registration.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // the response carries every failure
+public final class Registrations implements Feature {
+  private static final String PATH = "/api/v1/rings/{name}/registrations/{id}";
+
+  private record Registered(
+      String ring,
+      String id,
+      String incarnation,
+      String state,
+      String address,
+      String registeredAt,
+      long validMillis) {}
+
+  private final World world;
+  private final Executor answers;
+  private final Optional<Registrar> registrar;
+  private final Supplier<RegistrationBody.Defaults> ofHost;
+
+  Registrations(
+      World world,
+      Executor answers,
+      Optional<Registrar> registrar,
+      Supplier<RegistrationBody.Defaults> ofHost) {
+    this.world = world;
+    this.answers = answers;
+    this.registrar = registrar;
+    this.ofHost = ofHost;
+  }
+
+  public static Feature start(NodeContext node, ApplicationRings applications) {
+    return new Registrations(
+        node.gossip().map(it -> it.store().world()).orElse(node.world()),
+        node.answers(),
+        applications.registrar(),
+        () ->
+            new RegistrationBody.Defaults(
+                node.host(), node.gossip().map(it -> it.mesh().self().zone()).orElse("")));
+  }
+
+  /** Each ring of applications has a page and findings of its own. */
+  @Override
+  public Optional<Summary> summary() {
+    return Optional.empty();
+  }
+
+  @Override
+  public void routes(Router router, DaemonState state) {
+    router
+        .on("PUT", PATH, Access.WORK, request -> put(request, state))
+        .on("DELETE", PATH, Access.WORK, request -> delete(request, state));
+  }
+
+  private CompletionStage<Response> put(Request request, DaemonState state) {
+    Registrar registrar = registrar(request, state);
+    Duration wait = request.query().first("wait").map(Numbers::wait).orElse(Duration.ZERO);
+    RegistrationRequest wanted =
+        RegistrationBody.read(
+            request.pathParam("name"),
+            request.pathParam("id"),
+            request.body().text(),
+            defaults(request),
+            world.now());
+    CompletableFuture<CompletableFuture<Confirmation>> begun =
+        CompletableFuture.supplyAsync(() -> registrar.put(wanted, wait), world.loop());
+    CompletableFuture<Response> response =
+        begun
+            .thenCompose(answer -> answer)
+            .handleAsync(
+                (confirmation, failure) -> failure == null ? json(confirmation) : refuse(failure),
+                answers);
+    response.whenComplete(
+        (sent, failure) -> {
+          if (response.isCancelled()) { // the client has disconnected
+            begun.thenAccept(answer -> answer.cancel(false));
+          }
+        });
+    return response;
+  }
+
+  private RegistrationBody.Defaults defaults(Request request) {
+    String caller = request.caller().address().replaceFirst("%.*", "");
+    RegistrationBody.Defaults host = ofHost.get();
+    return HostPort.isLoopback(caller) ? host : new RegistrationBody.Defaults(caller, host.zone());
+  }
+
+  private static Response json(Confirmation confirmation) {
+    RegistrationRequest registration = confirmation.registration();
+    return Json.response(
+        200,
+        new Registered(
+            registration.ring(),
+            registration.id(),
+            registration.process().incarnation(),
+            registration.state().name(),
+            registration.address(),
+            Json.time(Instant.ofEpochMilli(registration.process().registeredMillis())),
+            confirmation.validFor().toMillis()));
+  }
+
+  private CompletionStage<Response> delete(Request request, DaemonState state) {
+    Registrar registrar = registrar(request, state);
+    String incarnation = RegistrationBody.incarnation(request.query().text("incarnation"));
+    RegistrationBody.checkNames(request.pathParam("name"), request.pathParam("id"));
+    return CompletableFuture.runAsync(
+            () -> registrar.delete(request.pathParam("name"), request.pathParam("id"), incarnation),
+            world.loop())
+        .handleAsync(
+            (done, failure) -> failure == null ? Response.empty(204) : refuse(failure), answers);
+  }
+
+  /** Throws a 409 unless the ring of the path can be one of applications. */
+  private Registrar registrar(Request request, DaemonState state) {
+    String name = request.pathParam("name");
+    if (state.view(name).filter(ring -> !ring.options().isOfApplications()).isPresent()) {
+      throw notOfApplications(
+          "\"%s\" is a ring of daemons, so processes can't register in it. Use another name."
+              .formatted(name));
+    }
+    return registrar.orElseThrow(
+        () ->
+            notOfApplications(
+                "Rings of applications need gossip, but this daemon keeps all its rings in etcd or Consul. Add a ring with kvstore.store: memberlist."));
+  }
+
+  private static HttpProblem notOfApplications(String detail) {
+    return new HttpProblem(409, detail).ofType("not-an-application-ring");
+  }
+
+  /** Always throws. */
+  private static Response refuse(Throwable failure) {
+    if (!(Failures.unwrapped(failure) instanceof RegistrationRefusedException refused)) {
+      throw new CompletionException(Failures.unwrapped(failure));
+    }
+    String detail = String.valueOf(refused.getMessage());
+    throw switch (refused.reason()) {
+      case ID_TAKEN -> new HttpProblem(409, detail).ofType("id-taken");
+      case TOO_MANY -> new HttpProblem(503, detail).ofType("too-many-registrations");
+      case UNAVAILABLE ->
+          new HttpProblem(503, detail).ofType("starting").withHeader("Retry-After", "1");
+    };
+  }
+
+  @Override
+  public CompletionStage<Void> stop() {
+    return CompletableFuture.completedFuture(null);
+  }
+}
