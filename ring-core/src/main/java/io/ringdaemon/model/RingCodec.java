@@ -120,7 +120,7 @@ public final class RingCodec implements Codec<RingDesc> {
                     .setRegisteredZone(process.zone())
                     .setWeight(process.weight())
                     .setReplicas(process.replicas())
-                    .setSpread(process.spread().ordinal())
+                    .setSpread(process.spread().number)
                     .putAllLabels(process.labels())
                     .setExpired(process.expired()));
     if (!entry.unknown().isEmpty()) {
@@ -162,9 +162,6 @@ public final class RingCodec implements Codec<RingDesc> {
     if (proto.getIncarnation().isEmpty()) {
       return Optional.empty();
     }
-    if (Integer.toUnsignedLong(proto.getSpread()) >= Spread.values().length) {
-      throw new MalformedValueException("instance %s has an unknown spread".formatted(id));
-    }
     try {
       return Optional.of(
           new Registrant(
@@ -173,7 +170,8 @@ public final class RingCodec implements Codec<RingDesc> {
               proto.getRegisteredZone(),
               proto.getWeight(),
               proto.getReplicas(),
-              Spread.values()[proto.getSpread()],
+              Spread.numbered(proto.getSpread())
+                  .orElseThrow(() -> new IllegalArgumentException("unknown spread")),
               proto.getLabelsMap(),
               proto.getExpired()));
     } catch (IllegalArgumentException invalid) {

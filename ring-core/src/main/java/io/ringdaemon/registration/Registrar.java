@@ -259,7 +259,7 @@ public final class Registrar {
   private void checkMemory(RegistrationRequest request) {
     Optional<InstanceDesc> entry = entry(new Name(request.ring(), request.id()));
     InstanceDesc base = entry.orElseGet(() -> InstanceDesc.of(request.id(), request.address(), ""));
-    long more =
+    int more =
         base.withRegistrant(request.process()).memory() - entry.map(InstanceDesc::memory).orElse(0);
     if (more > 0
         && rings.values().stream().mapToLong(ring -> ring.value().memory()).sum() + more
