@@ -1,6 +1,5 @@
 package io.ringdaemon.gossip.store;
 
-import io.etcd.jetcd.Watch;
 import io.ringdaemon.gossip.mesh.Mesh;
 import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.gossip.mesh.PeerState;
