@@ -59,7 +59,7 @@ class DocumentedCommandsIT {
 
   /** Commands that go on until they are stopped. */
   private static final Pattern ENDLESS =
-      Pattern.compile("--watch|^curl -s?N|wait=60s|ring-daemon lead ");
+      Pattern.compile("--watch|^curl -s?N|wait=60s|ring-daemon (lead|register) ");
 
   private static final Pattern STARTS_DAEMON = Pattern.compile("ring-daemon run ");
   private static final Pattern FORGETS = Pattern.compile("ring-daemon forget ");

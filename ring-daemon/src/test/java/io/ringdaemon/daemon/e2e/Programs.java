@@ -25,6 +25,10 @@ final class Programs implements AutoCloseable {
 
   /** Starts a line of the shell in the test's folder. Clients in it ask {@code node}. */
   Process start(DaemonProcess node, String line) throws IOException {
+    return start(node.httpPort, line);
+  }
+
+  Process start(int httpPort, String line) throws IOException {
     Path log = folder.resolve("program-" + logs.size() + ".log");
     ProcessBuilder program =
         new ProcessBuilder("sh", "-c", line)
@@ -36,7 +40,7 @@ final class Programs implements AutoCloseable {
         .put(
             "PATH",
             ROOT.resolve("scripts") + ":" + System.getenv("PATH") + ":/usr/sbin:/usr/local/go/bin");
-    program.environment().put("RING_DAEMON_URL", "http://127.0.0.1:" + node.httpPort);
+    program.environment().put("RING_DAEMON_URL", "http://127.0.0.1:" + httpPort);
     Process process = program.start();
     logs.put(process, log);
     cluster.otherLogs.add(log);
