@@ -104,31 +104,35 @@ final class Holders {
   /** The keys for which the walk takes the instance. */
   TokenRanges ranges(int ordinal) {
     TokenIndex index = ring.index();
-    BitSet fullGroups = new BitSet();
-    return TokenRanges.of(
-        candidates.get(ordinal) ? index.size() : 0,
-        index::token,
-        first -> reaches(first, ordinal, fullGroups));
-  }
-
-  private boolean reaches(int first, int wanted, BitSet fullGroups) {
-    TokenIndex index = ring.index();
-    int replicas = ring.options().replicationFactor();
-    fullGroups.clear();
-    for (int step = 0, counted = 0; step < index.size() && counted < replicas; step++) {
-      int ordinal = index.ordinal((first + step) % index.size());
-      if (ordinal == wanted) {
-        return true;
-      }
-      int group = ring.roster().group(ordinal);
-      if (owners.get(ordinal) && !fullGroups.get(group)) {
-        if (group == ring.roster().group(wanted)) {
-          return false;
-        }
-        fullGroups.set(group);
-        counted++;
+    int size = candidates.get(ordinal) ? index.size() : 0;
+    BitSet held = new BitSet(size);
+    for (int at = 0; at < size; at++) {
+      if (index.ordinal(at) == ordinal) {
+        markWalksTo(at, held);
       }
     }
-    return false;
+    return TokenRanges.of(size, index::token, held::get);
+  }
+
+  /**
+   * Marks the tokens from which a walk takes the instance at {@code target}. Goes backward until
+   * the owners in between fill all replicas or the instance's group, or until its previous token.
+   */
+  private void markWalksTo(int target, BitSet held) {
+    TokenIndex index = ring.index();
+    int wanted = index.ordinal(target);
+    BitSet fullGroups = new BitSet();
+    int at = target;
+    int ordinal;
+    do {
+      held.set(at);
+      at = (at == 0 ? index.size() : at) - 1;
+      ordinal = index.ordinal(at);
+      if (owners.get(ordinal)) {
+        fullGroups.set(ring.roster().group(ordinal));
+      }
+    } while (ordinal != wanted
+        && !fullGroups.get(ring.roster().group(wanted))
+        && fullGroups.cardinality() < ring.options().replicationFactor());
   }
 }

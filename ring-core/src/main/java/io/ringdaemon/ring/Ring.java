@@ -396,7 +396,7 @@ public final class Ring {
    * @throws UnknownInstanceException there is no such instance
    */
   public TokenRanges tokenRanges(String id) {
-    return WholeRing.tokenRanges(this, ordinal(id));
+    return Holders.atRest(this).ranges(ordinal(id));
   }
 
   /** Share of the circle each instance owns, 0..1, in the order of {@link #instances()}. */

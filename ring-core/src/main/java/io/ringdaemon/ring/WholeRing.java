@@ -1,6 +1,5 @@
 package io.ringdaemon.ring;
 
-import io.ringdaemon.token.TokenRanges;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -82,24 +81,5 @@ final class WholeRing {
     if (ring.tokenCount() == 0) {
       throw new EmptyRingException(ring.name());
     }
-  }
-
-  static TokenRanges tokenRanges(Ring ring, int ordinal) {
-    int zone = ring.roster().zoneOf(ordinal);
-    if (!ring.options().zoneAware()
-        || ring.zones().size() != ring.options().replicationFactor()
-        || zone < 0) {
-      return Holders.atRest(ring).ranges(ordinal);
-    }
-    // Each zone has one replica of every key, so only the tokens of its own zone matter.
-    TokenIndex index = ring.index();
-    int[] places = new int[index.size()];
-    int count = 0;
-    for (int i = 0; i < places.length; i++) {
-      places[count] = i;
-      count += ring.roster().zoneOf(index.ordinal(i)) == zone ? 1 : 0;
-    }
-    return TokenRanges.of(
-        count, i -> index.token(places[i]), i -> index.ordinal(places[i]) == ordinal);
   }
 }

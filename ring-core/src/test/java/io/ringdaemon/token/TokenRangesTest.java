@@ -1,11 +1,14 @@
 package io.ringdaemon.token;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The keys that an instance owns, as ranges. */
 class TokenRangesTest {
@@ -42,6 +45,63 @@ class TokenRangesTest {
     }
     assertThat(ranges(tokens, isA)).isEqualTo(ofA);
     assertThat(ranges(tokens, isB)).isEqualTo(ofB);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "0-0", "0-99,200-4294967295", "2147483647-2147483648"})
+  void theTextIsReadAgain(String text) {
+    assertThat(TokenRanges.parse(text).text()).isEqualTo(text);
+    assertThat(TokenRanges.parse(text).isEmpty()).isEqualTo(text.isEmpty());
+  }
+
+  @Test
+  void adjacentRangesAreJoinedAndALineEndIsIgnored() {
+    assertThat(TokenRanges.parse("0-9,10-19,21-21\n").text()).isEqualTo("0-19,21-21");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "5",
+        "5-",
+        "-5",
+        "9-5",
+        "0-5,5-9",
+        "7-9,0-5",
+        "0-5,",
+        ",",
+        "0-5, 7-9",
+        "+1-5",
+        "a-b",
+        "0-4294967296",
+        "0-99999999999999999999",
+        "0-4294967295,0-1"
+      })
+  void anyOtherTextIsRefused(String text) {
+    assertThatThrownBy(() -> TokenRanges.parse(text))
+        .isExactlyInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining("look like 0-99,200-4294967295");
+  }
+
+  /** Each bit of a number stands for one of seven pieces of the circle. */
+  @Test
+  void minusIsTheDifferenceOfAnyTwoSets() {
+    long[] ends = {1, 2, 100, 1L << 31, MAX - 1, MAX, MAX + 1};
+    TokenRanges[] sets = new TokenRanges[1 << ends.length];
+    for (int set = 0; set < sets.length; set++) {
+      int bits = set;
+      sets[set] =
+          TokenRanges.parse(
+              IntStream.range(0, ends.length)
+                  .filter(i -> (bits >> i & 1) != 0)
+                  .mapToObj(i -> (i == 0 ? 0 : ends[i - 1]) + "-" + (ends[i] - 1))
+                  .collect(Collectors.joining(",")));
+    }
+    for (int a = 0; a < sets.length; a++) {
+      for (int b = 0; b < sets.length; b++) {
+        assertThat(sets[a].minus(sets[b])).isEqualTo(sets[a & ~b]);
+      }
+    }
   }
 
   /** All circles of six places, spread over both ends and the middle of the real one. */
