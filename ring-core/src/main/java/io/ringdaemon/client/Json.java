@@ -1,19 +1,22 @@
 package io.ringdaemon.client;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the JSON of a daemon, so that the client library needs no other library. A value is a
- * {@code Map}, {@code List}, {@code String}, {@code Long}, {@code Double}, {@code Boolean} or null.
- * Anything malformed throws an {@link IOException}.
+ * Reads and writes the JSON of a daemon, so that the client library needs no other library. A value
+ * is a {@code Map}, {@code List}, {@code String}, {@code Long}, {@code Double}, {@code Boolean} or
+ * null. Anything malformed throws an {@link IOException}.
  */
 final class Json {
   private static final int MAX_NESTED = 16;
+  private static final long MAX_MILLIS = Duration.ofDays(365).toMillis();
 
   private final String text;
   private int at;
@@ -43,6 +46,24 @@ final class Json {
 
     long number(String name) throws IOException {
       return expected(name, Long.class, values.get(name));
+    }
+
+    /** A number of milliseconds. At most a year, so that sums of nanoseconds can't overflow. */
+    Duration millis(String name) throws IOException {
+      return Duration.ofMillis(Math.max(0, Math.min(MAX_MILLIS, number(name))));
+    }
+
+    Fields object(String name) throws IOException {
+      return new Fields(expected(name, Map.class, values.get(name)));
+    }
+
+    /** All fields, which must be texts. */
+    Map<String, String> texts() throws IOException {
+      Map<String, String> texts = new LinkedHashMap<>();
+      for (Object name : values.keySet()) {
+        texts.put(name.toString(), text(name.toString()));
+      }
+      return texts;
     }
 
     boolean flag(String name) throws IOException {
@@ -83,6 +104,24 @@ final class Json {
       return new Fields(map);
     }
     throw new IOException("the daemon's response isn't a JSON object");
+  }
+
+  /** Writes a number, a text, or a map of these. */
+  static String write(Object value) {
+    if (value instanceof Map<?, ?> map) {
+      return map.entrySet().stream()
+          .map(field -> write(field.getKey()) + ":" + write(field.getValue()))
+          .collect(Collectors.joining(",", "{", "}"));
+    }
+    if (value instanceof Number) {
+      return value.toString();
+    }
+    return value
+        .toString()
+        .chars()
+        .mapToObj(
+            c -> c < ' ' || c == '"' || c == '\\' ? "\\u%04x".formatted(c) : Character.toString(c))
+        .collect(Collectors.joining("", "\"", "\""));
   }
 
   private @Nullable Object value(int depth) throws IOException {

@@ -1,5 +1,7 @@
 package io.ringdaemon.client;
 
+import io.ringdaemon.client.ClientViews.InUse;
+import io.ringdaemon.client.ClientViews.Latest;
 import io.ringdaemon.replication.Answer;
 import io.ringdaemon.replication.Batch;
 import io.ringdaemon.replication.BatchOptions;
@@ -8,27 +10,21 @@ import io.ringdaemon.replication.Cancellation;
 import io.ringdaemon.replication.QuorumCall;
 import io.ringdaemon.replication.QuorumOptions;
 import io.ringdaemon.replication.Request;
-import io.ringdaemon.ring.EmptyRingException;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.KeyMove;
 import io.ringdaemon.ring.Operation;
 import io.ringdaemon.ring.PackedOwners;
 import io.ringdaemon.ring.ReplicationSet;
 import io.ringdaemon.ring.Ring;
-import io.ringdaemon.ring.TooFewHealthyInstancesException;
 import io.ringdaemon.shard.Lookback;
 import io.ringdaemon.shard.SubringCache;
-import io.ringdaemon.text.PercentEncoding;
 import io.ringdaemon.time.ExecutorLoop;
 import io.ringdaemon.time.World;
 import java.io.IOException;
-import java.lang.System.Logger.Level;
-import java.net.URI;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -38,7 +34,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
@@ -59,87 +54,32 @@ import org.jspecify.annotations.Nullable;
  * and start, it keeps the last usable view for a limited time; docs/clients.md, "While daemons
  * restart" states the rule.
  *
- * <p><b>Threading:</b> any thread. Listeners run on the client's own thread, one after the other;
- * while one runs, the view isn't updated. <b>Bounds:</b> one view, or up to three while older ones
- * are kept, about 60 bytes for each token while it changes, and {@value #SHARD_TOKENS} tokens of
- * shuffle shards.
+ * <p>A process that is an instance itself uses a {@link Registration}, which has such a client.
+ *
+ * <p><b>Threading:</b> any thread. Each hand-over listener has a thread of its own. Other listeners
+ * run on the client's thread, one after the other; while one runs, the view isn't updated.
+ * <b>Bounds:</b> one view, or up to three while older ones are kept, about 60 bytes for each token
+ * while it changes, and {@value #SHARD_TOKENS} tokens of shuffle shards.
  */
 public final class RingClient implements AutoCloseable {
-  private static final System.Logger LOG = System.getLogger(RingClient.class.getName());
-  private static final String DEFAULT_URL = "http://127.0.0.1:7980";
-  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
-
-  /** The daemon sends something at least every 10 s. */
-  private static final Duration READ_TIMEOUT = Duration.ofSeconds(25);
-
-  /** How often to try whether the first daemon answers again, while another one is followed. */
-  private static final long TRY_FIRST = Duration.ofSeconds(5).toNanos();
-
-  private static final long FIRST_PAUSE = 100;
-  private static final long MAX_PAUSE = 2_000;
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(2);
   private static final int SHARD_TOKENS = 1 << 20;
 
-  /** Without it, a daemon refuses a ring that has another hash of keys than the default. */
-  private static final String KNOWN_HASHES = "keyHashes=fnv1a,mixed";
-
-  /**
-   * What lookups use.
-   *
-   * @param confirmed when the daemon last confirmed the ring of {@code state}
-   * @param kept whether that ring is older than the daemon's
-   * @param forQuorums an older ring, for keys that have no quorum in that of {@code state}
-   */
-  private record InUse(
-      RingState state, long confirmed, boolean kept, Optional<RingKeeper.Usable> forQuorums) {
-    int tokenOf(String key) {
-      return state.ring().tokenOf(key);
-    }
-
-    ReplicationSet owners(int key, Operation operation) {
-      try {
-        return state.ring().owners(key, operation);
-      } catch (EmptyRingException | TooFewHealthyInstancesException e) {
-        if (operation.equals(Operation.LIVE) || forQuorums.isEmpty()) {
-          throw e;
-        }
-        forQuorums.get().needed = true;
-        return forQuorums.get().ring.owners(key, operation);
-      }
-    }
-
-    Optional<RingKeeper.Usable> neededForQuorums() {
-      return forQuorums.filter(older -> older.needed);
-    }
-  }
-
-  private final List<DaemonAddress> daemons;
-  private final String path;
+  private final ClientViews views;
+  private final RingSource source;
   private final SubringCache shards = new SubringCache(SHARD_TOKENS);
-  private final List<BiConsumer<Ring, Ring>> changeListeners = new CopyOnWriteArrayList<>();
-  private final List<Consumer<List<KeyMove>>> moveListeners = new CopyOnWriteArrayList<>();
+  private final List<HandoverRunner> handovers = new CopyOnWriteArrayList<>();
+  private final List<Runnable> closers = new CopyOnWriteArrayList<>();
   private final ScheduledThreadPoolExecutor executor;
   private final World world;
-  private final SplittableRandom random = new SplittableRandom();
-  private final Object changed = new Object();
-  private final RingKeeper ownersKeeper = RingKeeper.forOwners();
-  private final RingKeeper quorumsKeeper = RingKeeper.forQuorums();
-  private RingState sent; // by the daemon; only for the client's own thread
-  private volatile InUse inUse;
-  private volatile @Nullable DaemonAddress daemon; // that is followed now
-  private volatile @Nullable DaemonResponse stream;
-  private volatile boolean known;
-  private volatile String problem = "no daemon has answered yet";
-  private volatile boolean closed;
 
-  private RingClient(String ring, List<DaemonAddress> daemons) {
-    this.daemons = daemons;
-    this.path = "/api/v1/rings/" + PercentEncoding.encode(ring);
-    this.sent = RingState.unknown(ring);
-    this.inUse = new InUse(sent, System.nanoTime(), false, Optional.empty());
+  RingClient(ClientViews views, RingSource source) {
+    this.views = views;
+    this.source = source;
     this.executor =
-        new ScheduledThreadPoolExecutor(1, task -> thread(task, "ring-client-calls-" + ring));
+        new ScheduledThreadPoolExecutor(
+            1, task -> thread(task, "ring-client-calls-" + views.name()));
     this.world = new World(Clock.systemUTC(), new ExecutorLoop(executor), new SplittableRandom());
-    thread(this::follow, "ring-client-" + ring).start();
   }
 
   static Thread thread(Runnable task, String name) {
@@ -150,6 +90,12 @@ public final class RingClient implements AutoCloseable {
 
   /**
    * Follows {@code ring} of the daemon at {@code $RING_DAEMON_URL}, by default that on this host.
+   *
+   * <p>Like the commands, it reads the files that {@code RING_DAEMON_TOKEN_FILE}, {@code
+   * RING_DAEMON_CA_FILE}, {@code RING_DAEMON_CERT_FILE} and {@code RING_DAEMON_KEY_FILE} name. For
+   * the default URL it otherwise takes a token from {@code /etc/ring-daemon}.
+   *
+   * @throws UncheckedIOException one of these files can't be used
    */
   public static RingClient connect(String ring) {
     return builder(ring).connect();
@@ -157,18 +103,19 @@ public final class RingClient implements AutoCloseable {
 
   /** For other daemons, TLS and credentials. */
   public static Builder builder(String ring) {
-    return new Builder(ring);
+    return new Builder(ring, DaemonFinder.ofThisProcess(), Timing.REAL);
   }
 
-  /** Settings of a client. */
+  /** Settings of a client. Those that aren't set are found as {@link RingClient#connect} says. */
   public static final class Builder {
     private final String ring;
-    private final List<URI> urls = new ArrayList<>();
-    private String authorization = "";
-    private @Nullable SSLSocketFactory sockets;
+    private final DaemonFinder finder;
+    private final Timing timing;
 
-    private Builder(String ring) {
+    Builder(String ring, DaemonFinder finder, Timing timing) {
       this.ring = ring;
+      this.finder = finder;
+      this.timing = timing;
     }
 
     /**
@@ -176,24 +123,25 @@ public final class RingClient implements AutoCloseable {
      * reached.
      */
     public Builder daemon(String url) {
-      urls.add(URI.create(url));
+      finder.daemon(url);
       return this;
     }
 
     /** The token of an account of the daemon. */
     public Builder token(String token) {
-      authorization = "Bearer " + token.strip();
+      finder.token(token);
       return this;
     }
 
     /** Trusts the certificates in this PEM file instead of those that the JVM trusts. */
     public Builder caFile(Path pem) throws IOException {
-      return sockets(Certificates.trusting(pem));
+      finder.caFile(pem);
+      return this;
     }
 
     /** How to connect to https, for example with a client certificate. */
     public Builder sockets(SSLSocketFactory factory) {
-      sockets = factory;
+      finder.sockets(factory);
       return this;
     }
 
@@ -201,46 +149,44 @@ public final class RingClient implements AutoCloseable {
      * Starts to follow the ring. Doesn't wait for a daemon.
      *
      * @throws IllegalArgumentException a URL isn't one of http or https
+     * @throws UncheckedIOException a file with a token or certificate can't be used
      */
     public RingClient connect() {
-      if (urls.isEmpty()) {
-        String url = System.getenv("RING_DAEMON_URL");
-        daemon(url == null || url.isEmpty() ? DEFAULT_URL : url);
+      try {
+        ClientViews views = new ClientViews(ring, timing);
+        return new RingClient(views, RingStream.start(finder.find(), views, MAX_PAUSE));
+      } catch (IOException e) {
+        throw new UncheckedIOException(e.getMessage(), e);
       }
-      SSLSocketFactory factory =
-          sockets == null ? (SSLSocketFactory) SSLSocketFactory.getDefault() : sockets;
-      return new RingClient(
-          ring, urls.stream().map(url -> new DaemonAddress(url, authorization, factory)).toList());
     }
   }
 
   /**
-   * Waits for the first view.
+   * Waits until an instance serves, so that lookups succeed. If none does within {@code limit}, it
+   * still returns normally, provided that a view has arrived.
    *
    * @throws TimeoutException no daemon has sent the ring within {@code limit}, or this client was
    *     closed; the message says why
    */
   public void await(Duration limit) throws InterruptedException, TimeoutException {
-    waitWhile(() -> !known, limit);
-    if (!known) {
-      throw new TimeoutException(
-          "ring " + ring().name() + " isn't known: " + (closed ? "the client is closed" : problem));
+    views.await(() -> views.latest().hasArrived() && RingKeeper.hasOwners(ring()), limit);
+    if (!views.latest().hasArrived()) {
+      String reason =
+          closed() ? "the client is closed" : problem().orElse("the view came too late");
+      throw new TimeoutException("ring " + views.name() + " isn't known: " + reason);
     }
   }
 
   /** Waits until something changes, but at most {@code limit}. */
   void awaitChange(RingState last, Duration limit) throws InterruptedException {
-    waitWhile(() -> state().equals(last), limit);
+    views.await(() -> !state().equals(last), limit);
   }
 
-  private void waitWhile(BooleanSupplier condition, Duration limit) throws InterruptedException {
-    long began = System.nanoTime();
-    synchronized (changed) {
-      long left = limit.toMillis();
-      while (left > 0 && !closed && condition.getAsBoolean()) {
-        changed.wait(left);
-        left = limit.toMillis() - (System.nanoTime() - began) / 1_000_000;
-      }
+  /** Waits until the hand-over listeners have finished the latest view. */
+  void awaitHandovers(Duration limit) throws InterruptedException, TimeoutException {
+    if (!views.await(() -> handovers.stream().allMatch(HandoverRunner::isIdle), limit)
+        && !closed()) {
+      throw new TimeoutException(handoverProblem().orElse("a hand-over listener hasn't finished"));
     }
   }
 
@@ -253,7 +199,11 @@ public final class RingClient implements AutoCloseable {
   }
 
   RingState state() {
-    return inUse.state();
+    return views.inUse().state();
+  }
+
+  ClientViews views() {
+    return views;
   }
 
   /**
@@ -282,8 +232,48 @@ public final class RingClient implements AutoCloseable {
    * older view if the key has no quorum while daemons restart.
    */
   public ReplicationSet owners(String key, Operation operation) {
-    InUse view = inUse;
+    InUse view = views.inUse();
     return view.owners(view.tokenOf(key), operation);
+  }
+
+  /**
+   * The first {@code count} healthy ACTIVE instances for {@code key}, however many replicas the
+   * ring has. They are in different zones as long as there are enough. Fewer if the ring has fewer.
+   * Throws like {@link #owner} if there are none.
+   *
+   * @throws IllegalArgumentException {@code count} is less than 1
+   */
+  public ReplicationSet owners(String key, int count) {
+    Ring view = ring();
+    int hash = view.tokenOf(key);
+    List<Instance> owners = view.liveOwners(hash, count);
+    return owners.isEmpty()
+        ? view.owners(hash, Operation.LIVE) // throws, with the reason
+        : new ReplicationSet(owners, owners.size() - 1);
+  }
+
+  /**
+   * The instances to which a write of {@code key} must go: its owners, and the healthy JOINING
+   * instances that will be owners. From the daemon's latest view, never a kept one. May be empty.
+   */
+  public List<Instance> holders(String key) {
+    return views.latest().holders(key);
+  }
+
+  /**
+   * Whether the instance of this host's daemon handles {@code key} now. False for all keys once the
+   * daemon has been silent for its {@code restart_grace} and 10 s, because other hosts have then
+   * taken them over. Never uses a kept view.
+   */
+  public boolean isMine(String key) {
+    Latest view = views.latest();
+    return OwnKeys.OF_DAEMON.isFirstOwner(view, key) && view.isFresh(views.now());
+  }
+
+  /** Like {@link #isMine}, but whether that instance is among the {@link #holders}. */
+  public boolean holds(String key) {
+    Latest view = views.latest();
+    return OwnKeys.OF_DAEMON.isHolder(view, key) && view.isFresh(views.now());
   }
 
   /**
@@ -326,32 +316,52 @@ public final class RingClient implements AutoCloseable {
    * lookups use an older view than the daemon's.
    */
   public Duration age() {
-    InUse now = inUse;
-    long confirmed = now.neededForQuorums().map(older -> older.confirmed).orElse(now.confirmed());
-    return Duration.ofNanos(System.nanoTime() - confirmed);
+    return views.age();
   }
 
-  /** Why no daemon is followed now, or why lookups use an older view; otherwise empty. */
+  /**
+   * Why no daemon is followed now, why a hand-over fails, or why lookups use an older view;
+   * otherwise empty.
+   */
   public Optional<String> problem() {
-    String unreachable = problem;
-    InUse now = inUse;
-    if (!unreachable.isEmpty()) {
-      return Optional.of(unreachable);
-    }
-    return now.kept()
-        ? Optional.of("no instance can serve; using the last usable ring")
-        : now.neededForQuorums()
-            .map(older -> "too few instances for a quorum; using the last usable ring");
+    return views.unreachable().or(this::handoverProblem).or(views::whyOlder);
+  }
+
+  private Optional<String> handoverProblem() {
+    return handovers.stream().flatMap(handover -> handover.problem().stream()).findFirst();
   }
 
   /** Calls {@code listener} with the view before and after each change from now on. */
   public void onChange(BiConsumer<Ring, Ring> listener) {
-    changeListeners.add(listener);
+    views.onChange(listener);
   }
 
-  /** Calls {@code listener} with the keys that another instance handles, from now on. */
+  /**
+   * Calls {@code listener} with the keys that have another first owner, from now on. To move or
+   * drop data, use {@link #onHandover}: it knows replicas, and doesn't delay the view.
+   */
   public void onKeysMoved(Consumer<List<KeyMove>> listener) {
-    moveListeners.add(listener);
+    views.onKeysMoved(listener);
+  }
+
+  /**
+   * Calls {@code listener} for the instance of this host's daemon: first with all that it holds,
+   * then whenever keys may have moved.
+   */
+  public void onHandover(HandoverListener listener) {
+    start(
+        new HandoverRunner(
+            views, OwnKeys.OF_DAEMON, RingClient::knowsSelf, Duration.ZERO, listener));
+  }
+
+  /** Until this host's daemon has named its instance, all keys would seem lost. */
+  private static boolean knowsSelf(Latest view) {
+    return !view.state().selfId().isEmpty() || view.ring().options().isOfApplications();
+  }
+
+  void start(HandoverRunner handover) {
+    handovers.add(handover);
+    handover.start();
   }
 
   /**
@@ -393,7 +403,7 @@ public final class RingClient implements AutoCloseable {
    */
   public BatchTracker send(
       List<String> keys, Operation operation, Batch.Callback callback, BatchOptions options) {
-    InUse view = inUse;
+    InUse view = views.inUse();
     return Batch.start(
         world,
         key -> view.owners(key, operation),
@@ -403,206 +413,27 @@ public final class RingClient implements AutoCloseable {
         options);
   }
 
-  /** Ends the connection. Lookups still work with the last view. */
+  /** Ends the connection and all hand-overs. Lookups still work with the last view. */
   @Override
   public void close() {
-    closed = true;
-    DaemonResponse open = stream;
-    if (open != null) {
-      open.close();
-    }
+    closers.forEach(Runnable::run);
+    views.close();
+    source.close();
+    handovers.forEach(HandoverRunner::interrupt);
     executor.shutdown();
-    synchronized (changed) {
-      changed.notifyAll();
-    }
+  }
+
+  void onClose(Runnable task) {
+    closers.add(task);
   }
 
   boolean closed() {
-    return closed;
+    return views.isClosed();
   }
 
   /** Sends a request to this host's daemon; {@code path} is below that of the ring. */
   String request(String method, String path, Duration timeout) throws IOException {
-    DaemonAddress current = daemon;
-    if (current == null || !isFirst(current)) {
-      throw new IOException(current == null ? problem : daemons.get(0) + " doesn't answer");
-    }
-    try (DaemonResponse response =
-        DaemonResponse.of(current, method, this.path + path, "application/json", timeout)) {
-      response.check();
-      return response.isEmpty() ? "" : response.line();
-    }
-  }
-
-  private void follow() {
-    long pause = FIRST_PAUSE;
-    while (!closed) {
-      boolean answered = false;
-      for (int i = 0; i < daemons.size() && !answered && !closed; i++) {
-        answered = follow(daemons.get(i));
-      }
-      pause = answered ? FIRST_PAUSE : Math.min(MAX_PAUSE, pause * 2);
-      pause(pause / 2 + random.nextLong(pause)); // not all clients of a daemon at the same time
-    }
-  }
-
-  private boolean isFirst(DaemonAddress address) {
-    return address.equals(daemons.get(0));
-  }
-
-  /** Asks for the stream, because a daemon that is starting refuses only that. */
-  private boolean firstAnswers() {
-    try (DaemonResponse response =
-        DaemonResponse.of(
-            daemons.get(0),
-            "GET",
-            path + "?" + KNOWN_HASHES,
-            "text/event-stream",
-            Duration.ofSeconds(2))) {
-      response.check();
-      return true;
-    } catch (IOException unreachable) {
-      return false;
-    }
-  }
-
-  private void pause(long millis) {
-    try {
-      waitWhile(() -> !closed, Duration.ofMillis(millis));
-    } catch (InterruptedException e) {
-      closed = true; // nobody else has this thread
-    }
-  }
-
-  /** Follows one daemon until the connection ends; returns whether it has sent the ring. */
-  private boolean follow(DaemonAddress address) {
-    boolean answered = false;
-    try (DaemonResponse response =
-        DaemonResponse.of(
-            address,
-            "GET",
-            path + "?tokens=true&" + KNOWN_HASHES,
-            "text/event-stream",
-            CONNECT_TIMEOUT)) {
-      stream = response;
-      response.check();
-      response.setTimeout(READ_TIMEOUT);
-      String event = "";
-      long tried = System.nanoTime();
-      CompletableFuture<Boolean> firstAnswers = CompletableFuture.completedFuture(false);
-      while (!closed) {
-        String line = response.line();
-        long heard = System.nanoTime();
-        if (firstAnswers.getNow(false)) {
-          break;
-        }
-        if (!isFirst(address) && firstAnswers.isDone() && heard - tried > TRY_FIRST) {
-          tried = heard;
-          firstAnswers = // on another thread, because a daemon that hangs answers late
-              CompletableFuture.supplyAsync(
-                  this::firstAnswers, task -> thread(task, "ring-client-check").start());
-        }
-        if (line.startsWith("event: ")) {
-          event = line.substring("event: ".length());
-        } else if (line.startsWith("data: ")) {
-          receive(event, line.substring("data: ".length()), isFirst(address));
-          response.shrink();
-          if (!answered) {
-            answered = true;
-            connected(address);
-          }
-        } else if (answered && line.startsWith(":")) {
-          signOfLife();
-        }
-      }
-    } catch (IOException e) {
-      disconnected(address, e);
-    } finally {
-      stream = null;
-    }
-    return answered;
-  }
-
-  private void connected(DaemonAddress address) {
-    daemon = address;
-    problem = "";
-    LOG.log(Level.INFO, "following ring {0} of {1}", ring().name(), address);
-  }
-
-  private void disconnected(DaemonAddress address, IOException e) {
-    String reason = address + ": " + e.getMessage();
-    if (problem.isEmpty() && !closed) {
-      LOG.log(Level.WARNING, "lost the connection to {0}; using the last view", reason);
-    }
-    daemon = null;
-    problem = reason;
-  }
-
-  private void receive(String event, String json, boolean first) throws IOException {
-    Instant now = world.now();
-    if (event.equals("ring")) {
-      RingState whole = sent.whole(json, now);
-      sent = first ? whole : whole.withSelfId(sent.selfId());
-    } else if (event.equals("change")) {
-      sent = sent.changed(json, now);
-    } else {
-      return; // of a later release
-    }
-    Ring before = ring();
-    chooseView(event.equals("ring"));
-    known = true;
-    announce(before);
-  }
-
-  /** Confirms the view, or ends the time for which an older one is kept. */
-  private void signOfLife() {
-    InUse before = inUse;
-    chooseView(false);
-    if (before.kept() != inUse.kept()) {
-      announce(before.state().ring());
-    }
-  }
-
-  private void chooseView(boolean firstOfConnection) {
-    long now = System.nanoTime();
-    Optional<RingKeeper.Usable> kept = ownersKeeper.update(sent.ring(), firstOfConnection, now);
-    RingState state = kept.map(older -> sent.withRing(older.ring)).orElse(sent);
-    inUse =
-        new InUse(
-            state,
-            kept.map(older -> older.confirmed).orElse(now),
-            kept.isPresent(),
-            quorumsKeeper
-                .update(sent.ring(), firstOfConnection, now)
-                .filter(
-                    older -> older.ring.options().keyHash() == state.ring().options().keyHash()));
-  }
-
-  private void announce(Ring before) {
-    synchronized (changed) {
-      changed.notifyAll();
-    }
-    tellListeners(before, ring());
-  }
-
-  private void tellListeners(Ring before, Ring after) {
-    for (BiConsumer<Ring, Ring> listener : changeListeners) {
-      guarded(() -> listener.accept(before, after));
-    }
-    if (!moveListeners.isEmpty()) {
-      List<KeyMove> moves = KeyMove.between(before, after);
-      if (!moves.isEmpty()) {
-        moveListeners.forEach(listener -> guarded(() -> listener.accept(moves)));
-      }
-    }
-  }
-
-  private static void guarded(Runnable listener) {
-    try {
-      listener.run();
-    } catch (RuntimeException e) {
-      LOG.log(Level.ERROR, "a listener failed", e);
-    }
+    return source.request(method, path, timeout);
   }
 
   private static <T> void end(

@@ -47,7 +47,7 @@ final class RingKeeper {
 
   /** Keeps a view in which every key has an owner. */
   static RingKeeper forOwners() {
-    return new RingKeeper(view -> view.instances().stream().anyMatch(RingKeeper::serves));
+    return new RingKeeper(RingKeeper::hasOwners);
   }
 
   /** Keeps a view in which every key has a quorum. */
@@ -76,6 +76,11 @@ final class RingKeeper {
     }
     heard = nanos;
     return keeping ? Optional.ofNullable(last) : Optional.empty();
+  }
+
+  /** Whether an instance serves, so that every key has an owner. */
+  static boolean hasOwners(Ring view) {
+    return view.instances().stream().anyMatch(RingKeeper::serves);
   }
 
   private static boolean serves(Instance instance) {

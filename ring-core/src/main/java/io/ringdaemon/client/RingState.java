@@ -2,6 +2,9 @@ package io.ringdaemon.client;
 
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.InstanceState;
+import io.ringdaemon.model.Registrant;
+import io.ringdaemon.model.Spread;
+import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.ring.Health;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
@@ -16,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -24,15 +28,21 @@ import org.jspecify.annotations.Nullable;
  * What the daemon has sent of a ring: the view, its leader, and which instance is the daemon's own.
  *
  * <p><b>Threading:</b> immutable; any thread.
+ *
+ * @param restartGrace how long the daemon's instances keep their keys while it restarts
  */
-record RingState(Ring ring, Optional<Leader> leader, String selfId) {
+record RingState(Ring ring, Optional<Leader> leader, String selfId, Duration restartGrace) {
   /** Lookups don't depend on it: the daemon has decided who is healthy. */
   private static final Duration UNUSED_TIMEOUT = Duration.ofMinutes(1);
+
+  /** Assumed for older daemons, which don't name theirs. */
+  private static final Duration DEFAULT_GRACE = Duration.ofSeconds(5);
 
   /** Before anything is known. */
   static RingState unknown(String name) {
     RingOptions options = new RingOptions(name, 1, false, UNUSED_TIMEOUT);
-    return new RingState(Ring.of(options, "", Instant.EPOCH, List.of()), Optional.empty(), "");
+    return new RingState(
+        Ring.of(options, "", Instant.EPOCH, List.of()), Optional.empty(), "", DEFAULT_GRACE);
   }
 
   /** Reads the event {@code ring}. What hasn't changed since this state is shared. */
@@ -43,8 +53,14 @@ record RingState(Ring ring, Optional<Leader> leader, String selfId) {
       throw new IOException("the daemon's response has no valid \"replicationFactor\"");
     }
     RingOptions options =
-        new RingOptions(ring.name(), (int) replicas, fields.flag("zoneAware"), UNUSED_TIMEOUT)
-            .withKeyHash(keyHash(fields));
+        new RingOptions(
+            ring.name(),
+            (int) replicas,
+            fields.flag("zoneAware"),
+            UNUSED_TIMEOUT,
+            false,
+            keyHash(fields),
+            spread(fields));
     TreeMap<String, Instance> instances = new TreeMap<>();
     for (Object one : fields.list("instances")) {
       Instance instance = instance(Json.fields(one), null);
@@ -55,7 +71,16 @@ record RingState(Ring ring, Optional<Leader> leader, String selfId) {
         options.equals(ring.options())
             ? ring.next(fields.text("hash"), now, all)
             : Ring.of(options, fields.text("hash"), now, all);
-    return new RingState(next, leader(fields), fields.text("selfId"));
+    Duration grace =
+        fields.has("restartGraceMillis") ? fields.millis("restartGraceMillis") : DEFAULT_GRACE;
+    return new RingState(next, leader(fields), fields.optional("selfId"), grace);
+  }
+
+  /** Empty in a ring of daemons. With an unknown name, the zones that the daemon sends count. */
+  private static Optional<Spread> spread(Json.Fields fields) throws IOException {
+    return fields.has("spread")
+        ? Optional.of(Spread.named(fields.text("spread")).orElse(Spread.ZONES))
+        : Optional.empty();
   }
 
   /** Older daemons don't name it. */
@@ -99,15 +124,16 @@ record RingState(Ring ring, Optional<Leader> leader, String selfId) {
     return new RingState(
         ring.next(fields.text("hash"), now, List.copyOf(instances.values())),
         leader(fields),
-        selfId);
+        selfId,
+        restartGrace);
   }
 
   RingState withSelfId(String id) {
-    return new RingState(ring, leader, id);
+    return new RingState(ring, leader, id, restartGrace);
   }
 
   RingState withRing(Ring other) {
-    return new RingState(other, leader, selfId);
+    return new RingState(other, leader, selfId, restartGrace);
   }
 
   private static Optional<Leader> leader(Json.Fields fields) throws IOException {
@@ -133,14 +159,28 @@ record RingState(Ring ring, Optional<Leader> leader, String selfId) {
                   new InstanceDesc.ReadOnly(
                       fields.flag("readOnly"), seconds(fields.optional("readOnlyChangedAt"))));
       return new Instance(
-          desc,
+          fields.has("registration") ? registered(desc, fields.object("registration")) : desc,
           tokens,
           health(fields),
           Instant.parse(fields.text("stateChangedAt")),
           fields.flag("clockSkewed"));
-    } catch (IllegalArgumentException | DateTimeException e) {
+    } catch (IllegalArgumentException | ArithmeticException | DateTimeException e) {
       throw new IOException("the daemon's response has an invalid instance: " + e.getMessage(), e);
     }
+  }
+
+  private static InstanceDesc registered(InstanceDesc desc, Json.Fields fields) throws IOException {
+    return desc.withOrigin(new InstanceDesc.Origin(new NodeLife(fields.text("host"), 0), ""))
+        .withRegistrant(
+            new Registrant(
+                fields.text("incarnation"),
+                Duration.ofSeconds(desc.registered()).toMillis(),
+                fields.optional("zone"),
+                Math.toIntExact(fields.number("weight")),
+                Math.toIntExact(fields.number("replicas")),
+                spread(fields).orElse(Spread.HOSTS),
+                fields.has("labels") ? fields.object("labels").texts() : Map.of(),
+                false));
   }
 
   private static Tokens tokens(List<?> numbers) throws IOException {

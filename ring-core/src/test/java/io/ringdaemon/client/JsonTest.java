@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -14,6 +15,14 @@ class JsonTest {
       {"text": "a\\"b\\\\ \\u00e9\\n", "none": null, "list": [1, -2, 4294967295, 0.5, []],
        "flags": [true, false], "object": {"x": {}}}
       """;
+
+  @Test
+  void whatIsWrittenIsReadAgain() throws IOException {
+    String text = "\"a\\b\"\n\u0001 Straße 😀";
+    Json.Fields read = Json.object(Json.write(Map.of("port", 9000, "labels", Map.of(text, text))));
+    assertThat(read.number("port")).isEqualTo(9000);
+    assertThat(read.object("labels").texts()).isEqualTo(Map.of(text, text));
+  }
 
   @Test
   void valuesAreRead() throws IOException {

@@ -34,6 +34,8 @@ final class ReleasedApiTest {
   /** Those that no signature mentions. All others are found from {@link RingClient}. */
   private static final List<Class<?>> MORE_TYPES =
       List.of(
+          Registration.class,
+          FakeRing.class,
           KeyHash.class,
           PackedOwners.class,
           EmptyRingException.class,

@@ -1,0 +1,37 @@
+package io.ringdaemon.client;
+
+import java.io.IOException;
+
+/** A daemon has answered with an error. The message is its explanation. */
+final class RefusedException extends IOException {
+  static final String ID_TAKEN = "/problems/id-taken";
+  private static final String TOO_MANY = "/problems/too-many-registrations";
+
+  private final int status;
+  private final String type;
+
+  /** {@code type} is that of the problem in the response; empty if it has none. */
+  RefusedException(int status, String type, String detail) {
+    super(detail);
+    this.status = status;
+    this.type = type;
+  }
+
+  int status() {
+    return status;
+  }
+
+  /** Whether another process has the id of a registration. */
+  boolean isIdTaken() {
+    return type.equals(ID_TAKEN);
+  }
+
+  /** Whether the same request may succeed soon, for example when the daemon has started. */
+  boolean isTemporary() {
+    return status >= 500 && !type.equals(TOO_MANY);
+  }
+
+  RefusedException withMessage(String message) {
+    return new RefusedException(status, type, message);
+  }
+}

@@ -1,0 +1,517 @@
+package io.ringdaemon.client;
+
+import io.ringdaemon.client.ClientViews.Latest;
+import io.ringdaemon.client.Registrar.Confirmation;
+import io.ringdaemon.model.InstanceState;
+import io.ringdaemon.model.Spread;
+import io.ringdaemon.ring.Instance;
+import io.ringdaemon.text.Failures;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import javax.net.ssl.SSLSocketFactory;
+
+/**
+ * This process as an instance of a ring of applications. The daemon of its host speaks for it, and
+ * creates the ring on first use.
+ *
+ * <pre>{@code
+ * try (Registration me = Registration.builder("cache").port(9000).onHandover(move).register()) {
+ *   me.ready();
+ *   boolean mine = me.isMine("user-17");
+ * }
+ * }</pre>
+ *
+ * <p><b>States:</b> it begins as JOINING, becomes ACTIVE in {@link #ready}, and is LEAVING during
+ * {@link #leave}. If another process takes its id, for example after a network partition, the
+ * registration is lost for good: it has no keys any more, and {@link #problem} says why. A process
+ * that exits without leaving loses its keys after about a second, and hands over nothing.
+ *
+ * <p><b>Threading:</b> any thread. Daemon threads renew the registration, follow the ring and call
+ * the listener.
+ */
+public final class Registration implements AutoCloseable {
+  private static final System.Logger LOG = System.getLogger(Registration.class.getName());
+  private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(60);
+
+  private final Registrar registrar;
+  private final RingClient client;
+  private final ClientViews views;
+  private final OwnKeys own;
+  private final Renewer renewer;
+  private final Optional<HandoverRunner> handover;
+  private final AtomicBoolean leaving = new AtomicBoolean();
+  private final CountDownLatch left = new CountDownLatch(1);
+
+  private Registration(
+      Registrar registrar,
+      RegistrationRequest request,
+      long validUntil,
+      Optional<HandoverListener> listener) {
+    this.registrar = registrar;
+    this.client = registrar.follow();
+    this.views = client.views();
+    this.own = OwnKeys.ofRegistration(request.id(), request.incarnation());
+    this.renewer = new Renewer(registrar, views, request, validUntil);
+    // Until the others have heard of this process, they don't send it their writes. If it fetched
+    // its ranges earlier, it would miss those.
+    Duration delay = registrar.propagationTime();
+    this.handover = listener.map(one -> new HandoverRunner(views, own, this::counts, delay, one));
+  }
+
+  private void start() {
+    // Without views this process can't know its keys, so it must not keep them.
+    client.onClose(renewer::stop);
+    renewer.start();
+    handover.ifPresent(client::start);
+  }
+
+  private boolean counts(Latest view) {
+    return !renewer.isLost() && own.instanceIn(view).isPresent();
+  }
+
+  /** Begins the settings of a registration in {@code ring}. All of them are optional. */
+  public static Builder builder(String ring) {
+    return builder(ring, DaemonFinder.ofThisProcess(), Timing.REAL);
+  }
+
+  static Builder builder(String ring, DaemonFinder finder, Timing timing) {
+    return new Builder(ring, finder, timing, () -> new HttpRegistrar(ring, finder.find(), timing));
+  }
+
+  /** The id of this instance. The same id gets the same keys after a restart. */
+  public String id() {
+    return renewer.request().id();
+  }
+
+  /** Chosen at random, so that others can tell this process from an earlier one with its id. */
+  public String incarnation() {
+    return renewer.request().incarnation();
+  }
+
+  /**
+   * The client for lookups in this ring. It is closed when this process leaves. Closing it earlier
+   * ends the registration as a crash would. Its own {@code isMine}, {@code holds} and {@code
+   * onHandover} are for a daemon's instance; use those of the registration instead.
+   */
+  public RingClient ring() {
+    return client;
+  }
+
+  /** Why the registration, its listener or its view of the ring doesn't work; otherwise empty. */
+  public Optional<String> problem() {
+    if (views.isClosed() && !renewer.isLost()) {
+      return Optional.of(id() + " is no longer registered in ring " + views.name());
+    }
+    return renewer.problem().or(this::whyUnhealthy).or(client::problem);
+  }
+
+  private Optional<String> whyUnhealthy() {
+    return own.instanceIn(views.latest())
+        .map(Instance::health)
+        .filter(health -> !health.healthy())
+        .map(health -> "%s is %s: %s".formatted(id(), health.status(), health.detail()));
+  }
+
+  /**
+   * Whether this process handles {@code key} now, as its first owner. False for all keys once the
+   * daemon's last confirmation has run out, because others then take them over. In a network
+   * partition, each side still has an owner for every key.
+   */
+  public boolean isMine(String key) {
+    Latest view = views.latest();
+    return own.isFirstOwner(view, key) && isCurrent(view);
+  }
+
+  /**
+   * Whether this process is among the {@link #holders} of {@code key}. Refuse to store a key
+   * otherwise. Like {@link #isMine}, it is false without a valid confirmation.
+   */
+  public boolean holds(String key) {
+    Latest view = views.latest();
+    return own.isHolder(view, key) && isCurrent(view);
+  }
+
+  private boolean isCurrent(Latest view) {
+    long now = views.now();
+    return renewer.isConfirmed(now) && view.isFresh(now);
+  }
+
+  /** The instances to which a write of {@code key} must go; see {@link RingClient#holders}. */
+  public List<Instance> holders(String key) {
+    return client.holders(key);
+  }
+
+  /** {@link #ready(Duration)} with 60 s. */
+  public void ready() throws InterruptedException, TimeoutException {
+    ready(DEFAULT_TIMEOUT);
+  }
+
+  /**
+   * Waits until the listener has fetched this instance's keys, and makes the instance ACTIVE. May
+   * be called again.
+   *
+   * @throws TimeoutException the message says why. If the listener hasn't finished, the instance
+   *     stays JOINING
+   * @throws IllegalStateException the registration is lost or leaves, or the listener calls this
+   */
+  public void ready(Duration timeout) throws InterruptedException, TimeoutException {
+    checkOutsideListener("ready");
+    long began = System.nanoTime();
+    Predicate<Instance> healthy = one -> one.health().healthy();
+    if (renewer.request().state() == InstanceState.JOINING) {
+      awaitReady(() -> isShown(healthy) && hasFinished(healthy), timeout);
+      renewer.advanceTo(InstanceState.ACTIVE);
+    }
+    awaitReady(
+        () -> isShown(one -> one.state() == InstanceState.ACTIVE),
+        timeout.minusNanos(System.nanoTime() - began));
+  }
+
+  private void awaitReady(BooleanSupplier condition, Duration timeout)
+      throws InterruptedException, TimeoutException {
+    boolean done =
+        views.await(() -> renewer.isLost() || leaving.get() || condition.getAsBoolean(), timeout);
+    if (renewer.isLost()) {
+      throw new IllegalStateException(renewer.problem().orElseThrow());
+    }
+    if (leaving.get()) {
+      throw new IllegalStateException(id() + " is leaving ring " + views.name() + ", or has left");
+    }
+    if (!done) {
+      throw new TimeoutException(id() + " isn't ready in ring " + views.name() + ": " + whyLate());
+    }
+  }
+
+  private boolean isShown(Predicate<Instance> condition) {
+    return own.instanceIn(views.latest()).filter(condition).isPresent();
+  }
+
+  /** Whether the listener has finished a view in which this instance meets the condition. */
+  private boolean hasFinished(Predicate<Instance> condition) {
+    return handover.map(one -> one.finishedAs().filter(condition).isPresent()).orElse(true);
+  }
+
+  private String whyLate() {
+    if (views.isClosed()) {
+      return "its client is closed";
+    }
+    boolean busy = handover.filter(one -> !one.isIdle()).isPresent();
+    return renewer
+        .problem()
+        .or(this::whyUnhealthy)
+        .or(views::unreachable)
+        .or(() -> handover.flatMap(HandoverRunner::problem))
+        .orElse(
+            busy
+                ? "the hand-over listener hasn't finished"
+                : "the daemon's view doesn't show it as " + renewer.request().state());
+  }
+
+  /** {@link #leave(Duration)} with 60 s. */
+  public void leave() throws IOException, InterruptedException, TimeoutException {
+    leave(DEFAULT_TIMEOUT);
+  }
+
+  /**
+   * Gives up all keys, waits until the listener has sent them to their new holders, and removes the
+   * registration. The registration ends even if this throws. Further calls only wait for the first.
+   *
+   * @throws TimeoutException the listener hasn't finished; the message says why
+   * @throws IOException the daemon couldn't be told; it removes the instance later by itself
+   * @throws IllegalStateException the listener calls this
+   */
+  public void leave(Duration timeout) throws IOException, InterruptedException, TimeoutException {
+    checkOutsideListener("leave");
+    long began = System.nanoTime();
+    if (leaving.getAndSet(true)) {
+      if (!left.await(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS)) {
+        throw new TimeoutException(id() + " is still leaving ring " + views.name());
+      }
+      return;
+    }
+    Optional<IOException> notRemoved;
+    try {
+      views.wakeAll();
+      renewer.advanceTo(InstanceState.LEAVING);
+      if (!views.await(
+          () -> renewer.isLost() || hasFinished(one -> one.state() == InstanceState.LEAVING),
+          timeout.minusNanos(System.nanoTime() - began))) {
+        throw new TimeoutException(
+            id() + " left ring " + views.name() + " without handing over its keys: " + whyLate());
+      }
+    } finally {
+      notRemoved = remove();
+      left.countDown();
+    }
+    if (notRemoved.isPresent()) {
+      throw notRemoved.get();
+    }
+  }
+
+  /** Stops all threads and tells the daemon. Returns the failure, if that didn't work. */
+  private Optional<IOException> remove() {
+    client.close();
+    try {
+      if (!renewer.isLost()) {
+        registrar.delete(renewer.request());
+      }
+      return Optional.empty();
+    } catch (IOException e) {
+      if (e instanceof RefusedException refused && refused.isIdTaken()) {
+        return Optional.empty(); // a successor has replaced this process already
+      }
+      return Optional.of(
+          new IOException(
+              "can't remove %s from ring %s, so it stays there until it expires: %s"
+                  .formatted(id(), views.name(), Failures.message(e)),
+              e));
+    }
+  }
+
+  private void checkOutsideListener(String method) {
+    if (handover.filter(HandoverRunner::isCurrentThread).isPresent()) {
+      throw new IllegalStateException(
+          method + "() waits for the hand-over listener, so the listener must not call it");
+    }
+  }
+
+  /** {@link #leave()}, but a failure is logged instead of thrown. */
+  @Override
+  public void close() {
+    try {
+      leave();
+    } catch (IOException | TimeoutException e) {
+      LOG.log(Level.WARNING, Failures.message(e));
+    } catch (InterruptedException e) {
+      LOG.log(Level.WARNING, "{0} was interrupted while it left ring {1}", id(), views.name());
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Opens the way to the daemon, or to a fake. */
+  interface Connector {
+    Registrar connect() throws IOException;
+  }
+
+  /**
+   * Settings of a registration. The daemon checks their limits in {@link #register}. It is found as
+   * {@link RingClient#connect} describes.
+   */
+  public static final class Builder {
+    private static final Duration DEFAULT_TTL = Duration.ofSeconds(10);
+    private static final Duration RETRY = Duration.ofMillis(250);
+
+    /** A daemon takes no more registrations than this. */
+    private static final int MAX_NUMBER = 256;
+
+    private final String ring;
+    private final DaemonFinder finder;
+    private final Timing timing;
+    private final Connector connector;
+    private final Map<String, String> labels = new TreeMap<>();
+    private Optional<String> id = Optional.empty();
+    private Optional<String> address = Optional.empty();
+    private Optional<Integer> port = Optional.empty();
+    private Optional<String> zone = Optional.empty();
+    private Optional<Integer> weight = Optional.empty();
+    private Optional<Integer> replicas = Optional.empty();
+    private Optional<Spread> spread = Optional.empty();
+    private Optional<Duration> ttl = Optional.empty();
+    private Optional<HandoverListener> listener = Optional.empty();
+
+    Builder(String ring, DaemonFinder finder, Timing timing, Connector connector) {
+      if (ring.isEmpty()) {
+        throw new IllegalArgumentException("the name of a ring can't be empty");
+      }
+      this.ring = ring;
+      this.finder = finder;
+      this.timing = timing;
+      this.connector = connector;
+    }
+
+    /**
+     * The id, which decides the keys. By default {@code HOSTNAME-PORT}, or without a port the first
+     * {@code HOSTNAME-N} that is free.
+     */
+    public Builder id(String value) {
+      if (value.isEmpty()) {
+        throw new IllegalArgumentException("an id can't be empty");
+      }
+      id = Optional.of(value);
+      return this;
+    }
+
+    /** The port on which others reach this process. */
+    public Builder port(int value) {
+      port = Optional.of(value);
+      return this;
+    }
+
+    /** The host name or IP address at which others reach this process; by default the host's. */
+    public Builder address(String value) {
+      address = Optional.of(value);
+      return this;
+    }
+
+    /** By default that of the host. */
+    public Builder zone(String value) {
+      zone = Optional.of(value);
+      return this;
+    }
+
+    /** From 1, the default, to 32. Twice the weight gets about twice the keys. */
+    public Builder weight(int value) {
+      weight = Optional.of(value);
+      return this;
+    }
+
+    /**
+     * Adds a label, which others read with {@link Instance#labels}. All may have 1 KiB together.
+     */
+    public Builder label(String name, String value) {
+      labels.put(name, value);
+      return this;
+    }
+
+    /** How many owners a key has, from 1, the default, to 16. The ring's greatest value counts. */
+    public Builder replicas(int value) {
+      replicas = Optional.of(value);
+      return this;
+    }
+
+    /** Where the replicas of a key lie; by default on different hosts. The widest value counts. */
+    public Builder spread(Spread value) {
+      spread = Optional.of(value);
+      return this;
+    }
+
+    /** How long this process keeps its keys if it hangs: from 1 s to 10 min, by default 10 s. */
+    public Builder ttl(Duration value) {
+      ttl = Optional.of(value);
+      return this;
+    }
+
+    /** Moves data when keys change hands. Its first call comes a second after registering. */
+    public Builder onHandover(HandoverListener value) {
+      listener = Optional.of(value);
+      return this;
+    }
+
+    /**
+     * Adds a daemon. The process registers at the first one, which should be that of this host.
+     * Others only supply the view while it can't be reached.
+     */
+    public Builder daemon(String url) {
+      finder.daemon(url);
+      return this;
+    }
+
+    /** The token of an account with the role worker. */
+    public Builder token(String token) {
+      finder.token(token);
+      return this;
+    }
+
+    /** Trusts the certificates in this PEM file instead of those that the JVM trusts. */
+    public Builder caFile(Path pem) throws IOException {
+      finder.caFile(pem);
+      return this;
+    }
+
+    /** How to connect to https, for example with a client certificate. */
+    public Builder sockets(SSLSocketFactory factory) {
+      finder.sockets(factory);
+      return this;
+    }
+
+    /**
+     * Registers this process as JOINING. Call {@link Registration#ready} when it can serve.
+     *
+     * <p>If the daemon can't be reached, or another process has the id, this keeps trying for twice
+     * the ttl. That is long enough for the registration of a dead predecessor to expire.
+     *
+     * @throws IOException the daemon has refused or not answered, or a file with a token or
+     *     certificate can't be used; the message says why
+     * @throws IllegalArgumentException a URL isn't one of http or https
+     */
+    public Registration register() throws IOException, InterruptedException {
+      Registrar registrar = connector.connect();
+      var options =
+          new RegistrationRequest.Options(
+              address,
+              port,
+              zone,
+              weight,
+              Collections.unmodifiableMap(new TreeMap<>(labels)),
+              replicas,
+              spread,
+              ttl);
+      String incarnation = UUID.randomUUID().toString();
+      boolean numbered = id.isEmpty() && port.isEmpty();
+      Duration patience = ttl.orElse(DEFAULT_TTL).multipliedBy(2);
+      long began = timing.now();
+      int number = 1;
+      while (true) {
+        String name = id.isPresent() ? id.get() : hostName() + "-" + port.orElse(number);
+        var request =
+            new RegistrationRequest(name, incarnation, InstanceState.JOINING, "", options);
+        long sent = timing.now();
+        try {
+          return started(registrar, request, registrar.put(request), sent);
+        } catch (IOException e) {
+          boolean taken = e instanceof RefusedException refused && refused.isIdTaken();
+          boolean mayPass = !(e instanceof RefusedException refused) || refused.isTemporary();
+          boolean inTime = Duration.ofNanos(timing.now() - began).compareTo(patience) < 0;
+          if (taken && numbered && number < MAX_NUMBER) {
+            number++;
+          } else if (inTime && (mayPass || (taken && !numbered))) {
+            timing.sleep(RETRY);
+          } else {
+            throw new IOException(
+                "can't register %s in ring %s: %s".formatted(name, ring, Failures.message(e)), e);
+          }
+        }
+      }
+    }
+
+    private Registration started(
+        Registrar registrar, RegistrationRequest request, Confirmation answer, long sent) {
+      Registration registration =
+          new Registration(
+              registrar,
+              request.withRegisteredAt(answer.registeredAt()),
+              sent + answer.valid().toNanos(),
+              listener);
+      registration.start();
+      return registration;
+    }
+
+    /** Java's own way looks the name up in DNS, which can be slow or fail. */
+    private static String hostName() throws IOException {
+      Path linux = Path.of("/proc/sys/kernel/hostname");
+      try {
+        return Files.isReadable(linux)
+            ? Files.readString(linux).strip()
+            : InetAddress.getLocalHost().getHostName();
+      } catch (IOException e) {
+        throw new IOException("can't find this host's name, so call id(): " + e.getMessage(), e);
+      }
+    }
+  }
+}
