@@ -41,7 +41,7 @@ final class ReleasedPythonClientTest {
         addFunction(type + found.group("function"), found.group("parameters"), current);
       }
     }
-    current.removeIf(name -> name.matches("(.*\\.)?_[a-z].*"));
+    current.removeIf(name -> name.matches("(.*\\.)?_[A-Za-z].*"));
     Released.assertKept("python-client.txt", current);
   }
 

@@ -123,7 +123,7 @@ final class ReleasedDataTest {
     return daemon;
   }
 
-  private static void eventually(ThrowingRunnable assertion) {
+  static void eventually(ThrowingRunnable assertion) {
     Awaitility.await()
         .atMost(Duration.ofMinutes(1))
         .pollDelay(Duration.ZERO)
@@ -135,7 +135,7 @@ final class ReleasedDataTest {
   }
 
   /** Objects may have more fields than expected. Everything else is equal. */
-  private static void assertContains(String place, JsonNode actual, JsonNode expected) {
+  static void assertContains(String place, JsonNode actual, JsonNode expected) {
     if (expected.isObject()) {
       expected.forEachEntry(
           (name, field) -> assertContains(place + " ." + name, actual.path(name), field));

@@ -29,8 +29,9 @@ import tools.jackson.databind.JsonNode;
 
 /**
  * Upgrades three daemons one by one from a release to the present code, and back. Releases after
- * version 1 run with voters and jobs. A later release can be given with {@code -Dreleased=FILE}:
- * its archive or its launcher.
+ * version 1 run with voters and jobs. Those that have {@code init} also announce their restarts,
+ * and exchange join tokens with the present code. A later release can be given with {@code
+ * -Dreleased=FILE}: its archive or its launcher.
  */
 @Tag("slow")
 @Tag("release")
@@ -41,9 +42,10 @@ class UpgradeIT {
   private static final Path PRESENT = ROOT.resolve("scripts/ring-daemon");
   private static final List<String> HOSTS = List.of("one", "two", "three");
   private static final String VERSION_1 = "9220640d";
+  private static final String WITH_JOBS = "6e3c7409";
 
   /** .ci/run builds the one that {@link Sample} takes, and so lists them in the same order. */
-  private static final List<String> RELEASES = List.of(VERSION_1, "6e3c7409");
+  private static final List<String> RELEASES = List.of(VERSION_1, WITH_JOBS, "3c9a051e");
 
   /** Commands with their exit codes. */
   private static final Map<String, Integer> COMMANDS =
@@ -86,6 +88,7 @@ class UpgradeIT {
   private final Map<String, Integer> httpPorts = freePorts();
   private Path released;
   private boolean hasJobsAndVoters;
+  private boolean hasInitAndRestarts;
 
   private static Map<String, Integer> freePorts() {
     return HOSTS.stream().collect(Collectors.toMap(host -> host, host -> FreePorts.one()));
@@ -110,10 +113,13 @@ class UpgradeIT {
 
   /** What a program prints. */
   private static String run(String... command) throws Exception {
-    Process process =
-        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+    return run(new ProcessBuilder(command));
+  }
+
+  private static String run(ProcessBuilder program) throws Exception {
+    Process process = program.redirectError(ProcessBuilder.Redirect.INHERIT).start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor()).as(String.join(" ", command)).isZero();
+    assertThat(process.waitFor()).as(String.join(" ", program.command())).isZero();
     return output.strip();
   }
 
@@ -122,6 +128,7 @@ class UpgradeIT {
   void hostsAreUpgradedAndDowngradedOneByOneAndNothingIsLost(String release) throws Exception {
     released = launcher(release);
     hasJobsAndVoters = !release.equals(VERSION_1);
+    hasInitAndRestarts = hasJobsAndVoters && !release.equals(WITH_JOBS);
     try (EtcdServer etcd = EtcdServer.start(folder);
         Cluster cluster = new Cluster(folder);
         MixedJobs jobs = new MixedJobs(cluster, folder, released)) {
@@ -142,8 +149,7 @@ class UpgradeIT {
       for (Path program : List.of(PRESENT, released)) {
         for (String name : HOSTS) {
           DaemonProcess replaced = cluster.node(name);
-          replaced.terminate();
-          assertThat(replaced.end()).isZero();
+          stop(cluster, replaced);
           cluster.nodes.remove(replaced);
           cluster.nodes.add(start(name, etcd, program));
           cluster.settled(cluster.nodes, LIMIT);
@@ -158,6 +164,58 @@ class UpgradeIT {
           releasedClientsWork(cluster);
         }
       }
+    }
+    if (hasInitAndRestarts) {
+      joinTokensWorkInBothDirections();
+    }
+  }
+
+  /** Announces a restart if the release can, and then waits until all others have understood it. */
+  private void stop(Cluster cluster, DaemonProcess node) throws Exception {
+    node.signal(hasInitAndRestarts ? "USR1" : "TERM");
+    assertThat(node.end()).isZero();
+    if (hasInitAndRestarts) {
+      for (DaemonProcess other : cluster.others(node)) {
+        cluster.until(
+            LIMIT,
+            other.name + " shows that " + node.name + " restarts",
+            () -> other.instance(node.name).orElseThrow().toString().contains("restarting"));
+      }
+    }
+  }
+
+  /**
+   * The release begins a cluster, the present code joins it, and the release joins by that host.
+   */
+  private void joinTokensWorkInBothDirections() throws Exception {
+    Path dirs = Files.createDirectory(folder.resolve("init"));
+    Path token = Files.createFile(dirs.resolve("token"));
+    try (Cluster cluster = new Cluster(dirs)) {
+      for (String name : HOSTS) {
+        String program = (name.equals("two") ? PRESENT : released).toString();
+        Path dir = dirs.resolve(name);
+        int httpPort = httpPorts.get(name);
+        run(
+            new ProcessBuilder(
+                    program,
+                    "init",
+                    name.equals("one") ? "--hosts=" + String.join(",", addresses()) : "--join",
+                    "--dir=" + dir,
+                    "--node-name=" + name,
+                    "--address=127.0.0.1:" + gossipPorts.get(name),
+                    "--http-port=" + httpPort)
+                .redirectInput(token.toFile()));
+        Files.writeString(token, run(program, "init", "--print-token", "--dir=" + dir));
+
+        List<String> command =
+            List.of(program, "run", "--config.file=" + dir.resolve("ring-daemon.yaml"));
+        DaemonProcess node =
+            new DaemonProcess(
+                name, httpPort, gossipPorts.get(name), dirs, List.of(), usual -> command);
+        cluster.nodes.add(node);
+        cluster.until(LIMIT, name + " runs", () -> node.status("/live") == 200);
+      }
+      cluster.settled(cluster.nodes, LIMIT);
     }
   }
 
@@ -182,12 +240,19 @@ class UpgradeIT {
     return latest;
   }
 
+  private List<String> addresses() {
+    return HOSTS.stream().map(it -> "127.0.0.1:" + gossipPorts.get(it)).toList();
+  }
+
   private DaemonProcess start(String name, EtcdServer etcd, Path program) throws IOException {
-    List<String> addresses = HOSTS.stream().map(it -> "127.0.0.1:" + gossipPorts.get(it)).toList();
     List<String> options = new ArrayList<>();
-    addresses.forEach(address -> options.add("--join=" + address));
+    addresses().forEach(address -> options.add("--join=" + address));
     if (hasJobsAndVoters) {
-      options.add("--set=rings.default.leader_election.voters=" + addresses);
+      options.add("--set=rings.default.leader_election.voters=" + addresses());
+    }
+    if (hasInitAndRestarts) {
+      options.add("--set=restart_grace=10m");
+      options.add("--set=rings.default.key_hash=mixed");
     }
     options.add("--set=locks.enabled=true");
     options.add("--set=partition_rings.parts={partitions: [0], min_partition_owners_duration: 1s}");
@@ -237,8 +302,8 @@ class UpgradeIT {
   private static String state(DaemonProcess node) throws InterruptedException {
     StringJoiner state = new StringJoiner("\n");
     for (String ring : List.of("default", "stored")) {
-      for (JsonNode instance :
-          node.json("/api/v1/rings/" + ring + "?tokens=true").path("instances")) {
+      String path = "/api/v1/rings/" + ring + "?tokens=true&keyHashes=fnv1a,mixed";
+      for (JsonNode instance : node.json(path).path("instances")) {
         state.add(
             "%s %s %s %s"
                 .formatted(

@@ -164,7 +164,7 @@ public final class DaemonProcess implements AutoCloseable {
   }
 
   public JsonNode ring() throws InterruptedException {
-    return json("/api/v1/rings/default?tokens=true");
+    return json("/api/v1/rings/default?tokens=true&keyHashes=fnv1a,mixed");
   }
 
   public Optional<JsonNode> instance(String id) throws InterruptedException {
