@@ -1,6 +1,7 @@
 package io.ringdaemon.lifecycle;
 
 import io.ringdaemon.lifecycle.Phase.Pending;
+import io.ringdaemon.lifecycle.Phase.Waiting;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.model.RingDesc;
@@ -16,7 +17,8 @@ import java.util.function.Supplier;
 
 /**
  * Registers an instance in its ring with all its tokens: as JOINING, or as ACTIVE if they never
- * left the ring ({@link OwnEntry#canResume}). Waits while an earlier process with the same instance
+ * left the ring ({@link OwnEntry#canResume}). An unhealthy instance is registered without them, and
+ * claims them later ({@link Phase.Waiting}). Waits while an earlier process with the same instance
  * id is alive, and while peers have a ring that hasn't arrived. Confined to the loop.
  * <b>Bounds:</b> one timer.
  */
@@ -70,6 +72,7 @@ final class Joiner {
     OwnEntry own = context.own();
     List<String> formerIds = new ArrayList<>();
     boolean[] waits = new boolean[1];
+    boolean[] unhealthy = new boolean[1];
     context
         .writer()
         .write(
@@ -84,6 +87,10 @@ final class Joiner {
                 return ring;
               }
               RingDesc others = withoutFormer(ring, formerIds);
+              unhealthy[0] = !wasActive && own.mustWait(others);
+              if (unhealthy[0]) {
+                return own.put(others, InstanceState.JOINING, own.unsaved(others));
+              }
               Tokens tokens = own.completed(others, own.kept(others));
               boolean observed = own.canResume(others) || (wasActive && own.hasSaved(tokens));
               return own.put(
@@ -96,7 +103,7 @@ final class Joiner {
                 return;
               }
               report(formerIds);
-              own.in(ring).ifPresent(this::registered);
+              own.in(ring).ifPresent(entry -> registered(entry, unhealthy[0]));
             },
             failure -> {
               context
@@ -106,6 +113,34 @@ final class Joiner {
                       "can't write its entry: " + Failures.message(failure));
               retry();
             });
+  }
+
+  /**
+   * Claims the tokens of a {@link Waiting} instance that is healthy now, and then calls {@code
+   * onClaimed}. If the write fails, it is still waiting.
+   */
+  void claimTokens(Runnable onClaimed) {
+    OwnEntry own = context.own();
+    List<String> formerIds = new ArrayList<>();
+    context
+        .writer()
+        .write(
+            ring -> {
+              formerIds.clear();
+              RingDesc others = withoutFormer(ring, formerIds);
+              return own.put(
+                  others, InstanceState.JOINING, own.completed(others, own.kept(others)));
+            },
+            ring -> {
+              report(formerIds);
+              Optional<Tokens> tokens = own.in(ring).map(InstanceDesc::tokens);
+              if (tokens.isPresent() && context.status().phase() instanceof Waiting waiting) {
+                adopt(tokens.get());
+                context.status().become(waiting.passed(tokens.get()));
+                onClaimed.run();
+              }
+            },
+            failure -> {});
   }
 
   /** Registers an instance that has withdrawn its entry, as soon as {@code ring} has arrived. */
@@ -216,28 +251,36 @@ final class Joiner {
     context.world().loop().after(RETRY, this::register);
   }
 
-  private void registered(InstanceDesc entry) {
+  private void registered(InstanceDesc entry, boolean unhealthy) {
     if (context.status().phase() instanceof Pending pending) {
       Tokens tokens = entry.tokens();
       wasActive = false;
-      if (!context.own().hasSaved(tokens)
-          && context.own().othersHoldSavedTokens(context.watcher().desc())) {
-        context
-            .journal()
-            .accept(
-                "conflict",
-                "took new tokens, because another instance has its saved ones. Is data_dir a copy?");
+      if (!unhealthy || !tokens.isEmpty()) { // otherwise the saved tokens are needed later
+        adopt(tokens);
       }
-      context.own().remember(tokens);
-      context.status().save(context.own().toSave());
-      context
-          .status()
-          .become(
-              entry.state() == InstanceState.ACTIVE
-                  ? pending.resumed(tokens)
-                  : pending.registered(tokens));
+      if (unhealthy) {
+        context.status().become(pending.unhealthy(tokens));
+      } else if (entry.state() == InstanceState.ACTIVE) {
+        context.status().become(pending.resumed(tokens));
+      } else {
+        context.status().become(pending.registered(tokens));
+      }
       onRegistered.run();
     }
+  }
+
+  /** Saves the tokens that the instance has claimed. */
+  private void adopt(Tokens tokens) {
+    if (!context.own().hasSaved(tokens)
+        && context.own().othersHoldSavedTokens(context.watcher().desc())) {
+      context
+          .journal()
+          .accept(
+              "conflict",
+              "took new tokens, because another instance has its saved ones. Is data_dir a copy?");
+    }
+    context.own().remember(tokens);
+    context.status().save(context.own().toSave());
   }
 
   /**

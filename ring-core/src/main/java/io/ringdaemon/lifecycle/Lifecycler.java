@@ -6,6 +6,7 @@ import io.ringdaemon.lifecycle.Phase.Active;
 import io.ringdaemon.lifecycle.Phase.Joining;
 import io.ringdaemon.lifecycle.Phase.Leaving;
 import io.ringdaemon.lifecycle.Phase.Pending;
+import io.ringdaemon.lifecycle.Phase.Waiting;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.model.RingDesc;
@@ -35,9 +36,9 @@ import org.jspecify.annotations.Nullable;
  * {@link Departure} how it leaves, and {@link Restarts} when it announces a restart.
  *
  * <p><b>Guarantees:</b> a live instance that can write is in the ring; its timestamps only grow;
- * tokens lost to another instance are replaced, and the others are kept. <b>Not guaranteed:</b>
- * that it is registered while an earlier process with its name or id is alive; see {@link
- * #pendingReason}.
+ * tokens lost to another instance are replaced, and the others are kept; an instance that is new to
+ * the ring takes no keys before it has been healthy. <b>Not guaranteed:</b> that it is registered
+ * while an earlier process with its name or id is alive; see {@link #pendingReason}.
  *
  * <p><b>Threading:</b> confined to the loop, except for methods that say otherwise. <b>Time:</b>
  * injected. <b>Bounds:</b> three timers, one write at a time.
@@ -66,6 +67,7 @@ public final class Lifecycler {
   private boolean retrying; // a write failed, and the ring will be checked again soon
   private boolean repaired; // within the last second
   private Loop.@Nullable Timer observed; // ends the observe period
+  private volatile boolean waitedLong; // still Waiting an observe period after it registered
 
   /**
    * @param journal receives events: a kind ({@code conflict}, {@code returned}, {@code joining},
@@ -142,12 +144,23 @@ public final class Lifecycler {
   }
 
   /**
-   * Whether the instance isn't ACTIVE yet, in a ring that had no trace of it. For a node that had
-   * peers before, that means that all of them have lost the ring.
+   * Whether the instance would be ACTIVE by now if it had been healthy from the start. The rest of
+   * the node then goes on as if it were, so that nothing else waits for the application. This stays
+   * true until it is ACTIVE. Any thread.
+   */
+  public boolean delayedByHealth() {
+    return waitedLong && status.phase().state() == InstanceState.JOINING;
+  }
+
+  /**
+   * Whether the instance is about to become ACTIVE, in a ring that had no trace of it. For a node
+   * that had peers before, that means that all of them have lost the ring.
    */
   public boolean joinsAnew() {
     return status.phase() instanceof Pending
-        || (status.phase() instanceof Joining && !joiner.knownToRing());
+        || (status.phase().state() == InstanceState.JOINING
+            && !waitedLong
+            && !joiner.knownToRing());
   }
 
   /** Calls {@code listener} on the loop after each write, with whether the store accepted it. */
@@ -175,7 +188,8 @@ public final class Lifecycler {
   }
 
   private void registered() {
-    if (status.phase() instanceof Joining) {
+    waitedLong = false;
+    if (status.phase().state() == InstanceState.JOINING) {
       observe();
     }
     heartbeats.start();
@@ -193,7 +207,7 @@ public final class Lifecycler {
    */
   private boolean withdraw() {
     Phase phase = status.phase();
-    if (!(phase instanceof Joining || phase instanceof Active)) {
+    if (!(phase instanceof Waiting || phase instanceof Joining || phase instanceof Active)) {
       return false;
     }
     status.become(new Pending());
@@ -245,15 +259,24 @@ public final class Lifecycler {
       returnOrYield(phase);
       return;
     }
+    if (mayClaimTokens()) {
+      joiner.claimTokens(this::observe);
+      return;
+    }
     if (isAltered(phase)) {
       repair(phase);
       return;
     }
     Tokens owned = entry.get().owned();
     if (owned.size() < phase.claimed().size()
+        && !(phase instanceof Waiting)
         && !(phase instanceof Joining && joiner.removesLateFormer(phase))) {
       replaceLost(phase, owned);
     }
+  }
+
+  private boolean mayClaimTokens() {
+    return status.phase() instanceof Waiting && own.failingCheck().isEmpty();
   }
 
   /**
@@ -330,6 +353,12 @@ public final class Lifecycler {
   }
 
   private void settled() {
+    if (mayClaimTokens()) { // that write is in progress, or will be repeated
+      observed = world.loop().after(RETRY, this::settled);
+    } else if (status.phase() instanceof Waiting) {
+      waitedLong = true;
+      journal.accept("joining", "stays JOINING until it is healthy: " + own.failingCheck());
+    }
     if (!(status.phase() instanceof Joining joining)) {
       return;
     }
@@ -349,7 +378,8 @@ public final class Lifecycler {
 
   /**
    * Reports why the instance's health check fails, or an empty text if it passes. That is written
-   * at once if the instance is in the ring, otherwise when it registers.
+   * at once if the instance is in the ring, otherwise when it registers. A {@link Waiting} instance
+   * claims its tokens when it passes.
    */
   public void failingCheck(String why) {
     assert world.loop().inside() : "outside the loop";
@@ -357,7 +387,11 @@ public final class Lifecycler {
       return;
     }
     own.failingCheck(why);
-    rewrite();
+    if (mayClaimTokens()) {
+      check();
+    } else {
+      rewrite();
+    }
   }
 
   private void rewrite() {
@@ -422,7 +456,10 @@ public final class Lifecycler {
       return departure.done();
     }
     cancelObservation();
-    Leaving leaving = phase instanceof Joining joining ? joining.leave() : ((Active) phase).leave();
+    Leaving leaving =
+        phase instanceof Waiting waiting
+            ? waiting.leave()
+            : phase instanceof Joining joining ? joining.leave() : ((Active) phase).leave();
     status.become(leaving);
     departure.begin(leaving);
     return departure.done();
@@ -445,7 +482,7 @@ public final class Lifecycler {
   public boolean staysOnRestart() {
     return restarts.enabled()
         && !departure.begun()
-        && !(status.phase() instanceof Joining)
+        && status.phase().state() != InstanceState.JOINING
         && restarts.unaware().isEmpty();
   }
 

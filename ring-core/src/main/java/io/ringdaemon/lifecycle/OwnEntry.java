@@ -23,7 +23,8 @@ import java.util.stream.Collectors;
 /**
  * The entry that an instance writes about itself. Address, zone and versions come from the
  * configuration, even if others have overwritten them. The registration time is kept as it is in
- * the ring, even if it is 0. If the entry has disappeared, the instance gets a new one.
+ * the ring, even if it is 0. The instance gets a new one if the entry has disappeared, and when it
+ * claims tokens after waiting without any.
  *
  * <p>Confined to the loop. Remembers the tokens and the read-only flag that were written last.
  */
@@ -83,6 +84,20 @@ final class OwnEntry {
         && ring.entries().stream()
             .filter(other -> !other.id().equals(config.instanceId()))
             .allMatch(other -> other.tokens().ints().noneMatch(remembered::contains));
+  }
+
+  /**
+   * Whether the instance must not take keys yet: it is unhealthy, and no earlier process has left
+   * its entry ACTIVE.
+   */
+  boolean mustWait(RingDesc ring) {
+    return !failingCheck.isEmpty()
+        && in(ring).filter(entry -> entry.state() == InstanceState.ACTIVE).isEmpty();
+  }
+
+  /** The tokens in its entry, unless they are all saved. */
+  Tokens unsaved(RingDesc ring) {
+    return in(ring).map(InstanceDesc::tokens).filter(its -> !hasSaved(its)).orElse(Tokens.NONE);
   }
 
   /** The restart that an earlier process of this node has announced in the entry. */
@@ -232,16 +247,24 @@ final class OwnEntry {
   /** The entry as it should be. The same object as in the ring if that is correct. */
   private InstanceDesc wanted(RingDesc ring, InstanceState state, Tokens tokens) {
     InstanceDesc base = in(ring).filter(this::isOurs).orElseGet(() -> newEntry(ring));
+    // Shuffle shards with a lookback take the registration for the time when keys moved.
+    boolean getsKeys = !tokens.isEmpty() && in(ring).filter(OwnEntry::hasWaited).isPresent();
     InstanceDesc wanted =
         InstanceDesc.of(base.id(), config.addr(), config.zone())
             .withState(state)
             .withTokens(tokens)
-            .withRegistered(base.registered())
+            .withRegistered(getsKeys ? world.now().getEpochSecond() : base.registered())
             .withReadOnly(readOnlyIn(ring))
             .withVersions(versions)
             .withOrigin(origin())
             .withUnknown(base.unknown());
     return base.sameButForHeartbeat(wanted) ? base : wanted;
+  }
+
+  private static boolean hasWaited(InstanceDesc entry) {
+    return entry.ofRingDaemon()
+        && entry.state() != InstanceState.ACTIVE
+        && entry.tokens().isEmpty();
   }
 
   /** Whether the entry in the ring is correct in this phase. */

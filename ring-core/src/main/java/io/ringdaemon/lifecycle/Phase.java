@@ -15,6 +15,9 @@ import io.ringdaemon.token.Tokens;
  *    Left ◀────────── entry removed, or kept ────────── Leaving ◀──────────────────────────────────────────────┘
  * </pre>
  *
+ * <p>An instance that is unhealthy when it registers is Waiting before it is Joining, unless its
+ * entry is still ACTIVE. Waiting can become Leaving or Pending like Joining.
+ *
  * <p>A restart takes two shortcuts. Active becomes Left when it announces one, and its entry stays
  * ACTIVE. Pending becomes Active if its tokens never left the ring.
  *
@@ -39,6 +42,10 @@ public sealed interface Phase {
       return new Joining(claimed);
     }
 
+    Waiting unhealthy(Tokens unsaved) {
+      return new Waiting(unsaved);
+    }
+
     Active resumed(Tokens claimed) {
       return new Active(claimed);
     }
@@ -60,6 +67,27 @@ public sealed interface Phase {
     @Override
     public boolean inRing() {
       return false;
+    }
+  }
+
+  /**
+   * Registered, but not healthy yet. It claims no tokens, because a JOINING instance with tokens
+   * raises the quorum of their keys, and an ACTIVE one takes a replica's place.
+   *
+   * @param claimed none, unless its earlier entry had tokens that weren't on its disk
+   */
+  record Waiting(Tokens claimed) implements Phase {
+    Joining passed(Tokens all) {
+      return new Joining(all);
+    }
+
+    Leaving leave() {
+      return new Leaving(claimed);
+    }
+
+    @Override
+    public InstanceState state() {
+      return InstanceState.JOINING;
     }
   }
 

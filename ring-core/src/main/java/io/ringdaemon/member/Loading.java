@@ -3,11 +3,13 @@ package io.ringdaemon.member;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.node.Liveness;
 import io.ringdaemon.node.NodeLife;
+import io.ringdaemon.ring.Health;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.time.World;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -18,9 +20,9 @@ import java.util.stream.Collectors;
 
 /**
  * Decides when a node that has just started knows its ring: once each peer that it had before is
- * ACTIVE, known to be gone or without an instance, and after {@link #MAX_WAIT} at the latest. The
- * state of a first peer isn't enough, because that peer may have just started too. If the ring has
- * to be built again, this node's own instance is awaited as well.
+ * ACTIVE, delayed by its health check, known to be gone or without an instance, and after {@link
+ * #MAX_WAIT} at the latest. The state of a first peer isn't enough, because that peer may have just
+ * started too. If the ring has to be built again, this node's own instance is awaited as well.
  *
  * <p><b>Threading:</b> confined to the loop. <b>Bounds:</b> one timer.
  */
@@ -34,16 +36,23 @@ final class Loading {
   private final Liveness liveness;
   private final Supplier<Ring> ring;
   private final BooleanSupplier joinsAnew;
+  private final Duration observePeriod;
   private final CompletableFuture<Void> done = new CompletableFuture<>();
   private long started;
   private boolean contacted;
 
   /** {@code joinsAnew}: see {@code Lifecycler.joinsAnew}. */
-  Loading(World world, Liveness liveness, Supplier<Ring> ring, BooleanSupplier joinsAnew) {
+  Loading(
+      World world,
+      Liveness liveness,
+      Supplier<Ring> ring,
+      BooleanSupplier joinsAnew,
+      Duration observePeriod) {
     this.world = world;
     this.liveness = liveness;
     this.ring = ring;
     this.joinsAnew = joinsAnew;
+    this.observePeriod = observePeriod;
   }
 
   /** {@code aloneAfter}: how long to wait for {@code firstContact}. */
@@ -66,16 +75,27 @@ final class Loading {
   }
 
   private void check() {
-    Set<String> active = nodes(one -> one.state() == InstanceState.ACTIVE);
+    Set<String> known = nodes(one -> one.state() == InstanceState.ACTIVE || isDelayedByHealth(one));
     List<NodeLife> expected = expected();
     boolean complete =
-        expected.stream().allMatch(peer -> active.contains(peer.name()) || isGone(peer))
+        expected.stream().allMatch(peer -> known.contains(peer.name()) || isGone(peer))
             && (expected.isEmpty() || !joinsAnew.getAsBoolean());
     if (complete || world.nanoTime() - started >= MAX_WAIT.toNanos()) {
       done.complete(null);
     } else {
       world.loop().after(POLL, this::check);
     }
+  }
+
+  /**
+   * Whether a peer's instance waits for its application, which may take any time. Checks also fail
+   * until their first result, so a peer that has just started gets an observe period to pass them.
+   */
+  private boolean isDelayedByHealth(Instance peer) {
+    return peer.state() == InstanceState.JOINING
+        && peer.health().reason().equals(Optional.of(Health.Reason.CHECK))
+        && (!isStarting(peer.desc().origin().node())
+            || !world.now().isBefore(peer.stateSince().plus(observePeriod)));
   }
 
   /**

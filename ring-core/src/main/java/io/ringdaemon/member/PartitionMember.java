@@ -120,11 +120,21 @@ public final class PartitionMember {
         ownership.map(
             config ->
                 new PartitionOwnership(
-                    world, store, at, config, instances::ring, this::leadsInstances));
+                    world,
+                    store,
+                    at,
+                    config,
+                    instances::ring,
+                    this::leadsInstances,
+                    this::delayedByHealth));
     this.watch = store.watch(at, this::onValue);
     if (followsKeyHash) {
       instances.listen(() -> onValue(ring.desc()));
     }
+  }
+
+  private boolean delayedByHealth() {
+    return instances.lifecycler().filter(Lifecycler::delayedByHealth).isPresent();
   }
 
   private boolean leadsInstances() {

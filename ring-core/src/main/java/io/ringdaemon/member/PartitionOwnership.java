@@ -55,6 +55,7 @@ final class PartitionOwnership {
   private final PartitionMember.Ownership config;
   private final Supplier<Ring> instances;
   private final BooleanSupplier leads;
+  private final BooleanSupplier delayedByHealth;
   private final Map<String, Long> unknownSince = new HashMap<>(); // by owner
   private final Set<String> ofOtherPrograms = new HashSet<>(); // owners, when last seen
   private @Nullable PeriodicTask upkeep;
@@ -62,6 +63,8 @@ final class PartitionOwnership {
   /**
    * @param instances the ring of the instances that own partitions
    * @param leads whether this node leads it; true if it has no leader
+   * @param delayedByHealth see {@code Lifecycler.delayedByHealth}. An application may need its
+   *     partition to pass its check
    */
   PartitionOwnership(
       World world,
@@ -69,13 +72,15 @@ final class PartitionOwnership {
       Key<PartitionRingDesc> key,
       PartitionMember.Ownership config,
       Supplier<Ring> instances,
-      BooleanSupplier leads) {
+      BooleanSupplier leads,
+      BooleanSupplier delayedByHealth) {
     this.world = world;
     this.store = store;
     this.key = key;
     this.config = config;
     this.instances = instances;
     this.leads = leads;
+    this.delayedByHealth = delayedByHealth;
   }
 
   void start() {
@@ -119,7 +124,7 @@ final class PartitionOwnership {
     Ring ring = instances.get();
     boolean registered =
         ring.instance(config.instanceId())
-            .filter(own -> own.state() == InstanceState.ACTIVE)
+            .filter(own -> own.state() == InstanceState.ACTIVE || delayedByHealth.getAsBoolean())
             .isPresent();
     PartitionRingDesc known = store.get(key);
     updateUnknown(known, ring);

@@ -98,6 +98,9 @@ public final class RingMember {
   /** How long an observer waits for the state of a first peer. */
   private static final Duration ALONE_AFTER = Duration.ofSeconds(2);
 
+  /** The observe period that an observer assumes for its peers: their default. */
+  private static final Duration OBSERVE_PERIOD = Duration.ofSeconds(5);
+
   /** This many ids fit into one change, whatever their length. */
   private static final int MAX_FORGOTTEN_AT_ONCE = Change.MAX_ID_BYTES / 1024;
 
@@ -179,7 +182,13 @@ public final class RingMember {
                 config.election().get().policy(),
                 context.lock())
             : null;
-    this.loading = new Loading(world, liveness, watcher::ring, this::joinsAnew);
+    this.loading =
+        new Loading(
+            world,
+            liveness,
+            watcher::ring,
+            this::joinsAnew,
+            config.lifecycle().map(LifecyclerConfig::observePeriod).orElse(OBSERVE_PERIOD));
     this.editor =
         new RingEditor(
             world, config.selfId(), store, key, watcher, liveness, journal, lifecycler, election);

@@ -1,6 +1,7 @@
 package io.ringdaemon.lifecycle;
 
 import static io.ringdaemon.model.InstanceState.ACTIVE;
+import static io.ringdaemon.model.InstanceState.JOINING;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.model.InstanceDesc;
@@ -51,7 +52,7 @@ class FailingCheckTest {
   @Test
   void anInstanceThatFailsFromTheStartIsRegisteredAsFailing() {
     fails("not checked yet");
-    life.runUntil(ACTIVE);
+    life.runUntil(JOINING);
     assertThat(told()).isEqualTo("not checked yet");
   }
 

@@ -41,7 +41,8 @@ class PartitionOwnershipTest {
   private void start(KvStore in, List<Integer> own, Duration deleteAfter, boolean remove) {
     var config =
         new PartitionMember.Ownership("a", own, 2, Duration.ofSeconds(10), deleteAfter, remove);
-    ownership = new PartitionOwnership(node.world(), in, KEY, config, () -> ring, () -> leads);
+    ownership =
+        new PartitionOwnership(node.world(), in, KEY, config, () -> ring, () -> leads, () -> false);
     node.enter(ownership::start);
     time.runFor(Duration.ofSeconds(4));
   }

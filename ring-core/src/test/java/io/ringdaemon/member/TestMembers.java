@@ -35,6 +35,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 
 /**
  * Members of a ring whose stores tell each other every change, as gossip does, with locks and a
@@ -46,6 +47,9 @@ final class TestMembers {
 
   /** Which messages arrive, by the name of the sender and the topic. */
   BiPredicate<String, String> arrives = (from, topic) -> true;
+
+  /** Prepares each node that is added, on its loop. */
+  Consumer<Node> beforeStart = node -> {};
 
   TestMembers(String... names) {
     for (String name : names) {
@@ -73,6 +77,7 @@ final class TestMembers {
     /** Why others can't reach it. */
     Optional<String> unreachable = Optional.empty();
 
+    List<NodeLife> savedPeers = List.of();
     Set<String> lost = Set.of(); // nodes that it takes for dead although they run
     final VirtualTime.Node loop = time.node();
     final Map<String, Receiver> receivers = new HashMap<>();
@@ -89,6 +94,11 @@ final class TestMembers {
             boolean dead = nodes.containsKey(node.name()) && nodes.get(node.name()).loop.dead();
             return new Report(
                 dead || lost.contains(node.name()) ? State.DEAD : State.ALIVE, Instant.EPOCH);
+          }
+
+          @Override
+          public List<NodeLife> savedPeers() {
+            return savedPeers;
           }
 
           @Override
@@ -169,6 +179,7 @@ final class TestMembers {
       share(new Key<>("ring/leader", LeaderRecordCodec.INSTANCE));
       share(new Key<>("locks", LockTableCodec.INSTANCE));
       share(new Key<>("partitions", PartitionRingCodec.INSTANCE));
+      beforeStart.accept(this);
       member.start();
       partitions.start();
     }

@@ -319,7 +319,7 @@ public final class RingRuntime {
         .ifPresent(trouble -> reasons.add("ring " + store.ring() + ": " + trouble.text()));
     member
         .lifecycler()
-        .filter(it -> !(it.phase() instanceof Phase.Active))
+        .filter(it -> !(it.phase() instanceof Phase.Active || it.delayedByHealth()))
         .ifPresent(
             it ->
                 reasons.add(

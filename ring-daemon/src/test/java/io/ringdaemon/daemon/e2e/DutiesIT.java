@@ -116,6 +116,59 @@ class DutiesIT {
   }
 
   @Test
+  void aNewHostTakesNoKeysBeforeItsApplicationIsUpButIsReady() throws Exception {
+    try (Cluster cluster = new Cluster(folder);
+        Application late = new Application()) {
+      late.ill.set(true);
+      int seed = DaemonProcess.freePort();
+      String single = "replication_factor=1";
+      String check = "checks=[{http: '%s', interval: 200ms, timeout: 1m}]".formatted(late.url());
+      DaemonProcess old = daemon(cluster, "old", seed, seed, single);
+      DaemonProcess added = daemon(cluster, "new", DaemonProcess.freePort(), seed, single, check);
+
+      awaitWaiting(cluster);
+      String why = "new stays JOINING until its health check passes";
+      cluster.until(SOON, "the page says why", () -> old.page("/ring").contains(why));
+      assertThat(added.json("/api/v1/health").toString()).contains(why, "status 503");
+
+      added.terminate();
+      assertThat(added.end()).isZero();
+      cluster.until(SOON, "it has left", () -> old.state("new").isEmpty());
+      added.start();
+      awaitWaiting(cluster);
+
+      late.ill.set(false);
+      cluster.settled(cluster.nodes, SOON);
+      assertThat(old.instance("new").orElseThrow().path("tokens").size()).isEqualTo(128);
+    }
+  }
+
+  /** Waits until both daemons are ready, and checks that all keys are still with the old one. */
+  private static void awaitWaiting(Cluster cluster) {
+    for (DaemonProcess node : cluster.nodes) {
+      cluster.until(
+          START,
+          node.name + " is ready, and shows the new instance",
+          () ->
+              node.status("/ready") == 200
+                  && node.state("old").equals("ACTIVE")
+                  && node.instance("new").orElseThrow().toString().contains("status 503"));
+      cluster.until(
+          SOON,
+          node.name + " finds a quorum for all keys",
+          () -> {
+            for (int key = 0; key < 30; key++) {
+              String path = "/api/v1/rings/default/owners?operation=write&key=" + key + "-key";
+              if (!node.json(path).at("/instances/0/id").asString("").equals("old")) {
+                return false;
+              }
+            }
+            return node.state("new").equals("JOINING");
+          });
+    }
+  }
+
+  @Test
   void hooksRunInOrderWithTheEpochAndOnesThatHangAreEnded() throws Exception {
     Path out = folder.resolve("hooks");
     String say = "echo $LEADER_EVENT $LEADER_ID $RING $LEADER_EPOCH >>" + out;

@@ -109,6 +109,7 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
       if (size > 0) {
         replicas();
         failing();
+        waiting();
         suspects();
         unheard();
         clocks();
@@ -424,7 +425,8 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
     }
 
     private void failing() {
-      List<Instance> failing = with(Status.FAILING);
+      List<Instance> failing =
+          with(Status.FAILING).stream().filter(one -> !waitsForCheck(one)).toList();
       List<Instance> drained = with(Status.DRAINED);
       if (!drained.isEmpty()) {
         add(
@@ -453,6 +455,30 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
                 + " keys.",
             "Check the application behind " + (single ? "it." : "them."));
       }
+    }
+
+    private void waiting() {
+      List<Instance> waiting = with(Status.FAILING).stream().filter(Judge::waitsForCheck).toList();
+      if (!waiting.isEmpty()) {
+        boolean single = waiting.size() == 1;
+        add(
+            Level.WARNING,
+            waiting.size() + " waiting",
+            names(waiting)
+                + (single
+                    ? " stays JOINING until its health check passes."
+                    : " stay JOINING until their health checks pass."),
+            single
+                ? Wording.capital(Wording.sentence(waiting.get(0).health().detail()))
+                    + ". It handles no keys until then."
+                : "They handle no keys until then.",
+            "Start or repair the application behind " + (single ? "it." : "them."));
+      }
+    }
+
+    /** A process that has registered itself has no checks, and says when it is ready. */
+    private static boolean waitsForCheck(Instance failing) {
+      return failing.state() == InstanceState.JOINING && failing.desc().registrant().isEmpty();
     }
 
     private void suspects() {

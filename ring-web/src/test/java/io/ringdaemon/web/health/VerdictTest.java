@@ -179,6 +179,19 @@ final class VerdictTest {
   }
 
   @Test
+  void anInstanceThatWaitsForItsCheckIsExplainedOnce() {
+    assertThat(led(HEALTHY + " new:JOINING:::check").findings())
+        .singleElement()
+        .satisfies(
+            finding -> {
+              assertThat(finding.level()).isEqualTo(Level.WARNING);
+              assertThat(finding.what()).contains("new stays JOINING until its health check");
+              assertThat(finding.effect()).contains("disk full");
+            });
+    assertThat(led("a:JOINING:::check b:JOINING:::check").alarm()).contains("lookups failing");
+  }
+
+  @Test
   void fewerInstancesThanReplicasIsANoticeAndFewerThanAQuorumAWarning() {
     assertThat(led("a:ACTIVE:10 b:ACTIVE:20").first().level()).isEqualTo(Level.NOTICE);
     Verdict one = led("a:ACTIVE:10");
