@@ -24,6 +24,7 @@ public final class Bench {
     GROUPS.put("heartbeat", ChangeBench::heartbeat);
     GROUPS.put("state", ChangeBench::state);
     GROUPS.put("tokens", ChangeBench::tokens);
+    GROUPS.put("join", ChangeBench::join);
     GROUPS.put("build", ChangeBench::build);
     GROUPS.put("whole", ChangeBench::whole);
     GROUPS.put("merge", ChangeBench::merge);

@@ -5,9 +5,12 @@ import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.model.RingCodec;
 import io.ringdaemon.model.RingDesc;
+import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Operation;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.ring.RingOptions;
+import io.ringdaemon.token.Tokens;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
@@ -94,13 +97,46 @@ final class ChangeBench {
         });
     InstanceDesc first = watcher.value().entries().get(0);
     Measure.nanos(
-        "1,000 x 512, an instance gone and come back: two full views",
+        "1,000 x 512, an instance gone and come back: two views",
         40,
         1,
         i -> {
           RingDesc whole = watcher.value();
           watcher.show(whole.without(first.id()));
           return watcher.show(whole).tokenCount();
+        });
+  }
+
+  /** Random tokens, of which about a hundred are claimed twice; one of them by the newcomer. */
+  static void join() {
+    SplittableRandom chance = new SplittableRandom(5);
+    List<InstanceDesc> entries = new ArrayList<>();
+    for (int i = 0; i < 450; i++) {
+      entries.add(BenchRings.entry(chance, i, 0, 3).withTokens(Tokens.ofInts(chance.ints(2_048))));
+    }
+    InstanceDesc newcomer = entries.remove(200);
+    RingDesc without = RingDesc.of(entries);
+    Tokens taken = Tokens.of(entries.get(300).tokens().at(0));
+    entries.add(newcomer.withTokens(newcomer.tokens().plus(taken)));
+    RingDesc[] values = {RingDesc.of(entries), without};
+
+    BenchWatcher watcher = new BenchWatcher(without, OPTIONS);
+    Measure.nanos(
+        "450 x 2,048, a join or removal, to the daemon's view",
+        60,
+        2,
+        i -> watcher.show(values[i % 2]).tokenCount());
+
+    List<List<Instance>> sent =
+        List.of(watcher.show(values[0]).instances(), watcher.show(values[1]).instances());
+    Ring[] view = {Ring.of(OPTIONS, "0", BenchRings.NOW, sent.get(1))};
+    Measure.nanos(
+        "450 x 2,048, a join or removal, to a client's view",
+        60,
+        2,
+        i -> {
+          view[0] = view[0].next("0", BenchRings.NOW, sent.get(i % 2));
+          return view[0].tokenCount();
         });
   }
 
