@@ -7,7 +7,7 @@ import time
 import urllib.request
 from pathlib import Path
 
-from ringdaemon import NoOwnersError, RingClient  # type: ignore[import-not-found]
+from ringdaemon import NoOwnersError, RingClient  # type: ignore[import-not-found,unused-ignore]
 
 KEYS = [f"{number}-key" for number in range(300)]
 
