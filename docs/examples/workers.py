@@ -1,35 +1,53 @@
-"""A pool of workers in which each job is done by its owner.
+"""Workers that share a list of jobs: each job is done by its owner.
 
-    scripts/local-cluster
-    PYTHONPATH=docs/clients/python python3 docs/examples/workers.py http://127.0.0.1:7980     (and 7981, 7982)
+    PYTHONPATH=docs/clients/python python3 docs/examples/workers.py [URL]
 
-Each host runs one worker beside its daemon. When a host joins or leaves, only its jobs move.
+Start any number of them on any host that has a daemon. When one starts or stops, only its jobs move.
 """
 
+import os
+import signal
+import socket
 import sys
 import time
 
-from ringdaemon import NoOwnersError, RingClient
+import ringdaemon
 
 JOBS = [f"report-{number}" for number in range(1, 41)]
 
 
-def owner(ring, job):
+def owner(ring: ringdaemon.Ring, job: str) -> str:
     try:
         return ring.owner(job).id
-    except NoOwnersError:
+    except ringdaemon.NoOwnersError:
         return "nobody"
 
 
-def print_moves(before, after):
+def print_moves(before: ringdaemon.Ring, after: ringdaemon.Ring) -> None:
     for job in JOBS:
         if owner(before, job) != owner(after, job):
             print(f"moved {job}: {owner(before, job)} -> {owner(after, job)}", flush=True)
 
 
-client = RingClient("default", [sys.argv[1]], on_change=print_moves)
-client.wait(30)
-while True:
-    done = [job for job in JOBS if owner(client.ring, job) == client.self_id]
-    print(f"{client.self_id} does {len(done)} jobs: {' '.join(done)}", flush=True)
-    time.sleep(1)
+def main() -> None:
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit())  # so that the end of `with` leaves the ring
+    url = sys.argv[1] if len(sys.argv) > 1 else None
+    # The default ID, HOSTNAME-N, could be taken twice if several daemons share a machine, as with scripts/local-cluster.
+    with ringdaemon.register("workers", id=f"{socket.gethostname()}-{os.getpid()}", url=url) as me:
+        me.ready()
+        while True:
+            # Ask just before each job. If the daemon dies, is_mine turns false, because the other workers take over.
+            done = [job for job in JOBS if me.is_mine(job)]
+            print(f"{me.id} does {len(done)} jobs: {' '.join(done)}", flush=True)
+            before = me.ring.ring
+            time.sleep(1)
+            print_moves(before, me.ring.ring)
+
+
+if __name__ == "__main__":
+    try:
+        main()
+    except KeyboardInterrupt:
+        pass
+    except (ringdaemon.RegistrationError, TimeoutError) as error:
+        sys.exit(str(error))
