@@ -218,12 +218,10 @@ func (c *Client) receive(data []byte, whole, first bool) error {
 	if !slices.Contains(keyHashes, after.KeyHash) {
 		return fmt.Errorf("the ring has key_hash %s, which this client doesn't know: upgrade it", after.KeyHash)
 	}
-	moved := whole || len(event.Removed) > 0
 	if !whole {
 		all := slices.DeleteFunc(slices.Clone(before.Instances), func(one Instance) bool { return slices.Contains(event.Removed, one.ID) })
 		for _, one := range after.Instances {
 			at := slices.IndexFunc(all, func(known Instance) bool { return known.ID == one.ID })
-			moved = moved || at < 0 || one.Tokens != nil
 			if at < 0 {
 				all = append(all, one)
 				continue
@@ -233,16 +231,14 @@ func (c *Client) receive(data []byte, whole, first bool) error {
 			}
 			all[at] = one
 		}
-		after.Instances, after.ReplicationFactor, after.ZoneAware, after.points = all, before.ReplicationFactor, before.ZoneAware, before.points
+		after.Instances, after.ReplicationFactor, after.ZoneAware = all, before.ReplicationFactor, before.ZoneAware
 		after.KeyHash = before.KeyHash
 	}
 	if !whole || !first {
 		after.SelfID = before.SelfID
 	}
-	if moved {
-		slices.SortFunc(after.Instances, func(a, b Instance) int { return cmp.Compare(a.ID, b.ID) })
-		after.sortTokens()
-	}
+	slices.SortFunc(after.Instances, func(a, b Instance) int { return cmp.Compare(a.ID, b.ID) })
+	after.placeTokens(before)
 	inUse := c.Ring()
 	c.sent = after
 	c.choose(whole)

@@ -3,11 +3,9 @@
 package ringdaemon
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"slices"
-	"sort"
 )
 
 // ErrNoOwners means that the ring is empty or not known yet, or that too few owners of a key are healthy.
@@ -62,21 +60,6 @@ type Ring struct {
 	forQuorums        *usable // an older view, for keys that have no quorum in this one
 }
 
-type point struct {
-	token uint32
-	owner int32 // index in Instances
-}
-
-func (r *Ring) sortTokens() {
-	r.points = nil
-	for owner, instance := range r.Instances {
-		for _, token := range instance.Tokens {
-			r.points = append(r.points, point{token, int32(owner)})
-		}
-	}
-	slices.SortFunc(r.points, func(a, b point) int { return cmp.Compare(a.token, b.token) })
-}
-
 // Token is the place of a key on the circle of this ring.
 func (r *Ring) Token(key string) uint32 {
 	if r.KeyHash == "mixed" {
@@ -107,10 +90,6 @@ func fnv1a(key string) uint32 {
 		hash = (hash ^ uint32(key[i])) * 16777619
 	}
 	return hash
-}
-
-func (r *Ring) successor(token uint32) int {
-	return sort.Search(len(r.points), func(i int) bool { return r.points[i].token > token })
 }
 
 // Owner returns the instance that handles a key now.

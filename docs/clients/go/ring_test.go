@@ -25,9 +25,7 @@ func TestTokens(t *testing.T) {
 }
 
 func TestTokensAreThoseOfTheRingsHash(t *testing.T) {
-	stopped, stop := context.WithCancel(context.Background())
-	stop()
-	client := Follow(stopped, "r", Options{})
+	client := unconnected()
 	instances := `"instances": [{"id": "a", "state": "ACTIVE", "status": "healthy", "tokens": [2000000000]},
 		{"id": "b", "state": "ACTIVE", "status": "healthy", "tokens": [4294967295]}]}`
 	for _, step := range []struct{ head, owner, problem string }{
@@ -65,7 +63,7 @@ func TestVectors(t *testing.T) {
 			}
 			json.Unmarshal([]byte("["+strings.Trim(words[8], "-")+"]"), &one.Tokens)
 			ring.Instances = append(ring.Instances, one)
-			ring.sortTokens()
+			ring.placeTokens(&Ring{})
 		case words[0] == "owners" && operations[words[2]].serving != nil:
 			var token uint32
 			fmt.Sscan(words[1], &token)
