@@ -12,9 +12,7 @@ import (
 
 // unconnected returns a client that gets its events from the test.
 func unconnected() *Client {
-	stopped, stop := context.WithCancel(context.Background())
-	stop()
-	return Follow(stopped, "r", Options{})
+	return newClient(context.Background(), "r", daemonsInstance{}, nil)
 }
 
 func randomInstance(random *rand.Rand, id string, tokens int) Instance {
@@ -43,20 +41,20 @@ func TestMergedTokensAreThoseOfASortedRing(t *testing.T) {
 			}
 			changed = append(changed, one)
 		}
-		before := client.sent
+		before := client.latest.Load()
 		pointsBefore := slices.Clone(before.points)
 		if err := client.receive(encoded(changed, fmt.Sprint(ids[0])), step%50 == 0, true); err != nil {
 			t.Fatal(err)
 		}
 		var sorted []point
-		for owner, one := range client.sent.Instances {
+		for owner, one := range client.latest.Load().Instances {
 			for _, token := range one.Tokens {
 				sorted = append(sorted, point{token, int32(owner)})
 			}
 		}
 		slices.SortFunc(sorted, func(a, b point) int { return cmp.Compare(a.token, b.token) })
-		if !slices.Equal(client.sent.points, sorted) || !slices.Equal(before.points, pointsBefore) {
-			t.Fatalf("step %d: %v, want %v; the view before has %v, and had %v", step, client.sent.points, sorted, before.points, pointsBefore)
+		if !slices.Equal(client.latest.Load().points, sorted) || !slices.Equal(before.points, pointsBefore) {
+			t.Fatalf("step %d: %v, want %v; the view before has %v, and had %v", step, client.latest.Load().points, sorted, before.points, pointsBefore)
 		}
 	}
 }
@@ -77,9 +75,9 @@ func largeRing(b *testing.B) *Client {
 
 func benchmarkChange(b *testing.B, event []byte) {
 	client := largeRing(b)
-	before := client.sent
+	before := client.latest.Load()
 	for range b.N {
-		client.sent = before
+		client.latest.Store(before)
 		if err := client.receive(event, false, true); err != nil {
 			b.Fatal(err)
 		}

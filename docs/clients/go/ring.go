@@ -1,11 +1,14 @@
 // Package ringdaemon follows a ring of ring-daemon and looks up the owners of keys in this process.
+// [Register] makes the process an instance of a ring, [Follow] only looks up keys, and [FakeRing] replaces the daemon in tests.
 // docs/clients.md describes the protocol and the rules.
 package ringdaemon
 
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
+	"time"
 )
 
 // ErrNoOwners means that the ring is empty or not known yet, or that too few owners of a key are healthy.
@@ -56,8 +59,48 @@ type Ring struct {
 	LeaderID          string // empty if nobody leads
 	Epoch             int64
 	points            []point
+	roster            roster
+	registrants       map[string]registrant // by ID; empty in a ring of daemons
+	layout            uint64                // grows with each change that a hand-over listener must hear of
+	restartGrace      time.Duration
 	kept              *usable // set if the instances are those of an older view than the daemon's
 	forQuorums        *usable // an older view, for keys that have no quorum in this one
+}
+
+// registrant is the process behind an instance of a ring of applications.
+type registrant struct {
+	Incarnation string
+	Host        string
+	Labels      map[string]string
+	reason      string // why the instance isn't healthy
+}
+
+// Labels returns a copy of the labels that an instance has registered. A daemon's instance has none.
+func (r *Ring) Labels(id string) map[string]string { return maps.Clone(r.registrants[id].Labels) }
+
+// Host returns the name of the daemon at which an instance has registered. It is empty for a daemon's instance.
+func (r *Ring) Host(id string) string { return r.registrants[id].Host }
+
+// Incarnation names the process that has registered an instance, so it differs after a restart. It is empty for a daemon's instance.
+func (r *Ring) Incarnation(id string) string { return r.registrants[id].Incarnation }
+
+// indexOf returns -1 if the ring has no such instance.
+func (r *Ring) indexOf(id string) int {
+	return slices.IndexFunc(r.Instances, func(one Instance) bool { return one.ID == id })
+}
+
+// prepare makes a new view ready for lookups. Its instances must be sorted.
+func (r *Ring) prepare(before *Ring) {
+	r.placeTokens(before)
+	r.roster = rosterOf(r)
+	same := r.ReplicationFactor == before.ReplicationFactor && r.ZoneAware == before.ZoneAware && r.KeyHash == before.KeyHash && r.SelfID == before.SelfID &&
+		slices.EqualFunc(r.Instances, before.Instances, func(a, b Instance) bool {
+			return a.ID == b.ID && a.State == b.State && a.Healthy() == b.Healthy() && a.Zone == b.Zone &&
+				sameTokens(a.Tokens, b.Tokens) && r.Incarnation(a.ID) == before.Incarnation(a.ID)
+		})
+	if r.layout = before.layout; !same {
+		r.layout++
+	}
 }
 
 // Token is the place of a key on the circle of this ring.
@@ -118,8 +161,11 @@ func (r *Ring) walk(token uint32, operation Operation) (Owners, error) {
 	var serving []Instance
 	var taken []int32
 	var zones []string // of the instances that count
-	first := r.successor(token)
-	for step := 0; step < len(r.points) && len(zones) < r.ReplicationFactor && len(taken) < len(r.Instances); step++ {
+	first, wanted := r.successor(token), r.ReplicationFactor
+	if operation.live {
+		wanted = min(wanted, r.roster.ownerGroups) // with fewer hosts than replicas, the walk would go all the way round
+	}
+	for step := 0; step < len(r.points) && len(zones) < wanted && len(taken) < len(r.Instances); step++ {
 		owner := r.points[(first+step)%len(r.points)].owner
 		one := r.Instances[owner]
 		if slices.Contains(taken, owner) || r.ZoneAware && one.Zone != "" && slices.Contains(zones, one.Zone) {

@@ -63,7 +63,7 @@ func TestVectors(t *testing.T) {
 			}
 			json.Unmarshal([]byte("["+strings.Trim(words[8], "-")+"]"), &one.Tokens)
 			ring.Instances = append(ring.Instances, one)
-			ring.placeTokens(&Ring{})
+			ring.prepare(&Ring{})
 		case words[0] == "owners" && operations[words[2]].serving != nil:
 			var token uint32
 			fmt.Sscan(words[1], &token)

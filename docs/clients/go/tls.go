@@ -4,15 +4,72 @@ import (
 	"context"
 	"crypto/tls"
 	"crypto/x509"
+	"errors"
+	"fmt"
 	"net"
+	"os"
+	"strings"
 )
 
-func (c *Client) dialTLS(ctx context.Context, network, address string) (net.Conn, error) {
+// tlsSource is the program's configuration, or else the files that the environment names.
+type tlsSource struct {
+	given                     *tls.Config
+	caFile, certFile, keyFile string
+}
+
+func tlsSourceOf(given *tls.Config) tlsSource {
+	if given != nil {
+		return tlsSource{given: given}
+	}
+	return tlsSource{nil, os.Getenv("RING_DAEMON_CA_FILE"), os.Getenv("RING_DAEMON_CERT_FILE"), os.Getenv("RING_DAEMON_KEY_FILE")}
+}
+
+func (s tlsSource) hasCertificate() bool {
+	return s.certFile != "" || s.given != nil && (len(s.given.Certificates) > 0 || s.given.GetClientCertificate != nil)
+}
+
+// load reads the files for each connection, so that they can be replaced.
+func (s tlsSource) load() (*tls.Config, error) {
+	if s.given != nil {
+		return s.given.Clone(), nil
+	}
+	config := &tls.Config{}
+	if s.caFile != "" {
+		text, err := os.ReadFile(s.caFile)
+		if err != nil {
+			return nil, fmt.Errorf("can't read RING_DAEMON_CA_FILE: %w", err)
+		}
+		if config.RootCAs = x509.NewCertPool(); !config.RootCAs.AppendCertsFromPEM(text) {
+			return nil, fmt.Errorf("%s must contain a certificate in PEM format", s.caFile)
+		}
+	}
+	if (s.certFile == "") != (s.keyFile == "") {
+		return nil, errors.New("set RING_DAEMON_CERT_FILE and RING_DAEMON_KEY_FILE together")
+	}
+	if s.certFile != "" {
+		pair, err := tls.LoadX509KeyPair(s.certFile, s.keyFile)
+		if err != nil {
+			return nil, fmt.Errorf("can't use the certificate %s with the key %s: %w", s.certFile, s.keyFile, err)
+		}
+		config.Certificates = []tls.Certificate{pair}
+	}
+	return config, nil
+}
+
+func (d *daemon) dialTLS(ctx context.Context, network, address string) (net.Conn, error) {
 	host, _, err := net.SplitHostPort(address)
 	if err != nil {
 		return nil, err
 	}
-	dialer := tls.Dialer{Config: tlsFor(host, c.options.TLS)}
+	config, err := d.tls.load()
+	if err != nil {
+		return nil, setupError{err}
+	}
+	// A program that asked for http on loopback and named no CA checks the daemon no more than it would without TLS.
+	if strings.HasPrefix(d.url, "http:") && d.loopback && isLoopback(host) && config.RootCAs == nil && config.ServerName == "" {
+		config.InsecureSkipVerify = true
+	}
+	dialer := tls.Dialer{Config: tlsFor(host, config)}
 	return dialer.DialContext(ctx, network, address)
 }
 
@@ -21,8 +78,7 @@ func tlsFor(host string, given *tls.Config) *tls.Config {
 	if given == nil {
 		given = &tls.Config{}
 	}
-	loopback := host == "localhost" || net.ParseIP(host).IsLoopback()
-	if !loopback || given.ServerName != "" || given.InsecureSkipVerify {
+	if !isLoopback(host) || given.ServerName != "" || given.InsecureSkipVerify {
 		return given
 	}
 	// Go can only turn off all checks, so the others are made here, also those of the caller.

@@ -1,7 +1,6 @@
 package ringdaemon
 
 import (
-	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
@@ -28,9 +27,7 @@ func TestTLSSkipsOnlyTheNameAndOnlyOnLoopback(t *testing.T) {
 		"1 chain":           {RootCAs: roots, VerifyPeerCertificate: pin},
 		"own check":         {RootCAs: roots, VerifyConnection: func(tls.ConnectionState) error { return errors.New("own check") }},
 	} {
-		ended, end := context.WithCancel(context.Background())
-		end()
-		_, err := Follow(ended, "default", Options{TLS: config}).open(context.Background(), strings.Replace(server.URL, "127.0.0.1", "localhost", 1))
+		err := ask(Options{URLs: []string{strings.Replace(server.URL, "127.0.0.1", "localhost", 1)}, TLS: config})
 		if !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("got %v, want %s", err, want)
 		}

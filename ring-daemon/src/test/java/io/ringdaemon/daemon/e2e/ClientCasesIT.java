@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The clients in other languages pass the cases of Java's RingKeeperTest and TokensTest. */
+/** The clients in other languages pass the cases in ring-core's test resources, in client/. */
 @Tag("slow")
 @Timeout(300)
 class ClientCasesIT {
@@ -31,18 +31,10 @@ class ClientCasesIT {
     assertThat(run("python3", TESTS.resolve("kept_rings.py").toString(), CASES)).contains("OK");
   }
 
+  /** All of its tests but the one that needs daemons, which RoutingIT runs. */
   @Test
-  void goKeepsRingsHashesKeysAndChecksCertificates() throws Exception {
-    assertThat(
-            run(
-                "go",
-                "test",
-                "-C",
-                "docs/clients/go",
-                "-count=1",
-                "-run=Ke[ep]|TestTokens|TestTLS",
-                "."))
-        .startsWith("ok");
+  void goPassesItsOwnTests() throws Exception {
+    assertThat(run("go", "test", "-C", "docs/clients/go", "-count=1", ".")).startsWith("ok");
   }
 
   @Test

@@ -1,0 +1,192 @@
+package ringdaemon
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"net"
+	"net/http"
+	"net/url"
+	"os"
+	"regexp"
+	"strings"
+	"sync/atomic"
+	"time"
+)
+
+const maxAnswer = 64 << 10 // except for streams
+
+var (
+	defaultURL = regexp.MustCompile(`(?i)^https?://(127\.0\.0\.1|localhost):7980$`)
+	oneToken   = regexp.MustCompile(`^[!-~]+$`)
+
+	// defaultTokenFiles are those that "ring-daemon init" writes.
+	defaultTokenFiles = []string{"/etc/ring-daemon/worker.token", "/etc/ring-daemon/operator.token"}
+)
+
+// setupError is a mistake in a URL or a file. Trying again doesn't help until someone corrects it.
+type setupError struct{ error }
+
+func (e setupError) Unwrap() error { return e.error }
+
+// refusal is a daemon's answer with a status other than 2xx.
+type refusal struct {
+	code    int
+	status  string
+	Type    string
+	Detail  string
+	upgrade bool // the port only speaks TLS
+}
+
+func (r *refusal) Error() string { return r.status + ": " + r.Detail }
+
+// daemon sends requests to one daemon. What the program didn't set, it finds as the commands of ring-daemon do.
+type daemon struct {
+	url       string
+	invalid   error // why the URL can't be used
+	loopback  bool
+	tls       tlsSource
+	http      http.Client
+	upgraded  atomic.Bool            // it has asked for https, although the URL says http
+	readToken func() (string, error) // returns "" if there is none
+	token     atomic.Pointer[string] // nil until it is read
+}
+
+func daemonsOf(options Options) []*daemon {
+	fromEnvironment := wholeURL(cmp.Or(strings.TrimSpace(os.Getenv("RING_DAEMON_URL")), "127.0.0.1:7980"))
+	urls := options.URLs
+	if len(urls) == 0 {
+		urls = []string{fromEnvironment}
+	}
+	var daemons []*daemon
+	for _, given := range urls {
+		d := &daemon{url: wholeURL(given), tls: tlsSourceOf(options.TLS)}
+		d.http.Transport = &http.Transport{DialTLSContext: d.dialTLS, DisableCompression: true, IdleConnTimeout: 30 * time.Second}
+		parsed, err := url.Parse(d.url)
+		if err != nil || parsed.Hostname() == "" || parsed.Scheme != "http" && parsed.Scheme != "https" || strings.ContainsAny(d.url, "?#") {
+			d.invalid, parsed = setupError{errors.New("invalid URL of a daemon: use http://HOST:PORT")}, &url.URL{}
+		}
+		d.loopback = isLoopback(parsed.Hostname())
+		switch file := os.Getenv("RING_DAEMON_TOKEN_FILE"); {
+		case options.Token == "" && parsed.User == nil && file != "" && (d.loopback || d.url == fromEnvironment):
+			d.readToken = func() (string, error) { return tokenIn(file) }
+		case options.Token == "" && defaultURL.MatchString(d.url) && !d.tls.hasCertificate():
+			// Another port of this host may be a tunnel, or another user's program.
+			d.readToken = defaultToken
+		default:
+			d.readToken = func() (string, error) { return strings.TrimSpace(options.Token), nil }
+		}
+		daemons = append(daemons, d)
+	}
+	return daemons
+}
+
+func wholeURL(text string) string {
+	if text = strings.TrimRight(strings.TrimSpace(text), "/"); !strings.Contains(text, "://") {
+		return "http://" + text
+	}
+	return text
+}
+
+func isLoopback(host string) bool { return host == "localhost" || net.ParseIP(host).IsLoopback() }
+
+func tokenIn(file string) (string, error) {
+	text, err := os.ReadFile(file)
+	if err != nil {
+		return "", setupError{fmt.Errorf("can't read the token: %w", err)}
+	}
+	if text = bytes.TrimSpace(text); !oneToken.Match(text) {
+		return "", setupError{fmt.Errorf("%s must contain one line with a token", file)}
+	}
+	return string(text), nil
+}
+
+func defaultToken() (string, error) {
+	for _, file := range defaultTokenFiles {
+		if token, err := tokenIn(file); !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, fs.ErrPermission) {
+			return token, err
+		}
+	}
+	return "", nil
+}
+
+// send returns the body of an answer with status 2xx. Any other answer is a [refusal].
+// It repeats the request if the daemon asks for https, or refuses a token whose file has changed.
+func (d *daemon) send(ctx context.Context, method, path, accept string, body []byte) (io.ReadCloser, error) {
+	if d.invalid != nil {
+		return nil, d.invalid
+	}
+	token := d.token.Load()
+	if token == nil {
+		read, err := d.readToken()
+		if err != nil {
+			return nil, err
+		}
+		token = &read
+		d.token.Store(token)
+	}
+	answer, err := d.sendOnce(ctx, method, path, accept, body, *token)
+	var refused *refusal
+	if errors.As(err, &refused) && refused.upgrade && d.loopback {
+		d.upgraded.Store(true)
+		answer, err = d.sendOnce(ctx, method, path, accept, body, *token)
+	}
+	if errors.As(err, &refused) && refused.code == http.StatusUnauthorized {
+		read, unusable := d.readToken()
+		if unusable != nil {
+			return nil, unusable
+		}
+		if read == *token {
+			return nil, fmt.Errorf("%w (%s)", err, adviceFor(read))
+		}
+		d.token.Store(&read)
+		return d.sendOnce(ctx, method, path, accept, body, read)
+	}
+	return answer, err
+}
+
+func adviceFor(refusedToken string) string {
+	if refusedToken != "" {
+		return "the token must be in the daemon's server.auth_file"
+	}
+	return "no token was sent: set Options.Token or RING_DAEMON_TOKEN_FILE, or on the daemon's host join the group ring-daemon-workers"
+}
+
+func (d *daemon) sendOnce(ctx context.Context, method, path, accept string, body []byte, token string) (io.ReadCloser, error) {
+	request, err := http.NewRequestWithContext(ctx, method, d.url+path, bytes.NewReader(body))
+	if err != nil {
+		return nil, err
+	}
+	if d.upgraded.Load() {
+		request.URL.Scheme = "https"
+	}
+	request.Header.Set("Accept", accept)
+	request.Header["Idempotency-Key"] = nil // not sent; lets Go repeat the request if the daemon has closed an idle connection
+	if body != nil {
+		request.Header.Set("Content-Type", "application/json")
+	}
+	if token != "" {
+		request.Header.Set("Authorization", "Bearer "+token)
+	}
+	response, err := d.http.Do(request)
+	if err != nil {
+		if ctx.Err() == nil {
+			d.upgraded.Store(false) // the daemon may come back without TLS
+		}
+		return nil, err
+	}
+	if response.StatusCode/100 == 2 {
+		return response.Body, nil
+	}
+	defer response.Body.Close()
+	refused := &refusal{code: response.StatusCode, status: response.Status}
+	refused.upgrade = request.URL.Scheme == "http" && response.Header.Get("Upgrade") != "" && response.Header.Get("X-Ring-Daemon") != ""
+	text, _ := io.ReadAll(io.LimitReader(response.Body, maxAnswer))
+	_ = json.Unmarshal(text, refused) // the status alone will do
+	return nil, refused
+}
