@@ -1,11 +1,14 @@
 package io.ringdaemon.web.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.ringdaemon.kv.Hashes;
 import io.ringdaemon.model.Registrant;
 import io.ringdaemon.ring.Health;
 import io.ringdaemon.ring.Instance;
+import io.ringdaemon.token.Tokens;
 import io.ringdaemon.web.LastContact;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param status whether it works, as this node sees it: {@link Health#status}
  * @param reason why the status isn't healthy
  * @param lastHeartbeatAt last contact with its node, or its last heartbeat; null if there was none
+ * @param tokensHash tells a client whether it has these tokens already. haproxy.lua expects it
+ *     right after {@code tokenCount}
  * @param registration null in a ring of daemons. It stands between {@code status} and {@code
  *     tokens}, where released copies of haproxy.lua skip it whatever its labels are called
  * @param tokens null unless asked for
@@ -32,6 +37,7 @@ record InstanceJson(
     @Nullable String registeredAt,
     @Nullable String lastHeartbeatAt,
     int tokenCount,
+    String tokensHash,
     String stateChangedAt,
     String statusChangedAt,
     boolean clockSkewed,
@@ -74,12 +80,21 @@ record InstanceJson(
         seconds(instance.desc().registered()),
         seconds(lastContact.with(instance).getEpochSecond()),
         instance.owned().size(),
+        hash(instance.owned()),
         Json.time(instance.stateSince()),
         Json.time(health.since()),
         instance.clockOff(),
         seconds(instance.desc().readOnly().updated()),
         instance.desc().registrant().map(it -> Registration.of(it, instance.host())).orElse(null),
         withTokens ? instance.owned().longs().boxed().toList() : null);
+  }
+
+  private static String hash(Tokens tokens) {
+    long hash = Hashes.mixed(tokens.size());
+    for (int i = 0; i < tokens.size(); i++) {
+      hash = Hashes.mixed(hash + tokens.at(i));
+    }
+    return HexFormat.of().toHexDigits(hash);
   }
 
   private static @Nullable String seconds(long unix) {

@@ -11,6 +11,7 @@ import io.ringdaemon.web.Views;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -72,6 +73,20 @@ final class ShapesTest {
         .doesNotContain("\"tokens\"");
     assertThat(site.get("/api/v1/rings/default?tokens=true").body())
         .contains("\"tokens\":[10,4294967295]");
+  }
+
+  @Test
+  void theHashOfTokensFollowsTheirCountAndTellsInstancesApart() {
+    Pattern hash = Pattern.compile("\"tokenCount\":\\d+,\"tokensHash\":\"([0-9a-f]{16})\"");
+    List<String> inRing =
+        hash.matcher(site.get("/api/v1/rings/default").body())
+            .results()
+            .map(found -> found.group(1))
+            .toList();
+
+    assertThat(inRing).hasSize(3).doesNotHaveDuplicates();
+    assertThat(site.get("/api/v1/rings/default/instances/a?tokens=true").body())
+        .contains(inRing.get(0));
   }
 
   @Test
