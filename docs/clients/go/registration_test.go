@@ -9,6 +9,8 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
+	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -245,4 +247,39 @@ func TestOnlyViewsWithTheOwnIncarnationCountAndOnlyAfterASecond(t *testing.T) {
 
 	daemon.show(me.Incarnation(), "JOINING", "healthy")
 	expect(t, listener.finish(t).Gained, "0-4294967295")
+}
+
+// RoutingIT runs this with three daemons.
+func TestRegistersAtDaemonsWhichPlaceKeysAsTheFakeDoes(t *testing.T) {
+	urls := strings.Fields(os.Getenv("TEST_DAEMONS"))
+	if len(urls) == 0 {
+		t.Skip("needs TEST_DAEMONS")
+	}
+	fake, gains := NewFakeRing(FakeOptions{Name: "go-test", Replicas: 2}), make(chan Ranges, 1000)
+	var all []*Registration
+	for i, id := range []string{"a", "b", "ü/c"} {
+		options := RegisterOptions{Options: Options{URLs: urls[1+i%2:]}, ID: id, Port: 9000 + i, Weight: 1 + i, Replicas: 2,
+			Labels: map[string]string{"tokens": id}, TTL: 90500 * time.Millisecond}
+		if i == 0 {
+			options.OnHandover = func(_ context.Context, change *Handover) error { gains <- change.Gained; return nil }
+		}
+		me, err := Register(patient(t), "go-test", options)
+		check(t, err)
+		check(t, leaveAtEnd(t, me).Ready(patient(t)))
+		all = append(all, me)
+		fake.Add(FakeInstance{ID: id, Host: me.Client().Ring().Host(id), Weight: options.Weight})
+	}
+	expect(t, next(t, gains), "0-4294967295")
+	placed := fake.Client(patient(t)).Ring()
+	for _, me := range all {
+		eventually(t, "it holds what the fake says", func() bool {
+			ring, want := me.Client().Ring(), placed.Ranges(me.ID())
+			return ring.Labels("ü/c")["tokens"] == "ü/c" && slices.Equal(ring.Ranges(me.ID()), want) && me.Holds(keyIn(ring, want)) && me.Problem() == nil
+		})
+	}
+	_, err := Register(patient(t), "default", RegisterOptions{Options: Options{URLs: urls[1:]}})
+	expectError(t, err, "409")
+
+	check(t, all[0].Leave(patient(t)))
+	eventually(t, "it has left", func() bool { return ids(all[1].Client().Ring().Instances) == "b,ü/c" })
 }

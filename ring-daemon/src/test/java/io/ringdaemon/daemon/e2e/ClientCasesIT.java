@@ -31,7 +31,7 @@ class ClientCasesIT {
     assertThat(run("python3", TESTS.resolve("kept_rings.py").toString(), CASES)).contains("OK");
   }
 
-  /** All of its tests but the one that needs daemons, which RoutingIT runs. */
+  /** All of its tests but those that need daemons, which RoutingIT runs. */
   @Test
   void goPassesItsOwnTests() throws Exception {
     assertThat(run("go", "test", "-C", "docs/clients/go", "-count=1", ".")).startsWith("ok");
