@@ -33,12 +33,12 @@ import java.util.function.Predicate;
  * after the other.
  *
  * <pre>
- * java -cp CLASSPATH docs/examples/ShardedCache.java 9000     (on each host)
+ * java -cp 'ring-daemon/target/lib/*' docs/examples/ShardedCache.java 9000     (on each host)
  * curl -X PUT -d Alice http://127.0.0.1:9000/user-17
  * curl http://127.0.0.1:9000/user-17                          (ask any process)
  * </pre>
  *
- * <p>docs/clients.md says what CLASSPATH is. The processes send each other lines of "KEY VERSION
+ * <p>The processes send each other lines of "KEY VERSION
  * VALUE", with KEY and VALUE percent-encoded. sharded_cache.py does the same, so both can share a
  * ring. Unlike a real cache, it has no authentication and never evicts a key.
  */

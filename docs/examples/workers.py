@@ -5,9 +5,7 @@
 Start any number of them on any host that has a daemon. When one starts or stops, only its jobs move.
 """
 
-import os
 import signal
-import socket
 import sys
 import time
 
@@ -32,13 +30,14 @@ def print_moves(before: ringdaemon.Ring, after: ringdaemon.Ring) -> None:
 def main() -> None:
     signal.signal(signal.SIGTERM, lambda *_: sys.exit())  # so that the end of `with` leaves the ring
     url = sys.argv[1] if len(sys.argv) > 1 else None
-    # The default ID, HOSTNAME-N, could be taken twice if several daemons share a machine, as with scripts/local-cluster.
-    with ringdaemon.register("workers", id=f"{socket.gethostname()}-{os.getpid()}", url=url) as me:
+    with ringdaemon.register("workers", url=url) as me:
         me.ready()
         while True:
             # Ask just before each job. If the daemon dies, is_mine turns false, because the other workers take over.
             done = [job for job in JOBS if me.is_mine(job)]
             print(f"{me.id} does {len(done)} jobs: {' '.join(done)}", flush=True)
+            if me.problem:
+                print(me.problem, file=sys.stderr)
             before = me.ring.ring
             time.sleep(1)
             print_moves(before, me.ring.ring)

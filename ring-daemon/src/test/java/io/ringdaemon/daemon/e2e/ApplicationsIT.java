@@ -305,7 +305,13 @@ class ApplicationsIT {
   void workersShareJobsAlsoOnOneHostAndStopWithoutTheirDaemon() throws Exception {
     List<Process> workers = new ArrayList<>();
     for (int host : List.of(0, 0, 1)) {
-      workers.add(startOn(cluster.nodes.get(host), "python3 " + example("workers.py")));
+      // These hosts have one host name, so a worker must see the IDs that are taken on the others.
+      DaemonProcess node = cluster.nodes.get(host);
+      cluster.until(
+          SOON,
+          "the other workers are known",
+          () -> workers.isEmpty() || serving(node, "workers").size() == workers.size());
+      workers.add(startOn(node, "python3 " + example("workers.py")));
     }
     cluster.until(
         SOON,
