@@ -771,7 +771,8 @@ class _Listener:
             except BaseException as error:  # also sys.exit(), which would end only this thread
                 failure, delay = "the hand-over listener has failed: " + _describe(error), min(2, delay * 2) if self.failure else 0.1
                 if failure != self.failure:
-                    _logger.exception("The hand-over listener of ring %s has failed, and will be called again", client._name)
+                    # Peers that refuse or are away are usual during a deploy, so those errors get no traceback.
+                    _logger.warning("Ring %s: %s. It will be called again", client._name, failure, exc_info=not isinstance(error, OSError))
             with client._changed:
                 self.failure = failure
                 if not failure:

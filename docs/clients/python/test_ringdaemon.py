@@ -402,7 +402,7 @@ class HandOver(Case):
     def test_a_listener_that_fails_is_reported_and_called_again_from_the_same_view(self) -> None:
         ring, gate = self.fake(), Gate()
         me = ring.register("a", on_handover=gate)
-        with self.assertLogs("ringdaemon", "ERROR"):
+        with self.assertLogs("ringdaemon", "WARNING"):
             for error in SystemExit(), OSError("the peer is away"):
                 self.assertEqual(gate.next().gained, EVERYTHING)
                 gate.finish(error)
@@ -740,6 +740,22 @@ class Connecting(HttpCase):
         until(lambda: client.problem == f"{self.daemon.url} answers 404: Detail of 404.")
         self.refuse_first()
         until(lambda: not client.problem)
+
+    def test_another_daemon_is_followed_until_the_first_answers(self) -> None:
+        other = self.cleanup.enter_context(ScriptedDaemon())
+        self.addCleanup(other.shutdown)
+        self.daemon.instances, other.instances = [instance("first", [1])], [instance("other", [1])]
+        self.daemon.refuse = lambda _: STARTING
+        client = self.follow(self.daemon.url, other.url)
+        client.wait(PATIENCE)
+        self.assertEqual(client.owner("key").id, "other")
+        self.refuse_first()
+
+        def is_back() -> bool:
+            other.instances = list(other.instances)  # the client tries the first daemon only when it hears from the other
+            return client.owner("key").id == "first"
+
+        until(is_back)
 
     def test_a_token_is_read_again_after_401(self) -> None:
         file = self.folder / "token"
