@@ -42,6 +42,8 @@ class ApplicationsIT {
   private static final Duration SOON = Duration.ofMinutes(3);
   private static final int KEYS = 3_000;
   private static final int JOBS = 40;
+  private static final String AS_OPERATOR =
+      "RING_DAEMON_TOKEN_FILE=host-0/operator.token ring-daemon ";
 
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -232,6 +234,12 @@ class ApplicationsIT {
       assertThat(awaitTwoCopies(caches, kill ? "after kill -9" : "after leave()"))
           .isEqualTo(atFirst);
     }
+
+    assertThat(programs.result(programs.start(cluster.nodes.get(0), AS_OPERATOR + "drain")))
+        .startsWith("0 ");
+    awaitTwoCopies(caches.subList(2, 6), "on the hosts that aren't drained");
+    programs.run(cluster.nodes.get(0), AS_OPERATOR + "drain --undo");
+    assertThat(awaitTwoCopies(caches, "after the drain")).isEqualTo(atFirst);
 
     restartDaemonsWithoutMovingKeys();
 
