@@ -23,6 +23,12 @@ public interface Mesh {
   /** The maximum number of nodes in a mesh. Further nodes are ignored. */
   int MAX_MEMBERS = 2_000;
 
+  /**
+   * A cluster is large for a node that reaches more peers than this (docs/dev/reference/gossip.md,
+   * "Large clusters").
+   */
+  int MAX_SMALL_CLUSTER = 50;
+
   /** Receives messages and changes of peers. */
   interface Listener {
     /** A peer is new or its state changed; {@code peer} has the current state. */

@@ -8,6 +8,7 @@ import io.ringdaemon.gossip.mesh.wire.MeshMetrics;
 import io.ringdaemon.gossip.mesh.wire.TaskRunner;
 import io.ringdaemon.gossip.mesh.wire.Wire;
 import io.ringdaemon.time.World;
+import io.scalecube.cluster.membership.MemberStatus;
 import io.scalecube.cluster.membership.MembershipEvent;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -17,6 +18,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import reactor.core.Disposable;
 
 /**
  * Starts scalecube, and restarts it when a part of it stops working: an exception in one of its
@@ -44,7 +46,9 @@ final class EngineSupervisor {
       RecordWatch records,
       Wire wire,
       PeerTable peers,
-      TaskRunner tasks) {}
+      TaskRunner tasks,
+      MeshRules rules,
+      Fanout fanout) {}
 
   private final Parts parts;
   private final MeshTiming timing;
@@ -156,14 +160,25 @@ final class EngineSupervisor {
   }
 
   private PeerPings pings() {
-    return new PeerPings(
-        parts.world,
-        timing,
-        parts.memberId,
-        parts.wire,
-        parts.probes,
-        parts.records::suspects,
-        parts.counters.health);
+    PeerPings created =
+        new PeerPings(
+            parts.world,
+            timing,
+            parts.memberId,
+            parts.wire,
+            parts.probes,
+            parts.records::suspects,
+            parts.counters.health);
+    Disposable unused =
+        created
+            .listen()
+            .filter(event -> event.status() == MemberStatus.SUSPECT)
+            .subscribe(event -> parts.tasks.run(() -> accuse(event.member().id())));
+    return created;
+  }
+
+  private void accuse(String memberId) {
+    parts.peers.member(memberId).ifPresent(transport::accuse);
   }
 
   /** A member has pinged this node. */

@@ -35,6 +35,11 @@ final class GossipBudget {
     return recent.add(Sent.of(HERE, record), now);
   }
 
+  /** Whether a record is new for this peer. Unlike a sent rumor, it stays news to this node. */
+  boolean isNewsTo(String to, SwimRecord record, long now) {
+    return recent.add(Sent.of(to, record), now);
+  }
+
   Verdict check(String to, SwimRecord record, long now) {
     refill(now);
     Sent sent = Sent.of(to, record);

@@ -52,6 +52,9 @@ final class MeshTransport implements Transport {
   private static final int MAX_UNREAD = 4_096;
   private static final long SHARED_FETCH = 2_000_000_000L; // nanoseconds
 
+  /** Scalecube's own sequence numbers stay below this. */
+  private static final long ACCUSATIONS = 1L << 60;
+
   private record Fetch(String correlation, long since) {}
 
   private final World world;
@@ -60,6 +63,9 @@ final class MeshTransport implements Transport {
   private final ScalecubeMetrics counters;
   private final String memberId;
   private final RecordWatch records;
+  private final Fanout fanout;
+  private final MeshRules rules;
+  private final SuspicionCheck suspicions;
   private final long firstSequence;
   private final Sinks.Many<Message> inbound = Sinks.many().multicast().directBestEffort();
   private final AtomicInteger waitingForLoop = new AtomicInteger();
@@ -82,6 +88,9 @@ final class MeshTransport implements Transport {
     this.counters = parts.counters();
     this.memberId = parts.memberId();
     this.records = parts.records();
+    this.fanout = parts.fanout();
+    this.rules = parts.rules();
+    this.suspicions = new SuspicionCheck(parts, this::onConfirmed, this::tellSuspect);
     this.firstSequence = firstSequence;
     nextSequence = firstSequence;
   }
@@ -170,6 +179,70 @@ final class MeshTransport implements Transport {
    * introduction.
    */
   void received(Swim swim) throws SwimCheck.MalformedMessageException {
+    if (muted || !rules.checksSuspicions() || !SwimRecords.hasSuspicion(swim)) {
+      accept(swim);
+      return;
+    }
+    SwimCheck.check(swim);
+    Swim screened = suspicions.screen(swim);
+    if (SwimRecords.of(screened).count() > 0) {
+      accept(screened);
+    }
+  }
+
+  /**
+   * This node has begun to suspect a member. It tells many peers at once, so that their probes run
+   * side by side. That wins back the time that {@link SuspicionCheck} takes.
+   */
+  void accuse(Member suspect) {
+    if (rules.checksSuspicions() && !records.suspects(suspect.id())) {
+      suspicions.onSuspected(suspect.id());
+      SwimRumor.Builder rumor =
+          SwimRumor.newBuilder()
+              .setGossiper(memberId)
+              .setSequence(ACCUSATIONS + world.chance().nextLong(ACCUSATIONS))
+              .setRecord(records.record(suspect, SwimRecord.Status.SUSPECT));
+      acceptValid(SwimRecords.alone(address, rumor.getRecord())); // before scalecube's next round
+      sendAtOnce(rumor.build());
+    }
+  }
+
+  /** In a large cluster the accuser has told only a few, so these tell the next ones. */
+  private void onConfirmed(Swim suspicion) {
+    acceptValid(suspicion);
+    if (fanout.large()) {
+      suspicion.getGossip().getRumorsList().forEach(this::sendAtOnce);
+    }
+  }
+
+  private void sendAtOnce(SwimRumor rumor) {
+    SwimGossip news = SwimGossip.newBuilder().setFrom(memberId).addRumors(rumor).build();
+    fanout.receivers().forEach(to -> gossip(to, withinBudget(to, news)));
+  }
+
+  /** See {@link SuspicionCheck#onProbeFailed}. */
+  void onProbeFailed(Member member) {
+    suspicions.onProbeFailed(member.id());
+  }
+
+  /** The suspect must refute, or its accuser would remove it. */
+  private void tellSuspect(SwimRecord record) {
+    String to = record.getMember().getAddress();
+    if (!muted && budget.isNewsTo(to, record, world.nanoTime())) {
+      Frame frame = Frame.newBuilder().setSwim(SwimRecords.alone(address, record)).build();
+      links.send(to, Link.Lane.MEMBERSHIP, frame, Wire.Delivery.IGNORED);
+    }
+  }
+
+  private void acceptValid(Swim swim) {
+    try {
+      accept(swim);
+    } catch (SwimCheck.MalformedMessageException e) {
+      throw new IllegalStateException("it was valid when it arrived", e);
+    }
+  }
+
+  private void accept(Swim swim) throws SwimCheck.MalformedMessageException {
     Swim clean = admitted(swim);
     boolean nothingLeft = SwimRecords.of(swim).count() > 0 && SwimRecords.of(clean).count() == 0;
     Message message = SwimCodec.decode(nothingLeft ? swim : clean);
@@ -397,7 +470,7 @@ final class MeshTransport implements Transport {
   }
 
   private SwimRumor numbered(SwimRumor rumor) {
-    if (!rumor.getGossiper().equals(memberId)) {
+    if (!rumor.getGossiper().equals(memberId) || rumor.getSequence() >= ACCUSATIONS) {
       return rumor;
     }
     long number = firstSequence + rumor.getSequence();

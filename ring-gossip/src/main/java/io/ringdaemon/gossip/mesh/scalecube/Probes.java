@@ -9,6 +9,7 @@ import io.ringdaemon.proto.Frame;
 import io.ringdaemon.proto.Hello;
 import io.ringdaemon.proto.Probe;
 import io.ringdaemon.proto.ProbeReply;
+import io.ringdaemon.proto.SwimMember;
 import io.ringdaemon.time.Loop;
 import io.ringdaemon.time.World;
 import java.time.Duration;
@@ -62,6 +63,27 @@ public final class Probes {
         "",
         timeout,
         reply -> answer.accept(reply.map(Answer::from)));
+  }
+
+  /**
+   * Calls {@code answered} once, with whether this member answers in time. If the loop is late, the
+   * answer may have arrived already, so the wire reads what there is first.
+   */
+  void confirm(SwimMember member, Duration timeout, Wire wire, Consumer<Boolean> answered) {
+    CompletableFuture<Boolean> result = new CompletableFuture<>();
+    var unused = result.thenAccept(answer -> world.loop().execute(() -> answered.accept(answer)));
+    world
+        .loop()
+        .after(
+            timeout,
+            () ->
+                wire.later(
+                    Duration.ZERO, () -> world.loop().execute(() -> result.complete(false))));
+    probe(
+        member.getAddress(),
+        timeout.multipliedBy(2),
+        hello ->
+            result.complete(hello.map(Hello::getMemberId).equals(Optional.of(member.getId()))));
   }
 
   /**

@@ -3,6 +3,7 @@ package io.ringdaemon.gossip.mesh.scalecube;
 import io.ringdaemon.collect.BoundedMap;
 import io.ringdaemon.gossip.mesh.Mesh;
 import io.ringdaemon.gossip.mesh.PeerState;
+import io.ringdaemon.gossip.mesh.peers.Member;
 import io.ringdaemon.gossip.mesh.peers.PeerTable;
 import io.ringdaemon.proto.SwimMember;
 import io.ringdaemon.proto.SwimRecord;
@@ -58,6 +59,12 @@ final class RecordWatch {
     return suspected.containsKey(memberId);
   }
 
+  /** Whether this SUSPECT record is about a reachable member that hasn't refuted it. */
+  boolean wouldSuspect(SwimRecord record) {
+    return record.getIncarnation() >= alive.getOrDefault(record.getMember().getId(), -1)
+        && reaches(record.getMember());
+  }
+
   /** There was contact, which ends earlier suspicions. */
   void contacted(String memberId) {
     suspected.remove(memberId);
@@ -84,14 +91,17 @@ final class RecordWatch {
   /** Records of all reachable members, as in a SYNC. */
   List<SwimRecord> reachable() {
     return peers.reachableMembers().stream()
-        .map(
-            member ->
-                SwimRecord.newBuilder()
-                    .setMember(SwimRecords.member(member))
-                    .setStatus(SwimRecord.Status.ALIVE)
-                    .setIncarnation(Math.max(0, alive.getOrDefault(member.id(), 0)))
-                    .build())
+        .map(member -> record(member, SwimRecord.Status.ALIVE))
         .toList();
+  }
+
+  /** A record of the member with its highest known incarnation. */
+  SwimRecord record(Member member, SwimRecord.Status status) {
+    return SwimRecord.newBuilder()
+        .setMember(SwimRecords.member(member))
+        .setStatus(status)
+        .setIncarnation(Math.max(0, alive.getOrDefault(member.id(), 0)))
+        .build();
   }
 
   private static Map<String, Integer> lruMap() {

@@ -71,6 +71,7 @@ public final class ScalecubeEngine implements MeshEngine {
   private final DialBack dialBack;
   private final RecordWatch records;
   private final SuspicionTracker suspicions;
+  private final Fanout fanout;
   private final EngineSupervisor supervisor;
   private final LogLimiter logLimiter = new LogLimiter();
 
@@ -86,6 +87,17 @@ public final class ScalecubeEngine implements MeshEngine {
       PeerMemory memory,
       Wire plain,
       HostNetwork network) {
+    return mesh(config, world, metrics, memory, plain, network, MeshRules.CURRENT);
+  }
+
+  static PeerMesh mesh(
+      MeshConfig config,
+      World world,
+      Metrics metrics,
+      PeerMemory memory,
+      Wire plain,
+      HostNetwork network,
+      MeshRules rules) {
     boolean sealed = config.security().protection() instanceof SharedKeys;
     Wire wire = sealed ? new SealedWire(plain, new SecureRandom()) : plain;
     return new PeerMesh(
@@ -95,10 +107,11 @@ public final class ScalecubeEngine implements MeshEngine {
         memory,
         wire,
         network,
-        context -> new ScalecubeEngine(context, wire, metrics));
+        context -> new ScalecubeEngine(context, wire, metrics, rules));
   }
 
-  private ScalecubeEngine(MeshEngine.Context context, Wire wire, Metrics registry) {
+  private ScalecubeEngine(
+      MeshEngine.Context context, Wire wire, Metrics registry, MeshRules rules) {
     mesh = context.events();
     config = context.config();
     world = context.world();
@@ -112,12 +125,13 @@ public final class ScalecubeEngine implements MeshEngine {
     dialBack = new DialBack(world, links, probes, peers, context.problems());
     records = new RecordWatch(peers, memberId);
     suspicions = new SuspicionTracker(peers, records::suspects);
+    fanout = new Fanout(peers, new NodeLife(config.nodeName(), config.life()), rules, world);
     ScalecubeMetrics counters = new ScalecubeMetrics(registry);
     supervisor =
         new EngineSupervisor(
             new EngineSupervisor.Parts(
                 world, config, memberId, links, probes, metrics, counters, records, wire, peers,
-                tasks),
+                tasks, rules, fanout),
             this::onEvent,
             this::onRemoved);
   }
@@ -312,12 +326,15 @@ public final class ScalecubeEngine implements MeshEngine {
         probes.probe(
             probe.getAddress(),
             new MeshTiming(config.pingInterval()).pingTimeout(),
-            hello ->
-                send(
-                    link,
-                    reply
-                        .setRefused(hello.isEmpty())
-                        .setMemberId(hello.map(Hello::getMemberId).orElse(""))));
+            hello -> {
+              String answered = hello.map(Hello::getMemberId).orElse("");
+              send(link, reply.setRefused(hello.isEmpty()).setMemberId(answered));
+              if (hello.isEmpty()) {
+                peers
+                    .reachableAt(probe.getAddress())
+                    .ifPresent(supervisor.transport()::onProbeFailed);
+              }
+            });
       }
     }
 

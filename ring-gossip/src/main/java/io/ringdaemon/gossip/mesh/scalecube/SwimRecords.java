@@ -35,6 +35,18 @@ final class SwimRecords {
         .build();
   }
 
+  /** A message with one record. Its receiver merges it, and doesn't answer. */
+  static Swim alone(String sender, SwimRecord record) {
+    return Swim.newBuilder()
+        .setSender(sender)
+        .setSyncAck(SwimSync.newBuilder().addRecords(record))
+        .build();
+  }
+
+  static boolean hasSuspicion(Swim swim) {
+    return of(swim).anyMatch(record -> record.getStatus() == SwimRecord.Status.SUSPECT);
+  }
+
   static boolean carried(SwimRecord record) {
     return record.getStatus() != SwimRecord.Status.LEAVING
         && record.getStatus() != SwimRecord.Status.DEAD;

@@ -43,6 +43,25 @@ class SwimSimulationTest {
         .allSatisfy(line -> assertThat(line).contains("sees " + victim.name + " "));
   }
 
+  /**
+   * As in hashicorp/memberlist, a suspicion counts without a probe. So a node that was cut off
+   * makes the others suspect each other for a moment.
+   */
+  @Test
+  void aHealedCutCausesSuspicionsButKillsNobody() {
+    SimulatedCluster cluster = new SimulatedCluster(1, SwimSettings.LAN);
+    cluster.gather(10);
+    Node lonely = cluster.nodes.get(9);
+    cluster.cut((from, to) -> from == lonely || to == lonely);
+    cluster.time.runFor(Duration.ofSeconds(3));
+    cluster.cut((from, to) -> false);
+    cluster.time.runFor(Duration.ofMinutes(1));
+    assertThat(cluster.log)
+        .filteredOn(line -> !line.contains(lonely.name))
+        .anyMatch(line -> line.endsWith("SUSPECT"))
+        .noneMatch(line -> line.endsWith("DEAD"));
+  }
+
   @Test
   @Tag("slow")
   void lossAloneKillsNobody() {

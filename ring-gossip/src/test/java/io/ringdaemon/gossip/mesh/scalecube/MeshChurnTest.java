@@ -159,6 +159,7 @@ class MeshChurnTest {
       ScalecubeMetrics counters = new ScalecubeMetrics(Metrics.noop());
       Links links = new Links(world, wire, metrics, this);
       probes = new Probes(world, links, () -> {});
+      Fanout fanout = new Fanout(peers, new NodeLife("lone", 1), MeshRules.CURRENT, world);
       transport =
           new MeshTransport(
               new EngineSupervisor.Parts(
@@ -172,7 +173,9 @@ class MeshChurnTest {
                   new RecordWatch(peers, self.getId()),
                   wire,
                   peers,
-                  new TaskRunner("lone", wire, metrics)),
+                  new TaskRunner("lone", wire, metrics),
+                  MeshRules.CURRENT,
+                  fanout),
               0);
       wire.bind("10.0.0.200", 7946, links::accepted);
       transport.introduce(new Member(self.getId(), new NodeLife("n200", 1_000), self.getAddress()));

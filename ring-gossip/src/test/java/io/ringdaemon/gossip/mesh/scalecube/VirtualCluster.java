@@ -19,12 +19,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import reactor.core.scheduler.Schedulers;
 
 /** Nodes of a {@link ScalecubeEngine} each, on one network in virtual time. */
 final class VirtualCluster implements AutoCloseable {
+  /** How the releases up to 3c9a051e behave. */
+  static final MeshRules OLDER = new MeshRules(false, Integer.MAX_VALUE);
+
   final VirtualTime time;
   final MemoryNetwork network;
   final Map<String, Node> nodes = new LinkedHashMap<>();
@@ -42,6 +46,9 @@ final class VirtualCluster implements AutoCloseable {
 
   /** The addresses and routes of nodes started from now on. */
   HostNetwork host = HostNetwork.SYSTEM;
+
+  /** The rules of nodes started from now on. */
+  MeshRules rules = MeshRules.CURRENT;
 
   VirtualCluster(long seed) {
     time = new VirtualTime(seed);
@@ -63,10 +70,11 @@ final class VirtualCluster implements AutoCloseable {
         MemoryNetwork.MemoryWire wire,
         MeshConfig config,
         PeerMemory memory,
-        HostNetwork host) {
+        HostNetwork host,
+        MeshRules rules) {
       this.loop = loop;
       this.wire = wire;
-      this.mesh = ScalecubeEngine.mesh(config, loop.world(), metrics, memory, wire, host);
+      this.mesh = ScalecubeEngine.mesh(config, loop.world(), metrics, memory, wire, host, rules);
     }
 
     NodeLife id() {
@@ -105,7 +113,8 @@ final class VirtualCluster implements AutoCloseable {
   Node startAt(String name, String ip, UnaryOperator<TestMeshConfig> settings) {
     VirtualTime.Node loop = time.node();
     MeshConfig config = settings.apply(TestMeshConfig.of(name, lives++, ip, 7946)).build();
-    Node node = new Node(loop, network.wire(ownThread ? time.node() : loop), config, memory, host);
+    Node node =
+        new Node(loop, network.wire(ownThread ? time.node() : loop), config, memory, host, rules);
     nodes.put(nodes.containsKey(name) && !nodes.get(name).gone ? name + "'" : name, node);
     node.mesh.start(node.seen);
     return node;
@@ -131,6 +140,17 @@ final class VirtualCluster implements AutoCloseable {
       start("n" + i, address("n1"));
     }
     untilConverged(Duration.ofSeconds(20));
+    time.runFor(Duration.ofSeconds(5));
+  }
+
+  /** As {@link #gather}, but nodes with these numbers follow the rules of older releases. */
+  void gatherMixed(int size, IntPredicate older) {
+    for (int i = 1; i <= size; i++) {
+      rules = older.test(i) ? OLDER : MeshRules.CURRENT;
+      start("n" + i, address("n1"));
+    }
+    rules = MeshRules.CURRENT;
+    time.runUntil(Duration.ofSeconds(60), Duration.ofMillis(250), this::converged);
     time.runFor(Duration.ofSeconds(5));
   }
 

@@ -1,0 +1,95 @@
+package io.ringdaemon.gossip.mesh.scalecube;
+
+import io.ringdaemon.gossip.mesh.Peer;
+import io.ringdaemon.gossip.mesh.PeerState;
+import io.ringdaemon.gossip.mesh.peers.PeerTable;
+import io.ringdaemon.node.NodeLife;
+import io.ringdaemon.time.World;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+
+/**
+ * Chooses the peers that get urgent news at once. In a small cluster these are all. In a large one
+ * they are ln N + 3 of N, which pass it on in the same way.
+ *
+ * <p>If all of those were random, one message in twenty would miss some node. So the first is the
+ * next peer in the order of names, and each node has one peer that is certain to tell it.
+ *
+ * <p>The random peers stay the same for 15 s, so that many news share a few connections.
+ *
+ * <p>Confined to the loop.
+ */
+final class Fanout {
+  /** Most listed peers may be gone, so a random choice can take many attempts. */
+  private static final int MAX_ATTEMPTS = 1_000;
+
+  private static final long SAME_PEERS = Duration.ofSeconds(15).toNanos();
+
+  private final PeerTable peers;
+  private final NodeLife self;
+  private final MeshRules rules;
+  private final World world;
+  private final long seed;
+
+  Fanout(PeerTable peers, NodeLife self, MeshRules rules, World world) {
+    this.peers = peers;
+    this.self = self;
+    this.rules = rules;
+    this.world = world;
+    this.seed = world.chance().nextLong();
+  }
+
+  /** Whether this node has too many peers to call each of them. */
+  boolean large() {
+    return peers.reachable() > rules.maxSmallCluster();
+  }
+
+  /** The addresses of all peers, or of {@link #relays} in a large cluster. */
+  Set<String> receivers() {
+    return large() ? relays(address -> true) : peers.reachableAddresses();
+  }
+
+  /** The addresses of ln N + 3 peers that are ALIVE and {@code suitable}, if there are so many. */
+  Set<String> relays(Predicate<String> suitable) {
+    List<Peer> all = peers.snapshot();
+    Predicate<Peer> eligible =
+        peer -> peer.state() == PeerState.ALIVE && suitable.test(peer.address());
+    Set<String> chosen = new LinkedHashSet<>();
+    int next = after(all, self);
+    for (int i = 0; i < all.size() && chosen.isEmpty(); i++) {
+      Peer peer = all.get((next + i) % all.size());
+      if (eligible.test(peer)) {
+        chosen.add(peer.address());
+      }
+    }
+    RandomGenerator chance = new SplittableRandom(seed + world.nanoTime() / SAME_PEERS);
+    int wanted = chosen.isEmpty() ? 0 : 3 + (int) Math.ceil(Math.log(peers.reachable()));
+    for (int i = 0; i < MAX_ATTEMPTS && chosen.size() < wanted; i++) {
+      Peer peer = all.get(chance.nextInt(all.size()));
+      if (eligible.test(peer)) {
+        chosen.add(peer.address());
+      }
+    }
+    return chosen;
+  }
+
+  /** The index of the first peer that sorts after {@code id}, which isn't in the list. */
+  private static int after(List<Peer> sorted, NodeLife id) {
+    int from = 0;
+    int to = sorted.size();
+    while (from < to) {
+      int middle = (from + to) >>> 1;
+      if (sorted.get(middle).id().compareTo(id) < 0) {
+        from = middle + 1;
+      } else {
+        to = middle;
+      }
+    }
+    return from;
+  }
+}
