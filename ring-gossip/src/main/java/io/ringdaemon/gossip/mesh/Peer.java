@@ -2,6 +2,7 @@ package io.ringdaemon.gossip.mesh;
 
 import io.ringdaemon.node.NodeLife;
 import java.time.Instant;
+import java.util.List;
 
 /**
  * A peer as this node sees it.
@@ -21,4 +22,20 @@ public record Peer(
     Instant lastContact,
     String zone,
     String httpAddress,
-    String release) {}
+    String release) {
+
+  /** Where {@code id} is, or would be, among peers that are sorted as in {@link Mesh#peers}. */
+  public static int indexOf(List<Peer> sorted, NodeLife id) {
+    int from = 0;
+    int to = sorted.size();
+    while (from < to) {
+      int middle = (from + to) >>> 1;
+      if (sorted.get(middle).id().compareTo(id) < 0) {
+        from = middle + 1;
+      } else {
+        to = middle;
+      }
+    }
+    return from;
+  }
+}

@@ -43,8 +43,9 @@ import java.util.function.Supplier;
 public final class Replica {
   private static final int ENTRIES_PER_ROUND = 200;
 
-  /** If a peer sends more requested entries than this at once, they are not broadcast again. */
+  // The answer to a request for more entries or bytes is a download, and isn't broadcast again.
   private static final int MAX_RELAYED_REPLIES = 16;
+  private static final int MAX_RELAYED_BYTES = 25_000;
 
   /** How long, and how many, tombstones are kept. */
   public record Retention(Duration tombstones, int mostTombstones) {}
@@ -191,7 +192,7 @@ public final class Replica {
   public List<Directive> onMessage(NodeLife from, Message message, EventTime at) {
     List<Directive> todo = new ArrayList<>();
     if (message instanceof Updates updates) {
-      updates.updates().forEach(update -> merge(from, update, at.now(), todo));
+      updates.updates().forEach(update -> merge(from, update, at, todo));
       updates.beacons().forEach(beacon -> onBeacon(from, beacon, at.nanos(), todo));
     } else if (message instanceof EntryRequest request) {
       slots
@@ -213,19 +214,29 @@ public final class Replica {
   }
 
   private <V extends Mergeable<V>> void merge(
-      NodeLife from, Update<V> update, Instant now, List<Directive> todo) {
+      NodeLife from, Update<V> update, EventTime at, List<Directive> todo) {
+    Instant now = at.now();
     String key = update.key().name();
     Slots.Outcome outcome = slots.merge(update, now);
     List<String> changed = outcome.changed();
     reportRefused(from, key, outcome.refused(), todo);
     List<String> received = new ArrayList<>(update.value().content());
     received.add(Slots.GENERATION);
-    boolean bulkReply = requested.received(key, received) > MAX_RELAYED_REPLIES;
+    boolean bulkReply = isDownload(update.value(), requested.received(key, received, at.nanos()));
     if (!changed.isEmpty()) {
       todo.addAll(bulkReply ? List.of(new NotifyWatchers(key)) : changed(key, changed, false, now));
     }
     changes.addHolder(key, upToDate(update, now), from);
     todo.addAll(antiEntropy.onEntries(key, received));
+  }
+
+  /** {@code part} answers a request for so many entries. The others are probably as large. */
+  private static <V extends Mergeable<V>> boolean isDownload(V part, int requestedEntries) {
+    if (requestedEntries <= 1 || requestedEntries > MAX_RELAYED_REPLIES) {
+      return requestedEntries > 1;
+    }
+    long bytes = part.pieces(MAX_RELAYED_BYTES).stream().mapToLong(Mergeable.Piece::bytes).sum();
+    return bytes * requestedEntries > (long) MAX_RELAYED_BYTES * part.content().size();
   }
 
   private void reportRefused(NodeLife from, String key, List<String> ids, List<Directive> todo) {

@@ -32,10 +32,20 @@ class RequestedEntriesTest {
   }
 
   @Test
+  void aDownloadIsNotRepeatedWhileItMakesProgress() {
+    offered(0, "a", "b", "c");
+    assertThat(requested.received("ring", List.of("a"), Duration.ofMillis(700).toNanos()))
+        .isEqualTo(3);
+    assertThat(offered(1_400, "b", "c")).isEmpty();
+    assertThat(offered(1_500, "b", "c")).containsExactly("b", "c");
+    assertThat(requested.received("ring", List.of("c"), 0)).as("still that download").isEqualTo(3);
+  }
+
+  @Test
   void aNewerVersionCanBeRequestedAsSoonAsTheFirstHasArrived() {
     offered(0, "a");
-    assertThat(requested.received("ring", List.of("a", "not requested"))).isEqualTo(1);
-    assertThat(requested.received("ring", List.of("a"))).as("only once").isZero();
+    assertThat(requested.received("ring", List.of("a", "not requested"), 0)).isEqualTo(1);
+    assertThat(requested.received("ring", List.of("a"), 0)).as("only once").isZero();
     assertThat(offered(10, "a")).containsExactly("a");
   }
 }

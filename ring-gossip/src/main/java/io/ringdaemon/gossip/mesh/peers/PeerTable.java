@@ -10,12 +10,17 @@ import io.ringdaemon.time.World;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
@@ -24,8 +29,10 @@ import java.util.function.Consumer;
  * only one is shown as reachable: the newest, unless {@link NameConflicts} prefers another. Of
  * several at the same address it is the one that was in contact last. The others are DEAD.
  *
- * <p>Confined to the loop, except {@link #snapshot}. <b>Bounds:</b> 1,000 peers that are DEAD or
- * LEFT; the oldest are dropped.
+ * <p>A change of one member touches only the entries of its name, and copies the snapshot's array.
+ *
+ * <p>Confined to the loop, except {@link #snapshot} and {@link #reachable}. <b>Bounds:</b> 1,000
+ * peers that are DEAD or LEFT; the oldest are dropped.
  */
 public final class PeerTable {
   static final int MAX_GONE = 1_000;
@@ -36,7 +43,7 @@ public final class PeerTable {
   private static final class Entry {
     private final Member member;
     private final NodeLife id;
-    private PeerState state;
+    private PeerState state = PeerState.DEAD; // changed only by setState
     private PeerState published = PeerState.DEAD; // until first published
     private boolean announced;
     private Instant since;
@@ -48,7 +55,6 @@ public final class PeerTable {
       this.member = member;
       this.id = member.peer();
       this.hello = hello;
-      state = PeerState.ALIVE;
       since = now;
       added = now;
       lastContact = now;
@@ -73,10 +79,15 @@ public final class PeerTable {
   private final NodeLife self;
   private final Consumer<Peer> changed;
   private final Map<String, Entry> byMember = new LinkedHashMap<>();
+  private final Map<String, List<Entry>> byName = new TreeMap<>(); // each list oldest first
+  private final Map<String, Entry> reachableByAddress = new HashMap<>();
+  private final Set<Entry> gone = new LinkedHashSet<>(); // DEAD or LEFT, oldest first
   private final Map<String, Hello> introductions = // by member id, oldest first
       BoundedMap.lru(Mesh.MAX_MEMBERS);
   private final Map<String, Preferred> preferred = BoundedMap.fifo(Mesh.MAX_MEMBERS); // by name
   private volatile List<Peer> snapshot = List.of();
+  private volatile int reachable; // the size of reachableByAddress
+  private int shownReachable; // entries whose published state is reachable
 
   public PeerTable(World world, NodeLife self, Consumer<Peer> changed) {
     this.world = world;
@@ -96,29 +107,29 @@ public final class PeerTable {
   public List<Member> onContact(Member member) {
     Instant now = world.now();
     Hello hello = introductions.getOrDefault(member.id(), Hello.getDefaultInstance());
-    Entry entry = byMember.computeIfAbsent(member.id(), key -> new Entry(member, hello, now));
-    entry.state = PeerState.ALIVE;
+    Optional<Entry> replaced =
+        Optional.ofNullable(reachableByAddress.get(member.address()))
+            .filter(other -> !other.member.id().equals(member.id()));
+    replaced.ifPresent(other -> setState(other, PeerState.DEAD));
+    Entry entry = byMember.get(member.id());
+    if (entry == null) {
+      entry = new Entry(member, hello, now);
+      byMember.put(member.id(), entry);
+      byName.computeIfAbsent(entry.id.name(), name -> new ArrayList<>(1)).add(entry);
+    }
+    setState(entry, PeerState.ALIVE);
     entry.hello = hello;
     entry.added = now;
     entry.lastContact = now;
-    List<Member> replaced = new ArrayList<>();
-    for (Entry other : List.copyOf(byMember.values())) {
-      if (other != entry
-          && other.state.reachable()
-          && other.member.address().equals(member.address())) {
-        other.state = PeerState.DEAD;
-        replaced.add(other.member);
-        publish(other.id.name());
-      }
-    }
+    replaced.ifPresent(other -> publish(other.id.name()));
     publish(member.peer().name());
-    return replaced;
+    return replaced.map(other -> other.member).stream().toList();
   }
 
   /** The earliest process with this name that is ALIVE at another address. */
   Optional<Member> earliest(String name, String otherThan) {
-    return byMember.values().stream()
-        .filter(entry -> entry.id.name().equals(name) && entry.state == PeerState.ALIVE)
+    return named(name).stream()
+        .filter(entry -> entry.state == PeerState.ALIVE)
         .filter(entry -> !entry.member.address().equals(otherThan))
         .min(Comparator.comparing(entry -> entry.id))
         .map(entry -> entry.member);
@@ -139,7 +150,7 @@ public final class PeerTable {
     if (entry == null || entry.state == PeerState.LEFT) {
       return;
     }
-    entry.state = state;
+    setState(entry, state);
     publish(entry.id.name());
   }
 
@@ -147,7 +158,7 @@ public final class PeerTable {
   public void updateState(String memberId, PeerState state) {
     Entry entry = byMember.get(memberId);
     if (entry != null && entry.state.reachable() && entry.state != state) {
-      entry.state = state;
+      setState(entry, state);
       publish(entry.id.name());
     }
   }
@@ -186,7 +197,7 @@ public final class PeerTable {
 
   /** The address of this peer, if it is reachable. */
   public Optional<String> reachableAddress(NodeLife id) {
-    for (Entry entry : byMember.values()) {
+    for (Entry entry : named(id.name())) {
       if (entry.id.equals(id) && entry.published.reachable()) {
         return Optional.of(entry.member.address());
       }
@@ -196,7 +207,7 @@ public final class PeerTable {
 
   /** The last known address of this peer. */
   public Optional<String> lastAddress(NodeLife id) {
-    return byMember.values().stream()
+    return named(id.name()).stream()
         .filter(entry -> entry.id.equals(id))
         .map(entry -> entry.member.address())
         .reduce((older, newer) -> newer);
@@ -204,20 +215,12 @@ public final class PeerTable {
 
   /** Addresses of all members that answer, including those shown as DEAD. */
   public Set<String> reachableAddresses() {
-    Set<String> addresses = new TreeSet<>();
-    for (Entry entry : byMember.values()) {
-      if (entry.state.reachable()) {
-        addresses.add(entry.member.address());
-      }
-    }
-    return addresses;
+    return new TreeSet<>(reachableByAddress.keySet());
   }
 
   /** The member that answers at this address. */
   public Optional<Member> reachableAt(String address) {
-    return reachableMembers().stream()
-        .filter(member -> member.address().equals(address))
-        .findFirst();
+    return Optional.ofNullable(reachableByAddress.get(address)).map(entry -> entry.member);
   }
 
   /** All members that answer, including those shown as DEAD. */
@@ -228,18 +231,19 @@ public final class PeerTable {
         .toList();
   }
 
+  /** The number of members that answer. Any thread. */
   public int reachable() {
-    return (int) byMember.values().stream().filter(entry -> entry.state.reachable()).count();
+    return reachable;
   }
 
   public boolean alone() {
-    return byMember.values().stream().noneMatch(entry -> entry.state.reachable());
+    return reachable == 0;
   }
 
   public void forget(NodeLife id) {
-    if (byMember.values().removeIf(entry -> entry.id.equals(id) && !entry.state.reachable())) {
-      refresh();
-    }
+    List.copyOf(named(id.name())).stream()
+        .filter(entry -> entry.id.equals(id) && !entry.state.reachable())
+        .forEach(this::remove);
   }
 
   /** Describes node names that two running nodes use. */
@@ -286,13 +290,60 @@ public final class PeerTable {
 
   /** Makes a new snapshot, with the latest contacts. */
   public void refresh() {
-    Map<NodeLife, Peer> peers = new LinkedHashMap<>();
-    byMember.values().stream()
-        .filter(entry -> !entry.id.equals(self))
-        .map(Entry::peer)
-        .sorted(Comparator.comparing(Peer::id))
-        .forEach(peer -> peers.merge(peer.id(), peer, (a, b) -> a.state().reachable() ? a : b));
-    snapshot = List.copyOf(peers.values());
+    List<Peer> all = new ArrayList<>(byMember.size());
+    byName.values().forEach(entries -> all.addAll(shown(entries)));
+    snapshot = Collections.unmodifiableList(all);
+  }
+
+  /** Makes a new snapshot in which only the processes with this name differ. */
+  private void refresh(String name) {
+    List<Peer> all = new ArrayList<>(snapshot);
+    int from = Peer.indexOf(all, new NodeLife(name, Long.MIN_VALUE));
+    int to = from;
+    while (to < all.size() && all.get(to).id().name().equals(name)) {
+      to++;
+    }
+    all.subList(from, to).clear();
+    all.addAll(from, shown(named(name)));
+    snapshot = Collections.unmodifiableList(all);
+  }
+
+  /** One peer for each life among the entries of a name, in order. */
+  private Collection<Peer> shown(List<Entry> entries) {
+    Map<NodeLife, Peer> peers = new TreeMap<>();
+    for (Entry entry : entries) {
+      if (!entry.id.equals(self)) {
+        peers.merge(entry.id, entry.peer(), (a, b) -> a.state().reachable() ? a : b);
+      }
+    }
+    return peers.values();
+  }
+
+  private List<Entry> named(String name) {
+    return byName.getOrDefault(name, List.of());
+  }
+
+  private void setState(Entry entry, PeerState state) {
+    entry.state = state;
+    if (state.reachable()) {
+      gone.remove(entry);
+      reachableByAddress.put(entry.member.address(), entry);
+    } else {
+      gone.add(entry);
+      reachableByAddress.remove(entry.member.address(), entry);
+    }
+    reachable = reachableByAddress.size();
+  }
+
+  /** Drops an entry that is gone. */
+  private void remove(Entry entry) {
+    String name = entry.id.name();
+    gone.remove(entry);
+    byMember.remove(entry.member.id());
+    named(name).remove(entry);
+    byName.remove(name, List.of());
+    shownReachable -= entry.published.reachable() ? 1 : 0;
+    refresh(name);
   }
 
   private static String duplicate(String name, String address, String otherAddress) {
@@ -317,8 +368,8 @@ public final class PeerTable {
   }
 
   private Optional<Entry> newest(String name) {
-    return byMember.values().stream()
-        .filter(entry -> entry.id.name().equals(name) && entry.state.reachable())
+    return named(name).stream()
+        .filter(entry -> entry.state.reachable())
         .max(
             Comparator.comparing((Entry entry) -> entry.id)
                 .thenComparing(entry -> entry.member.id()));
@@ -328,35 +379,26 @@ public final class PeerTable {
   private void publish(String name) {
     Optional<Entry> winner = current(name);
     List<Peer> changes = new ArrayList<>();
-    for (Entry entry : byMember.values()) {
-      if (!entry.id.name().equals(name)) {
-        continue;
-      }
+    for (Entry entry : named(name)) {
       boolean hidden = entry.state.reachable() && winner.filter(best -> best == entry).isEmpty();
       PeerState published = hidden ? PeerState.DEAD : entry.state;
       if (published != entry.published || !entry.announced) {
         entry.announced = true;
+        shownReachable += (published.reachable() ? 1 : 0) - (entry.published.reachable() ? 1 : 0);
         entry.published = published;
         entry.since = world.now();
         changes.add(entry.peer());
       }
     }
     prune();
-    refresh();
+    refresh(name);
     changes.stream().filter(peer -> !peer.id().equals(self)).forEach(changed);
   }
 
   /** Processes that still answer count if they are shown as DEAD, but are never dropped. */
   private void prune() {
-    long tooMany =
-        byMember.values().stream().filter(entry -> !entry.published.reachable()).count() - MAX_GONE;
-    if (tooMany > 0) {
-      byMember.values().stream()
-          .filter(entry -> !entry.state.reachable())
-          .sorted(Comparator.comparing((Entry entry) -> entry.since))
-          .limit(tooMany)
-          .toList()
-          .forEach(oldest -> byMember.remove(oldest.member.id()));
+    while (byMember.size() - shownReachable > MAX_GONE && !gone.isEmpty()) {
+      remove(gone.iterator().next());
     }
   }
 }

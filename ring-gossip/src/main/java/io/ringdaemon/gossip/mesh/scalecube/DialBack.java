@@ -69,8 +69,7 @@ public final class DialBack {
   public void called(Link link, Hello peer) {
     String address = peer.getAddress();
     boolean known =
-        peers.reachableMembers().stream()
-            .anyMatch(member -> member.id().equals(peer.getMemberId()));
+        peers.reachableAt(address).filter(it -> it.id().equals(peer.getMemberId())).isPresent();
     if (known
         || link.outbound()
         || open.size() >= MAX_OPEN

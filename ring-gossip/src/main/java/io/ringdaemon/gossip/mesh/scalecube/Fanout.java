@@ -60,7 +60,7 @@ final class Fanout {
     Predicate<Peer> eligible =
         peer -> peer.state() == PeerState.ALIVE && suitable.test(peer.address());
     Set<String> chosen = new LinkedHashSet<>();
-    int next = after(all, self);
+    int next = Peer.indexOf(all, self);
     for (int i = 0; i < all.size() && chosen.isEmpty(); i++) {
       Peer peer = all.get((next + i) % all.size());
       if (eligible.test(peer)) {
@@ -76,20 +76,5 @@ final class Fanout {
       }
     }
     return chosen;
-  }
-
-  /** The index of the first peer that sorts after {@code id}, which isn't in the list. */
-  private static int after(List<Peer> sorted, NodeLife id) {
-    int from = 0;
-    int to = sorted.size();
-    while (from < to) {
-      int middle = (from + to) >>> 1;
-      if (sorted.get(middle).id().compareTo(id) < 0) {
-        from = middle + 1;
-      } else {
-        to = middle;
-      }
-    }
-    return from;
   }
 }

@@ -13,13 +13,14 @@ import io.scalecube.cluster.fdetector.FailureDetectorEvent;
 import io.scalecube.cluster.membership.MembershipEvent;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -57,11 +58,14 @@ final class PeerPings implements FailureDetector {
   /** A node pings each peer itself at least once in so many rounds. */
   private static final int OWN_ROUNDS = 5;
 
+  /** The turns of all members are drawn again when so many were added. */
+  private static final int ADDED_UNTIL_SHUFFLE = 8;
+
   /** A member to ping. Times are on the scale of {@link World#nanoTime}. */
   private static final class Target {
     private final Member member;
     private long pinged; // when this node pinged it last
-    private long contact; // when one of the two pinged the other last
+    private long contact; // when one of the two pinged the other last; see setContact
 
     private Target(Member member, long now) {
       this.member = member;
@@ -82,9 +86,11 @@ final class PeerPings implements FailureDetector {
   private final Sinks.Many<FailureDetectorEvent> events =
       Sinks.many().multicast().directBestEffort();
   private final Map<String, Target> targets = new LinkedHashMap<>(); // by member id
+  private final NavigableSet<Target> turns = new TreeSet<>(this::byTurn); // the same members
   private final Set<String> silent = new HashSet<>(); // ids of members that didn't answer last time
   private final Set<String> refusing = new HashSet<>(); // while others are asked about them
   private long lastPing;
+  private int added; // since the last shuffle
   private Loop.@Nullable Timer next;
   private boolean stopped;
 
@@ -134,15 +140,44 @@ final class PeerPings implements FailureDetector {
   /** Scalecube has added or removed a member. */
   void onEvent(MembershipEvent event) {
     Member member = event.member();
-    targets.remove(member.id());
+    Optional.ofNullable(targets.remove(member.id())).ifPresent(turns::remove);
     silent.remove(member.id());
     if (event.isAdded()) {
       Target target = new Target(member, world.nanoTime());
       targets.put(member.id(), target);
-      // Members that start together would otherwise ping the same one at the same time.
-      target.contact -= world.chance().nextLong(round());
+      drawTurn(target);
+      if (++added == ADDED_UNTIL_SHUFFLE) {
+        world.loop().after(interval, this::shuffle);
+      }
     }
     planNext();
+  }
+
+  /** Members that start together would otherwise ping the same one at the same time. */
+  private void drawTurn(Target target) {
+    setContact(target, world.nanoTime() - world.chance().nextLong(round()));
+  }
+
+  /**
+   * Each new member makes the round longer, which moves earlier members toward its end. All nodes
+   * learn of members in about the same order, so nobody would ping the first ones for a whole
+   * round.
+   */
+  private void shuffle() {
+    added = 0;
+    targets.values().forEach(this::drawTurn);
+    planNext();
+  }
+
+  private void setContact(Target target, long contact) {
+    turns.remove(target);
+    target.contact = contact;
+    turns.add(target);
+  }
+
+  private int byTurn(Target one, Target other) {
+    int order = Long.signum(one.contact + patienceWith(one) - other.contact - patienceWith(other));
+    return order != 0 ? order : one.member.id().compareTo(other.member.id());
   }
 
   /** A member has pinged this node, so it is alive. */
@@ -154,7 +189,7 @@ final class PeerPings implements FailureDetector {
         && health.value() == 0
         && !silent.contains(sender)
         && !suspected.test(sender)) {
-      target.contact = now;
+      setContact(target, now);
       planNext();
     }
   }
@@ -178,8 +213,11 @@ final class PeerPings implements FailureDetector {
   }
 
   private long due(Target target) {
-    boolean waits = target.member.id().compareTo(memberId) < 0;
-    return target.contact + round() + (waits ? patience : 0);
+    return target.contact + round() + patienceWith(target);
+  }
+
+  private long patienceWith(Target target) {
+    return target.member.id().compareTo(memberId) < 0 ? patience : 0;
   }
 
   private void planNext() {
@@ -191,8 +229,7 @@ final class PeerPings implements FailureDetector {
       return;
     }
     long now = world.nanoTime();
-    Target target =
-        Collections.min(targets.values(), Comparator.comparingLong(one -> due(one) - now));
+    Target target = turns.first();
     long earliest = lastPing + stretched(interval).toNanos();
     long due = now + Math.max(0, Math.max(due(target) - now, earliest - now));
     next =
@@ -209,7 +246,7 @@ final class PeerPings implements FailureDetector {
   private void ping(Target target) {
     lastPing = world.nanoTime();
     target.pinged = lastPing;
-    target.contact = lastPing;
+    setContact(target, lastPing);
     planNext();
     new Ping(target.member).send();
   }

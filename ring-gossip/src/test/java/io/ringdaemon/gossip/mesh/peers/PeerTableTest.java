@@ -2,10 +2,15 @@ package io.ringdaemon.gossip.mesh.peers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.gossip.mesh.PeerState;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.time.VirtualTime;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -74,6 +79,41 @@ class PeerTableTest {
     assertThat(peers.knows("earlier")).isTrue();
     assertThat(peers.knows("id-0")).isFalse();
     assertThat(peers.snapshot()).hasSize(PeerTable.MAX_GONE + 1);
+  }
+
+  @Test
+  void afterAnyChangesTheSnapshotAndTheIndexesEqualThoseOfAScan() {
+    SplittableRandom chance = new SplittableRandom(1);
+    List<Member> members = new ArrayList<>();
+    for (int i = 0; i < 60; i++) {
+      NodeLife id = new NodeLife("n" + chance.nextInt(15), chance.nextInt(5));
+      members.add(new Member("id-" + i, id, "10.0.0.1:" + (1 + chance.nextInt(20))));
+    }
+    for (int i = 0; i < 3_000; i++) {
+      Member member = members.get(chance.nextInt(members.size()));
+      switch (chance.nextInt(6)) {
+        case 0 -> peers.onGone(member.id(), PeerState.DEAD);
+        case 1 -> peers.onGone(member.id(), PeerState.LEFT);
+        case 2 -> peers.updateState(member.id(), PeerState.SUSPECT);
+        case 3 -> peers.forget(member.peer());
+        default -> peers.onContact(member);
+      }
+      List<Peer> stepwise = peers.snapshot();
+      peers.refresh();
+      assertThat(stepwise).isEqualTo(peers.snapshot()).extracting(Peer::id).isSorted();
+      List<Member> reachable = peers.reachableMembers();
+      assertThat(peers.reachable()).isEqualTo(reachable.size());
+      assertThat(reachable).allMatch(it -> peers.reachableAt(it.address()).equals(Optional.of(it)));
+    }
+  }
+
+  @Test
+  void aChangeOfOneMemberLeavesTheOthersUntouched() {
+    peers.onContact(new Member("a", new NodeLife("a", 1), "10.0.0.1:1"));
+    Peer before = peers.snapshot().get(0);
+    peers.onContact(new Member("b", new NodeLife("b", 1), "10.0.0.2:1"));
+    peers.onGone("b", PeerState.DEAD);
+    assertThat(peers.snapshot().get(0)).isSameAs(before);
   }
 
   @Test

@@ -123,7 +123,7 @@ class SuspicionCheckTest {
       NodeLife victim = cluster.nodes.get("n2").id();
       cluster.vanish("n2");
       List<Node> observers = cluster.running().subList(0, size - (afterACut ? 2 : 1));
-      Duration limit = Duration.ofMinutes(1);
+      Duration limit = Duration.ofSeconds(20);
       Duration step = Duration.ofMillis(5);
       cluster.time.runUntil(
           limit, step, () -> observers.stream().anyMatch(it -> it.of(victim) != PeerState.ALIVE));
