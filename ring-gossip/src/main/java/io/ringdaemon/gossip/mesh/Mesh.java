@@ -73,6 +73,11 @@ public interface Mesh {
    */
   List<Peer> peers();
 
+  /** The number of peers that answer. */
+  default int reachablePeers() {
+    return (int) peers().stream().filter(peer -> peer.state().reachable()).count();
+  }
+
   /** The names of the peers that this node saved before its start. On the loop. */
   default List<String> savedPeers() {
     return List.of();

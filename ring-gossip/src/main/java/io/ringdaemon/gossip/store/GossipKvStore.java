@@ -654,7 +654,8 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
     while (!newPeers.isEmpty() && newPeersThisSecond < NEW_PEERS_PER_SECOND) {
       NodeLife next = newPeers.iterator().next();
       newPeers.remove(next);
-      if (routing.gossipsWith(next) || !firstContact.isDone()) {
+      if (NewPeerSample.includes(mesh.reachablePeers(), world.chance())
+          && (routing.gossipsWith(next) || !firstContact.isDone())) {
         newPeersThisSecond++;
         execute(replica.exchange(next, world.nanoTime()));
       }

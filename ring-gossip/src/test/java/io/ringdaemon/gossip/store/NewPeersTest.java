@@ -3,6 +3,7 @@ package io.ringdaemon.gossip.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.gossip.replica.Message;
+import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.node.NodeLife;
 import java.time.Duration;
 import java.util.HashSet;
@@ -25,5 +26,23 @@ class NewPeersTest {
           .forEach(it -> asked.add(it.peer()));
     }
     assertThat(asked).hasSize(19);
+  }
+
+  @Test
+  void inALargeClusterAboutEightCallANewcomer() {
+    GossipNet net = new GossipNet(1, false);
+    IntStream.range(0, 100).forEach(i -> net.new Node("n" + i));
+    net.nodes.get(0).beat(4, InstanceState.ACTIVE);
+    net.runFor(Duration.ofSeconds(45));
+    GossipKvStore newcomer = net.new Node("new").store;
+    Set<NodeLife> callers = new HashSet<>();
+    for (int i = 0; i < 100; i++) {
+      net.runFor(Duration.ofMillis(50));
+      newcomer.history().newest().stream()
+          .filter(it -> !it.sent() && it.message() instanceof Message.Summary sum && !sum.answer())
+          .forEach(it -> callers.add(it.peer()));
+    }
+    assertThat(callers).hasSizeBetween(2, 20);
+    assertThat(net.equal()).isTrue();
   }
 }

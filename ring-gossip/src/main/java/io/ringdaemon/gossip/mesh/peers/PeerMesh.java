@@ -185,6 +185,11 @@ public final class PeerMesh implements Mesh {
   }
 
   @Override
+  public int reachablePeers() {
+    return peers.reachable();
+  }
+
+  @Override
   public boolean hasHadPeers() {
     return membership.record().isPresent();
   }

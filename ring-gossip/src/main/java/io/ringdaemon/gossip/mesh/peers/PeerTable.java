@@ -83,7 +83,7 @@ public final class PeerTable {
   private final Map<String, Entry> reachableByAddress = new HashMap<>();
   private final Set<Entry> gone = new LinkedHashSet<>(); // DEAD or LEFT, oldest first
   private final Map<String, Hello> introductions = // by member id, oldest first
-      BoundedMap.lru(Mesh.MAX_MEMBERS);
+      BoundedMap.lru(2 * Mesh.MAX_MEMBERS);
   private final Map<String, Preferred> preferred = BoundedMap.fifo(Mesh.MAX_MEMBERS); // by name
   private volatile List<Peer> snapshot = List.of();
   private volatile int reachable; // the size of reachableByAddress
@@ -118,7 +118,7 @@ public final class PeerTable {
       byName.computeIfAbsent(entry.id.name(), name -> new ArrayList<>(1)).add(entry);
     }
     setState(entry, PeerState.ALIVE);
-    entry.hello = hello;
+    entry.hello = introductions.getOrDefault(member.id(), entry.hello);
     entry.added = now;
     entry.lastContact = now;
     replaced.ifPresent(other -> publish(other.id.name()));
@@ -171,6 +171,39 @@ public final class PeerTable {
       entry.hello = hello;
       entry.lastContact = world.now();
     }
+  }
+
+  /** Another node says how a member introduces itself. The member's own word takes precedence. */
+  public void onReportedHello(Hello hello) {
+    introductions.putIfAbsent(hello.getMemberId(), hello);
+  }
+
+  /** The introduction of a member that is ALIVE. */
+  public Optional<Hello> helloIfAlive(String memberId) {
+    return Optional.ofNullable(byMember.get(memberId))
+        .filter(entry -> entry.state == PeerState.ALIVE)
+        .map(entry -> entry.hello);
+  }
+
+  /**
+   * Whether a member is new, and conflicts with nobody: only earlier processes have its name or
+   * address, and these are gone. One that has both may also be a suspect, as after a reboot.
+   */
+  public boolean isUndisputed(Member member) {
+    NodeLife id = member.peer();
+    Entry atAddress = reachableByAddress.get(member.address());
+    boolean rebooted =
+        atAddress != null
+            && atAddress.state == PeerState.SUSPECT
+            && atAddress.id.name().equals(id.name());
+    return !knows(member.id())
+        && !id.name().equals(self.name())
+        && (atAddress == null || rebooted)
+        && named(id.name()).stream()
+            .allMatch(
+                other ->
+                    other.id.life() < id.life()
+                        && (other == atAddress || !other.state.reachable()));
   }
 
   /** The member sent a message. */

@@ -7,6 +7,7 @@ import io.ringdaemon.gossip.mesh.scalecube.link.Links;
 import io.ringdaemon.gossip.mesh.wire.MeshMetrics;
 import io.ringdaemon.gossip.mesh.wire.TaskRunner;
 import io.ringdaemon.gossip.mesh.wire.Wire;
+import io.ringdaemon.proto.Swim;
 import io.ringdaemon.time.World;
 import io.scalecube.cluster.membership.MemberStatus;
 import io.scalecube.cluster.membership.MembershipEvent;
@@ -15,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,13 +50,15 @@ final class EngineSupervisor {
       PeerTable peers,
       TaskRunner tasks,
       MeshRules rules,
-      Fanout fanout) {}
+      Fanout fanout,
+      Vouchers vouchers) {}
 
   private final Parts parts;
   private final MeshTiming timing;
   private final Consumer<MembershipEvent> events;
   private final Consumer<Member> vanished;
   private final Map<String, Member> unconfirmed = new LinkedHashMap<>(); // by member id
+  private final CatchUp catchUp = new CatchUp();
   private MeshTransport transport;
   private PeerPings pings;
   private Engine engine;
@@ -113,6 +117,9 @@ final class EngineSupervisor {
     if (!started || stopped) {
       return;
     }
+    if (catchUp.tick() && parts.rules.largeClusters()) {
+      parts.fanout.any().ifPresent(transport::sendDigest);
+    }
     long now = parts.world.nanoTime();
     long age = now - startedAt;
     if (!unconfirmed.isEmpty() && age > suspicion().plus(GRACE).toNanos()) {
@@ -152,7 +159,7 @@ final class EngineSupervisor {
     if (self != null) {
       transport.introduce(self);
     }
-    start(List.copyOf(parts.peers.reachableAddresses()));
+    start(List.copyOf(parts.fanout.receivers()));
   }
 
   private MeshTransport transport(long firstSequence) {
@@ -167,6 +174,7 @@ final class EngineSupervisor {
             parts.memberId,
             parts.wire,
             parts.probes,
+            parts.fanout,
             parts.records::suspects,
             parts.counters.health);
     Disposable unused =
@@ -179,6 +187,17 @@ final class EngineSupervisor {
 
   private void accuse(String memberId) {
     parts.peers.member(memberId).ifPresent(transport::accuse);
+  }
+
+  /** Handles a peer's message. The caller has compared its sender with the peer's introduction. */
+  void received(Swim swim) throws SwimCheck.MalformedMessageException {
+    transport.received(swim);
+    if (parts.fanout.large() && SwimRecords.isLargeTable(swim)) {
+      pings.pingMissing(
+          SwimRecords.of(swim)
+              .map(record -> record.getMember().getId())
+              .collect(Collectors.toSet()));
+    }
   }
 
   /** A member has pinged this node. */
@@ -205,6 +224,10 @@ final class EngineSupervisor {
   private void onEvent(MeshTransport from, MembershipEvent event) {
     if (from == transport) { // a replaced engine may still send events
       unconfirmed.remove(event.member().id());
+      if (event.isAdded()) {
+        parts.vouchers.onAdded(event.member().id());
+        catchUp.onAdded();
+      }
       pings.onEvent(event);
       events.accept(event);
     }

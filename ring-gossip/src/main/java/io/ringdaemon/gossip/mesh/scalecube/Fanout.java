@@ -1,5 +1,6 @@
 package io.ringdaemon.gossip.mesh.scalecube;
 
+import io.ringdaemon.gossip.mesh.Mesh;
 import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.gossip.mesh.PeerState;
 import io.ringdaemon.gossip.mesh.peers.PeerTable;
@@ -8,6 +9,7 @@ import io.ringdaemon.time.World;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Predicate;
@@ -46,12 +48,18 @@ final class Fanout {
 
   /** Whether this node has too many peers to call each of them. */
   boolean large() {
-    return peers.reachable() > rules.maxSmallCluster();
+    return rules.largeClusters() && peers.reachable() > Mesh.MAX_SMALL_CLUSTER;
   }
 
   /** The addresses of all peers, or of {@link #relays} in a large cluster. */
   Set<String> receivers() {
     return large() ? relays(address -> true) : peers.reachableAddresses();
+  }
+
+  /** The address of one of the {@link #relays}. */
+  Optional<String> any() {
+    Set<String> relays = relays(address -> true);
+    return relays.stream().skip(world.chance().nextInt(Math.max(1, relays.size()))).findFirst();
   }
 
   /** The addresses of ln N + 3 peers that are ALIVE and {@code suitable}, if there are so many. */

@@ -6,7 +6,6 @@ import io.scalecube.cluster.gossip.GossipProtocol;
 import io.scalecube.cluster.gossip.GossipProtocolImpl;
 import io.scalecube.cluster.membership.MembershipEvent;
 import io.scalecube.cluster.transport.api.Message;
-import io.scalecube.cluster.transport.api.Transport;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +25,7 @@ final class GossipRounds implements GossipProtocol {
   private static final long AWAKE_MILLIS = Duration.ofSeconds(30).toMillis();
 
   private final Scheduler thread;
+  private final MeshTransport transport;
   private final GossipProtocol gossip;
   private final long intervalMillis;
   private final Recent<Object> recent = new Recent<>();
@@ -35,11 +35,12 @@ final class GossipRounds implements GossipProtocol {
 
   GossipRounds(
       Member self,
-      Transport transport,
+      MeshTransport transport,
       Flux<MembershipEvent> events,
       GossipConfig config,
       Scheduler thread) {
     this.thread = thread;
+    this.transport = transport;
     this.intervalMillis = config.gossipInterval();
     this.gossip = new GossipProtocolImpl(self, transport, events, config, new Rounds());
   }
@@ -57,7 +58,11 @@ final class GossipRounds implements GossipProtocol {
 
   @Override
   public Mono<String> spread(Message message) {
-    return Mono.defer(() -> remember(message) ? gossip.spread(message) : Mono.empty());
+    return Mono.defer(
+        () ->
+            !transport.isOldNews(message) && remember(message)
+                ? gossip.spread(message)
+                : Mono.empty());
   }
 
   @Override

@@ -64,6 +64,7 @@ final class MeshTransport implements Transport {
   private final String memberId;
   private final RecordWatch records;
   private final Fanout fanout;
+  private final Vouchers vouchers;
   private final MeshRules rules;
   private final SuspicionCheck suspicions;
   private final long firstSequence;
@@ -89,6 +90,7 @@ final class MeshTransport implements Transport {
     this.memberId = parts.memberId();
     this.records = parts.records();
     this.fanout = parts.fanout();
+    this.vouchers = parts.vouchers();
     this.rules = parts.rules();
     this.suspicions = new SuspicionCheck(parts, this::onConfirmed, this::tellSuspect);
     this.firstSequence = firstSequence;
@@ -249,6 +251,7 @@ final class MeshTransport implements Transport {
     if (muted || nothingLeft) {
       return;
     }
+    vouchers.onReceived(clean);
     SwimRecords.of(clean).forEach(this::watch);
     switch (clean.getPayloadCase()) {
       case SYNC_ACK, METADATA_RESPONSE -> answer(clean, message);
@@ -307,14 +310,31 @@ final class MeshTransport implements Transport {
     }
     Swim.Builder swim = Swim.newBuilder().setSender(address);
     swim.getSyncBuilder().addRecords(ownRecord).addAllRecords(records.reachable());
-    links.send(to, Link.Lane.MEMBERSHIP, Frame.newBuilder().setSwim(swim).build(), delivery);
+    links.send(to, Link.Lane.MEMBERSHIP, withDetails(swim.build()), delivery);
   }
 
   /** Compares a peer's digest of its members with ours. If they differ, sends it our members. */
   void compare(String from, long digest) {
-    if (digest != digest(Stream.concat(Stream.of(ownRecord), records.reachable().stream()))) {
+    if (digest != digest()) {
       contact(from, Wire.Delivery.IGNORED);
     }
+  }
+
+  /** Asks a peer to {@link #compare} its members with ours. */
+  void sendDigest(String to) {
+    if (!muted) {
+      Frame frame = Frame.newBuilder().setMembersDigest(digest()).build();
+      links.send(to, Link.Lane.MEMBERSHIP, frame, Wire.Delivery.IGNORED);
+    }
+  }
+
+  /** Whether scalecube needn't gossip a record. Any thread. */
+  boolean isOldNews(Message gossip) {
+    return vouchers.isOldNews(MembershipAccess.writeRecord(gossip.data()));
+  }
+
+  private long digest() {
+    return digest(Stream.concat(Stream.of(ownRecord), records.reachable().stream()));
   }
 
   /** A digest of members that doesn't depend on their order. */
@@ -330,8 +350,9 @@ final class MeshTransport implements Transport {
 
   private void request(String to, String correlation, Message request, MonoSink<Message> sink) {
     SwimMember member = fetchedMember(request);
-    if (records.reaches(member)) {
-      sink.success(answer(member, correlation)); // losing a message must not undo a refutation
+    // A known member isn't asked again: losing that message must not undo a refutation.
+    if (records.reaches(member) || vouchers.believes(member)) {
+      sink.success(answer(member, correlation));
       return;
     }
     Fetch shared = fetches.get(member.getId());
@@ -431,11 +452,7 @@ final class MeshTransport implements Transport {
     SwimGossip.Builder collected = unsent.remove(to);
     if (collected != null && !muted) {
       Swim swim = Swim.newBuilder().setSender(address).setGossip(collected).build();
-      links.send(
-          to,
-          Link.Lane.MEMBERSHIP,
-          Frame.newBuilder().setSwim(swim).build(),
-          Wire.Delivery.IGNORED);
+      links.send(to, Link.Lane.MEMBERSHIP, withDetails(swim), Wire.Delivery.IGNORED);
     }
   }
 
@@ -443,7 +460,7 @@ final class MeshTransport implements Transport {
    * A regular SYNC is sent as a digest; the peer answers if its members differ. The records
    * themselves are sent at the start, and to suspects, which must refute the suspicion.
    */
-  private static Frame frame(Swim swim) {
+  private Frame frame(Swim swim) {
     List<SwimRecord> records = swim.getSync().getRecordsList();
     boolean regular =
         swim.hasSync()
@@ -451,7 +468,11 @@ final class MeshTransport implements Transport {
             && records.stream().allMatch(one -> one.getStatus() == SwimRecord.Status.ALIVE);
     return regular
         ? Frame.newBuilder().setMembersDigest(digest(records.stream())).build()
-        : Frame.newBuilder().setSwim(swim).build();
+        : withDetails(swim);
+  }
+
+  private Frame withDetails(Swim swim) {
+    return Frame.newBuilder().setSwim(vouchers.vouch(swim)).build();
   }
 
   private SwimGossip withinBudget(String to, SwimGossip from) {

@@ -13,6 +13,7 @@ import io.scalecube.cluster.fdetector.FailureDetectorEvent;
 import io.scalecube.cluster.membership.MembershipEvent;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -58,6 +59,10 @@ final class PeerPings implements FailureDetector {
   /** A node pings each peer itself at least once in so many rounds. */
   private static final int OWN_ROUNDS = 5;
 
+  // Of the members that a peer's table lacks, so many are pinged, unless that was just done.
+  private static final int MAX_MISSING = 32;
+  private static final long MISSING_AGAIN = Duration.ofSeconds(10).toNanos();
+
   /** The turns of all members are drawn again when so many were added. */
   private static final int ADDED_UNTIL_SHUFFLE = 8;
 
@@ -81,6 +86,7 @@ final class PeerPings implements FailureDetector {
   private final String memberId;
   private final Wire wire;
   private final Probes probes;
+  private final Fanout fanout;
   private final Predicate<String> suspected;
   private final HealthScore health;
   private final Sinks.Many<FailureDetectorEvent> events =
@@ -104,6 +110,7 @@ final class PeerPings implements FailureDetector {
       String memberId,
       Wire wire,
       Probes probes,
+      Fanout fanout,
       Predicate<String> suspected,
       HealthScore health) {
     this.world = world;
@@ -113,6 +120,7 @@ final class PeerPings implements FailureDetector {
     this.memberId = memberId;
     this.wire = wire;
     this.probes = probes;
+    this.fanout = fanout;
     this.suspected = suspected;
     this.health = health;
     this.lastPing = world.nanoTime();
@@ -248,7 +256,44 @@ final class PeerPings implements FailureDetector {
     target.pinged = lastPing;
     setContact(target, lastPing);
     planNext();
-    new Ping(target.member).send();
+    send(target);
+  }
+
+  /** In a large cluster there is rarely a connection. Its handshake must not count as silence. */
+  private void send(Target target) {
+    if (!fanout.large()) {
+      new Ping(target.member).send();
+      return;
+    }
+    probes.prepare(target.member.address());
+    world
+        .loop()
+        .after(
+            interval,
+            () -> {
+              if (!stopped && targets.get(target.member.id()) == target) {
+                new Ping(target.member).send();
+              }
+            });
+  }
+
+  /**
+   * Pings members that a peer's table lacks. Nobody tells this node that they are dead, and in a
+   * large cluster their turns may be a quarter of an hour away.
+   */
+  void pingMissing(Set<String> listed) {
+    long now = world.nanoTime();
+    List<Target> missing =
+        turns.stream()
+            .filter(target -> !listed.contains(target.member.id()))
+            .filter(target -> now - target.pinged > MISSING_AGAIN)
+            .filter(target -> !suspected.test(target.member.id()))
+            .limit(MAX_MISSING)
+            .toList();
+    for (Target target : missing) {
+      target.pinged = now;
+      send(target);
+    }
   }
 
   /**
@@ -334,9 +379,7 @@ final class PeerPings implements FailureDetector {
         return;
       }
       othersAsked = true;
-      List<Member> others = new ArrayList<>();
-      targets.values().forEach(target -> others.add(target.member));
-      others.remove(member);
+      Collection<String> others = helpers();
       boolean probing =
           !refusing.contains(member.id())
               && probes.probeAnew(
@@ -345,15 +388,32 @@ final class PeerPings implements FailureDetector {
                   hello -> hello.map(Hello::getMemberId).ifPresent(this::onAnswer));
       end.cancel();
       end = world.loop().after(others.isEmpty() && !probing ? Duration.ZERO : wait, this::fail);
-      for (int i = 0; i < HELPERS && !others.isEmpty(); i++) {
-        Member helper = others.remove(world.chance().nextInt(others.size()));
-        unanswered++;
+      unanswered = others.size();
+      for (String helper : others) {
         probes.probeThrough(
-            helper.address(),
+            helper,
             member.address(),
             wait,
             answer -> answer.ifPresentOrElse(this::onAnswer, this::onFailure));
       }
+    }
+
+    /**
+     * In a large cluster few nodes have a connection that a crash breaks. The others learn of it by
+     * being asked, so each asks enough of them.
+     */
+    private Collection<String> helpers() {
+      if (fanout.large() && refusing.contains(member.id())) {
+        return fanout.relays(address -> !address.equals(member.address()));
+      }
+      List<Member> others = new ArrayList<>();
+      targets.values().forEach(target -> others.add(target.member));
+      others.remove(member);
+      List<String> chosen = new ArrayList<>();
+      while (chosen.size() < HELPERS && !others.isEmpty()) {
+        chosen.add(others.remove(world.chance().nextInt(others.size())).address());
+      }
+      return chosen;
     }
 
     private void onFailure() {

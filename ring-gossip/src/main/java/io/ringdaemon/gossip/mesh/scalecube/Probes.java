@@ -162,6 +162,11 @@ public final class Probes {
         Wire.Delivery.of(() -> world.loop().execute(sent), why -> world.loop().execute(lost)));
   }
 
+  /** Opens the connection that a probe of this address will use. */
+  void prepare(String address) {
+    links.prepare(address, Link.Lane.MEMBERSHIP);
+  }
+
   /** Handles a reply. It is ignored unless it comes from the address that was probed. */
   public void onReply(Hello from, ProbeReply reply) {
     PendingProbe probe = open.get(reply.getId());

@@ -35,9 +35,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,6 +59,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ScalecubeEngine implements MeshEngine {
   private static final Logger LOG = LoggerFactory.getLogger(ScalecubeEngine.class);
+  private static final Duration IDLE_IN_LARGE_CLUSTERS = Duration.ofSeconds(15);
 
   private final PeerMesh.Events mesh;
   private final MeshConfig config;
@@ -71,13 +72,23 @@ public final class ScalecubeEngine implements MeshEngine {
   private final DialBack dialBack;
   private final RecordWatch records;
   private final SuspicionTracker suspicions;
+  private final MeshRules rules;
   private final Fanout fanout;
+  private final Goodbyes goodbyes;
   private final EngineSupervisor supervisor;
   private final LogLimiter logLimiter = new LogLimiter();
 
   /** Creates a mesh with this engine. */
   public static PeerMesh mesh(MeshConfig config, World world, Metrics metrics, PeerMemory memory) {
-    return mesh(config, world, metrics, memory, new NettyWire(world.loop()), HostNetwork.SYSTEM);
+    return mesh(
+        config,
+        world,
+        metrics,
+        memory,
+        new NettyWire(world.loop()),
+        HostNetwork.SYSTEM,
+        MeshRules.CURRENT,
+        new SecureRandom());
   }
 
   static PeerMesh mesh(
@@ -87,7 +98,7 @@ public final class ScalecubeEngine implements MeshEngine {
       PeerMemory memory,
       Wire plain,
       HostNetwork network) {
-    return mesh(config, world, metrics, memory, plain, network, MeshRules.CURRENT);
+    return mesh(config, world, metrics, memory, plain, network, MeshRules.CURRENT, world.chance());
   }
 
   static PeerMesh mesh(
@@ -97,7 +108,8 @@ public final class ScalecubeEngine implements MeshEngine {
       PeerMemory memory,
       Wire plain,
       HostNetwork network,
-      MeshRules rules) {
+      MeshRules rules,
+      RandomGenerator secrets) {
     boolean sealed = config.security().protection() instanceof SharedKeys;
     Wire wire = sealed ? new SealedWire(plain, new SecureRandom()) : plain;
     return new PeerMesh(
@@ -107,11 +119,15 @@ public final class ScalecubeEngine implements MeshEngine {
         memory,
         wire,
         network,
-        context -> new ScalecubeEngine(context, wire, metrics, rules));
+        context -> new ScalecubeEngine(context, wire, metrics, rules, secrets));
   }
 
   private ScalecubeEngine(
-      MeshEngine.Context context, Wire wire, Metrics registry, MeshRules rules) {
+      MeshEngine.Context context,
+      Wire wire,
+      Metrics registry,
+      MeshRules rules,
+      RandomGenerator secrets) {
     mesh = context.events();
     config = context.config();
     world = context.world();
@@ -119,19 +135,33 @@ public final class ScalecubeEngine implements MeshEngine {
     MeshMetrics metrics = context.metrics();
     TaskRunner tasks = context.tasks();
     this.wire = wire;
-    memberId = new UUID(world.chance().nextLong(), world.chance().nextLong()).toString();
+    this.rules = rules;
     links = new Links(world, wire, metrics, new Connections());
+    fanout = new Fanout(peers, new NodeLife(config.nodeName(), config.life()), rules, world);
+    goodbyes = new Goodbyes(peers, fanout, links, secrets);
+    memberId = goodbyes.memberId();
     probes = new Probes(world, links, mesh::onConnectionsBroken);
     dialBack = new DialBack(world, links, probes, peers, context.problems());
     records = new RecordWatch(peers, memberId);
     suspicions = new SuspicionTracker(peers, records::suspects);
-    fanout = new Fanout(peers, new NodeLife(config.nodeName(), config.life()), rules, world);
     ScalecubeMetrics counters = new ScalecubeMetrics(registry);
     supervisor =
         new EngineSupervisor(
             new EngineSupervisor.Parts(
-                world, config, memberId, links, probes, metrics, counters, records, wire, peers,
-                tasks, rules, fanout),
+                world,
+                config,
+                memberId,
+                links,
+                probes,
+                metrics,
+                counters,
+                records,
+                wire,
+                peers,
+                tasks,
+                rules,
+                fanout,
+                new Vouchers(peers, fanout, rules)),
             this::onEvent,
             this::onRemoved);
   }
@@ -143,7 +173,8 @@ public final class ScalecubeEngine implements MeshEngine {
 
   @Override
   public void introduce(Address advertised) {
-    links.introduce(config.hello(memberId, advertised));
+    Hello hello = config.hello(memberId, advertised);
+    links.introduce(hello.toBuilder().setLargeClusters(rules.largeClusters()).build());
     supervisor.introduce(new Member(memberId, mesh.self().id(), advertised.toString()));
   }
 
@@ -161,6 +192,9 @@ public final class ScalecubeEngine implements MeshEngine {
   public void check() {
     supervisor.check();
     links.sweep();
+    if (fanout.large()) {
+      links.closeIdle(IDLE_IN_LARGE_CLUSTERS);
+    }
   }
 
   @Override
@@ -204,24 +238,7 @@ public final class ScalecubeEngine implements MeshEngine {
   @Override
   public CompletionStage<Void> sendGoodbyes(Set<String> addresses) {
     supervisor.transport().mute();
-    NodeLife id = mesh.self().id();
-    Frame goodbye =
-        Frame.newBuilder()
-            .setGoodbye(Goodbye.newBuilder().setName(id.name()).setLife(id.life()))
-            .build();
-    return CompletableFuture.allOf(
-        addresses.stream()
-            .map(
-                address -> {
-                  CompletableFuture<Void> sent = new CompletableFuture<>();
-                  links.send(
-                      address,
-                      Link.Lane.MEMBERSHIP,
-                      goodbye,
-                      Wire.Delivery.of(() -> sent.complete(null), why -> sent.complete(null)));
-                  return sent;
-                })
-            .toArray(CompletableFuture<?>[]::new));
+    return goodbyes.send(mesh.self().id(), addresses);
   }
 
   @Override
@@ -256,12 +273,19 @@ public final class ScalecubeEngine implements MeshEngine {
     }
   }
 
-  /** A goodbye counts only if it comes from the peer itself. */
+  /** A goodbye counts only if it has the member's secret, or comes from the peer itself. */
   private void onGoodbye(Hello peer, Goodbye goodbye) {
-    if (goodbye.getName().equals(peer.getName()) && goodbye.getLife() == peer.getLife()) {
-      mesh.onLeft(peer.getMemberId(), peer.getAddress());
-      peers.member(peer.getMemberId()).ifPresent(supervisor.transport()::declareDead);
+    Optional<Member> relayed = rules.largeClusters() ? goodbyes.relay(goodbye) : Optional.empty();
+    if (relayed.isPresent()) {
+      onLeft(relayed.get().id(), relayed.get().address());
+    } else if (goodbye.getName().equals(peer.getName()) && goodbye.getLife() == peer.getLife()) {
+      onLeft(peer.getMemberId(), peer.getAddress());
     }
+  }
+
+  private void onLeft(String id, String address) {
+    mesh.onLeft(id, address);
+    peers.member(id).ifPresent(supervisor.transport()::declareDead);
   }
 
   /** Handles what happens on connections to peers. */
@@ -297,7 +321,7 @@ public final class ScalecubeEngine implements MeshEngine {
             if (!frame.getSwim().getSender().equals(peer.getAddress())) {
               throw new SwimCheck.MalformedMessageException("sender is not who introduced itself");
             }
-            supervisor.transport().received(frame.getSwim());
+            supervisor.received(frame.getSwim());
           } catch (SwimCheck.MalformedMessageException e) {
             links.malformed(link, String.valueOf(e.getMessage()));
           }
@@ -359,6 +383,14 @@ public final class ScalecubeEngine implements MeshEngine {
           .filter(member -> mesh.running())
           .ifPresent(
               member -> probes.connect(address, () -> {}, () -> suspicions.suspect(member.id())));
+    }
+
+    /** In a large cluster this may be the only connection, as between voters. */
+    @Override
+    public void gossipConnectionLost(String address) {
+      if (fanout.large()) {
+        connectionLost(address);
+      }
     }
 
     @Override

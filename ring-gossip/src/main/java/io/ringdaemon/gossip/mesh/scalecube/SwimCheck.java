@@ -92,6 +92,13 @@ final class SwimCheck {
     checkMember(record.getMember());
     require(record.getStatus() != SwimRecord.Status.UNRECOGNIZED, "status");
     require(record.getIncarnation() >= 0, "incarnation");
+    require(optional(record.getDetails().getZone()), "zone");
+    require(optional(record.getDetails().getHttpAddress()), "http_address");
+    require(optional(record.getDetails().getRelease()), "release");
+  }
+
+  private static boolean optional(String text) {
+    return text.isEmpty() || TextCheck.valid(text);
   }
 
   private static void checkMember(SwimMember member) throws MalformedMessageException {

@@ -1,5 +1,6 @@
 package io.ringdaemon.gossip.mesh.scalecube;
 
+import io.ringdaemon.gossip.mesh.Mesh;
 import io.ringdaemon.gossip.mesh.peers.Member;
 import io.ringdaemon.proto.Swim;
 import io.ringdaemon.proto.SwimGossip;
@@ -8,6 +9,7 @@ import io.ringdaemon.proto.SwimRecord;
 import io.ringdaemon.proto.SwimRumor;
 import io.ringdaemon.proto.SwimSync;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -40,6 +42,34 @@ final class SwimRecords {
     return Swim.newBuilder()
         .setSender(sender)
         .setSyncAck(SwimSync.newBuilder().addRecords(record))
+        .build();
+  }
+
+  /** Whether the message has all members that a node of a large cluster knows. */
+  static boolean isLargeTable(Swim swim) {
+    return swim.getSync().getRecordsCount() + swim.getSyncAck().getRecordsCount()
+        > Mesh.MAX_SMALL_CLUSTER;
+  }
+
+  /** The message with each record replaced. */
+  static Swim map(Swim swim, UnaryOperator<SwimRecord> change) {
+    return switch (swim.getPayloadCase()) {
+      case SYNC -> swim.toBuilder().setSync(map(swim.getSync(), change)).build();
+      case SYNC_ACK -> swim.toBuilder().setSyncAck(map(swim.getSyncAck(), change)).build();
+      case GOSSIP -> {
+        SwimGossip.Builder changed = swim.getGossip().toBuilder().clearRumors();
+        for (SwimRumor rumor : swim.getGossip().getRumorsList()) {
+          changed.addRumors(rumor.toBuilder().setRecord(change.apply(rumor.getRecord())));
+        }
+        yield swim.toBuilder().setGossip(changed).build();
+      }
+      default -> swim;
+    };
+  }
+
+  private static SwimSync map(SwimSync sync, UnaryOperator<SwimRecord> change) {
+    return SwimSync.newBuilder()
+        .addAllRecords(sync.getRecordsList().stream().map(change).toList())
         .build();
   }
 

@@ -46,6 +46,7 @@ final class MemoryNetwork {
   private final Map<String, List<DnsClient.Target>> services = new LinkedHashMap<>();
   private final Map<String, Duration> delays = new LinkedHashMap<>();
   private final Set<String> dialed = new LinkedHashSet<>();
+  private final Map<String, Set<String>> callers = new LinkedHashMap<>(); // by address dialed
   private Weather weather = Weather.FAIR;
   private BiPredicate<String, String> cut = (from, to) -> false;
   private String closed = "";
@@ -112,6 +113,11 @@ final class MemoryNetwork {
     return dialed;
   }
 
+  /** For each address, who has dialed it. Tests may clear it. */
+  Map<String, Set<String>> callers() {
+    return callers;
+  }
+
   void service(String name, DnsClient.Target... targets) {
     services.put(name, List.of(targets));
   }
@@ -163,6 +169,7 @@ final class MemoryNetwork {
         Consumer<String> failed) {
       String target = to.toString();
       dialed.add(target);
+      callers.computeIfAbsent(target, any -> new LinkedHashSet<>()).add(address);
       if (cut.test(address, target)
           || cut.test(target, address)
           || closed.equals(target)
@@ -246,6 +253,11 @@ final class MemoryNetwork {
     public CompletionStage<Void> close() {
       crash();
       return CompletableFuture.completedFuture(null);
+    }
+
+    /** The number of open connections, in both directions. */
+    int connections() {
+      return ends.size();
     }
 
     /** Nothing of the process runs any more. */

@@ -175,7 +175,8 @@ class MeshChurnTest {
                   peers,
                   new TaskRunner("lone", wire, metrics),
                   MeshRules.CURRENT,
-                  fanout),
+                  fanout,
+                  new Vouchers(peers, fanout, MeshRules.CURRENT)),
               0);
       wire.bind("10.0.0.200", 7946, links::accepted);
       transport.introduce(new Member(self.getId(), new NodeLife("n200", 1_000), self.getAddress()));

@@ -6,12 +6,14 @@ import static io.scalecube.cluster.membership.MemberStatus.SUSPECT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.gossip.mesh.peers.HealthScore;
+import io.ringdaemon.gossip.mesh.peers.PeerTable;
 import io.ringdaemon.gossip.mesh.scalecube.link.IgnoredEvents;
 import io.ringdaemon.gossip.mesh.scalecube.link.Link;
 import io.ringdaemon.gossip.mesh.scalecube.link.Links;
 import io.ringdaemon.gossip.mesh.scalecube.link.TestWire;
 import io.ringdaemon.gossip.mesh.wire.MeshMetrics;
 import io.ringdaemon.metrics.Metrics;
+import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.proto.Frame;
 import io.ringdaemon.proto.Hello;
 import io.ringdaemon.proto.ProbeReply;
@@ -38,8 +40,13 @@ class PeerPingsTest {
       new Links(node.world(), wire, new MeshMetrics(Metrics.noop(), List::of), new Replies());
   private final Probes probes = new Probes(node.world(), links, () -> {});
   private final MeshTiming timing = new MeshTiming(Duration.ofSeconds(1));
+  private final NodeLife self = new NodeLife("me", 1);
+  private final Fanout fanout =
+      new Fanout(
+          new PeerTable(node.world(), self, peer -> {}), self, MeshRules.CURRENT, node.world());
   private final PeerPings pings =
-      new PeerPings(node.world(), timing, "me", wire, probes, id -> false, new HealthScore());
+      new PeerPings(
+          node.world(), timing, "me", wire, probes, fanout, id -> false, new HealthScore());
   private final List<MemberStatus> reported = new ArrayList<>();
 
   private final class Replies implements IgnoredEvents {

@@ -2,6 +2,7 @@ package io.ringdaemon.gossip.mesh.scalecube;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.ringdaemon.gossip.mesh.MeshException;
 import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.gossip.mesh.PeerState;
@@ -95,6 +96,39 @@ class SecurityTest {
     assertThat(node("n1").seen.changes).extracting(Peer::state).containsOnly(PeerState.ALIVE);
     assertThat(node("n1").mesh.problems().toString())
         .contains("introduction as n2 at " + Samples.SENDER, VirtualCluster.address("n2"));
+  }
+
+  /** Only the process that leaves knows the secret that a relayed goodbye needs. */
+  @Test
+  void aRelayedGoodbyeWithoutTheRightSecretRemovesNobody() {
+    Map<String, Hello> heard = new HashMap<>();
+    cluster.network.tap = frame -> heard.put(frame.getHello().getName(), frame.getHello());
+    startAll(config -> config);
+    Hello relay = heard.get("n3");
+    Goodbye.Builder goodbye = Goodbye.newBuilder().setName("n2").setLife(heard.get("n2").getLife());
+    List<Frame> frames =
+        List.of(
+            Frame.newBuilder().setHello(relay).build(),
+            Frame.newBuilder().setGoodbye(goodbye).build(),
+            Frame.newBuilder()
+                .setGoodbye(goodbye.setSecret(ByteString.copyFrom(new byte[16])))
+                .build(),
+            Frame.newBuilder().setGossip(ByteString.copyFromUtf8("last")).build());
+    cluster
+        .network
+        .wire(cluster.time.node())
+        .dial(
+            Address.canonical(VirtualCluster.address("n1")).orElseThrow(),
+            SOON,
+            pipe -> {
+              frames.forEach(frame -> pipe.send(frame.toByteArray(), Wire.Delivery.IGNORED));
+              return new Silent();
+            },
+            why -> {
+              throw new AssertionError(why);
+            });
+    cluster.time.runUntil(SOON, () -> node("n1").seen.messages.contains("n3: last"));
+    assertThat(node("n1").seen.changes).extracting(Peer::state).containsOnly(PeerState.ALIVE);
   }
 
   /** They would take up places for callers for as long as they like. */

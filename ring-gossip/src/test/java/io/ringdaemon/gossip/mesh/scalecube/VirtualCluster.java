@@ -27,7 +27,7 @@ import reactor.core.scheduler.Schedulers;
 /** Nodes of a {@link ScalecubeEngine} each, on one network in virtual time. */
 final class VirtualCluster implements AutoCloseable {
   /** How the releases up to 3c9a051e behave. */
-  static final MeshRules OLDER = new MeshRules(false, Integer.MAX_VALUE);
+  static final MeshRules OLDER = new MeshRules(false, false);
 
   final VirtualTime time;
   final MemoryNetwork network;
@@ -74,7 +74,9 @@ final class VirtualCluster implements AutoCloseable {
         MeshRules rules) {
       this.loop = loop;
       this.wire = wire;
-      this.mesh = ScalecubeEngine.mesh(config, loop.world(), metrics, memory, wire, host, rules);
+      this.mesh =
+          ScalecubeEngine.mesh(
+              config, loop.world(), metrics, memory, wire, host, rules, loop.world().chance());
     }
 
     NodeLife id() {

@@ -64,6 +64,9 @@ public final class Links {
     /** The peer closed our membership connection to it. */
     void connectionLost(String address);
 
+    /** The peer closed our connection for updates to it. */
+    default void gossipConnectionLost(String address) {}
+
     /** Connecting to an address failed, or the handshake did. */
     void unreachable(String address, String why);
 
@@ -139,6 +142,18 @@ public final class Links {
             () -> counted(delivery).lost("unreachable"));
   }
 
+  /** Opens the connection of this lane to an address, or keeps it open, and sends nothing. */
+  public void prepare(String address, Link.Lane lane) {
+    link(address, lane).ifPresent(link -> link.lastUsed = world.nanoTime());
+  }
+
+  /** Sends on every open connection, whoever made it. */
+  public void sendToConnected(Frame frame) {
+    List<Link> all = new ArrayList<>(outbound.values());
+    all.addAll(inbound);
+    all.stream().filter(Link::isOpen).forEach(link -> reply(link, frame));
+  }
+
   /** Sends an answer on the connection on which the request arrived. */
   public void reply(Link link, Frame frame) {
     byte[] bytes = frame.toByteArray();
@@ -177,6 +192,18 @@ public final class Links {
     old.addAll(inbound);
     old.removeIf(link -> now - link.lastUsed < IDLE_TIMEOUT.toNanos());
     old.forEach(this::close);
+  }
+
+  /**
+   * Closes our own connections that weren't used for {@code idle}. Those of callers stay: a caller
+   * takes the end of its connection for the sign of a crash.
+   */
+  public void closeIdle(Duration idle) {
+    long now = world.nanoTime();
+    outbound.values().stream()
+        .filter(link -> now - link.lastUsed >= idle.toNanos())
+        .toList()
+        .forEach(this::close);
   }
 
   /** Closes all connections and opens no new ones. */
@@ -318,13 +345,15 @@ public final class Links {
             .loop()
             .execute(
                 () -> {
-                  boolean greeted = link.state == Link.State.OPEN;
-                  if (greeted) {
-                    if (close(link) && link.lane == Link.Lane.MEMBERSHIP) {
-                      events.connectionLost(link.address);
-                    }
-                  } else {
+                  if (link.state != Link.State.OPEN) {
                     failed(link, "closed the connection");
+                    return;
+                  }
+                  close(link);
+                  if (link.lane == Link.Lane.MEMBERSHIP) {
+                    events.connectionLost(link.address);
+                  } else if (link.lane == Link.Lane.GOSSIP) {
+                    events.gossipConnectionLost(link.address);
                   }
                 });
       }

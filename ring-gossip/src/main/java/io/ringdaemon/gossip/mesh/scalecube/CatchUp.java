@@ -1,0 +1,26 @@
+package io.ringdaemon.gossip.mesh.scalecube;
+
+/**
+ * When many members join at once, gossip misses some nodes, and scalecube compares tables only
+ * every 10 s. So a node that has added several members within a second compares its table with a
+ * peer in each of the next three seconds. Pure.
+ */
+final class CatchUp {
+  private static final int MANY = 4;
+  private static final int SECONDS = 3;
+
+  private int added; // in this second
+  private int comparisonsLeft;
+
+  void onAdded() {
+    added++;
+  }
+
+  /** Must be called every second. Returns whether to compare now. */
+  boolean tick() {
+    boolean busy = added >= MANY;
+    comparisonsLeft = busy ? SECONDS : Math.max(0, comparisonsLeft - 1);
+    added = 0;
+    return comparisonsLeft > 0;
+  }
+}
