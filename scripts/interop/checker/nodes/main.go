@@ -1,6 +1,6 @@
 // What the membership of hashicorp/memberlist costs, and how soon it notices a crash, with many nodes in one process:
 //
-//	nodes COUNT
+//	nodes COUNT [SECONDS UNTIL THEY ARE AT REST]
 //
 // Measures and prints the same as io.ringdaemon.gossip.bench.EngineBench. Must run in a network namespace of its own.
 package main
@@ -57,13 +57,18 @@ var (
 func main() {
 	count, err := strconv.Atoi(os.Args[1])
 	check(err)
+	settle := 2
+	if len(os.Args) > 2 {
+		settle, err = strconv.Atoi(os.Args[2])
+		check(err)
+	}
 	began := time.Now()
 	for i := 0; i < count; i++ {
 		add()
 	}
 	await(allSeeAll)
 	start := time.Since(began)
-	time.Sleep(2 * time.Second)
+	time.Sleep(time.Duration(settle) * time.Second)
 	bytes, cpu := loopbackBytes(), processor()
 	time.Sleep(restSeconds * time.Second)
 	bytes, cpu = loopbackBytes()-bytes, processor()-cpu
@@ -148,8 +153,8 @@ func nft(command string) {
 
 func await(condition func() bool) {
 	for began := time.Now(); !condition(); time.Sleep(5 * time.Millisecond) {
-		if time.Since(began) > time.Minute {
-			log.Fatal("not within a minute")
+		if time.Since(began) > 3*time.Minute {
+			log.Fatal("not within three minutes")
 		}
 	}
 }

@@ -20,13 +20,14 @@ import java.util.logging.Logger;
 
 /**
  * What the membership of real nodes in one JVM costs, and how soon it notices a crash. Arguments:
- * the engine and the number of nodes. Prints one line, in the same form as the Go program in
- * scripts/interop/checker/nodes. Must run in a network namespace of its own, because it counts all
- * bytes on loopback and makes packets get lost there.
+ * the engine, the number of nodes, and optionally the seconds until they count as being at rest.
+ * Prints one line, in the same form as the Go program in scripts/interop/checker/nodes. Must run in
+ * a network namespace of its own, because it counts all bytes on loopback and makes packets get
+ * lost there.
  */
 public final class EngineBench {
   private static final Logger LOG = Logger.getLogger("io.ringdaemon");
-  private static final Duration LIMIT = Duration.ofMinutes(1);
+  private static final Duration LIMIT = Duration.ofMinutes(3);
   private static final int CRASHES = 3;
   private static final int REST_SECONDS = 8;
   private static final int LOSS_SECONDS = 15;
@@ -55,13 +56,14 @@ public final class EngineBench {
     EngineBench warmUp = new EngineBench(engine); // classes are loaded
     warmUp.start(3);
     warmUp.nodes.forEach(RealNode::close);
-    new EngineBench(engine).run(args[0], Integer.parseInt(args[1]));
+    new EngineBench(engine)
+        .run(args[0], Integer.parseInt(args[1]), args.length > 2 ? Integer.parseInt(args[2]) : 2);
     System.exit(0); // threads of libraries may still run
   }
 
-  private void run(String name, int count) throws Exception {
+  private void run(String name, int count, int settleSeconds) throws Exception {
     long start = start(count).toMillis();
-    TimeUnit.SECONDS.sleep(2);
+    TimeUnit.SECONDS.sleep(settleSeconds);
     long bytes = loopbackBytes();
     long cpu = processorNanos();
     TimeUnit.SECONDS.sleep(REST_SECONDS);

@@ -1,0 +1,102 @@
+#!/usr/bin/env python3
+"""What a large cluster costs. "scripts/bench scale" builds the programs and runs this."""
+
+import argparse
+import os
+import re
+import subprocess
+import sys
+import tempfile
+import time
+from pathlib import Path
+
+from stage import BenchError, find, java, output, stage
+
+HERE = Path(__file__).resolve().parent
+ROOT = HERE.parent.parent
+
+# By then the daemon's first gossip has ended, and with it the peak of its connections.
+MEASURED_AFTER_SECONDS = 35
+
+# A large cluster closes the connections of its start after 15 s.
+AT_REST_AFTER_SECONDS = 25
+
+NODES_PER_PROCESSOR = 60
+
+
+def row(what: str, measured: object, goal: object = "") -> None:
+    print(f"  {what:<52}{measured!s:>10}{goal!s:>8}", flush=True)
+
+
+def daemon(options: argparse.Namespace) -> None:
+    print(f"{'One real daemon among stand-in hosts':<54}{'measured':>10}{'goal':>8}")
+    for hosts, tokens, goals in (
+        (2000, 128, {"most connections": 200, "heap, MiB": 30}),
+        (450, 2048, {"received, MB": 7, "sent, MB": 2}),
+    ):
+        for name, value in join(options, hosts, tokens).items():
+            row(f"{hosts:,} hosts x {tokens:,} tokens: {name}", value, goals.get(name, ""))
+
+
+def join(options: argparse.Namespace, hosts: int, tokens: int) -> dict[str, object]:
+    with stage(options.launcher, options.classpath, hosts, tokens) as cluster:
+        cluster.wait("the daemon has joined", lambda: cluster.has_joined(hosts))
+        joined = time.monotonic() - cluster.started
+        time.sleep(max(0, MEASURED_AFTER_SECONDS - joined))
+        figures = cluster.ask()
+        return {
+            "joined after, s": round(joined),
+            "most connections": figures["mostConnections"],
+            "heap, MiB": round(cluster.heap() / 2**20),
+            "received, MB": f"{figures['received'] / 1e6:.1f}",
+            "sent, MB": f"{figures['sent'] / 1e6:.1f}",
+        }
+
+
+def cut(options: argparse.Namespace) -> None:
+    print("The membership layer in virtual time")
+    suspicions = output(*java(options.classpath, "mesh.scalecube.CutBench", 200)).strip()
+    row("false suspicions when one of 200 nodes was cut off", suspicions, 0)
+
+
+def memberlist(options: argparse.Namespace) -> None:
+    """Each runs in a network namespace of its own, because it counts all bytes on loopback and drops packets there."""
+    apart = ["unshare", "-rn", str(ROOT / "scripts/bench"), "apart"]
+    arguments = [str(options.nodes), str(AT_REST_AFTER_SECONDS)]
+    version = find(r"hashicorp/memberlist (\S+)", (HERE / "hashicorp.mod").read_text())
+    with tempfile.TemporaryDirectory(prefix="ring-scale-") as folder:
+        # The module of this program replaces memberlist with Grafana's fork, so it is built with other requirements.
+        program = folder + "/nodes"
+        output("go", "build", f"-modfile={HERE / 'hashicorp.mod'}", "-buildvcs=false", "-o", program, "./nodes", cwd=ROOT / "scripts/interop/checker")
+        print(f"{options.nodes} real nodes in one process, membership only; bytes and processor time are those of one node at rest")
+        line = "  {:<29}{:>14}{:>16}{:>8}{:>24}{:>9}{:>13}"
+        print(line.format("", "all agree, ms", "crash known, ms", "max", "deaths with 10 % loss", "bytes/s", "% of a core"))
+        for name, command in (
+            ("ring-daemon", java(options.classpath, "bench.EngineBench", "scalecube")),
+            (f"hashicorp/memberlist {version}", [program]),
+        ):
+            print(line.format(name, *re.split(r"\s+", output(*apart, *command, *arguments).strip())[-6:]), flush=True)
+
+
+PARTS = {"daemon": daemon, "cut": cut, "memberlist": memberlist}
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("parts", nargs="*", metavar="PART", help=f"{', '.join(PARTS)}; by default all")
+    parser.add_argument("--classpath", required=True, help="of the tests of ring-gossip")
+    parser.add_argument("--launcher", default=str(ROOT / "scripts/ring-daemon"), help="of the real daemon, such as one from scripts/released")
+    parser.add_argument("--nodes", type=int, default=NODES_PER_PROCESSOR * (os.cpu_count() or 1), help="real nodes beside memberlist")
+    options = parser.parse_args()
+    for part in options.parts:
+        if part not in PARTS:
+            parser.error(f"there is no part {part}: choose from {', '.join(PARTS)}")
+    try:
+        for part in options.parts or PARTS:
+            PARTS[part](options)
+    except (BenchError, OSError, subprocess.TimeoutExpired) as failure:
+        sys.exit(f"bench scale: {failure}")
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,127 @@
+"""One real daemon, set up by `init`, among the hosts of io.ringdaemon.gossip.bench.StandIns."""
+
+import json
+import re
+import socket
+import subprocess
+import tempfile
+import time
+import urllib.request
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack, contextmanager
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+DIRECT = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+
+
+class BenchError(Exception):
+    """A measurement could not be made."""
+
+
+def output(*command: str, cwd: Path | None = None) -> str:
+    """What a command prints. It must succeed within a quarter of an hour."""
+    done = subprocess.run(command, capture_output=True, text=True, cwd=cwd, timeout=900, check=False)
+    if done.returncode != 0:
+        raise BenchError(f"{Path(command[0]).name} ended with {done.returncode}: {done.stderr[-1000:]}")
+    return done.stdout
+
+
+def java(classpath: str, main_class: str, *arguments: object) -> list[str]:
+    """The command for a program in the tests of ring-gossip. The quick compiler leaves more processor time to others."""
+    options = ["-Xmx2g", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", classpath]
+    return ["java", *options, "io.ringdaemon.gossip." + main_class, *map(str, arguments)]
+
+
+def free_port() -> int:
+    with socket.socket() as probe:
+        probe.bind(("127.0.0.1", 0))
+        return int(probe.getsockname()[1])
+
+
+def find(pattern: str, text: str) -> str:
+    match = re.search(pattern, text)
+    if match is None:
+        raise BenchError(f"no {pattern} in: {text[-1000:]}")
+    return match[1]
+
+
+@dataclass
+class Stage:
+    """The daemon at `url`, and the stand-ins around it."""
+
+    url: str
+    log: Path
+    daemon: subprocess.Popen[bytes]
+    stand_ins: subprocess.Popen[str]
+    started: float
+
+    def ask(self, command: str = "figures") -> dict[str, int]:
+        """The daemon's mostConnections, bytes sent and received, and falseSuspicions. "join" adds a host first."""
+        assert self.stand_ins.stdin is not None
+        self.stand_ins.stdin.write(command + "\n")
+        self.stand_ins.stdin.flush()
+        return read_figures(self.stand_ins)
+
+    def get(self, path: str) -> str:
+        """Empty unless the daemon answers with success."""
+        try:
+            with DIRECT.open(self.url + path, timeout=20) as response:
+                return str(response.read().decode())
+        except OSError:
+            return ""
+
+    def json(self, path: str) -> Any:
+        return json.loads(self.get(path) or "{}")
+
+    def wait(self, what: str, condition: Callable[[], object], seconds: float = 180) -> None:
+        deadline = time.monotonic() + seconds
+        while not condition():
+            if self.daemon.poll() is not None or time.monotonic() > deadline:
+                raise BenchError(f"waited in vain until {what}; the daemon's log ends with:\n{self.log.read_text()[-1000:]}")
+            time.sleep(0.5)
+
+    def has_joined(self, hosts: int) -> bool:
+        """Whether the daemon is ready, and knows so many hosts and their entries, its own included."""
+        return (
+            self.get("/ready") != ""
+            and f'ring_daemon_mesh_peers{{state="alive"}} {hosts - 1}' in self.get("/metrics")
+            and len(self.json("/api/v1/rings/default").get("instances", [])) == hosts
+        )
+
+    def heap(self) -> int:
+        """Bytes in use after a collection."""
+        return int(find(r"Total\s+\d+\s+(\d+)", output("jcmd", str(self.daemon.pid), "GC.class_histogram")))
+
+
+def read_figures(stand_ins: subprocess.Popen[str]) -> dict[str, int]:
+    assert stand_ins.stdout is not None
+    line = stand_ins.stdout.readline()
+    if not line:
+        raise BenchError("the stand-in hosts have ended; see their message above")
+    return {name: int(value) for name, value in json.loads(line).items()}
+
+
+@contextmanager
+def stage(launcher: str, classpath: str, hosts: int, tokens: int) -> Iterator[Stage]:
+    """Starts a cluster of so many hosts, of which one is a real daemon. Doesn't wait until that has joined."""
+    with ExitStack() as cleanup:
+        folder = Path(cleanup.enter_context(tempfile.TemporaryDirectory(prefix="ring-scale-"))) / "host"
+        port, http_port, address = free_port(), free_port(), f"127.0.0.1:{free_port()}"
+        seed = f"127.1.0.1:{port}"
+        output(launcher, "init", f"--dir={folder}", "--node-name=real", f"--address={address}", f"--http-port={http_port}", f"--hosts={address},{seed}")
+        config = folder / "ring-daemon.yaml"
+        config.write_text(re.sub(r"num_tokens: \d+", f"num_tokens: {tokens}", config.read_text()))
+        label = find(r'cluster_label: "(.*)"', config.read_text())
+
+        command = java(classpath, "bench.StandIns", folder / "gossip.keys", label, port, hosts - 1, tokens)
+        stand_ins = cleanup.enter_context(subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True))
+        cleanup.callback(stand_ins.kill)
+        read_figures(stand_ins)
+
+        log = folder / "log"
+        command = [launcher, "run", f"--config.file={config}"]
+        daemon = cleanup.enter_context(subprocess.Popen(command, stdout=cleanup.enter_context(log.open("w")), stderr=subprocess.STDOUT))
+        cleanup.callback(daemon.kill)
+        yield Stage(f"http://127.0.0.1:{http_port}", log, daemon, stand_ins, time.monotonic())
