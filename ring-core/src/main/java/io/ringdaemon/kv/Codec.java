@@ -27,6 +27,11 @@ public interface Codec<V extends Mergeable<V>> {
     return Optional.empty();
   }
 
+  /** Empty if entries are always gossiped whole. */
+  default Optional<Abridger<V>> abridger() {
+    return Optional.empty();
+  }
+
   /** The limits that gossip applies to such values. */
   default Quota quota() {
     return Quota.CLUSTER;

@@ -81,9 +81,10 @@ public final class InstanceDesc implements EntryMap.Entry<InstanceDesc> {
   public static final long RING_DAEMON = 0x72696e67L;
 
   /**
-   * The value of {@link #RING_DAEMON}. Daemons with 1 know neither restarts nor services' leases.
+   * The value of {@link #RING_DAEMON}. Daemons with 1 know neither restarts nor services' leases,
+   * and those with 2 can't read abridged entries.
    */
-  public static final long PROTOCOL = 2;
+  public static final long PROTOCOL = 3;
 
   /**
    * Component id in {@code versions} whose value is the election policy of the instance's node:
@@ -268,9 +269,9 @@ public final class InstanceDesc implements EntryMap.Entry<InstanceDesc> {
     return body.fields.versions().containsKey(RING_DAEMON);
   }
 
-  /** Whether a ring-daemon of an earlier {@link #PROTOCOL} keeps it. */
+  /** Whether a ring-daemon keeps it that knows neither restarts nor services' leases. */
   public boolean ofOlderDaemon() {
-    return body.fields.versions().getOrDefault(RING_DAEMON, PROTOCOL) < PROTOCOL;
+    return body.fields.versions().getOrDefault(RING_DAEMON, PROTOCOL) < 2;
   }
 
   public InstanceDesc withTimestamp(long timestamp, long sequence) {

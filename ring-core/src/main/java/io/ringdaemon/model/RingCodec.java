@@ -1,5 +1,6 @@
 package io.ringdaemon.model;
 
+import io.ringdaemon.kv.Abridger;
 import io.ringdaemon.kv.CanonicalProtobuf;
 import io.ringdaemon.kv.Codec;
 import io.ringdaemon.kv.DateLimit;
@@ -35,6 +36,11 @@ public final class RingCodec implements Codec<RingDesc> {
   @Override
   public boolean hasHeartbeats() {
     return true;
+  }
+
+  @Override
+  public Optional<Abridger<RingDesc>> abridger() {
+    return Optional.of(TokenAbridger.INSTANCE);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.ringdaemon.token;
 
+import io.ringdaemon.kv.Hashes;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.function.IntPredicate;
@@ -103,6 +104,15 @@ public final class Tokens {
     int[] kept =
         Arrays.stream(flipped).filter(token -> keep.test(token ^ Integer.MIN_VALUE)).toArray();
     return kept.length == flipped.length ? this : kept.length == 0 ? NONE : new Tokens(kept);
+  }
+
+  /** A hash of 64 bits that all nodes agree on (docs/dev/formats.md, "Abridged entries"). */
+  public long fingerprint() {
+    long hash = size();
+    for (int i = 0; i < size(); i++) {
+      hash = Hashes.mixed(hash + at(i));
+    }
+    return hash;
   }
 
   public Tokens plus(Tokens others) {

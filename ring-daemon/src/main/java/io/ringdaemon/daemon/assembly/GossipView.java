@@ -67,7 +67,7 @@ final class GossipView {
 
   private static List<String> keys(Message message) {
     if (message instanceof Message.Updates updates) {
-      return updates.updates().stream().map(update -> update.key().name()).distinct().toList();
+      return updates.all().map(update -> update.key().name()).distinct().toList();
     }
     if (message instanceof Message.Summary summary) {
       return summary.keys().stream().map(Message.KeySum::key).toList();
@@ -95,7 +95,7 @@ final class GossipView {
   private static String text(Message message) {
     if (message instanceof Message.Updates updates) {
       StringBuilder text = new StringBuilder();
-      for (Update<?> update : updates.updates()) {
+      for (Update<?> update : updates.all().toList()) {
         text.append("%s (generation %d)%n".formatted(update.key(), update.generation()));
         text.append("  %s%n".formatted(update.value()));
       }

@@ -2,21 +2,39 @@ package io.ringdaemon.gossip.replica;
 
 import io.ringdaemon.node.NodeLife;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Gossip messages (docs/dev/formats.md). Arrays in messages are never modified. */
 public sealed interface Message {
   /** The value of the metric label {@code kind}. */
   String kind();
 
-  /** Changed entries, beacons, and the ages of the restarts that the entries announce. */
-  record Updates(List<Update<?>> updates, List<Beacon> beacons, List<RestartAge> restarts)
+  /**
+   * Changed entries, beacons, and the ages of the restarts that the entries announce.
+   *
+   * @param abridged further entries, which the receiver must complete ({@link AbridgedEntries})
+   */
+  record Updates(
+      List<Update<?>> updates,
+      List<Beacon> beacons,
+      List<RestartAge> restarts,
+      List<Update<?>> abridged)
       implements Message {
+    public Updates(List<Update<?>> updates, List<Beacon> beacons, List<RestartAge> restarts) {
+      this(updates, beacons, restarts, List.of());
+    }
+
     public Updates(List<Update<?>> updates, List<Beacon> beacons) {
       this(updates, beacons, List.of());
     }
 
     public Updates(List<Update<?>> updates) {
       this(updates, List.of());
+    }
+
+    /** The whole and the abridged ones. */
+    public Stream<Update<?>> all() {
+      return Stream.concat(updates.stream(), abridged.stream());
     }
 
     @Override

@@ -70,6 +70,7 @@ public final class Replica {
   private final RecentChanges recentChanges = new RecentChanges();
   private final LongAdder refusedDates = new LongAdder();
   private final AntiEntropy antiEntropy;
+  private final AbridgedEntries abridged;
 
   /**
    * Creates an empty replica.
@@ -79,6 +80,7 @@ public final class Replica {
    */
   public Replica(Retention retention, Collection<Codec<?>> codecs, Supplier<GoneProcesses> gone) {
     this.slots = new Slots(retention);
+    this.abridged = new AbridgedEntries(slots);
     this.antiEntropy = new AntiEntropy(slots, codecs, limit, requested, recentChanges, gone);
   }
 
@@ -193,6 +195,7 @@ public final class Replica {
     List<Directive> todo = new ArrayList<>();
     if (message instanceof Updates updates) {
       updates.updates().forEach(update -> merge(from, update, at, todo));
+      updates.abridged().forEach(update -> mergeAbridged(from, update, at, todo));
       updates.beacons().forEach(beacon -> onBeacon(from, beacon, at.nanos(), todo));
     } else if (message instanceof EntryRequest request) {
       slots
@@ -237,6 +240,15 @@ public final class Replica {
     }
     long bytes = part.pieces(MAX_RELAYED_BYTES).stream().mapToLong(Mergeable.Piece::bytes).sum();
     return bytes * requestedEntries > (long) MAX_RELAYED_BYTES * part.content().size();
+  }
+
+  private void mergeAbridged(NodeLife from, Update<?> update, EventTime at, List<Directive> todo) {
+    AbridgedEntries.Restored<?> restored = abridged.restore(update);
+    if (!restored.update().value().content().isEmpty()) {
+      merge(from, restored.update(), at, todo);
+    }
+    todo.addAll(
+        antiEntropy.requestEntries(from, update.key().name(), restored.missing(), at.nanos()));
   }
 
   private void reportRefused(NodeLife from, String key, List<String> ids, List<Directive> todo) {
@@ -286,7 +298,7 @@ public final class Replica {
     List<BroadcastQueue.Pick> picks =
         changes.next(receivers.size(), RetransmitLimit.of(allPeers), ENTRIES_PER_ROUND);
     List<Directive> todo = new ArrayList<>();
-    List<Message> messages = List.of();
+    List<Updates> messages = List.of();
     Map<String, List<String>> before = Map.of();
     for (int i = 0; i < receivers.size(); i++) {
       Map<String, List<String>> forReceiver = byKey(picks, i, receivers.get(i));
@@ -294,8 +306,8 @@ public final class Replica {
         messages = messages(forReceiver, nanos);
         before = forReceiver;
       }
-      for (Message message : messages) {
-        todo.add(new Send(receivers.get(i), message));
+      for (Updates message : messages) {
+        todo.add(new Send(receivers.get(i), abridged.forReceiver(receivers.get(i), message)));
       }
     }
     return todo;
@@ -312,12 +324,12 @@ public final class Replica {
     return byKey;
   }
 
-  private List<Message> messages(Map<String, List<String>> entries, long nanos) {
+  private List<Updates> messages(Map<String, List<String>> entries, long nanos) {
     UpdateBatches batches = new UpdateBatches();
     List<Beacon> beaconsToSend =
         beacons.toSend(entries.getOrDefault(Beacons.KEY, List.of()), nanos);
     entries.forEach((key, ids) -> slots.named(key).ifPresent(slot -> batches.add(slot, ids)));
-    List<Message> messages = new ArrayList<>();
+    List<Updates> messages = new ArrayList<>();
     for (UpdateBatches.Batch batch : batches.all()) {
       messages.add(new Updates(batch.updates(), messages.isEmpty() ? beaconsToSend : List.of()));
     }

@@ -42,13 +42,14 @@ final class RestartAges {
   /** The message with the known ages of the restarts that its entries announce. */
   Updates addedTo(Updates message, long nanos) {
     List<RestartAge> ages =
-        message.updates().stream()
+        message
+            .all()
             .flatMap(update -> update.value().restarts().values().stream())
             .distinct()
             .flatMap(
                 process ->
                     of(process, nanos).map(age -> new RestartAge(process, age.toMillis())).stream())
             .toList();
-    return new Updates(message.updates(), message.beacons(), ages);
+    return new Updates(message.updates(), message.beacons(), ages, message.abridged());
   }
 }

@@ -51,6 +51,9 @@ public final class MessageCodec {
    */
   private static final int MAX_OPENED = 2 << 20;
 
+  /** The same for its abridged entries, which were part of those 40 KB. */
+  private static final int MAX_OPENED_ABRIDGED = 128 << 10;
+
   /** The year 2106: what fits into 32 bits. */
   private static final long LATEST_CLOCK = (1L << 32) - 1;
 
@@ -70,6 +73,7 @@ public final class MessageCodec {
       proto
           .getUpdatesBuilder()
           .addAllPairs(updates.updates().stream().map(update -> pair(update, now)).toList())
+          .addAllAbridged(updates.abridged().stream().map(update -> pair(update, now)).toList())
           .addAllBeacons(updates.beacons().stream().map(MessageCodec::beacon).toList())
           .addAllRestarts(updates.restarts().stream().map(MessageCodec::restart).toList());
     } else if (message instanceof EntryRequest request) {
@@ -114,13 +118,14 @@ public final class MessageCodec {
     return switch (proto.getKindCase()) {
       case UPDATES ->
           new Updates(
-              updates(proto.getUpdates().getPairsList()),
+              updates(proto.getUpdates().getPairsList(), MAX_OPENED),
               limited(proto.getUpdates().getBeaconsList(), MAX_BEACONS).stream()
                   .map(MessageCodec::beacon)
                   .toList(),
               limited(proto.getUpdates().getRestartsList()).stream()
                   .map(MessageCodec::restart)
-                  .toList());
+                  .toList(),
+              updates(proto.getUpdates().getAbridgedList(), MAX_OPENED_ABRIDGED));
       case ENTRY_REQUEST ->
           new EntryRequest(
               name(proto.getEntryRequest().getKey()), ids(proto.getEntryRequest().getIdsList()));
@@ -169,9 +174,9 @@ public final class MessageCodec {
     return (Codec<V>) codecs.getOrDefault(key.codec().id(), key.codec());
   }
 
-  private List<Update<?>> updates(List<KeyValuePair> pairs) {
+  private List<Update<?>> updates(List<KeyValuePair> pairs, int maxOpened) {
     List<Update<?>> updates = new ArrayList<>();
-    int left = MAX_OPENED;
+    int left = maxOpened;
     for (KeyValuePair pair : limited(pairs)) {
       Codec<?> codec = codecs.get(pair.getCodec());
       if (codec != null) {

@@ -1,11 +1,9 @@
 package io.ringdaemon.web.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.ringdaemon.kv.Hashes;
 import io.ringdaemon.model.Registrant;
 import io.ringdaemon.ring.Health;
 import io.ringdaemon.ring.Instance;
-import io.ringdaemon.token.Tokens;
 import io.ringdaemon.web.LastContact;
 import java.time.Instant;
 import java.util.HexFormat;
@@ -80,21 +78,13 @@ record InstanceJson(
         seconds(instance.desc().registered()),
         seconds(lastContact.with(instance).getEpochSecond()),
         instance.owned().size(),
-        hash(instance.owned()),
+        HexFormat.of().toHexDigits(instance.owned().fingerprint()),
         Json.time(instance.stateSince()),
         Json.time(health.since()),
         instance.clockOff(),
         seconds(instance.desc().readOnly().updated()),
         instance.desc().registrant().map(it -> Registration.of(it, instance.host())).orElse(null),
         withTokens ? instance.owned().longs().boxed().toList() : null);
-  }
-
-  private static String hash(Tokens tokens) {
-    long hash = Hashes.mixed(tokens.size());
-    for (int i = 0; i < tokens.size(); i++) {
-      hash = Hashes.mixed(hash + tokens.at(i));
-    }
-    return HexFormat.of().toHexDigits(hash);
   }
 
   private static @Nullable String seconds(long unix) {
