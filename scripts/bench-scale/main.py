@@ -10,6 +10,7 @@ import tempfile
 import time
 from pathlib import Path
 
+from join_costs import costs_of_a_join
 from stage import BenchError, find, java, output, stage
 
 HERE = Path(__file__).resolve().parent
@@ -40,7 +41,7 @@ def daemon(options: argparse.Namespace) -> None:
 
 def join(options: argparse.Namespace, hosts: int, tokens: int) -> dict[str, object]:
     with stage(options.launcher, options.classpath, hosts, tokens) as cluster:
-        cluster.wait("the daemon has joined", lambda: cluster.has_joined(hosts))
+        cluster.wait_for_hosts(hosts)
         joined = time.monotonic() - cluster.started
         time.sleep(max(0, MEASURED_AFTER_SECONDS - joined))
         figures = cluster.ask()
@@ -51,6 +52,15 @@ def join(options: argparse.Namespace, hosts: int, tokens: int) -> dict[str, obje
             "received, MB": f"{figures['received'] / 1e6:.1f}",
             "sent, MB": f"{figures['sent'] / 1e6:.1f}",
         }
+
+
+def clients(options: argparse.Namespace) -> None:
+    hosts = 450
+    print(f"{'One host joins 450 with 2,048 tokens each':<44}{'processor time, ms':>20}{'received, KB':>14}")
+    with stage(options.launcher, options.classpath, hosts, 2048) as cluster:
+        cluster.wait_for_hosts(hosts)
+        for name, millis, received in costs_of_a_join(cluster, hosts):
+            print(f"  {name:<42}{millis:>20.0f}{received / 1e3:>14.0f}", flush=True)
 
 
 def cut(options: argparse.Namespace) -> None:
@@ -78,7 +88,7 @@ def memberlist(options: argparse.Namespace) -> None:
             print(line.format(name, *re.split(r"\s+", output(*apart, *command, *arguments).strip())[-6:]), flush=True)
 
 
-PARTS = {"daemon": daemon, "cut": cut, "memberlist": memberlist}
+PARTS = {"daemon": daemon, "clients": clients, "cut": cut, "memberlist": memberlist}
 
 
 def main() -> None:

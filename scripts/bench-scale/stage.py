@@ -82,12 +82,13 @@ class Stage:
                 raise BenchError(f"waited in vain until {what}; the daemon's log ends with:\n{self.log.read_text()[-1000:]}")
             time.sleep(0.5)
 
-    def has_joined(self, hosts: int) -> bool:
-        """Whether the daemon is ready, and knows so many hosts and their entries, its own included."""
-        return (
-            self.get("/ready") != ""
+    def wait_for_hosts(self, hosts: int) -> None:
+        """Until the daemon is ready, and knows so many hosts and their entries, its own included."""
+        self.wait(
+            f"the daemon knows {hosts} hosts",
+            lambda: self.get("/ready") != ""
             and f'ring_daemon_mesh_peers{{state="alive"}} {hosts - 1}' in self.get("/metrics")
-            and len(self.json("/api/v1/rings/default").get("instances", [])) == hosts
+            and len(self.json("/api/v1/rings/default").get("instances", [])) == hosts,
         )
 
     def heap(self) -> int:
