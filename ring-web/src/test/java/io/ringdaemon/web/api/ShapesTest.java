@@ -59,7 +59,8 @@ final class ShapesTest {
         .startsWith(
             """
             {"ring":"default","hash":"%s","leaderId":"a","epoch":7,"selfId":"a",\
-            "replicationFactor":3,"zoneAware":false,"keyHash":"fnv1a","instances":["""
+            "replicationFactor":3,"zoneAware":false,"keyHash":"fnv1a",\
+            "restartGraceMillis":0,"instances":["""
                 .formatted(service.rings().get(0).ring().version()))
         .contains(
             """
