@@ -3,6 +3,7 @@ package io.ringdaemon.model;
 import io.ringdaemon.token.Tokens;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.stream.IntStream;
 
 /**
  * All tokens of a ring in unsigned order, each with the ordinal of the one instance that owns it
@@ -19,12 +20,15 @@ public final class SortedTokens {
   private final int size;
   private final Tokens[] owned;
   private final BitSet contestants;
+  private final Tokens disputed;
 
-  private SortedTokens(long[] pairs, int size, Tokens[] owned, BitSet contestants) {
+  private SortedTokens(
+      long[] pairs, int size, Tokens[] owned, BitSet contestants, Tokens disputed) {
     this.pairs = pairs;
     this.size = size;
     this.owned = owned;
     this.contestants = contestants;
+    this.disputed = disputed;
   }
 
   /**
@@ -50,7 +54,7 @@ public final class SortedTokens {
         return settled(pairs, claims, yields);
       }
     }
-    return new SortedTokens(pairs, count, claims.clone(), new BitSet());
+    return new SortedTokens(pairs, count, claims.clone(), new BitSet(), Tokens.NONE);
   }
 
   /** Three passes of a stable sort by digit; ordinals of one token stay in their order. */
@@ -78,6 +82,7 @@ public final class SortedTokens {
   private static SortedTokens settled(long[] pairs, Tokens[] claims, boolean[] yields) {
     Tokens[] owned = claims.clone();
     BitSet contestants = new BitSet(claims.length);
+    IntStream.Builder disputed = IntStream.builder();
     int kept = 0;
     for (int i = 0, end; i < pairs.length; i = end) {
       int winner = i;
@@ -86,12 +91,14 @@ public final class SortedTokens {
           winner = end;
         }
       }
-      for (int j = i; j < end && end > i + 1; j++) {
-        contestants.set((int) pairs[j]);
+      if (end > i + 1) {
+        disputed.add(token(pairs[i]));
+        Arrays.stream(pairs, i, end).forEach(pair -> contestants.set((int) pair));
       }
       pairs[kept++] = pairs[winner];
     }
-    SortedTokens settled = new SortedTokens(pairs, kept, owned, contestants);
+    SortedTokens settled =
+        new SortedTokens(pairs, kept, owned, contestants, Tokens.ofInts(disputed.build()));
     contestants.stream()
         .forEach(one -> owned[one] = claims[one].filter(token -> settled.ownerOf(token) == one));
     return settled;
@@ -139,6 +146,11 @@ public final class SortedTokens {
   /** Whether another claims one of the instance's tokens too. */
   public boolean contested(int ordinal) {
     return contestants.get(ordinal);
+  }
+
+  /** The tokens that several instances claim. */
+  public Tokens disputed() {
+    return disputed;
   }
 
   @Override

@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * Decides who owns a token that several instances claim: one that isn't LEAVING before one that is,
@@ -33,12 +34,27 @@ public final class TokenConflicts {
 
   /** The same for instances sorted by id, which are identified by their position. */
   public static SortedTokens resolve(List<InstanceDesc> instances) {
+    return resolve(instances, InstanceDesc::tokens);
+  }
+
+  /** The same for a part of the tokens, which {@code claimed} selects from each entry. */
+  public static SortedTokens resolve(
+      List<InstanceDesc> instances, Function<InstanceDesc, Tokens> claimed) {
     Tokens[] claims = new Tokens[instances.size()];
     boolean[] yields = new boolean[instances.size()];
     for (int i = 0; i < claims.length; i++) {
-      claims[i] = instances.get(i).tokens();
-      yields[i] = instances.get(i).state() == InstanceState.LEAVING;
+      claims[i] = claimed.apply(instances.get(i));
+      yields[i] = yields(instances.get(i));
     }
     return SortedTokens.of(claims, yields);
+  }
+
+  /** Whether two versions of an entry win and lose the same tokens. */
+  public static boolean claimsAlike(InstanceDesc one, InstanceDesc other) {
+    return yields(one) == yields(other) && one.tokens().equals(other.tokens());
+  }
+
+  private static boolean yields(InstanceDesc entry) {
+    return entry.state() == InstanceState.LEAVING;
   }
 }

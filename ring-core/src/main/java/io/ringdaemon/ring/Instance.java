@@ -6,6 +6,7 @@ import io.ringdaemon.model.Registrant;
 import io.ringdaemon.token.Tokens;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * An instance in a view.
@@ -43,7 +44,8 @@ public record Instance(
 
   /** Names the process that registered it, and differs after a restart. Empty for a daemon. */
   public String incarnation() {
-    return desc.registrant().map(Registrant::incarnation).orElse("");
+    Optional<Registrant> process = desc.registrant(); // without map(), which allocates in lookups
+    return process.isPresent() ? process.get().incarnation() : "";
   }
 
   /** The labels that its process registered, sorted by name. */

@@ -13,6 +13,9 @@ final class OwnerSets {
   static final int NOBODY = 0xFFFF;
   static final long EMPTY = 0xFFFF_FFFF_FFFFL;
 
+  /** Stands for a removed instance until its sets are mended. No instance has this ordinal. */
+  private static final int REMOVED = NOBODY - 1;
+
   private static final long LOW = 0xFFFFL;
   private static final long ABOVE_LOW = EMPTY & ~LOW;
   private static final long THIRD = LOW << 32;
@@ -55,7 +58,8 @@ final class OwnerSets {
   private static long first(long[] sets, Roster roster) {
     int[] found = {NOBODY, NOBODY, NOBODY};
     int count = 0;
-    for (int i = 0; i < sets.length - 1 && count < 3; i++) {
+    int possible = roster.groupCount(3);
+    for (int i = 0; i < sets.length - 1 && count < possible; i++) {
       int owner = (int) (sets[i] & LOW);
       boolean held = false;
       for (int j = 0; j < count; j++) {
@@ -82,21 +86,51 @@ final class OwnerSets {
     return joined(next, owner, kept(groups(next, roster), roster.group((int) owner)));
   }
 
+  /** Copies sets from one index to the next, with the ordinals that their members have there. */
+  static final class Copier {
+    private final char[] table; // by old ordinal + 1, which is 0 for NOBODY
+    private final boolean shifts;
+
+    Copier(TokenChange change) {
+      shifts = change.shiftsOrdinals();
+      table = new char[change.instancesBefore() + 1];
+      table[0] = NOBODY;
+      for (int i = 1; i < table.length; i++) {
+        int ordinal = change.newOrdinal(i - 1);
+        table[i] = (char) (ordinal == TokenChange.GONE ? REMOVED : ordinal);
+      }
+    }
+
+    void copy(long[] source, int from, long[] target, int to, int length) {
+      if (!shifts) {
+        System.arraycopy(source, from, target, to, length);
+        return;
+      }
+      char[] ordinals = table;
+      for (int i = 0; i < length; i++) {
+        long set = source[from + i];
+        target[to + i] =
+            ordinals[(char) (set + 1)]
+                | (long) ordinals[(char) ((set >>> 16) + 1)] << 16
+                | (long) ordinals[(char) ((set >>> 32) + 1)] << 32;
+      }
+    }
+  }
+
   /**
    * Corrects the sets that are wrong after tokens were added or removed.
    *
-   * @param places in ascending order: the indexes of added tokens, whose sets have only their own
-   *     instance, and for each removed token the index of the token that followed it
-   * @param added for each place, whether a token was added there
+   * @param places for each token of the change: its index if it was added, and then its set has
+   *     only its own instance; otherwise the index of the token that followed it
    */
-  static void mend(long[] sets, int[] places, boolean[] added, Roster roster) {
+  static void mend(long[] sets, int[] places, TokenChange change, Roster roster) {
     int last = sets.length - 1;
     long first = first(sets, roster);
     sets[last] = first;
     settle(sets, last - 1, roster);
     for (int i = places.length - 1; i >= 0; i--) {
       int place = places[i];
-      if (added[i]) {
+      if (change.added(i)) {
         sets[place] = before(sets[place + 1], sets[place], roster);
       }
       settle(sets, place - 1, roster);

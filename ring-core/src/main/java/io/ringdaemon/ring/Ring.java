@@ -71,9 +71,19 @@ public final class Ring {
       Instant asOf,
       List<Instance> all,
       SortedTokens tokens) {
-    SharedList<Instance> instances = SharedList.of(all);
     Roster roster = Roster.of(all, options.zoneAware());
     TokenIndex index = TokenIndex.of(tokens, roster, options.replicationFactor() <= 3);
+    return of(options, version, asOf, all, roster, index);
+  }
+
+  private static Ring of(
+      RingOptions options,
+      Supplier<String> version,
+      Instant asOf,
+      List<Instance> all,
+      Roster roster,
+      TokenIndex index) {
+    SharedList<Instance> instances = SharedList.of(all);
     StateBits states = StateBits.of(all);
     KeyOwners lookup = new KeyOwners(options, roster, index, states);
     Topology topology = Topology.of(options, roster, index);
@@ -82,31 +92,35 @@ public final class Ring {
 
   /**
    * The next view of this ring, made of instances sorted by id. It shares with this one what hasn't
-   * changed, so it costs little if only states, health or one instance's tokens differ.
+   * changed, so it costs little if only states or health differ. If a few instances join, leave or
+   * change their tokens, these are merged into the sorted ones.
    */
-  @SuppressWarnings("ReferenceEquality") // only objects that are new can differ
   public Ring next(String version, Instant asOf, List<Instance> all) {
-    if (!roster().isOf(all)) {
+    return next(() -> version, asOf, all);
+  }
+
+  @SuppressWarnings("ReferenceEquality") // only objects that are new can differ
+  Ring next(Supplier<String> version, Instant asOf, List<Instance> all) {
+    Roster roster = roster().isOf(all) ? roster() : Roster.of(all, options.zoneAware());
+    Optional<TokenIndex> index =
+        TokenChange.between(this, all).flatMap(change -> index().with(change, roster));
+    if (index.isEmpty()) {
       return of(options, version, asOf, all);
+    }
+    if (roster != roster()) {
+      return of(options, version, asOf, all, roster, index.get());
     }
     SharedList<Instance> changed = instances;
     StateBits bits = states;
-    TokenIndex index = index();
     for (int i = 0; i < all.size(); i++) {
       Instance was = instances.get(i);
       Instance is = all.get(i);
       if (was != is) {
-        if (!was.owned().equals(is.owned())) {
-          if (index != index()) {
-            return of(options, version, asOf, all); // tokens may have moved between instances
-          }
-          index = index.with(i, was.owned(), is.owned());
-        }
         bits = bits.with(i, was, is);
         changed = changed.with(i, is);
       }
     }
-    return with(() -> version, asOf, changed, bits, index);
+    return with(version, asOf, changed, bits, index.get());
   }
 
   /**

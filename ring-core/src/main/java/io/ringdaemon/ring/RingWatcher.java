@@ -19,6 +19,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,10 +27,10 @@ import org.jspecify.annotations.Nullable;
  * Creates a new view of a ring whenever its value changes, the mesh reports a node, or a heartbeat
  * becomes too old. {@link HealthRule} decides who is healthy.
  *
- * <p>The cost of a new view depends on the change. New ids or zones, or a token claimed twice,
- * build it completely. Other tokens of one instance are merged into the existing ones. For
- * heartbeats and states everything about tokens is shared. Listeners find what changed with {@link
- * InstanceChange#between}.
+ * <p>The cost of a new view depends on the change. For heartbeats and states everything about
+ * tokens is shared. The tokens of a few instances that join, leave or change are merged into the
+ * existing ones. Only a change of many tokens sorts them all. Listeners find what changed with
+ * {@link InstanceChange#between}.
  *
  * <p><b>Threading:</b> confined to the loop, but {@link #ring} may be read from any thread.
  * <b>Bounds:</b> one {@link HealthRule.Note} per instance.
@@ -69,7 +70,7 @@ public final class RingWatcher {
   private long @Nullable [] byNode;
 
   private int[] ordinals = {}; // by place among the entries; -1: not in the view
-  private boolean[] contested = {}; // by place among the entries: claims what another does
+  private Tokens disputed = Tokens.NONE; // claimed by several instances
   private volatile Ring ring;
 
   public RingWatcher(
@@ -244,26 +245,17 @@ public final class RingWatcher {
     }
   }
 
-  /** Whether the same instances are where they were, and at most one has other tokens, all free. */
+  /** Whether the same instances are where they were, and own the same tokens. */
   private boolean sameShape(RingDesc before, int[] replaced) {
-    int retokened = 0;
     for (int place : replaced) {
       InstanceDesc is = desc.entries().get(place);
       InstanceDesc was = before.entries().get(place);
-      boolean sameTokens = is.tokens().equals(was.tokens());
       if (is.isTombstone() != was.isTombstone()
           || !is.zone().equals(was.zone())
-          || (contested[place] && (!sameTokens || is.state() != was.state()))) {
+          || !is.tokens().equals(was.tokens())
+          || (!TokenConflicts.claimsAlike(was, is)
+              && disputed.ints().anyMatch(is.tokens()::contains))) {
         return false;
-      }
-      if (!sameTokens) {
-        retokened++;
-        Tokens taken =
-            is.tokens()
-                .filter(token -> ring.index().contains(token) && !was.tokens().contains(token));
-        if (retokened > 1 || !taken.isEmpty()) {
-          return false;
-        }
       }
     }
     return true;
@@ -273,59 +265,58 @@ public final class RingWatcher {
     Instant now = world.now();
     SharedList<Instance> instances = ring.sharedInstances();
     StateBits states = ring.states();
-    TokenIndex index = ring.index();
     boolean moved = false;
     for (int place : replaced) {
       int ordinal = ordinals[place];
       if (ordinal >= 0) {
         InstanceDesc entry = desc.entries().get(place);
         Instance was = instances.get(ordinal);
-        boolean kept = contested[place] || entry.tokens().equals(was.owned());
-        Tokens owned = kept ? was.owned() : entry.tokens();
-        Instance is = judge(was, entry, owned, notes[ordinal]);
+        Instance is = judge(was, entry, was.owned(), notes[ordinal]);
         moved |= !was.desc().origin().node().name().equals(entry.origin().node().name());
-        index = kept ? index : index.with(ordinal, was.owned(), owned);
         states = states.with(ordinal, was, is);
         instances = instances.with(ordinal, is);
       }
     }
     byNode = moved ? null : byNode;
-    show(ring.with(desc::version, now, instances, states, index));
+    show(ring.with(desc::version, now, instances, states, ring.index()));
   }
 
   private void rebuild() {
     Instant now = world.now();
-    List<Instance> before = ring.instances();
-    int at = 0; // among them; both are in the order of ids
-    SortedTokens claims = TokenConflicts.resolve(desc.instances());
-    ordinals = new int[desc.entries().size()];
-    contested = new boolean[ordinals.length];
-    List<Instance> instances = new ArrayList<>(ordinals.length);
-    List<HealthRule.Note> kept = new ArrayList<>(ordinals.length);
-    int claimant = 0;
-    for (int place = 0; place < ordinals.length; place++) {
-      InstanceDesc entry = desc.entries().get(place);
-      ordinals[place] = -1;
-      if (!entry.isTombstone()) {
-        contested[place] = claims.contested(claimant);
-        Tokens owned = claims.ownedBy(claimant++);
-        while (at < notes.length && before.get(at).id().compareTo(entry.id()) < 0) {
-          at++;
-        }
-        boolean known = at < notes.length && before.get(at).id().equals(entry.id());
-        HealthRule.Note note = known ? notes[at] : new HealthRule.Note();
-        Instance was = known ? before.get(at) : null;
-        ordinals[place] = instances.size();
-        instances.add(
-            was != null && was.desc().equals(entry) && was.owned().equals(owned)
-                ? was
-                : judge(was, entry, owned, note));
-        kept.add(note);
-      }
+    List<InstanceDesc> entries = desc.instances();
+    Optional<OwnedTokens> merged = OwnedTokens.after(ring, disputed, entries);
+    if (merged.isPresent()) {
+      disputed = merged.get().disputed();
+      show(ring.next(desc::version, now, judgeAll(entries, merged.get().byOrdinal()::get)));
+    } else {
+      SortedTokens claims = TokenConflicts.resolve(entries);
+      disputed = claims.disputed();
+      show(Ring.of(ring.options(), desc::version, now, judgeAll(entries, claims::ownedBy), claims));
     }
-    notes = kept.toArray(new HealthRule.Note[0]);
+  }
+
+  /** The instances of the next view. Also renews what this class keeps by ordinal. */
+  private List<Instance> judgeAll(List<InstanceDesc> entries, IntFunction<Tokens> ownedBy) {
+    int[] earlier = ring.roster().ordinals(entries, InstanceDesc::id);
+    List<Instance> instances = new ArrayList<>(entries.size());
+    HealthRule.Note[] kept = new HealthRule.Note[entries.size()];
+    for (int i = 0; i < kept.length; i++) {
+      InstanceDesc entry = entries.get(i);
+      Tokens owned = ownedBy.apply(i);
+      Instance was = earlier[i] < 0 ? null : ring.instances().get(earlier[i]);
+      kept[i] = was == null ? new HealthRule.Note() : notes[earlier[i]];
+      instances.add(
+          was != null && was.desc().equals(entry) && was.owned().equals(owned)
+              ? was
+              : judge(was, entry, owned, kept[i]));
+    }
+    notes = kept;
     byNode = null;
-    show(Ring.of(ring.options(), desc::version, now, instances, claims));
+    ordinals = new int[desc.entries().size()];
+    for (int place = 0, ordinal = 0; place < ordinals.length; place++) {
+      ordinals[place] = desc.entries().get(place).isTombstone() ? -1 : ordinal++;
+    }
+    return instances;
   }
 
   private Ring withAnnouncedKeyHash(Ring view) {

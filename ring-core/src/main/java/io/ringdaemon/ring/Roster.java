@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /**
  * The ids and zones of a ring's instances, sorted by id. An instance's position is its ordinal.
@@ -66,6 +67,20 @@ final class Roster {
     return Arrays.binarySearch(ids, id);
   }
 
+  /** The ordinal of each element's id, or -1 if there is none. The list must be sorted by id. */
+  <T> int[] ordinals(List<T> sorted, Function<T, String> idOf) {
+    int[] ordinals = new int[sorted.size()];
+    int at = 0;
+    for (int i = 0; i < ordinals.length; i++) {
+      String id = idOf.apply(sorted.get(i));
+      while (at < ids.length && ids[at].compareTo(id) < 0) {
+        at++;
+      }
+      ordinals[i] = at < ids.length && ids[at].equals(id) ? at++ : -1;
+    }
+    return ordinals;
+  }
+
   List<String> zones() {
     return zones;
   }
@@ -78,5 +93,10 @@ final class Roster {
   /** The group that may hold one replica of a key: a zone, or a single instance. */
   int group(int ordinal) {
     return groups[ordinal];
+  }
+
+  /** The number of groups, but at most {@code limit}. */
+  int groupCount(int limit) {
+    return (int) Arrays.stream(groups).distinct().limit(limit).count();
   }
 }

@@ -3,6 +3,7 @@ package io.ringdaemon.ring;
 import io.ringdaemon.model.SortedTokens;
 import io.ringdaemon.token.Tokens;
 import java.util.Arrays;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,7 +56,7 @@ final class TokenIndex {
       flipped[i] = tokens.token32(i) ^ Integer.MIN_VALUE;
     }
     int[] starts = starts(flipped, size);
-    if (!packing || roster.size() > MAX_PACKED || size == 0) {
+    if (!hasSets(packing, roster) || size == 0) {
       int[] owners = new int[size + 1];
       for (int i = 0; i < size; i++) {
         owners[i] = tokens.owner(i);
@@ -69,6 +70,10 @@ final class TokenIndex {
     }
     OwnerSets.fill(sets, roster);
     return new TokenIndex(roster, packing, size, flipped, starts, sets, new int[0]);
+  }
+
+  private static boolean hasSets(boolean packing, Roster roster) {
+    return packing && roster.size() <= MAX_PACKED;
   }
 
   /** About one token a bucket, in a table of at most 1 MiB: a larger one leaves the L2 cache. */
@@ -173,66 +178,63 @@ final class TokenIndex {
   }
 
   /**
-   * A copy in which an instance has other tokens, none of which belongs to another instance. Copies
-   * the tokens between them, and computes owner sets again only where they change.
+   * A copy with a change, for the instances of {@code next}. Copies the tokens between the changed
+   * ones, and computes owner sets again only where they change. Empty if the index has to be built
+   * anew: a token would have two owners, or the kind of table changes.
    */
-  TokenIndex with(int ordinal, Tokens before, Tokens after) {
-    TokenChange change = TokenChange.between(before, after);
-    int length = size + after.size() - before.size();
-    if (length == 0 || size == 0) {
-      return length == size ? this : rebuilt(ordinal, after);
+  Optional<TokenIndex> with(TokenChange change, Roster next) {
+    if (change.count() == 0 && next.equals(roster)) {
+      return Optional.of(this);
+    }
+    int length = size + change.growth();
+    if (size == 0 || length == 0 || hasSets(packing, next) != (sets != null)) {
+      return Optional.empty();
     }
     int[] merged = padded(length);
     long[] mergedSets = sets == null ? null : new long[length + 1];
     int[] mergedOwners = sets == null ? new int[length + 1] : owners;
+    OwnerSets.Copier copier = new OwnerSets.Copier(change);
     int[] places = new int[change.count()];
     int from = 0;
     int to = 0;
-    for (int i = 0; i < change.count(); i++) {
-      int token = change.token(i);
-      int until = above(token) - (change.added(i) ? 0 : 1);
-      to += copy(from, until, merged, mergedSets, mergedOwners, to);
-      places[i] = to;
-      if (change.added(i)) {
-        merged[to] = token ^ Integer.MIN_VALUE;
-        if (mergedSets == null) {
-          mergedOwners[to] = ordinal;
-        } else {
-          mergedSets[to] = ordinal;
-        }
-        to++;
-        from = until;
+    for (int i = 0; ; i++) {
+      // First the unchanged tokens: those before the next change, or all that are left.
+      boolean last = i == change.count();
+      int until = last ? size : above(change.token(i)) - (change.added(i) ? 0 : 1);
+      System.arraycopy(flipped, from, merged, to, until - from);
+      if (sets != null && mergedSets != null) {
+        copier.copy(sets, from, mergedSets, to, until - from);
       } else {
-        from = until + 1;
+        for (int at = from; at < until; at++) {
+          mergedOwners[to + at - from] = change.newOrdinal(owners[at]);
+        }
+      }
+      to += until - from;
+      if (last) {
+        break;
+      }
+      places[i] = to;
+      from = change.added(i) ? until : until + 1;
+      if (change.added(i)) {
+        merged[to] = change.token(i) ^ Integer.MIN_VALUE;
+        if (to > 0 && merged[to - 1] == merged[to]) {
+          return Optional.empty();
+        }
+        if (mergedSets == null) {
+          mergedOwners[to++] = change.owner(i);
+        } else {
+          mergedSets[to++] = change.owner(i);
+        }
       }
     }
-    copy(from, size, merged, mergedSets, mergedOwners, to);
     if (mergedSets == null) {
       mergedOwners[length] = mergedOwners[0];
     } else {
-      OwnerSets.mend(mergedSets, places, change.added(), roster);
+      OwnerSets.mend(mergedSets, places, change, next);
     }
     int[] moved = bits(length) == Integer.SIZE - shift ? moved(change) : starts(merged, length);
-    return new TokenIndex(roster, packing, length, merged, moved, mergedSets, mergedOwners);
-  }
-
-  private TokenIndex rebuilt(int ordinal, Tokens only) {
-    Tokens[] claims = new Tokens[roster.size()];
-    Arrays.fill(claims, Tokens.NONE);
-    claims[ordinal] = only;
-    return of(SortedTokens.of(claims, new boolean[claims.length]), roster, packing);
-  }
-
-  private int copy(
-      int from, int until, int[] toTokens, long @Nullable [] toSets, int[] toOwners, int to) {
-    int length = until - from;
-    System.arraycopy(flipped, from, toTokens, to, length);
-    if (sets != null && toSets != null) {
-      System.arraycopy(sets, from, toSets, to, length);
-    } else {
-      System.arraycopy(owners, from, toOwners, to, length);
-    }
-    return length;
+    return Optional.of(
+        new TokenIndex(next, packing, length, merged, moved, mergedSets, mergedOwners));
   }
 
   private int[] moved(TokenChange change) {

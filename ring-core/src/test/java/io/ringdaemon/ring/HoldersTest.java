@@ -17,11 +17,12 @@ import org.junit.jupiter.api.Test;
 
 /** Holders, counts of owners and ranges, compared with one whole turn around a TreeMap. */
 class HoldersTest {
-  private static final Predicate<Instance> ACTIVE = one -> isHealthy(one, InstanceState.ACTIVE);
-  private static final Predicate<Instance> JOINING = one -> isHealthy(one, InstanceState.JOINING);
+  private static boolean active(Instance one) {
+    return one.health().healthy() && one.state() == InstanceState.ACTIVE;
+  }
 
-  private static boolean isHealthy(Instance one, InstanceState state) {
-    return one.health().healthy() && one.state() == state;
+  private static boolean joining(Instance one) {
+    return one.health().healthy() && one.state() == InstanceState.JOINING;
   }
 
   @Test
@@ -43,11 +44,12 @@ class HoldersTest {
         turn.addAll(byToken.values());
         int replicas = options.replicationFactor();
 
-        List<Instance> holders = walk(turn, options, replicas, ACTIVE, JOINING);
+        List<Instance> holders =
+            walk(turn, options, replicas, HoldersTest::active, HoldersTest::joining);
         assertThat(ring.holders(key)).as(what).isEqualTo(holders);
         assertThat(ring.liveOwners(key))
             .as(what)
-            .isEqualTo(holders.stream().filter(ACTIVE).toList());
+            .isEqualTo(holders.stream().filter(HoldersTest::active).toList());
         assertThat(containing(ring, held, key)).as(what).isEqualTo(ids(holders));
         assertThat(containing(ring, atRest, key))
             .as(what)
@@ -55,9 +57,10 @@ class HoldersTest {
 
         int count = 1 + chance.nextInt(8);
         Set<String> seen = new HashSet<>();
-        Stream<Instance> spread = walk(turn, options, count, ACTIVE, any -> false).stream();
+        Stream<Instance> spread =
+            walk(turn, options, count, HoldersTest::active, any -> false).stream();
         List<Instance> owners =
-            Stream.concat(spread, turn.stream().filter(ACTIVE))
+            Stream.concat(spread, turn.stream().filter(HoldersTest::active))
                 .filter(one -> seen.add(one.id()))
                 .limit(count)
                 .toList();
