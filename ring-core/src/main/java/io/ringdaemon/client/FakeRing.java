@@ -181,7 +181,7 @@ public final class FakeRing implements AutoCloseable {
   /** The same on the given host. If a healthy instance has the id, registering fails at once. */
   public Registration.Builder registration(String id, String host) {
     return new Registration.Builder(
-            name, DaemonFinder.ofThisProcess(), STANDING_STILL, () -> new FakeRegistrar(host))
+            name, DaemonFinder.ofThisProcess(), STANDING_STILL, () -> new FakeTransport(host))
         .id(id);
   }
 
@@ -312,10 +312,10 @@ public final class FakeRing implements AutoCloseable {
   }
 
   /** Answers one registration as the daemon of {@code host} would. */
-  private final class FakeRegistrar implements Registrar {
+  private final class FakeTransport implements RegistrationTransport {
     private final String host;
 
-    FakeRegistrar(String host) {
+    FakeTransport(String host) {
       this.host = host;
     }
 

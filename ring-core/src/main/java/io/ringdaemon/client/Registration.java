@@ -1,7 +1,7 @@
 package io.ringdaemon.client;
 
 import io.ringdaemon.client.ClientViews.Latest;
-import io.ringdaemon.client.Registrar.Confirmation;
+import io.ringdaemon.client.RegistrationTransport.Confirmation;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.model.Spread;
 import io.ringdaemon.ring.Instance;
@@ -49,7 +49,7 @@ public final class Registration implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(Registration.class.getName());
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(60);
 
-  private final Registrar registrar;
+  private final RegistrationTransport transport;
   private final RingClient client;
   private final ClientViews views;
   private final OwnKeys own;
@@ -59,18 +59,18 @@ public final class Registration implements AutoCloseable {
   private final CountDownLatch left = new CountDownLatch(1);
 
   private Registration(
-      Registrar registrar,
+      RegistrationTransport transport,
       RegistrationRequest request,
       long validUntil,
       Optional<HandoverListener> listener) {
-    this.registrar = registrar;
-    this.client = registrar.follow();
+    this.transport = transport;
+    this.client = transport.follow();
     this.views = client.views();
     this.own = OwnKeys.ofRegistration(request.id(), request.incarnation());
-    this.renewer = new Renewer(registrar, views, request, validUntil);
+    this.renewer = new Renewer(transport, views, request, validUntil);
     // Until the others have heard of this process, they don't send it their writes. If it fetched
     // its ranges earlier, it would miss those.
-    Duration delay = registrar.propagationTime();
+    Duration delay = transport.propagationTime();
     this.handover = listener.map(one -> new HandoverRunner(views, own, this::counts, delay, one));
   }
 
@@ -91,7 +91,7 @@ public final class Registration implements AutoCloseable {
   }
 
   static Builder builder(String ring, DaemonFinder finder, Timing timing) {
-    return new Builder(ring, finder, timing, () -> new HttpRegistrar(ring, finder.find(), timing));
+    return new Builder(ring, finder, timing, () -> new HttpTransport(ring, finder.find(), timing));
   }
 
   /** The id of this instance. The same id gets the same keys after a restart. */
@@ -269,7 +269,7 @@ public final class Registration implements AutoCloseable {
     client.close();
     try {
       if (!renewer.isLost()) {
-        registrar.delete(renewer.request());
+        transport.delete(renewer.request());
       }
       return Optional.empty();
     } catch (IOException e) {
@@ -306,7 +306,7 @@ public final class Registration implements AutoCloseable {
 
   /** Opens the way to the daemon, or to a fake. */
   interface Connector {
-    Registrar connect() throws IOException;
+    RegistrationTransport connect() throws IOException;
   }
 
   /**
@@ -451,7 +451,7 @@ public final class Registration implements AutoCloseable {
      * @throws IllegalArgumentException a URL isn't one of http or https
      */
     public Registration register() throws IOException, InterruptedException {
-      Registrar registrar = connector.connect();
+      RegistrationTransport transport = connector.connect();
       var options =
           new RegistrationRequest.Options(
               address,
@@ -473,7 +473,7 @@ public final class Registration implements AutoCloseable {
             new RegistrationRequest(name, incarnation, InstanceState.JOINING, "", options);
         long sent = timing.now();
         try {
-          return started(registrar, request, registrar.put(request), sent);
+          return started(transport, request, transport.put(request), sent);
         } catch (IOException e) {
           boolean taken = e instanceof RefusedException refused && refused.isIdTaken();
           boolean mayPass = !(e instanceof RefusedException refused) || refused.isTemporary();
@@ -491,10 +491,13 @@ public final class Registration implements AutoCloseable {
     }
 
     private Registration started(
-        Registrar registrar, RegistrationRequest request, Confirmation answer, long sent) {
+        RegistrationTransport transport,
+        RegistrationRequest request,
+        Confirmation answer,
+        long sent) {
       Registration registration =
           new Registration(
-              registrar,
+              transport,
               request.withRegisteredAt(answer.registeredAt()),
               sent + answer.valid().toNanos(),
               listener);

@@ -1,6 +1,6 @@
 package io.ringdaemon.client;
 
-import io.ringdaemon.client.Registrar.Confirmation;
+import io.ringdaemon.client.RegistrationTransport.Confirmation;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.text.Failures;
 import java.io.IOException;
@@ -33,7 +33,7 @@ final class Renewer {
   /** A request on its way. {@code number} grows with each one. */
   private record Attempt(RegistrationRequest request, long number, long sent) {}
 
-  private final Registrar registrar;
+  private final RegistrationTransport transport;
   private final ClientViews views;
   private final SplittableRandom random = new SplittableRandom();
   private final Thread thread;
@@ -46,8 +46,12 @@ final class Renewer {
   private volatile boolean stopped;
 
   /** For a registration that the daemon has confirmed until {@code validUntil}. */
-  Renewer(Registrar registrar, ClientViews views, RegistrationRequest request, long validUntil) {
-    this.registrar = registrar;
+  Renewer(
+      RegistrationTransport transport,
+      ClientViews views,
+      RegistrationRequest request,
+      long validUntil) {
+    this.transport = transport;
     this.views = views;
     this.request = request;
     this.validUntil = validUntil;
@@ -91,7 +95,7 @@ final class Renewer {
     }
     Attempt attempt = nextAttempt();
     try {
-      confirmed(attempt, registrar.put(attempt.request()));
+      confirmed(attempt, transport.put(attempt.request()));
     } catch (IOException e) {
       failed(attempt, e);
     }
@@ -99,7 +103,7 @@ final class Renewer {
 
   void stop() {
     stopped = true;
-    registrar.stopRenewing();
+    transport.stopRenewing();
     thread.interrupt();
   }
 
@@ -109,7 +113,7 @@ final class Renewer {
       while (!stopped) {
         Attempt attempt = nextAttempt();
         try {
-          confirmed(attempt, registrar.renew(attempt.request()));
+          confirmed(attempt, transport.renew(attempt.request()));
           pauseMillis = 0;
           pause(MIN_INTERVAL.minusNanos(views.now() - attempt.sent()));
         } catch (IOException e) {

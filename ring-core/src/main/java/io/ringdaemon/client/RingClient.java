@@ -154,7 +154,7 @@ public final class RingClient implements AutoCloseable {
     public RingClient connect() {
       try {
         ClientViews views = new ClientViews(ring, timing);
-        return new RingClient(views, RingStream.start(finder.find(), views, MAX_PAUSE));
+        return new RingClient(views, RingSubscription.start(finder.find(), views, MAX_PAUSE));
       } catch (IOException e) {
         throw new UncheckedIOException(e.getMessage(), e);
       }

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 
 /** Where one process registers: at the daemon of its host, or in a {@link FakeRing}. */
-interface Registrar {
+interface RegistrationTransport {
   /**
    * The answer to a request.
    *

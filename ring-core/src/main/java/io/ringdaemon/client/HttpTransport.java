@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** Registers at the first daemon. Views may also come from the others. */
-final class HttpRegistrar implements Registrar {
+final class HttpTransport implements RegistrationTransport {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /** How long the daemon may keep a renewal waiting. */
@@ -21,7 +21,7 @@ final class HttpRegistrar implements Registrar {
   private final Timing timing;
   private final DaemonConnection renewals; // the daemon sees the process end when this one breaks
 
-  HttpRegistrar(String ring, List<DaemonAddress> daemons, Timing timing) {
+  HttpTransport(String ring, List<DaemonAddress> daemons, Timing timing) {
     this.ring = ring;
     this.daemons = daemons;
     this.timing = timing;
@@ -56,7 +56,7 @@ final class HttpRegistrar implements Registrar {
   @Override
   public RingClient follow() {
     ClientViews views = new ClientViews(ring, timing);
-    return new RingClient(views, RingStream.start(daemons, views, MAX_STREAM_PAUSE));
+    return new RingClient(views, RingSubscription.start(daemons, views, MAX_STREAM_PAUSE));
   }
 
   @Override
@@ -65,7 +65,7 @@ final class HttpRegistrar implements Registrar {
   }
 
   private String path(RegistrationRequest request) {
-    return RingStream.path(ring) + "/registrations/" + PercentEncoding.encode(request.id());
+    return RingSubscription.path(ring) + "/registrations/" + PercentEncoding.encode(request.id());
   }
 
   /** Errors name the daemon. */

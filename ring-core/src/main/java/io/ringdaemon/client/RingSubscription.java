@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threading:</b> it has a thread of its own; the methods may be called on any.
  */
-final class RingStream implements RingSource {
+final class RingSubscription implements RingSource {
   private static final System.Logger LOG = System.getLogger(RingClient.class.getName());
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
 
@@ -41,7 +41,7 @@ final class RingStream implements RingSource {
   private volatile @Nullable DaemonAddress followed;
   private volatile @Nullable DaemonConnection connection;
 
-  private RingStream(List<DaemonAddress> daemons, ClientViews views, Duration maxPause) {
+  private RingSubscription(List<DaemonAddress> daemons, ClientViews views, Duration maxPause) {
     this.daemons = daemons;
     this.views = views;
     this.maxPauseMillis = maxPause.toMillis();
@@ -49,8 +49,8 @@ final class RingStream implements RingSource {
   }
 
   /** Follows until {@code views} is closed. Pauses between attempts grow up to {@code maxPause}. */
-  static RingStream start(List<DaemonAddress> daemons, ClientViews views, Duration maxPause) {
-    RingStream stream = new RingStream(daemons, views, maxPause);
+  static RingSubscription start(List<DaemonAddress> daemons, ClientViews views, Duration maxPause) {
+    RingSubscription stream = new RingSubscription(daemons, views, maxPause);
     RingClient.thread(stream::run, "ring-client-" + views.name()).start();
     return stream;
   }
