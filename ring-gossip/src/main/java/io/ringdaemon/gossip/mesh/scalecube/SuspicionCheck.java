@@ -94,7 +94,7 @@ final class SuspicionCheck {
       return false;
     }
     if (!records.wouldSuspect(record)) {
-      return false; // refuted already, or there is no member to probe
+      return !swim.hasGossip(); // refuted or unknown: scalecube ignores it, but would relay it
     }
     onSuspected(id);
     if (failedLately(id) || (parts.fanout().large() && relayed(swim, record) && !afterACut(id))) {
