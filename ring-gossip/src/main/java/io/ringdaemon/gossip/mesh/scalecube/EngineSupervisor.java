@@ -227,6 +227,8 @@ final class EngineSupervisor {
       if (event.isAdded()) {
         parts.vouchers.onAdded(event.member().id());
         catchUp.onAdded();
+      } else if (event.isRemoved()) {
+        parts.vouchers.onRemoved(event.member().id());
       }
       pings.onEvent(event);
       events.accept(event);

@@ -94,6 +94,11 @@ final class Vouchers {
     vouched.remove(memberId);
   }
 
+  /** The member was removed. If it returns, that is news. */
+  void onRemoved(String memberId) {
+    downloaded.remove(memberId);
+  }
+
   /** Whether a record was part of a download, and needs no gossip. Any thread. */
   boolean isOldNews(SwimRecord record) {
     return record.getStatus() == SwimRecord.Status.ALIVE

@@ -9,7 +9,9 @@ import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.gossip.mesh.PeerState;
 import io.ringdaemon.gossip.mesh.scalecube.VirtualCluster.Node;
 import io.ringdaemon.node.NodeLife;
+import io.ringdaemon.proto.SwimRecord;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -168,6 +170,34 @@ class LargeClusterTest {
 
   @Tag("slow")
   @Test
+  void theReturnOfADownloadedMemberIsGossiped() {
+    settle(JUST_LARGE);
+    Node downloader = start("n200");
+    converge(5);
+    String absent = address("n20");
+    cluster.network.cut((from, to) -> from.equals(absent) || to.equals(absent));
+    cluster.time.runFor(Duration.ofSeconds(20));
+    assertThat(downloader.in(PeerState.DEAD)).containsExactly("n20");
+
+    Set<String> pair = Set.of(absent, address("n200"));
+    Set<String> gossiped = new HashSet<>();
+    cluster.network.cut(
+        (from, to) ->
+            (from.equals(absent) || to.equals(absent)) && !pair.containsAll(List.of(from, to)));
+    cluster.network.tap =
+        frame ->
+            frame.getSwim().getGossip().getRumorsList().stream()
+                .filter(rumor -> rumor.getRecord().getStatus() == SwimRecord.Status.ALIVE)
+                .forEach(rumor -> gossiped.add(rumor.getRecord().getMember().getAddress()));
+    for (int i = 0; i < 20 && !gossiped.contains(absent); i++) { // TCP may hold an attempt back
+      var unused = cluster.nodes.get("n20").mesh.join(List.of(address("n200")));
+      cluster.time.runFor(Duration.ofSeconds(2));
+    }
+    assertThat(gossiped).contains(absent);
+  }
+
+  @Tag("slow")
+  @Test
   void halvesThatRemovedEachOtherMeetAgain() {
     settle(110);
     Set<String> half = Set.copyOf(cluster.network.listening().subList(0, 55));
@@ -185,8 +215,8 @@ class LargeClusterTest {
         .isEqualTo("374708ff-f771-9dd5-979e-c875d56cd228");
   }
 
-  private void start(String name) {
-    cluster.start(
+  private Node start(String name) {
+    return cluster.start(
         name,
         config ->
             config
