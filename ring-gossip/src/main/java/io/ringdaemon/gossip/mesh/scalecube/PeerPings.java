@@ -3,6 +3,7 @@ package io.ringdaemon.gossip.mesh.scalecube;
 import io.ringdaemon.gossip.mesh.Mesh;
 import io.ringdaemon.gossip.mesh.peers.HealthScore;
 import io.ringdaemon.gossip.mesh.wire.Wire;
+import io.ringdaemon.kv.Hashes;
 import io.ringdaemon.proto.Hello;
 import io.ringdaemon.time.Loop;
 import io.ringdaemon.time.World;
@@ -161,9 +162,15 @@ final class PeerPings implements FailureDetector {
     planNext();
   }
 
-  /** Members that start together would otherwise ping the same one at the same time. */
+  /**
+   * Spreads the turns over a round, or members that start together would ping the same one at the
+   * same time. Both members of a pair draw the same place: the earlier of two places would count,
+   * and few pings would be left for the end of a round.
+   */
   private void drawTurn(Target target) {
-    setContact(target, world.nanoTime() - world.chance().nextLong(round()));
+    long pair = Hashes.mixed((long) memberId.hashCode() + target.member.id().hashCode());
+    double place = (pair >>> 11) * 0x1.0p-53; // from 0 to 1
+    setContact(target, world.nanoTime() - (long) (place * round()));
   }
 
   /**
