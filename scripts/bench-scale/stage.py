@@ -75,7 +75,7 @@ class Stage:
     def json(self, path: str) -> Any:
         return json.loads(self.get(path) or "{}")
 
-    def wait(self, what: str, condition: Callable[[], object], seconds: float = 180) -> None:
+    def wait(self, what: str, condition: Callable[[], object], seconds: float = 600) -> None:
         deadline = time.monotonic() + seconds
         while not condition():
             if self.daemon.poll() is not None or time.monotonic() > deadline:
