@@ -55,6 +55,9 @@ final class MemoryNetwork {
   /** Every frame that was sent, for tests that look at the wire. */
   @Nullable Consumer<Frame> tap;
 
+  /** Unlike {@link Weather}, it keeps each connection complete and in order. */
+  PacketLoss loss = PacketLoss.NONE;
+
   MemoryNetwork(VirtualTime time, VirtualSchedulers schedulers) {
     this.time = time;
     this.schedulers = schedulers;
@@ -170,7 +173,9 @@ final class MemoryNetwork {
       String target = to.toString();
       dialed.add(target);
       callers.computeIfAbsent(target, any -> new LinkedHashSet<>()).add(address);
+      Duration late = loss.delayOfConnect();
       if (cut.test(address, target)
+          || late.compareTo(timeout) >= 0
           || cut.test(target, address)
           || closed.equals(target)
           || poweredOff.contains(target)) {
@@ -178,7 +183,7 @@ final class MemoryNetwork {
         return;
       }
       time.after(
-          LATENCY,
+          LATENCY.plus(late),
           () -> {
             MemoryWire there = listening.get(target);
             if (there == null || there.acceptor == null) {
@@ -290,6 +295,7 @@ final class MemoryNetwork {
     private boolean ended;
     private long cutAt; // when the first frame was lost, or 0
     private long resumes; // when the next retransmission comes
+    private long repaired; // when all packets that were lost by chance have been sent again
 
     private End(MemoryWire owner, String remote, String dialed) {
       this.owner = owner;
@@ -307,7 +313,8 @@ final class MemoryNetwork {
       byte[] copy = frame.clone();
       End to = other;
       if (to != null && !lost(to)) {
-        Duration pause = Duration.ofNanos(Math.max(0, resumes - time.nanoTime()));
+        repaired = Math.max(repaired, time.nanoTime() + loss.delayOfFrame().toNanos());
+        Duration pause = Duration.ofNanos(Math.max(resumes, repaired) - time.nanoTime());
         for (Duration delay : weather.fate(owner.address, to.owner.address, isHello(frame))) {
           time.after(
               LATENCY.plus(pause).plus(delay),
@@ -373,7 +380,7 @@ final class MemoryNetwork {
       }
       if (other != null) {
         End there = other;
-        time.after(LATENCY, there::end);
+        time.after(LATENCY.plusNanos(Math.max(0, repaired - time.nanoTime())), there::end);
       }
     }
 
