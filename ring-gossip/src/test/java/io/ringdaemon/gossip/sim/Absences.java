@@ -59,7 +59,7 @@ final class Absences {
     return removed.contains(id)
         || longAway.contains(id)
         || awayForLong(id)
-        || sim.mesh().longestCut().compareTo(patience()) >= 0;
+        || sim.network.longestCut().compareTo(patience()) >= 0;
   }
 
   /** A node holds this tombstone; the first to do so made it. */

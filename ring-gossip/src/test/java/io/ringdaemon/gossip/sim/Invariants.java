@@ -312,7 +312,7 @@ final class Invariants {
   private void oneLeaderWhereAllIsCalm(List<SimNode> leading, long now) {
     boolean several = false;
     for (int i = 1; i < leading.size(); i++) {
-      several |= sim.mesh().reach(leading.get(0).name(), leading.get(i).name());
+      several |= sim.network.reach(leading.get(0).name(), leading.get(i).name());
     }
     if (!several) {
       together = -1;
@@ -322,8 +322,8 @@ final class Invariants {
     check(
         !several
             || now - together < CALM
-            || sim.mesh().calmFor().toNanos() < CALM
-            || sim.mesh().conditions().loss() >= 1,
+            || sim.network.calmFor().toNanos() < CALM
+            || sim.network.conditions().loss() >= 1,
         "promise 4: in one component lead %s",
         leading);
   }

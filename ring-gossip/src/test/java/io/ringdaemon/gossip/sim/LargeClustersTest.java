@@ -30,4 +30,16 @@ class LargeClustersTest {
   void keepTheirGuarantees(String scenario, int nodes) throws Throwable {
     Seeds.all(Scenarios.named(scenario), nodes);
   }
+
+  /** CI takes one of them for each commit. */
+  static List<Scenario> realMesh() {
+    return Sample.of(RealMeshStories.ALL, RealMeshStories.ALL.size(), 0);
+  }
+
+  @ParameterizedTest
+  @MethodSource("realMesh")
+  @Execution(ExecutionMode.SAME_THREAD) // to save memory
+  void keepThemOnTheRealMesh(Scenario scenario) throws Throwable {
+    Seeds.all(scenario, 100);
+  }
 }

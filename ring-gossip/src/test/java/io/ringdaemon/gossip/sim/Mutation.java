@@ -291,6 +291,12 @@ record Mutation(String name, String source, String text, String replacement, Str
               "job",
               "jobs-with-a-wrong-clock"),
           new Mutation(
+              "mesh: another node's suspicion counts unchecked",
+              GOSSIP + "mesh/scalecube/MeshRules.java",
+              "new MeshRules(true, true)",
+              "new MeshRules(false, true)",
+              "real-mesh-cuts"),
+          new Mutation(
               "views: a token lost to another is not replaced",
               CORE + "lifecycle/Lifecycler.java",
               "owned.size() < phase.claimed().size()",

@@ -43,7 +43,7 @@ final class RestartStories {
     node.member().whenLoaded().thenRun(check);
   }
 
-  private static void stop(Simulation sim, List<String> names) {
+  static void stop(Simulation sim, List<String> names) {
     sim.tell("restarts " + names);
     names.forEach(name -> sim.node(name).announceRestart());
     sim.runUntil(
@@ -52,7 +52,7 @@ final class RestartStories {
         () -> names.stream().noneMatch(name -> sim.node(name).running()));
   }
 
-  private static boolean ready(SimNode node) {
+  static boolean ready(SimNode node) {
     return node.member().loaded() && node.phase() instanceof Phase.Active;
   }
 

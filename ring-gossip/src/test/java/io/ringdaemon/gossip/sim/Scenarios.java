@@ -58,6 +58,7 @@ public final class Scenarios {
             JobStories.ALL,
             TableStories.ALL,
             RestartStories.ALL,
+            RealMeshStories.ALL,
             LeaseStories.ALL,
             RegistrationStories.ALL)
         .flatMap(List::stream)

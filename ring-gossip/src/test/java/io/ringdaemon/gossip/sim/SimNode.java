@@ -102,7 +102,7 @@ public final class SimNode {
     loop = sim.time().node();
     loop.skew(skew);
     disk.mount(loop);
-    mesh = sim.mesh().join(name, loop, seeds, disk);
+    mesh = sim.network.join(name, loop, seeds, disk);
     store =
         new GossipKvStore(
             loop.world(),

@@ -25,7 +25,7 @@ import java.util.SplittableRandom;
  * <p><b>Not modelled:</b> the mesh's own messages and their cost; how a join spreads (whoever finds
  * one of its seeds is met by all others within a third of a second); congestion.
  */
-public final class SimulatedMesh {
+public final class SimulatedMesh implements Network {
   private static final Duration ROUND = Duration.ofSeconds(1);
   private static final int DOUBTERS = 5;
 
@@ -54,6 +54,7 @@ public final class SimulatedMesh {
    * @param disk remembers which cluster the node belongs to
    * @param seeds names through which it finds the others; empty: it finds everybody
    */
+  @Override
   public Mesh join(String name, VirtualTime.Node loop, Set<String> seeds, Disk disk) {
     MeshEnd end = new MeshEnd(this, name, loop, seeds, disk);
     ends.put(end.id(), end);
@@ -61,6 +62,7 @@ public final class SimulatedMesh {
   }
 
   /** Treats messages so from now on. */
+  @Override
   public void conditions(Conditions conditions) {
     this.conditions = conditions;
     if (conditions.loss() > 0 && !doubting) {
@@ -74,6 +76,7 @@ public final class SimulatedMesh {
     maxMessage = size;
   }
 
+  @Override
   public Conditions conditions() {
     return conditions;
   }
@@ -121,6 +124,7 @@ public final class SimulatedMesh {
     changed();
   }
 
+  @Override
   public void heal() {
     maxMessage = Integer.MAX_VALUE;
     cuts.mendAll();
@@ -136,6 +140,7 @@ public final class SimulatedMesh {
   }
 
   /** Whether two nodes that run can reach each other, be it through a helper. */
+  @Override
   public boolean reach(String a, String b) {
     MeshEnd one = running(a);
     MeshEnd other = running(b);
@@ -143,7 +148,8 @@ public final class SimulatedMesh {
   }
 
   /** For each of these nodes, all of which run, which of them it reaches, itself among them. */
-  List<BitSet> reached(List<String> names) {
+  @Override
+  public List<BitSet> reached(List<String> names) {
     BitSet[] direct = directLinks();
     int[] places = names.stream().mapToInt(name -> present.indexOf(running(name))).toArray();
     List<BitSet> reached = new ArrayList<>();
@@ -166,6 +172,7 @@ public final class SimulatedMesh {
   }
 
   /** For how long no node came, went, froze or woke, and no link was cut or mended. */
+  @Override
   public Duration calmFor() {
     return Duration.ofNanos(time.nanoTime() - changedAt);
   }
@@ -240,7 +247,8 @@ public final class SimulatedMesh {
   }
 
   /** The longest time without all links whole. */
-  Duration longestCut() {
+  @Override
+  public Duration longestCut() {
     return Duration.ofNanos(Math.max(longestCut, cutSince < 0 ? 0 : time.nanoTime() - cutSince));
   }
 

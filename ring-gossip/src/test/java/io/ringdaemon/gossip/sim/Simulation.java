@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
@@ -43,12 +44,16 @@ public final class Simulation {
   private final Map<String, Disk> disks = new TreeMap<>();
   private final Map<String, Duration> skews = new HashMap<>();
   private final List<Runnable> always = new ArrayList<>();
+  private final List<Consumer<SimNode>> eventChecks = new ArrayList<>();
   private final List<String> faults = new ArrayList<>();
   private final Absences absences = new Absences(this);
   private final Invariants invariants = new Invariants(this);
   private final SharingCodec codec = new SharingCodec();
   private SimConfig config = SimConfig.DEFAULTS;
   private String replay = "";
+
+  /** {@link #mesh()}, unless a story replaces it before the first node starts. */
+  Network network;
 
   /**
    * For nodes started from now on: the names of the voters, and of the nodes without an instance.
@@ -68,8 +73,9 @@ public final class Simulation {
     this.seed = seed;
     time = new VirtualTime(seed);
     mesh = new SimulatedMesh(time, seed);
+    network = mesh;
     chance = new SplittableRandom(seed ^ 0xfa017);
-    time.afterEach(loop -> invariants.afterEvent(byLoop.get(loop)));
+    time.afterEach(loop -> afterEvent(byLoop.get(loop)));
     sample();
   }
 
@@ -98,6 +104,19 @@ public final class Simulation {
   /** Runs {@code invariant} every 100 ms of virtual time. */
   public void always(Runnable invariant) {
     always.add(invariant);
+  }
+
+  /** Checks a running node after each of its tasks. Returns what ends these checks. */
+  Runnable afterEachEvent(Consumer<SimNode> check) {
+    eventChecks.add(check);
+    return () -> eventChecks.remove(check);
+  }
+
+  private void afterEvent(SimNode node) {
+    invariants.afterEvent(node);
+    if (node != null && node.running()) {
+      eventChecks.forEach(check -> check.accept(node));
+    }
   }
 
   public long seed() {
@@ -291,7 +310,7 @@ public final class Simulation {
         && running().stream().map(node -> node.ring().version()).distinct().count() == 1
         && running().stream().map(node -> node.desc().content()).distinct().count() == 1
         && running().stream().map(node -> node.leadership().epoch()).distinct().count() == 1
-        && agreedLeader().equals(choice())
+        && (!voters.isEmpty() || agreedLeader().equals(choice())) // an elected leader stays
         && running().stream().allMatch(Simulation::leaderHasHighestEpoch);
   }
 
@@ -342,8 +361,8 @@ public final class Simulation {
   /** All faults end; then the cluster must converge, and stay so. */
   public void endsWell() {
     tell("all faults end");
-    mesh.heal();
-    mesh.conditions(Conditions.CALM);
+    network.heal();
+    network.conditions(Conditions.CALM);
     running().forEach(node -> node.loop().slow(Duration.ZERO));
     runUntil(Duration.ofMinutes(3), "converged at the end", this::converged);
     runFor(Duration.ofSeconds(10)); // a leader whose epoch another used too claims once more

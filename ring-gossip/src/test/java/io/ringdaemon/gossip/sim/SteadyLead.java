@@ -56,8 +56,8 @@ final class SteadyLead {
   }
 
   private boolean disturbs() {
-    long changed = sim.time().nanoTime() - sim.mesh().calmFor().toNanos();
-    boolean any = sim.mesh().conditions().loss() > 0 || changed != meshChanged;
+    long changed = sim.time().nanoTime() - sim.network.calmFor().toNanos();
+    boolean any = sim.network.conditions().loss() > 0 || changed != meshChanged;
     meshChanged = changed;
     for (SimNode node : sim.nodes()) {
       if (node.running()) {
@@ -94,7 +94,7 @@ final class SteadyLead {
   private List<Component> connected() {
     List<SimNode> running = sim.running();
     Set<BitSet> parts =
-        new LinkedHashSet<>(sim.mesh().reached(running.stream().map(SimNode::name).toList()));
+        new LinkedHashSet<>(sim.network.reached(running.stream().map(SimNode::name).toList()));
     return parts.stream().mapToInt(BitSet::cardinality).sum() == running.size()
         ? parts.stream()
             .map(part -> component(part.stream().mapToObj(running::get).toList()))

@@ -1,0 +1,118 @@
+package io.ringdaemon.gossip.mesh.scalecube;
+
+import io.ringdaemon.gossip.mesh.Mesh;
+import io.ringdaemon.gossip.mesh.peers.MeshConfig;
+import io.ringdaemon.gossip.mesh.peers.PeerMemory;
+import io.ringdaemon.gossip.mesh.wire.HostNetwork;
+import io.ringdaemon.metrics.Metrics;
+import io.ringdaemon.time.VirtualTime;
+import io.ringdaemon.time.World;
+import java.net.InetAddress;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ThreadFactory;
+import java.util.random.RandomGenerator;
+import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
+
+/**
+ * Makes meshes of a {@link ScalecubeEngine} on a {@link MemoryNetwork}, for simulations in other
+ * packages. Unlike {@link VirtualCluster} it leaves their start to the caller, and each thread may
+ * have one. A host is known by its gossip address.
+ */
+public final class VirtualHosts {
+  private static final ThreadLocal<VirtualSchedulers> OF_THREAD = new ThreadLocal<>();
+
+  /** Reactor has one factory for the whole JVM. */
+  private static final Schedulers.Factory BY_THREAD =
+      new Schedulers.Factory() {
+        @Override
+        public Scheduler newSingle(ThreadFactory threads) {
+          VirtualSchedulers own = OF_THREAD.get();
+          return own == null ? Schedulers.Factory.super.newSingle(threads) : own.newSingle(threads);
+        }
+      };
+
+  /** Keeps the machine's own interfaces out of the simulation. */
+  private static final HostNetwork NO_INTERFACES =
+      new HostNetwork() {
+        @Override
+        public Optional<InetAddress> sourceAddress(InetAddress to) {
+          return Optional.empty();
+        }
+
+        @Override
+        public List<InterfaceAddress> interfaceAddresses() {
+          return List.of();
+        }
+      };
+
+  private static final class PeersFile implements PeerMemory {
+    private Saved saved = Saved.NOTHING;
+
+    @Override
+    public Saved load() {
+      return saved;
+    }
+
+    @Override
+    public void save(Saved now) {
+      saved = now;
+    }
+  }
+
+  private final MemoryNetwork network;
+  private final Map<String, MemoryNetwork.MemoryWire> wires = new HashMap<>();
+  private final Map<String, PeersFile> files = new HashMap<>();
+
+  public VirtualHosts(VirtualTime time) {
+    VirtualSchedulers schedulers = new VirtualSchedulers();
+    network = new MemoryNetwork(time, schedulers);
+    OF_THREAD.set(schedulers);
+    Schedulers.setFactory(BY_THREAD);
+  }
+
+  /**
+   * The mesh of a new process. It has the peers that the last one on its host saved.
+   *
+   * @param older whether it follows the {@link MeshRules} of older releases
+   */
+  public Mesh mesh(MeshConfig config, VirtualTime.Node loop, Metrics metrics, boolean older) {
+    String address = config.bindHost() + ":" + config.bindPort();
+    MemoryNetwork.MemoryWire wire = network.wire(loop);
+    wires.put(address, wire);
+    World world = loop.world();
+    return ScalecubeEngine.mesh(
+        config,
+        world,
+        metrics,
+        files.computeIfAbsent(address, any -> new PeersFile()),
+        wire,
+        NO_INTERFACES,
+        older ? VirtualCluster.OLDER : MeshRules.CURRENT,
+        world.chance());
+  }
+
+  /** The process was killed, and the kernel closes its sockets. */
+  public void crash(String address) {
+    wires.get(address).crash();
+  }
+
+  /** The host has lost power, and nothing answers there. */
+  public void vanish(String address) {
+    wires.get(address).vanish();
+  }
+
+  /** From now on nothing passes between these hosts and all others. */
+  public void cutOff(Set<String> addresses) {
+    network.cut((from, to) -> addresses.contains(from) != addresses.contains(to));
+  }
+
+  /** See {@link PacketLoss}. */
+  public void losePackets(double share, RandomGenerator chance) {
+    network.loss = new PacketLoss(share, chance);
+  }
+}
