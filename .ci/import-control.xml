@@ -74,7 +74,7 @@
   </subpackage>
   <!-- The client library: the only package of ring-core with threads and sockets. -->
   <subpackage name="client">
-    <allow pkg="io.ringdaemon.(text|time|node|token|model|ring|shard|replication)" regex="true"/>
+    <allow pkg="io.ringdaemon.(client|text|time|node|token|model|ring|shard|replication)" regex="true"/>
     <allow pkg="java.io"/>
     <allow pkg="java.net"/>
     <allow pkg="java.nio.file"/>
