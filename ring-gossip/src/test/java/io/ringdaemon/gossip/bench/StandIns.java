@@ -119,8 +119,8 @@ public final class StandIns {
 
   /** Runs a command on the loop, and prints the figures. */
   private void answer(Runnable command) {
-    CompletableFuture.runAsync(command, loop::execute).join();
-    System.out.println(CompletableFuture.supplyAsync(this::figures, loop::execute).join());
+    CompletableFuture.runAsync(command, loop).join();
+    System.out.println(CompletableFuture.supplyAsync(this::figures, loop).join());
   }
 
   private String figures() {

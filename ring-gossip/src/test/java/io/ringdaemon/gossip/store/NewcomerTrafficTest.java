@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A newcomer downloads the ring once, and doesn't gossip it back. */
 class NewcomerTrafficTest {
   private static final int TOKENS = 2_048;
-  private static final int ENTRY_BYTES = 5 * TOKENS;
+  private static final long ENTRY_BYTES = 5 * TOKENS;
 
   /** A peer sends 3 MiB a second, so the rest comes from a later exchange. */
   @Test

@@ -17,26 +17,23 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A healed cut disturbs nobody, and a real failure is noticed as fast as without the check. */
 class SuspicionCheckTest {
-  private static final IntPredicate NONE = number -> false;
-  private static final IntPredicate ALL = number -> true;
-
   @ParameterizedTest
   @CsvSource({"4,1,2", "4,1,4", "4,1,8", "5,2,3", "10,1,4", "10,5,4", "10,5,30"})
   void nodesThatWereNeverApartDontSuspectEachOther(int size, int cutOff, int seconds) {
-    assertThat(falseSuspicions(1, size, cutOff, seconds, NONE)).isEmpty();
+    assertThat(falseSuspicions(1, size, cutOff, seconds, older -> false)).isEmpty();
   }
 
   @Tag("slow")
   @ParameterizedTest
   @CsvSource({"40,20,8", "70,1,8", "70,2,3", "70,35,8"})
   void norDoTheyInLargerClusters(int size, int cutOff, int seconds) {
-    assertThat(falseSuspicions(1, size, cutOff, seconds, NONE)).isEmpty();
+    assertThat(falseSuspicions(1, size, cutOff, seconds, older -> false)).isEmpty();
   }
 
   /** Shows that these cuts do cause the fault. */
   @Test
   void withoutTheCheckTheyDo() {
-    assertThat(falseSuspicions(1, 10, 5, 4, ALL)).isNotEmpty();
+    assertThat(falseSuspicions(1, 10, 5, 4, older -> true)).isNotEmpty();
   }
 
   @ParameterizedTest
@@ -64,14 +61,14 @@ class SuspicionCheckTest {
   @ParameterizedTest
   @CsvSource({"3,10", "5,10", "10,260"})
   void allSuspectAFailedNodeWithinAPingTimeoutOfTheFirst(int size, int millis) {
-    assertThat(spread(1, size, false, NONE)).isLessThan(Duration.ofMillis(millis));
+    assertThat(spread(1, size, false, older -> false)).isLessThan(Duration.ofMillis(millis));
   }
 
   /** The accuser may be the node that was cut off, which reaches only some peers at first. */
   @ParameterizedTest
   @ValueSource(ints = {5, 10})
   void aFailureRightAfterACutIsNoticed(int size) {
-    assertThat(spread(1, size, true, NONE)).isLessThan(Duration.ofSeconds(1));
+    assertThat(spread(1, size, true, older -> false)).isLessThan(Duration.ofSeconds(1));
   }
 
   /** Gossip without the check takes up to five rounds of 200 ms at this size. */
@@ -79,7 +76,7 @@ class SuspicionCheckTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void inALargeClusterItTakesNoLongerThanGossip(boolean afterACut) {
-    assertThat(spread(1, 70, afterACut, NONE)).isLessThan(Duration.ofMillis(1_500));
+    assertThat(spread(1, 70, afterACut, older -> false)).isLessThan(Duration.ofMillis(1_500));
   }
 
   @Test
