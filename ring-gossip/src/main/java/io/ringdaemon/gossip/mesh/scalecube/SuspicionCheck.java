@@ -94,7 +94,9 @@ final class SuspicionCheck {
       return false;
     }
     if (!records.wouldSuspect(record)) {
-      return !swim.hasGossip(); // refuted or unknown: scalecube ignores it, but would relay it
+      // Scalecube ignores the suspicion of an unknown member, but would relay it as gossip. It may
+      // accept a refuted one: two refutations that arrive together are applied in any order.
+      return !swim.hasGossip() && !records.reaches(record.getMember());
     }
     onSuspected(id);
     if (failedLately(id) || (parts.fanout().large() && relayed(swim, record) && !afterACut(id))) {
