@@ -165,7 +165,7 @@ class LargeClusterTest {
     }
     cluster.crash("n21");
     cluster.crash("n22");
-    converge(1);
+    converge(25); // older nodes ask only three others, so some learn of it from a table
   }
 
   @Tag("slow")
