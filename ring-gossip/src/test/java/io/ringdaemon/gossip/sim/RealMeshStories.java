@@ -27,9 +27,6 @@ final class RealMeshStories {
           scenario("real-mesh-cuts-with-voters", story -> story.cuts(true)),
           scenario("real-mesh-upgrade", RealMeshStories::upgrade));
 
-  /** Ends before anybody is declared dead, in a cluster of more than 32 nodes. */
-  private static final Duration SHORT_CUT = Duration.ofSeconds(8);
-
   private static final Duration LONG_CUT = Duration.ofSeconds(30);
 
   /** Restarting all nodes would take time in proportion to the cube of their number. */
@@ -102,10 +99,10 @@ final class RealMeshStories {
           }
         };
     Runnable endCheck = sim.afterEachEvent(keepsTheLead);
-    cutAndHeal(followers(1), SHORT_CUT);
+    cutAndHeal(followers(1), shortCut());
     List<String> third = new ArrayList<>(followers(names.size() / 3 - 1));
     third.add(seeds.get(seeds.get(0).equals(leader.name()) ? 1 : 0));
-    cutAndHeal(third, sim.chance().nextBoolean() ? SHORT_CUT : LONG_CUT);
+    cutAndHeal(third, sim.chance().nextBoolean() ? shortCut() : LONG_CUT);
     endCheck.run();
     cutAndHeal(withLeader(names.size() / 10), LONG_CUT);
   }
@@ -126,7 +123,7 @@ final class RealMeshStories {
     List<String> upgraded = older.subList(0, Math.min(older.size() - 1, 10));
     upgraded.forEach(mesh.older::remove);
     restartOneByOne(upgraded);
-    cutAndHeal(withLeader(names.size() / 10), SHORT_CUT);
+    cutAndHeal(withLeader(names.size() / 10), shortCut());
   }
 
   /** Within two seconds, in any order. So some start before their seeds. */
@@ -192,6 +189,11 @@ final class RealMeshStories {
                 && sim.running().stream()
                     .allMatch(
                         node -> lost.stream().allMatch(name -> node.view(name).health().down())));
+  }
+
+  /** Ends while suspicions are still open. They last longer in a larger cluster. */
+  private Duration shortCut() {
+    return Duration.ofSeconds(names.size() < 32 ? 3 : 8);
   }
 
   private void cutAndHeal(List<String> minority, Duration duration) {
