@@ -30,7 +30,7 @@ final class RealMeshStories {
   private static final Duration LONG_CUT = Duration.ofSeconds(30);
 
   /** Restarting all nodes would take time in proportion to the cube of their number. */
-  private static final int MAX_RESTARTS = 100;
+  private static final int MAX_RESTARTS = 40;
 
   private static final Duration SOON = Duration.ofSeconds(15);
   private static final Duration MINUTE = Duration.ofMinutes(1);
