@@ -57,8 +57,8 @@ record Mutation(String name, String source, String text, String replacement, Str
           new Mutation(
               "2: a tombstone is dropped early",
               GOSSIP + "replica/Slots.java",
-              "now.minus(retention.tombstones())",
-              "now.plus(retention.tombstones())",
+              "now.minus(key.codec().quota()",
+              "now.plus(key.codec().quota()",
               "forget-during-split"),
           new Mutation(
               "2: a removal is not dated after what its instance wrote",
