@@ -25,7 +25,7 @@ class ShortcutTest {
     "leader unknown, 1, no such thing",
     "owners müller, 0, müller",
     "owners first @file ${env:HOME}, 0, ${env:HOME}",
-    "owners other a b, 1, b: no such thing",
+    "owners other a b, 1, ring-daemon: no such thing",
     "status, 1, Too few",
     "rings, 0, other",
     "members, 0, alive"

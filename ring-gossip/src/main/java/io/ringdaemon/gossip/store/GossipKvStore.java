@@ -693,7 +693,7 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
     } else if (contacted && monitor.idle()) { // a digest has no answer, so its loss isn't noticed
       exchangeWithRandomPeer();
     } else if (contacted) {
-      routing.randomPeer().ifPresent(peer -> execute(replica.compare(peer)));
+      routing.peerToCompareWith().ifPresent(peer -> execute(replica.compare(peer)));
     } else {
       routing
           .randomReachablePeer()

@@ -33,6 +33,11 @@ final class Routing {
   /** The limit of retransmissions lets a change go to at least this many peers. */
   private static final int MIN_RECEIVERS = 3;
 
+  /**
+   * In a large cluster so many comparisons in a row go to one peer, which needs two connections.
+   */
+  private static final int COMPARISONS_WITH_ONE = 4;
+
   private final World world;
   private final Mesh mesh;
   private final int fanout;
@@ -44,6 +49,8 @@ final class Routing {
   private final Map<NodeLife, Boolean> knowsAllCodecs = BoundedMap.lru(Mesh.MAX_MEMBERS);
   private List<NodeLife> upgraded = List.of(); // of zonePeers; empty unless one is known not to be
   private boolean outdated = true;
+  private Optional<NodeLife> comparedWith = Optional.empty();
+  private long comparisons;
 
   Routing(World world, Mesh mesh, int fanout, ZoneRouting options) {
     this.world = world;
@@ -159,6 +166,16 @@ final class Routing {
     List<NodeLife> inZone =
         !upgraded.isEmpty() && world.chance().nextBoolean() ? upgraded : zonePeers;
     return randomPeers(ringDaemons(inOtherZone ? remoteBridges : inZone), 1).stream().findFirst();
+  }
+
+  /** The peer for the next of the comparisons that follow a change. */
+  Optional<NodeLife> peerToCompareWith() {
+    boolean stays =
+        comparisons++ % COMPARISONS_WITH_ONE != 0
+            && reachable().size() > Mesh.MAX_SMALL_CLUSTER
+            && comparedWith.filter(reachable::contains).isPresent();
+    comparedWith = stays ? comparedWith : randomPeer();
+    return comparedWith;
   }
 
   /** A random peer in any zone. */

@@ -82,6 +82,8 @@ public final class StandIns {
   private Hello daemon = Hello.getDefaultInstance(); // until it calls
   private int daemonIncarnation;
   private long changedAt;
+  private long pingIntervals;
+  private int comparing; // the index of the host that compares with the daemon
   private int mostConnections;
   private int falseSuspicions;
 
@@ -216,10 +218,11 @@ public final class StandIns {
     }
   }
 
-  /** Each host pings a random peer, and after a change compares with one. One of them is hit. */
+  /** Each host pings a random peer, and after a change compares four times with one. One is hit. */
   private void everyPingInterval() {
     Optional.of(any()).filter(StandInHost::hasMet).ifPresent(StandInHost::ping);
-    StandInHost host = any();
+    comparing = pingIntervals++ % 4 == 0 ? world.chance().nextInt(hosts.size()) : comparing;
+    StandInHost host = hosts.get(comparing);
     if (host.hasMet() && world.nanoTime() - changedAt < COMPARE_AFTER_CHANGE.toNanos()) {
       follow(host, replica.compare(host.id()));
     }

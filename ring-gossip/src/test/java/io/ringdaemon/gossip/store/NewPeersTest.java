@@ -7,6 +7,7 @@ import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.node.NodeLife;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -26,6 +27,23 @@ class NewPeersTest {
           .forEach(it -> asked.add(it.peer()));
     }
     assertThat(asked).hasSize(19);
+  }
+
+  @Test
+  void inALargeClusterComparisonsAfterAChangeShareFewPeers() {
+    GossipNet net = new GossipNet(1, false);
+    IntStream.range(0, 60).forEach(i -> net.new Node("n" + i));
+    net.nodes.get(0).beat(4, InstanceState.ACTIVE);
+    net.runFor(Duration.ofSeconds(20));
+
+    List<NodeLife> asked =
+        net.nodes.get(0).store.history().newest().stream()
+            .filter(it -> it.sent() && it.message().kind().equals("root"))
+            .map(it -> it.peer())
+            .toList();
+
+    assertThat(asked).hasSizeGreaterThan(8);
+    assertThat(Set.copyOf(asked)).hasSizeBetween(2, asked.size() / 2);
   }
 
   @Test

@@ -33,6 +33,7 @@ import reactor.core.Disposable;
 final class EngineSupervisor {
   private static final Duration MIN_RESTART_INTERVAL = Duration.ofMinutes(1);
   private static final Duration TEST_INTERVAL = Duration.ofSeconds(10);
+  private static final Duration NEWS_OF_A_START = Duration.ofSeconds(2);
   private static final Duration GRACE = Duration.ofSeconds(15);
   private static final Logger LOG = LoggerFactory.getLogger(EngineSupervisor.class);
 
@@ -67,6 +68,7 @@ final class EngineSupervisor {
   private long lastTest;
   private boolean started;
   private boolean stopped;
+  private boolean awaitsStranger;
 
   /**
    * @param events called on the loop
@@ -198,6 +200,29 @@ final class EngineSupervisor {
               .map(record -> record.getMember().getId())
               .collect(Collectors.toSet()));
     }
+  }
+
+  /**
+   * A peer has sent gossip. In a large cluster it may know this node only from a third one, and
+   * gets no answers unless it is a member here. If the news of its start don't follow soon, this
+   * node has missed them, and asks for its table. Waits for one such peer at a time.
+   */
+  void onGossip(String memberId, String address) {
+    if (awaitsStranger || !parts.fanout.large() || parts.peers.knows(memberId)) {
+      return;
+    }
+    awaitsStranger = true;
+    parts
+        .world
+        .loop()
+        .after(
+            NEWS_OF_A_START,
+            () -> {
+              awaitsStranger = false;
+              if (!parts.peers.knows(memberId)) {
+                transport.sendDigest(address);
+              }
+            });
   }
 
   /** A member has pinged this node. */

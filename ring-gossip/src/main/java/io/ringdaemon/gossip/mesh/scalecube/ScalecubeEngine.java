@@ -328,7 +328,10 @@ public final class ScalecubeEngine implements MeshEngine {
         }
         case MEMBERS_DIGEST ->
             supervisor.transport().compare(peer.getAddress(), frame.getMembersDigest());
-        case GOSSIP -> mesh.deliver(Handshake.id(peer), frame.getGossip().toByteArray());
+        case GOSSIP -> {
+          supervisor.onGossip(peer.getMemberId(), peer.getAddress());
+          mesh.deliver(Handshake.id(peer), frame.getGossip().toByteArray());
+        }
         case GOODBYE -> onGoodbye(peer, frame.getGoodbye());
         case PROBE -> onProbe(link, peer, frame.getProbe());
         case PROBE_REPLY -> probes.onReply(peer, frame.getProbeReply());

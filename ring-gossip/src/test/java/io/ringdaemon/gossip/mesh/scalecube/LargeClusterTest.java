@@ -122,6 +122,28 @@ class LargeClusterTest {
 
   @Tag("slow")
   @Test
+  void aNodeThatMissedAStartAsksThePeerWhoseGossipArrives() {
+    settle(JUST_LARGE);
+    String absent = address("n20");
+    String newcomer = address("n200");
+    Node missed = cluster.nodes.get("n20");
+    cluster.network.cut((from, to) -> from.equals(absent) || to.equals(absent));
+    missed.loop.suspend(Duration.ofSeconds(1));
+    Node started = start("n200");
+    cluster.time.runFor(Duration.ofSeconds(1));
+    cluster.network.cut(
+        (from, to) ->
+            (from.equals(absent) || to.equals(absent)) && !List.of(from, to).contains(newcomer));
+    assertThat(missed.in(PeerState.ALIVE)).doesNotContain("n200");
+
+    started.mesh.send(missed.id(), new byte[1]);
+    cluster.time.runFor(Duration.ofMillis(2_500));
+
+    assertThat(missed.in(PeerState.ALIVE)).contains("n200");
+  }
+
+  @Tag("slow")
+  @Test
   void aMemberThatPeersCantReachIsNotAdded() {
     settle(JUST_LARGE);
     cluster.network.close(address("n200"));
