@@ -154,6 +154,9 @@ class UpgradeIT {
           cluster.nodes.add(start(name, etcd, program));
           cluster.settled(cluster.nodes, LIMIT);
           epoch = awaitState(cluster, before, epoch, name + " has changed to " + program);
+          if (program.equals(PRESENT)) {
+            onlyUpgradedDaemonsNoticeARegistration(cluster, HOSTS.indexOf(name) + 1);
+          }
           if (hasJobsAndVoters) {
             jobs.replace(name, program);
             jobs.check(cluster.node(name), program);
@@ -167,6 +170,21 @@ class UpgradeIT {
     }
     if (hasInitAndRestarts) {
       joinTokensWorkInBothDirections();
+    }
+  }
+
+  /** The first {@code upgraded} hosts run the present code. */
+  private static void onlyUpgradedDaemonsNoticeARegistration(Cluster cluster, int upgraded)
+      throws Exception {
+    String path = "/api/v1/rings/registered";
+    put(cluster, path + "/registrations/a", "{\"incarnation\": \"1\", \"ttl\": \"10m\"}");
+    for (String name : HOSTS.subList(0, upgraded)) {
+      cluster.until(LIMIT, name + " knows the ring", () -> cluster.node(name).status(path) == 200);
+    }
+    for (String name : HOSTS.subList(upgraded, HOSTS.size())) {
+      DaemonProcess older = cluster.node(name);
+      cluster.until(LIMIT, name + " ignores the ring", () -> older.status(path) == 404);
+      assertThat(Files.readString(older.log)).doesNotContain("registered", "codec");
     }
   }
 
