@@ -6,6 +6,8 @@ import io.ringdaemon.FreePorts;
 import io.ringdaemon.client.RingClient;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
+import io.ringdaemon.ring.KeyMove;
+import io.ringdaemon.ring.Ring;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -261,7 +263,18 @@ class ApplicationsIT {
             RingClient.builder("cache").daemon("http://127.0.0.1:" + node.httpPort).connect();
         clients.add(client);
         client.await(SOON);
-        client.onKeysMoved(moves -> moved.add(node.name + " saw " + client.ring().instances()));
+        Ring first = client.ring();
+        client.onChange(
+            (before, after) -> {
+              if (!KeyMove.between(first, after).isEmpty()) {
+                moved.add(
+                    node.name
+                        + " saw "
+                        + after.instances().stream()
+                            .map(one -> one.id() + " " + one.health())
+                            .toList());
+              }
+            });
       }
       for (DaemonProcess node : cluster.nodes) {
         node.signal("USR1");

@@ -163,7 +163,7 @@ class DocumentedCommandsIT {
     return found;
   }
 
-  /** The programs that the commands need, in what is /usr/local/bin on the hosts. */
+  /** The programs that the commands need; most in what is /usr/local/bin on the hosts. */
   private void prepare() throws IOException {
     Files.createDirectories(folder.resolve("commands"));
     Path programs = Files.createDirectories(folder.resolve("bin"));
@@ -171,6 +171,7 @@ class DocumentedCommandsIT {
         programs.resolve("ring-daemon"),
         "exec '" + ROOT.resolve("scripts/ring-daemon") + "' \"$@\"");
     script(programs.resolve("scheduler"), "exec sleep 600");
+    script(folder.resolve("commands/server"), "exec sleep 600");
   }
 
   private static void script(Path file, String text) throws IOException {

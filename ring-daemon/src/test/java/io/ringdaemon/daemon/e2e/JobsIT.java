@@ -82,7 +82,10 @@ class JobsIT {
       two.kill();
       one.start();
       two.start();
-      cluster.settled(hosts, SOON);
+      cluster.until(
+          SOON,
+          "the host that isn't drained leads",
+          () -> two.name.equals(Cluster.agreedLeader(hosts)));
       assertThat(programs.run(two, CRON)).isEqualTo("0 ");
       for (DaemonProcess host : hosts) {
         cluster.until(
