@@ -15,7 +15,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [tests, seeds, nodes, mesh, daemons, lead, votes, paths, jobs, targets, routing, fuzz, interop, clients, packages]
+        part: [tests, seeds, nodes, mesh, size, daemons, lead, votes, paths, jobs, targets, routing, fuzz, interop, clients, packages]
         include:
           - {part: votes, packages: faketime}
           - {part: paths, packages: faketime}
