@@ -67,7 +67,7 @@ final class ReleasedApiTest {
     if (internal || !types.add(type)) {
       return;
     }
-    add(type.toGenericString());
+    add(type.toGenericString().replace(" sealed ", " ")); // only newer JDKs print that
     if (type.getGenericSuperclass() != null) {
       addParent(type, type.getGenericSuperclass());
     }
