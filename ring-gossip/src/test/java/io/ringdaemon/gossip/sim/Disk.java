@@ -32,6 +32,7 @@ public final class Disk {
   private Loop host;
   private Duration fsync = Duration.ZERO;
   private long busyUntil;
+  private int unfinished;
 
   /** Each write takes two of these from now on, and waits for the writes before it. */
   void slow(Duration perFsync) {
@@ -42,6 +43,7 @@ public final class Disk {
   void mount(Loop loop) {
     host = loop;
     busyUntil = 0;
+    unfinished = 0;
   }
 
   /** Writing fails from now on. */
@@ -104,12 +106,18 @@ public final class Disk {
   }
 
   private CompletionStage<Void> write(Runnable change) {
-    if (fsync.isZero()) {
+    if (fsync.isZero() && unfinished == 0) {
       return writeNow(change);
     }
     busyUntil = Math.max(busyUntil, host.nanoTime()) + 2 * fsync.toNanos();
     CompletableFuture<Void> flushed = new CompletableFuture<>();
-    host.after(Duration.ofNanos(busyUntil - host.nanoTime()), () -> flushed.complete(null));
+    unfinished++;
+    host.after(
+        Duration.ofNanos(busyUntil - host.nanoTime()),
+        () -> {
+          unfinished--;
+          flushed.complete(null);
+        });
     return flushed.thenCompose(now -> writeNow(change));
   }
 
