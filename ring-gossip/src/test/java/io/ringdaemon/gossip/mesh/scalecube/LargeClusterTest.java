@@ -34,6 +34,7 @@ class LargeClusterTest {
     cluster.close();
   }
 
+  @Tag("slow")
   @Test
   void aNewcomerAndItsPeersKnowEachOthersDetailsWithFewCalls() {
     settle(JUST_LARGE);
@@ -73,6 +74,7 @@ class LargeClusterTest {
     assertThat(changes()).containsOnly(PeerState.ALIVE);
   }
 
+  @Tag("slow")
   @Test
   void upToFiftyPeersEveryMemberIsCalledAndConnectionsStay() {
     settle(Mesh.MAX_SMALL_CLUSTER);
