@@ -4,6 +4,7 @@
 import argparse
 import os
 import re
+import resource
 import subprocess
 import sys
 import tempfile
@@ -23,6 +24,9 @@ MEASURED_AFTER_SECONDS = 35
 AT_REST_AFTER_SECONDS = 25
 
 NODES_PER_PROCESSOR = 60
+
+# All nodes share one process. While they start, each has several connections to its first 50 peers.
+FILES_PER_NODE = 350
 
 
 def row(what: str, measured: object, goal: object = "") -> None:
@@ -69,6 +73,11 @@ def cut(options: argparse.Namespace) -> None:
     row("false suspicions when one of 200 nodes was cut off", suspicions, 0)
 
 
+def most_nodes() -> int:
+    files = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+    return min(NODES_PER_PROCESSOR * (os.cpu_count() or 1), files // FILES_PER_NODE)
+
+
 def memberlist(options: argparse.Namespace) -> None:
     """Each runs in a network namespace of its own, because it counts all bytes on loopback and drops packets there."""
     apart = ["unshare", "-rn", str(ROOT / "scripts/bench"), "apart"]
@@ -96,7 +105,7 @@ def main() -> None:
     parser.add_argument("parts", nargs="*", metavar="PART", help=f"{', '.join(PARTS)}; by default all")
     parser.add_argument("--classpath", required=True, help="of the tests of ring-gossip")
     parser.add_argument("--launcher", default=str(ROOT / "scripts/ring-daemon"), help="of the real daemon, such as one from scripts/released")
-    parser.add_argument("--nodes", type=int, default=NODES_PER_PROCESSOR * (os.cpu_count() or 1), help="real nodes beside memberlist")
+    parser.add_argument("--nodes", type=int, default=most_nodes(), help="real nodes beside memberlist")
     options = parser.parse_args()
     for part in options.parts:
         if part not in PARTS:
