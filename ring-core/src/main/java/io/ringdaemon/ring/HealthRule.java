@@ -198,10 +198,8 @@ final class HealthRule {
     if (node.state() == Liveness.State.DEAD || node.state() == Liveness.State.LEFT) {
       return Health.Reason.DEAD;
     }
-    if (!entry.origin().failingCheck().isEmpty()) {
-      return Health.Reason.CHECK;
-    }
     boolean met = node.state() != Liveness.State.UNKNOWN;
+    Health.Reason doubt = node.state() == Liveness.State.SUSPECT ? Health.Reason.SUSPECTED : null;
     if (!(met && liveness.replacesHeartbeats())) {
       boolean fresh = fresh(entry, note, now, nanos);
       boolean wasDown = note.health.reason().equals(Optional.of(Health.Reason.HEARTBEAT));
@@ -209,11 +207,9 @@ final class HealthRule {
         return Health.Reason.HEARTBEAT;
       }
       note.expires = true;
-      if (!fresh) {
-        return Health.Reason.UNHEARD;
-      }
+      doubt = fresh ? doubt : Health.Reason.UNHEARD;
     }
-    return node.state() == Liveness.State.SUSPECT ? Health.Reason.SUSPECTED : null;
+    return entry.origin().failingCheck().isEmpty() ? doubt : Health.Reason.CHECK;
   }
 
   private boolean inGrace(InstanceDesc entry, Note note, Instant now, long nanos) {
@@ -253,26 +249,23 @@ final class HealthRule {
     return switch (reason) {
       case DEAD ->
           entry.origin().restart().isPresent()
-              ? unhealthy(false, reason, now, "its daemon didn't return from a restart")
+              ? unhealthy(reason, now, "its daemon didn't return from a restart")
               : unhealthy(
-                  false,
                   reason,
                   node.since(),
                   its + (node.state() == Liveness.State.DEAD ? " stopped answering" : " has left"));
-      case RESTARTING -> unhealthy(true, reason, now, "its daemon is restarting");
+      case RESTARTING -> suspected(reason, now, "its daemon is restarting");
       case CHECK -> failing(entry, now);
       case HEARTBEAT ->
           unhealthy(
-              false,
               reason,
               now,
               liveness.replacesHeartbeats() && entry.origin().known()
                   ? "%s has not been seen for %d s".formatted(its, timeout / NANOS)
                   : "no heartbeat for longer than %d s".formatted(timeout / NANOS));
       case UNHEARD ->
-          unhealthy(
-              true, reason, now, "waiting for heartbeats, because this node may have missed some");
-      case SUSPECTED -> unhealthy(true, reason, node.since(), its + " isn't answering");
+          suspected(reason, now, "waiting for heartbeats, because this node may have missed some");
+      case SUSPECTED -> suspected(reason, node.since(), its + " isn't answering");
     };
   }
 
@@ -282,12 +275,16 @@ final class HealthRule {
         !check.equals(InstanceDesc.Origin.DRAINED)
             && entry.registrant().filter(Registrant::expired).isEmpty();
     String detail = isCheck ? "its check fails: " + check : check;
-    return unhealthy(false, Health.Reason.CHECK, since, detail);
+    return unhealthy(Health.Reason.CHECK, since, detail);
   }
 
-  private static Health unhealthy(
-      boolean healthy, Health.Reason reason, Instant since, String detail) {
-    return new Health(healthy, Optional.of(reason), since, detail);
+  private static Health unhealthy(Health.Reason reason, Instant since, String detail) {
+    return new Health(false, Optional.of(reason), since, detail);
+  }
+
+  /** A suspected instance still counts as healthy, and keeps its keys. */
+  private static Health suspected(Health.Reason reason, Instant since, String detail) {
+    return new Health(true, Optional.of(reason), since, detail);
   }
 
   private static boolean fresh(InstanceDesc entry, Note note, Instant now, long nanos) {

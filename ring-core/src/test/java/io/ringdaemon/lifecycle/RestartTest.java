@@ -98,6 +98,31 @@ class RestartTest {
   }
 
   @Test
+  void aRestartBeforeTheChecksHaveAResultKeepsTheFirstAnnouncement() {
+    restart(first);
+    var announced = first.present().origin().restart();
+    Life next = start("a", disk);
+    next.lifecycler.onResume(CompletableFuture::new);
+    next.lifecycler.restartGrace(GRACE.multipliedBy(2));
+
+    restart(active(next));
+
+    assertThat(next.present().origin().restart()).isPresent().isEqualTo(announced);
+  }
+
+  @Test
+  void aFailingInstanceWhoseHeartbeatsStopIsDown() {
+    first.run(lifecycler -> lifecycler.failingCheck("refused"));
+    time.runFor(Duration.ofMinutes(5));
+    assertThat(seenBy(other).status()).isEqualTo("failing");
+
+    first.node.kill();
+    time.runFor(Duration.ofMinutes(5));
+
+    assertThat(seenBy(other).down()).isTrue();
+  }
+
+  @Test
   void afterACrashItIsActiveAtOnce() {
     first.node.kill();
     assertThat(active(start("a", disk)).states).containsExactly(PENDING, ACTIVE);
