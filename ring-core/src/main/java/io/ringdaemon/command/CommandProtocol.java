@@ -22,9 +22,11 @@ import java.util.function.ToLongFunction;
  * <pre>
  *   a client ─▶ this node ──Ask──▶ the leader ──Apply──▶ the instance's node    (the only writer of its entry)
  *                  ▲  ◀──Completed─     ◀───Applied──
- *                  └── no leader, or no answer for a second: this node executes it,
- *                      or refuses it if it {@linkplain Command#needsLeader needs a leader}
+ *                  └── no leader, or no answer for a second: this node executes it
  * </pre>
+ *
+ * <p>A command that {@linkplain Command#needsLeader needs a leader} is refused if there is none. If
+ * the leader is silent, the command waits for its answer or for the next leader.
  *
  * <p>Only an instance's own node changes its entry, because its next heartbeat would overwrite
  * changes by others. If that node doesn't answer, the result is {@link Result.Outcome#UNANSWERED},
@@ -524,15 +526,14 @@ public final class CommandProtocol<C extends Command, T> {
     boolean alive =
         respondingLeader.equals(pending.leader)
             && now - lastLeaderResponse < LEADER_TIMEOUT.toNanos();
-    if (!alive && now - pending.lastResponse >= LEADER_TIMEOUT.toNanos()) {
-      pending.outcomeUnknown = true;
-      Optional<NodeLife> other =
-          view.leader().filter(node -> !pending.leader.equals(Optional.of(node)));
-      if (other.isPresent() && pending.redirects++ < MAX_REDIRECTS) {
-        sendToLeader(other.get(), pending, now, view, todo);
-      } else {
-        executeLocally(pending, now, view, todo);
-      }
+    boolean silent = !alive && now - pending.lastResponse >= LEADER_TIMEOUT.toNanos();
+    pending.outcomeUnknown |= silent;
+    Optional<NodeLife> other =
+        view.leader().filter(node -> !pending.leader.equals(Optional.of(node)));
+    if (silent && other.isPresent() && pending.redirects++ < MAX_REDIRECTS) {
+      sendToLeader(other.get(), pending, now, view, todo);
+    } else if (silent && (view.selfLeads() || !pending.request.command().needsLeader())) {
+      executeLocally(pending, now, view, todo);
     } else if (now - pending.lastSent >= RETRY_INTERVAL.toNanos() && retriesLeft-- > 0) {
       pending.lastSent = now;
       todo.add(

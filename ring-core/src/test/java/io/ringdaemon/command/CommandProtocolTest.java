@@ -156,11 +156,12 @@ class CommandProtocolTest {
   }
 
   @Test
-  void commandsThatNeedALeaderTimeOutIfItStopsAnswering() {
-    ask(LOCK);
+  void commandsThatNeedALeaderKeepAskingASilentOneUntilTheyTimeOut() {
+    var asked = ask(LOCK);
     tickAfter(900);
     assertThat(tickAfter(100)).isEmpty();
-    assertThat(tickAfter(3_000)).containsExactly(new Directive.Timeout<>("lock"));
+    assertThat(tickAfter(2_000)).isEqualTo(asked);
+    assertThat(tickAfter(1_000)).endsWith(new Directive.Timeout<>("lock"));
   }
 
   @Test
