@@ -477,11 +477,15 @@ final class Candidacy {
 
   private void lead(State.Claiming claiming, ElectionView view) {
     state = new State.Leading(claiming.claim());
+    long epoch = claiming.claim().epoch();
+    eligibility.onView(view);
     outbox.add(
-        new Directive.Report(
-            "claim",
-            "became the leader (epoch %d): %s"
-                .formatted(claiming.claim().epoch(), claiming.cause())));
+        eligibility.heldByCaretaker()
+            ? new Directive.Report(
+                "caretaker",
+                "decides on jobs (epoch %d), because no instance can lead".formatted(epoch))
+            : new Directive.Report(
+                "claim", "became the leader (epoch %d): %s".formatted(epoch, claiming.cause())));
     eligibility.endProbation();
     if (eligibility.abstention(config.instanceId(), view).isPresent()) {
       // Withdraw it. Otherwise this node would stop leading as soon as another one can lead.

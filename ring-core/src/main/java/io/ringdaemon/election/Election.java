@@ -205,6 +205,14 @@ public final class Election {
     return publisher.current();
   }
 
+  /**
+   * Who decides on jobs: the leader, also while other nodes suspect it, or the caretaker if no
+   * instance can lead. Any thread.
+   */
+  public Leadership decider() {
+    return publisher.decider();
+  }
+
   /** Whether this node leads now. Any thread. */
   public boolean leads() {
     return leadership().selfLeads(world.nanoTime());
@@ -510,8 +518,7 @@ public final class Election {
                 held ->
                     candidacy.isMine(held)
                         ? candidacy.leading().equals(Optional.of(held))
-                        : !held.instanceId().equals(config.instanceId()))
-            .filter(view::leads);
+                        : !held.instanceId().equals(config.instanceId()));
     publisher.publish(
         view,
         claim,

@@ -47,6 +47,17 @@ record ElectionView(
     return holder(claim).filter(holder -> holder.health().well()).isPresent();
   }
 
+  /**
+   * Whether the holder of the claim may still answer requests about jobs. It may be suspected, or
+   * be a caretaker whose health check fails.
+   */
+  boolean mayDecide(Claim claim) {
+    return ring.instance(claim.instanceId())
+        .filter(instance -> !instance.health().down() && sameLife(instance, claim))
+        .filter(instance -> !voted || asksVoters(instance))
+        .isPresent();
+  }
+
   /** Whether the holder is LEAVING or restarting. It releases its claim before it shows that. */
   boolean leaving(Claim claim) {
     return ring.instance(claim.instanceId())

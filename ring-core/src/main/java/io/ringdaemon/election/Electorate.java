@@ -19,6 +19,9 @@ import java.util.function.Predicate;
  * Confined to the loop.
  */
 final class Electorate {
+  /** The first {@code InstanceDesc.PROTOCOL} whose daemons claim the lead as caretakers. */
+  private static final long KNOWS_CARETAKERS = 4;
+
   private final Policy configured;
   private final Map<Policy, Integer> users = new EnumMap<>(Policy.class); // healthy instances
   private Policy policy;
@@ -91,6 +94,18 @@ final class Electorate {
         && instance.desc().ofRingDaemon();
   }
 
+  /**
+   * Whether only its own health check keeps an instance from leading, so that it may be the
+   * caretaker. An instance whose check has failed since its host started is still JOINING.
+   */
+  static boolean mayTakeCare(Instance instance) {
+    return (instance.state() == InstanceState.ACTIVE || instance.state() == InstanceState.JOINING)
+        && instance.health().reason().equals(Optional.of(Health.Reason.CHECK))
+        && !instance.health().drained()
+        && instance.desc().origin().restart().isEmpty()
+        && instance.desc().protocol() >= KNOWS_CARETAKERS;
+  }
+
   private static boolean isReachable(Instance instance) {
     return instance.health().reason().isEmpty()
         || instance.health().reason().get() == Health.Reason.CHECK;
@@ -114,6 +129,19 @@ final class Electorate {
         .or(() -> candidates.stream().filter(able).findFirst());
   }
 
+  /**
+   * The caretaker among the instances that are {@code able}: the one that made the last claim, so
+   * that jobs keep their leader, or else the policy's choice.
+   */
+  Optional<Instance> chooseCaretaker(ElectionView view, Predicate<Instance> able) {
+    Predicate<Instance> possible = instance -> mayTakeCare(instance) && able.test(instance);
+    return view.record()
+        .claim()
+        .flatMap(last -> ring.instance(last.instanceId()))
+        .filter(possible)
+        .or(() -> ring.instances().stream().filter(possible).min(policy.order()));
+  }
+
   /** Whether any instance is suspected. */
   boolean hasSuspects() {
     return suspected > 0;
@@ -122,6 +150,11 @@ final class Electorate {
   /** How many instances of ring-daemons are healthy and not suspected, in any state. */
   int visible() {
     return visible;
+  }
+
+  /** The same, with those whose own health checks fail. */
+  int reachable() {
+    return reachable;
   }
 
   /**

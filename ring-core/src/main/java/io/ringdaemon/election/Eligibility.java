@@ -26,6 +26,11 @@ import java.util.function.Predicate;
  * <p>A node may have reasons not to lead that others can't see, for example a full disk. It then
  * writes an abstention into the leader record. Otherwise the others would keep choosing it.
  *
+ * <p>If no instance may lead, one whose health check fails claims the lead as the <i>caretaker</i>.
+ * It decides on jobs, which don't depend on the application that the check tests, but it isn't
+ * reported as the leader. It gives way as soon as another instance may lead, and becomes the leader
+ * if its own check passes.
+ *
  * <p>Pure: time is passed in. Confined to the loop. <b>Bounds:</b> a few entries per instance.
  */
 final class Eligibility {
@@ -42,6 +47,9 @@ final class Eligibility {
   private static final Duration REPEAT_WITHDRAWAL = Duration.ofSeconds(1);
   private static final int MAX_PLACE = 6;
 
+  /** An instance that has been JOINING for this long waits for its check, not for its peers. */
+  private static final Duration WAITS_FOR_CHECK = Duration.ofSeconds(10);
+
   /** An abstention and its arrival time. It lasts from then on, so that clocks aren't compared. */
   private record Received(Abstention abstention, long arrived) {}
 
@@ -52,6 +60,17 @@ final class Eligibility {
 
   /** When an instance's probation ends, in elapsed time. */
   private final Map<String, Long> probation = new HashMap<>();
+
+  /**
+   * The same for a probation that follows bad health. It doesn't keep an instance from becoming the
+   * caretaker.
+   */
+  private final Map<String, Long> recovering = new HashMap<>();
+
+  private Optional<Claim> held = Optional.empty(); // in the last view
+
+  /** Whether the holder of that claim has failed its health check ever since it was first seen. */
+  private boolean heldByCaretaker;
 
   /**
    * Instances that should hold the lock but don't, and their last heartbeat. They are skipped until
@@ -76,8 +95,16 @@ final class Eligibility {
   /** Must be called when the view has changed: probation starts when an instance has recovered. */
   void onView(ElectionView view) {
     Set<String> watched = new HashSet<>(probation.keySet());
+    watched.addAll(recovering.keySet());
     watched.addAll(skipped.keySet());
-    Optional<String> holder = view.held().map(Claim::instanceId);
+    heldByCaretaker =
+        (heldByCaretaker || !view.held().equals(held))
+            && view.held()
+                .flatMap(claim -> view.ring().instance(claim.instanceId()))
+                .filter(Electorate::mayTakeCare)
+                .isPresent();
+    held = view.held();
+    Optional<String> holder = held.filter(any -> !heldByCaretaker).map(Claim::instanceId);
     holder.ifPresent(watched::add);
     for (String id : watched) {
       Instance instance = view.ring().instance(id).orElse(null);
@@ -92,10 +119,13 @@ final class Eligibility {
       }
       boolean mustRecover = holder.equals(Optional.of(id)) || onProbation(id, view.nanoTime());
       if (mustRecover && !instance.health().well()) {
-        putOnProbation(id, PROBATION, view.nanoTime());
+        recovering.put(id, view.nanoTime() + PROBATION.toNanos());
       }
     }
+    // A caretaker whose check passes again may lead at once, or jobs would be left without anybody.
+    held.filter(any -> heldByCaretaker).map(Claim::instanceId).ifPresent(recovering::remove);
     probation.values().removeIf(until -> until - view.nanoTime() <= 0);
+    recovering.values().removeIf(until -> until - view.nanoTime() <= 0);
   }
 
   /** Must be called when the leader record has changed. */
@@ -130,6 +160,12 @@ final class Eligibility {
   /** This node leads although it was on probation, because nobody else can. */
   void endProbation() {
     probation.remove(selfId);
+    recovering.remove(selfId);
+  }
+
+  /** Whether the current claim is that of a caretaker. */
+  boolean heldByCaretaker() {
+    return heldByCaretaker;
   }
 
   /** Skips an instance until its next heartbeat, and then puts it on probation. */
@@ -138,8 +174,12 @@ final class Eligibility {
   }
 
   boolean onProbation(String id, long nanoTime) {
-    Long until = probation.get(id);
-    return skipped.containsKey(id) || (until != null && until - nanoTime > 0);
+    return isDistrusted(id, nanoTime) || recovering.getOrDefault(id, nanoTime) - nanoTime > 0;
+  }
+
+  /** On probation for another reason than its health. */
+  private boolean isDistrusted(String id, long nanoTime) {
+    return skipped.containsKey(id) || probation.getOrDefault(id, nanoTime) - nanoTime > 0;
   }
 
   /** The abstention that keeps an instance from leading now. */
@@ -219,7 +259,8 @@ final class Eligibility {
     if (heartbeatRefused) {
       return obstacle(Obstacle.Kind.HEARTBEAT_REFUSED, "the store did not take its last heartbeat");
     }
-    int visible = electorate(view).visible();
+    boolean failing = view.ring().instance(selfId).filter(Electorate::mayTakeCare).isPresent();
+    int visible = failing ? electorate(view).reachable() : electorate(view).visible();
     return minVisible > 0 && visible < minVisible
         ? obstacle(
             Obstacle.Kind.TOO_FEW_VISIBLE,
@@ -232,9 +273,30 @@ final class Eligibility {
     return Optional.of(new Obstacle(kind, text));
   }
 
-  /** The instance that should lead. */
+  /** The instance that should claim the lead, as the leader or else as the caretaker. */
   Optional<Instance> chosen(ElectionView view) {
+    return chosenLeader(view)
+        .or(() -> caretaker(view, it -> !it.id().equals(selfId) || hiddenObstacle(view).isEmpty()));
+  }
+
+  private Optional<Instance> chosenLeader(ElectionView view) {
     return obstacle(view).isEmpty() ? choose(view, eligible(view)) : successor(view);
+  }
+
+  /** Who should be the caretaker if nobody may lead, among the instances that are {@code able}. */
+  private Optional<Instance> caretaker(ElectionView view, Predicate<Instance> able) {
+    Predicate<Instance> ready =
+        able.and(it -> !view.voted() || ElectionView.asksVoters(it))
+            .and(it -> it.state() == InstanceState.ACTIVE || waitsForCheck(it, view));
+    Predicate<Instance> trusted =
+        it -> abstention(it.id(), view).isEmpty() && !isDistrusted(it.id(), view.nanoTime());
+    return electorate(view)
+        .chooseCaretaker(view, ready.and(trusted))
+        .or(() -> electorate.chooseCaretaker(view, ready.and(it -> isLastResort(it.id(), view))));
+  }
+
+  private static boolean waitsForCheck(Instance joining, ElectionView view) {
+    return Duration.between(joining.stateSince(), view.wall()).abs().compareTo(WAITS_FOR_CHECK) > 0;
   }
 
   /** The instance that should lead if this node can't. */
@@ -293,6 +355,11 @@ final class Eligibility {
     if (!view.held().equals(Optional.of(claim))) {
       return Optional.of("another claimed with epoch " + view.record().epoch());
     }
+    if (heldByCaretaker) {
+      return isChosen(view)
+          ? Optional.empty()
+          : Optional.of("it is no longer needed as the caretaker, or can't be it");
+    }
     Optional<Instance> own = view.ring().instance(selfId);
     if (own.filter(instance -> instance.state() == InstanceState.ACTIVE).isEmpty()) {
       return Optional.of("its instance is no longer ACTIVE");
@@ -304,7 +371,7 @@ final class Eligibility {
         .map(reason -> reason.needsRepair() ? reason.text() : "it " + reason.text())
         .or(
             () ->
-                chosen(view)
+                chosenLeader(view)
                     .filter(instance -> !instance.id().equals(selfId))
                     .map(instance -> instance.id() + " should lead now"));
   }
@@ -320,7 +387,7 @@ final class Eligibility {
   Optional<Abstention> toWrite(ElectionView view, boolean active) {
     long elapsed = view.nanoTime() - lastAbstention;
     if (hiddenObstacle(view).isPresent()) {
-      if (abstains ? elapsed > REPEAT.toNanos() : active && isSelf(choose(view, eligible(view)))) {
+      if (abstains ? elapsed > REPEAT.toNanos() : active && isAwaited(view)) {
         abstains = true;
         return write(ABSTENTION, view);
       }
@@ -330,6 +397,11 @@ final class Eligibility {
     return elapsed > REPEAT_WITHDRAWAL.toNanos() && mustWithdraw(view)
         ? write(Duration.ZERO, view)
         : Optional.empty();
+  }
+
+  /** Whether the others, who can't see this node's obstacle, expect it to claim the lead. */
+  private boolean isAwaited(ElectionView view) {
+    return isSelf(choose(view, eligible(view)).or(() -> caretaker(view, any -> true)));
   }
 
   /**

@@ -42,6 +42,11 @@ public final class LeaderObserver {
     return publisher.current();
   }
 
+  /** See {@link Election#decider}. Any thread. */
+  public Leadership decider() {
+    return publisher.decider();
+  }
+
   /** Calls {@code listener} on the loop after each change of leader or epoch. */
   public void listen(Consumer<Leadership> listener) {
     publisher.listen(listener);
@@ -66,6 +71,6 @@ public final class LeaderObserver {
             world.nanoTime(),
             world.now(),
             majority.isPresent());
-    publisher.publish(view, view.held().filter(view::leads), time -> false, Optional.empty());
+    publisher.publish(view, view.held(), time -> false, Optional.empty());
   }
 }

@@ -135,6 +135,11 @@ public final class Leadership {
     return new Leadership(leader, epoch, since, rules, lowestTokenOwner, selfId, longer, obstacle);
   }
 
+  Leadership withLeader(Optional<Leader> other) {
+    return new Leadership(
+        other, epoch, since, rules, lowestTokenOwner, selfId, confirmed, obstacle);
+  }
+
   /** Returns this, with the {@link #since} of {@code before} if there was no leader then either. */
   Leadership nobodySince(Leadership before) {
     return before.leader.isPresent()

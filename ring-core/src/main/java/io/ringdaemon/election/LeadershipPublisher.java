@@ -24,12 +24,14 @@ final class LeadershipPublisher {
   private final String selfId;
   private final List<Consumer<Leadership>> listeners = new ArrayList<>();
   private volatile Leadership current;
+  private volatile Leadership decider;
 
   LeadershipPublisher(Policy policy, @Nullable LeaderLock lock, String selfId, Instant now) {
     this.majority = lock instanceof Majority votes ? votes : null;
     this.rules = rules(policy.word(), lock != null && majority == null);
     this.selfId = selfId;
     this.current = Leadership.nobody(rules, selfId, now);
+    this.decider = current;
   }
 
   private static Leadership.Rules rules(String policy, boolean strong) {
@@ -38,6 +40,11 @@ final class LeadershipPublisher {
 
   Leadership current() {
     return current;
+  }
+
+  /** See {@link Election#decider}. */
+  Leadership decider() {
+    return decider;
   }
 
   void listen(Consumer<Leadership> listener) {
@@ -49,17 +56,20 @@ final class LeadershipPublisher {
     if (current.isClaimedBySelf()) {
       current = current.confirmed(confirmed);
     }
+    if (decider.isClaimedBySelf()) {
+      decider = decider.confirmed(confirmed);
+    }
   }
 
   /**
    * Publishes who leads.
    *
-   * @param claim of the leader; empty if nobody leads
+   * @param held the claim that is in force, whatever the health of its holder
    * @param confirmed for how long this node may say that it leads; see {@link Leadership}
    */
   void publish(
       ElectionView view,
-      Optional<Claim> claim,
+      Optional<Claim> held,
       LongPredicate confirmed,
       Optional<Obstacle> obstacle) {
     if (majority != null && checked != view.ring()) {
@@ -67,19 +77,25 @@ final class LeadershipPublisher {
       rules = rules(rules.policy(), majority.differing(view.ring()).isEmpty());
     }
     Leadership before = current;
+    Optional<Claim> claim = held.filter(view::leads);
     Leadership now =
         new Leadership(
-            claim.map(held -> new Leadership.Leader(held.instanceId(), held.addr(), held.epoch())),
+            claim.map(LeadershipPublisher::holder),
             view.record().epoch(),
-            claim.map(held -> Instant.ofEpochMilli(held.since())).orElse(view.wall()),
+            claim.map(it -> Instant.ofEpochMilli(it.since())).orElse(view.wall()),
             rules,
             view.ring().lowestTokenOwner().map(Instance::id),
             selfId,
             confirmed,
             obstacle);
     current = claim.isEmpty() ? now.nobodySince(before) : now;
+    decider = now.withLeader(held.filter(view::mayDecide).map(LeadershipPublisher::holder));
     if (!now.sameLeader(before)) {
       List.copyOf(listeners).forEach(listener -> listener.accept(current));
     }
+  }
+
+  private static Leadership.Leader holder(Claim claim) {
+    return new Leadership.Leader(claim.instanceId(), claim.addr(), claim.epoch());
   }
 }

@@ -56,6 +56,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -277,9 +278,30 @@ public final class RingMember {
       CommandCodec<C, T> codec,
       ToLongFunction<T> memory,
       Metrics metrics) {
+    return commands(this::leadership, key, courier, executor, codec, memory, metrics);
+  }
+
+  /** The same for commands that the {@link #decider} executes. They aren't counted in metrics. */
+  public <C extends Command, T> LeaderCommands<C, T> deciderCommands(
+      String key,
+      @Nullable Courier courier,
+      CommandForwarder.Executor<C, T> executor,
+      CommandCodec<C, T> codec,
+      ToLongFunction<T> memory) {
+    return commands(this::decider, key, courier, executor, codec, memory, Metrics.noop());
+  }
+
+  private <C extends Command, T> LeaderCommands<C, T> commands(
+      Supplier<Optional<Leadership>> leadership,
+      String key,
+      @Nullable Courier courier,
+      CommandForwarder.Executor<C, T> executor,
+      CommandCodec<C, T> codec,
+      ToLongFunction<T> memory,
+      Metrics metrics) {
     return new LeaderCommands<>(
         world,
-        this::leadership,
+        leadership,
         executor,
         courier == null
             ? null
@@ -288,7 +310,7 @@ public final class RingMember {
                 key,
                 config.lifecycle().map(LifecyclerConfig::node).orElse(NodeLife.UNKNOWN),
                 watcher,
-                this::leadership,
+                leadership,
                 courier,
                 executor,
                 codec,
@@ -510,6 +532,18 @@ public final class RingMember {
         : Optional.ofNullable(observer)
             .map(LeaderObserver::leadership)
             .filter(known -> known.epoch() > 0 || mayElect(ring()));
+  }
+
+  /** See {@link Election#decider}; empty if this ring elects no leader. Any thread. */
+  public Optional<Leadership> decider() {
+    return election != null
+        ? Optional.of(election.decider())
+        : Optional.ofNullable(observer).map(LeaderObserver::decider);
+  }
+
+  /** Whether this node is the {@link #decider} now. Any thread. */
+  public boolean decides() {
+    return election != null && election.decider().selfLeads(world.nanoTime());
   }
 
   /** Other programs elect no leader. */

@@ -82,9 +82,9 @@ public final class InstanceDesc implements EntryMap.Entry<InstanceDesc> {
 
   /**
    * The value of {@link #RING_DAEMON}. Daemons with 1 know neither restarts nor services' leases,
-   * and those with 2 can't read abridged entries.
+   * those with 2 can't read abridged entries, and those with 3 are never caretakers.
    */
-  public static final long PROTOCOL = 3;
+  public static final long PROTOCOL = 4;
 
   /**
    * Component id in {@code versions} whose value is the election policy of the instance's node:
@@ -272,6 +272,11 @@ public final class InstanceDesc implements EntryMap.Entry<InstanceDesc> {
   /** Whether a ring-daemon keeps it that knows neither restarts nor services' leases. */
   public boolean ofOlderDaemon() {
     return body.fields.versions().getOrDefault(RING_DAEMON, PROTOCOL) < 2;
+  }
+
+  /** The {@link #PROTOCOL} of the daemon that keeps it; 0 if another program does. */
+  public long protocol() {
+    return body.fields.versions().getOrDefault(RING_DAEMON, 0L);
   }
 
   public InstanceDesc withTimestamp(long timestamp, long sequence) {
