@@ -125,6 +125,9 @@
     </file>
   </subpackage>
 
+  <subpackage name="lease">
+    <allow pkg="io.ringdaemon.(lease|time)" regex="true"/>
+  </subpackage>
   <subpackage name="table">
     <allow pkg="io.ringdaemon.(table|time|node|kv|ring|election|command|proto)" regex="true"/>
     <allow pkg="com.google.protobuf"/>
@@ -140,7 +143,7 @@
   </subpackage>
 
   <subpackage name="job">
-    <allow pkg="io.ringdaemon.(job|text|metrics|time|node|kv|ring|election|command|member|table|proto)" regex="true"/>
+    <allow pkg="io.ringdaemon.(job|lease|text|metrics|time|node|kv|ring|election|command|member|table|proto)" regex="true"/>
   </subpackage>
   <subpackage name="registration">
     <allow pkg="io.ringdaemon.(registration|time|node|kv|model|ring|member)" regex="true"/>

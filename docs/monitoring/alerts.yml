@@ -205,7 +205,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "a run of job {{ $labels.name }} was lost, stopped or refused"
+          summary: "a run of job {{ $labels.name }} was lost, stopped or refused, or no leader confirms it"
           description: "The page /jobs of any daemon shows why."
           runbook: "docs/runbooks.md#ringjobincomplete"
 

@@ -1,6 +1,7 @@
 package io.ringdaemon.client;
 
 import io.ringdaemon.model.InstanceState;
+import io.ringdaemon.ring.Health;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Operation;
 import io.ringdaemon.ring.Ring;
@@ -108,7 +109,7 @@ final class RingKeeper {
   private static boolean beganToFail(Ring before, Ring view) {
     return view.instances().stream()
         .filter(one -> one.state() == InstanceState.ACTIVE)
-        .filter(one -> one.health().status().equals("failing"))
+        .filter(one -> one.health().reason().equals(Optional.of(Health.Reason.CHECK)))
         .anyMatch(one -> before.instance(one.id()).filter(RingKeeper::serves).isPresent());
   }
 }

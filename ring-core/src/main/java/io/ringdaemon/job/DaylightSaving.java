@@ -19,6 +19,6 @@ public final class DaylightSaving {
     }
     long shift = change.getDuration().abs().toMillis();
     long since = now - change.getInstant().toEpochMilli();
-    return every > shift && since <= every * 7 / 6 + shift ? shift : 0;
+    return every > shift && since <= Turns.latest(every) + shift ? shift : 0;
   }
 }

@@ -84,6 +84,7 @@ public final class JobCodec implements Codec<JobTable> {
         job.getOverdue(),
         job.getTurn(),
         job.getResumed());
+    job.getUndeliveredList().forEach(event -> check(job.getName(), true, event.getTime()));
     return job;
   }
 

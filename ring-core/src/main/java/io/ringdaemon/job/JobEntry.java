@@ -82,6 +82,8 @@ public record JobEntry(Job job) implements EntryMap.Entry<JobEntry> {
 
   @Override
   public int memory() {
-    return size() + OBJECT_BYTES * (1 + job.getRunsCount() + job.getSkipsCount());
+    return size()
+        + OBJECT_BYTES
+            * (1 + job.getRunsCount() + job.getSkipsCount() + 2 * job.getUndeliveredCount());
   }
 }

@@ -4,7 +4,6 @@ import io.ringdaemon.collect.BoundedMap;
 import io.ringdaemon.command.CommandForwarder;
 import io.ringdaemon.command.Request;
 import io.ringdaemon.command.Result;
-import io.ringdaemon.election.Election;
 import io.ringdaemon.job.JobCodec.LeaderRequest;
 import io.ringdaemon.kv.Hashes;
 import io.ringdaemon.kv.Key;
@@ -22,6 +21,7 @@ import io.ringdaemon.proto.JobRun.State;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.table.SharedTable;
 import io.ringdaemon.table.TableDisk;
+import io.ringdaemon.table.VersionNumbers;
 import io.ringdaemon.time.LeaseTimes;
 import io.ringdaemon.time.World;
 import java.time.Duration;
@@ -29,18 +29,20 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies {@link JobRules} to a {@link SharedTable}. Prefers the owner of a job's name, and ends
- * runs that are no longer renewed.
+ * Applies {@link JobRules} to a {@link SharedTable}, and ends runs that are no longer renewed. In
+ * this package, "the leader" is the ring's {@linkplain RingMember#decider decider}.
  *
  * <p><b>Guarantees:</b> a service is given to another host only after its holder has reported its
- * end, or its lease and stop time are over ({@link RunTimers}). Without voters or a store, a run
+ * end, or its lease and stop time are over ({@link RunKind}). Without voters or a store, a run
  * without a lease ends sooner if its host is down, and a host that is cut off leads itself and
  * keeps its services.
  *
@@ -52,16 +54,8 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
 
   private static final long SILENT = LeaseTimes.SILENT.toMillis();
   private static final long WITHOUT_LEASE = LeaseTimes.WITHOUT_LEASE.toMillis();
-  private static final long PREFERENCE = 2_000;
-  private static final long NEXT_PREFERENCE = 300;
   private static final int MAX_RUNS = 10;
   private static final int MIN_RUNS = 2;
-
-  /** Since when, in elapsed milliseconds, something holds for this version of a job. */
-  private record Since(long index, long millis) {}
-
-  /** Hosts ask for a job that is free: since when, and when the first of them was due. */
-  private record Contest(Since since, long firstDue) {}
 
   private final World world;
   private final KvStore store;
@@ -76,7 +70,8 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
   /** Services that this node has renewed since it began to lead. */
   private final Set<String> renewed = Collections.newSetFromMap(BoundedMap.lru(MAX_JOBS));
 
-  private final Map<String, Contest> contests = BoundedMap.fifo(MAX_JOBS);
+  private final Contests contests = new Contests();
+  private final VersionNumbers versions = new VersionNumbers(MAX_JOBS);
   private boolean awake;
   private boolean sweeping;
   private boolean stopped;
@@ -94,11 +89,11 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
     this.key = key;
     this.self = self;
     this.member = member;
-    this.clocks = new LeaderClocks(member::clockAhead);
+    this.clocks = new LeaderClocks(world, member::clockAhead, this::otherNodes);
     this.started = millis();
     var context =
         new SharedTable.Context(
-            world, store, self, member::ring, member::leadership, member.majority());
+            world, store, self, member::ring, member::decider, member.majority());
     this.shared = SharedTable.open(context, courier, "jobs", key, disk, this::onLeading);
   }
 
@@ -121,9 +116,14 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
     return world.now().toEpochMilli() + clocks.ahead(job);
   }
 
-  /** How often a run with this lease is renewed. */
-  Duration renewalInterval(Duration lease) {
-    return LeaseTimes.renewalInterval(lease, shared.hasManyWriters());
+  /** Whether each renewal is a write to etcd or Consul, which all nodes see. */
+  boolean inStore() {
+    return shared.hasManyWriters();
+  }
+
+  /** The time since a run was renewed. Known on the leader, and on all nodes {@link #inStore}. */
+  long silence(Job job) {
+    return timers.silence(job, millis());
   }
 
   @Override
@@ -149,6 +149,10 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
   public CompletionStage<Result<JobResult>> execute(Request<LeaderRequest> request) {
     wake();
     JobRequest asked = request.command().request();
+    Optional<String> obstacle = obstacle();
+    if (asked.getVerb() == Verb.PING && obstacle.isPresent()) {
+      return CompletableFuture.completedFuture(Result.refused("", obstacle.get()));
+    }
     long arrived = millis();
     return change(
         asked.getName(),
@@ -160,48 +164,64 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
 
   private JobResult decide(JobTable table, JobRequest request) {
     Job job = table.job(request.getName());
-    Job local = request.getVerb() == Verb.BEGIN ? clocks.local(job) : job;
-    JobResult result =
-        JobRules.apply(
-            local,
-            request,
-            world.now().toEpochMilli(),
-            JobRules.isRunning(job) && silence(job) > SILENT);
+    boolean mayAddRun = request.getVerb() == Verb.BEGIN || request.getVerb() == Verb.FAIL;
+    Job local = mayAddRun ? clocks.local(job) : job;
+    boolean silent = JobRules.isRunning(job) && silence(job) > SILENT;
+    JobResult result = JobRules.apply(local, request, world.now().toEpochMilli(), silent);
     JobResult.Builder next = result.toBuilder();
-    if (result.getJob().getRunsCount() > job.getRunsCount()) {
-      if (job.getRemoved() && table.entries().size() - table.tombstones() >= MAX_JOBS) {
-        return JobRules.result(
-            Decision.FULL,
-            job,
-            "There are 10,000 jobs already. Remove some with \"ring-daemon jobs NAME --remove\".");
-      }
-      if (mayRunUnknown(request)) {
-        return JobRules.result(
-            Decision.WAIT, job, "It may still run on a host that doesn't answer.");
-      }
-      next.getJobBuilder().getRunsBuilder(0).setClock(self.name());
-      return request.getNow()
-          ? next.build()
-          : preferOwner(job, request, next, result.getJob().getTurn() != local.getTurn());
+    if (mayAddRun && latestEpoch(result.getJob()) != latestEpoch(job)) {
+      return admit(table, request, next, result.getJob().getTurn() != local.getTurn());
     }
-    if (request.getVerb() == Verb.BEGIN) {
-      next.getJobBuilder().setTurn(job.getTurn()); // only a new run names another clock
+    if (mayAddRun) {
+      // The stored turn is by the clock that the latest run names, and that run is still the same.
+      next.getJobBuilder().setTurn(job.getTurn());
     }
     if (result.getDecision() == Decision.GRANTED
         && (request.getVerb() == Verb.RENEW || request.getVerb() == Verb.BEGIN)) {
       timers.renewed(job, millis());
-      // Other writers see a renewal only as a change. A leader's first one replaces a mark that an
-      // earlier leader may have left on other nodes.
-      if (shared.hasManyWriters() || (JobRules.hasLease(job) && renewed.add(job.getName()))) {
+      if (mustStoreRenewal(job)) {
         next.getJobBuilder().setIndex(job.getIndex() + 1);
       }
     }
     return next.build();
   }
 
+  private static long latestEpoch(Job job) {
+    return job.getRemoved() ? 0 : job.getRuns(0).getEpoch();
+  }
+
   /**
-   * Whether the service may run unknown to this node, which has just started, beside a daemon that
-   * is away. With voters or a store, the leader knows every run.
+   * In a store, other nodes see a renewal only as a new version. In gossip, a leader stores the
+   * first one, to replace a mark that an earlier leader may have sent to only some nodes.
+   */
+  private boolean mustStoreRenewal(Job job) {
+    return shared.hasManyWriters() || (JobRules.hasLease(job) && renewed.add(job.getName()));
+  }
+
+  /** The rules allow a new run. Decides whether there is room for it, and whether it must wait. */
+  private JobResult admit(
+      JobTable table, JobRequest request, JobResult.Builder begun, boolean newTurn) {
+    Job job = table.job(request.getName());
+    if (job.getRemoved() && table.entries().size() - table.tombstones() >= MAX_JOBS) {
+      return JobRules.result(
+          Decision.FULL,
+          job,
+          "There are 10,000 jobs already. Remove some with \"ring-daemon jobs NAME --remove\".");
+    }
+    clocks.sign(begun.getJobBuilder().getRunsBuilder(0), self.name());
+    if (request.getVerb() == Verb.FAIL) {
+      return begun.build();
+    }
+    if (mayRunUnknown(request)) {
+      return JobRules.result(Decision.WAIT, job, "It may still run on a host that doesn't answer.");
+    }
+    return request.getNow() ? begun.build() : preferOwner(job, request, begun, newTurn);
+  }
+
+  /**
+   * Whether the service may be running although this node's table doesn't show it. That is possible
+   * without voters, if this node has just started and the daemon of another host is away: the
+   * command there goes on until its lease ends.
    */
   private boolean mayRunUnknown(JobRequest request) {
     JobRun run = request.getRun();
@@ -211,36 +231,31 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
         && shared.limitedTo().filter(member::missesNodes).isPresent();
   }
 
-  /**
-   * The owner of the name begins at once, the next instance on the ring after 2 s, and others a
-   * little later.
-   */
   private JobResult preferOwner(
       Job job, JobRequest request, JobResult.Builder begun, boolean newTurn) {
-    Contest contest =
-        contests.merge(
-            job.getName(),
-            new Contest(new Since(job.getIndex(), millis()), millis() - request.getWaited()),
-            (old, next) ->
-                old.since.index == job.getIndex() && millis() - old.since.millis < 5 * PREFERENCE
-                    ? old
-                    : next);
     List<String> owners =
         member.ring().liveOwners(Hashes.scattered(job.getName())).stream()
             .map(JobKeeper::nodeOf)
             .toList();
-    int place = owners.indexOf(request.getRun().getNode());
-    if (place != 0
-        && millis() - contest.since.millis < PREFERENCE + (place == 1 ? 0 : NEXT_PREFERENCE)) {
+    OptionalLong firstDue = contests.enter(job, request, owners, millis());
+    if (firstDue.isEmpty()) {
       return JobRules.result(Decision.WAIT, job, "Another host is preferred.");
     }
-    // A host that has waited since the last turn may have opened the contest.
-    if (newTurn && millis() - request.getWaited() - contest.firstDue < request.getEvery() / 6) {
-      begun
-          .getJobBuilder()
-          .setTurn(Math.max(0, world.now().toEpochMilli() - (millis() - contest.firstDue)));
+    // A turn counts from when its first host was due. A host that was due much earlier than this
+    // one has been waiting since the last turn, and must not date the new one.
+    long sinceFirstDue = millis() - firstDue.getAsLong();
+    if (newTurn && sinceFirstDue - request.getWaited() < request.getEvery() / 6) {
+      begun.getJobBuilder().setTurn(Math.max(0, world.now().toEpochMilli() - sinceFirstDue));
     }
     return begun.build();
+  }
+
+  private Stream<String> otherNodes() {
+    Stream<String> voters =
+        member.majority().stream().flatMap(it -> it.voters().stream()).map(NodeLife::name);
+    return Stream.concat(voters, member.ring().instances().stream().map(JobKeeper::nodeOf))
+        .filter(node -> !node.equals(self.name()))
+        .distinct();
   }
 
   private static String nodeOf(Instance instance) {
@@ -253,7 +268,7 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
         name,
         state -> {
           JobTable table = state.table();
-          JobResult result = dated(table, rule.apply(table), state.votedEpoch());
+          JobResult result = asNewVersion(table, rule.apply(table), state.votedEpoch());
           return changes(table, result)
               ? new SharedTable.Outcome<>(
                   result,
@@ -269,10 +284,11 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
   }
 
   /**
-   * Makes a changed job win over its earlier versions. What a leader by vote grants is written
-   * again once, because too few may have stored it.
+   * Makes a changed job win over its earlier versions, and drops its oldest runs. A leader with
+   * voters also writes an unchanged job before its first grant: the version that it has found may
+   * exist on too few voters to survive the next election.
    */
-  private JobResult dated(JobTable table, JobResult result, long term) {
+  private JobResult asNewVersion(JobTable table, JobResult result, long term) {
     Job before = table.job(result.getJob().getName());
     if (!changes(table, result)
         && (result.getDecision() != Decision.GRANTED || term <= before.getTerm())) {
@@ -287,7 +303,8 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
                 .clearSkips()
                 .addAllSkips(result.getJob().getSkipsList().stream().limit(runs / 2).toList())
                 .setTerm(Math.max(term, before.getTerm()))
-                .setIndex(JobRules.nextIndex(before, world.now().toEpochMilli()))
+                .setIndex(
+                    versions.next(before.getName(), before.getIndex(), world.now().toEpochMilli()))
                 .setTimestamp(Math.max(before.getTimestamp(), world.now().getEpochSecond())))
         .build();
   }
@@ -304,7 +321,7 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
     if (stopped) {
       return;
     }
-    boolean leads = member.election().filter(Election::leads).isPresent();
+    boolean leads = member.decides();
     world.loop().after(Duration.ofMillis(leads ? 250 : 1_000), this::tick);
     if (member.ring().instances().stream().anyMatch(one -> one.desc().ofOlderDaemon())) {
       timers.seeOlderDaemon(millis());
@@ -355,26 +372,16 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
   }
 
   private boolean isLost(Job job) {
-    if (!JobRules.isRunning(job)) {
-      return false;
-    }
-    if (JobRules.hasLease(job)) {
-      return timers.isOver(job, millis());
-    }
-    JobRun run = job.getRuns(0);
-    long silence = silence(job) - run.getStopTime();
-    if (job.getEvery() > 0) {
-      return silence > LeaseTimes.CRON.toMillis();
-    }
-    return silence > WITHOUT_LEASE
-        || (silence > SILENT
-            && shared.limitedTo().isPresent()
-            && member.ring().instances().stream()
-                .noneMatch(one -> nodeOf(one).equals(run.getNode()) && !one.health().down()));
+    return JobRules.isRunning(job) && timers.isLost(job, hostGone(job), millis());
   }
 
-  private long silence(Job job) {
-    return timers.silence(job, millis());
+  /** With voters or a store, a host that seems to be down may only be cut off from this node. */
+  private boolean hostGone(Job job) {
+    String host = job.getRuns(0).getNode();
+    return silence(job) > SILENT
+        && shared.limitedTo().isPresent()
+        && member.ring().instances().stream()
+            .noneMatch(one -> nodeOf(one).equals(host) && !one.health().down());
   }
 
   private long millis() {

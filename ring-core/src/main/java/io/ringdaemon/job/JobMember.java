@@ -5,7 +5,6 @@ import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.KvStore;
 import io.ringdaemon.member.LeaderCommands;
 import io.ringdaemon.member.RingMember;
-import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.proto.Job;
@@ -13,8 +12,6 @@ import io.ringdaemon.proto.JobRequest;
 import io.ringdaemon.proto.JobRequest.Verb;
 import io.ringdaemon.proto.JobResult;
 import io.ringdaemon.proto.JobResult.Decision;
-import io.ringdaemon.proto.JobRun;
-import io.ringdaemon.proto.JobRun.State;
 import io.ringdaemon.table.TableDisk;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.time.LeaseTimes;
@@ -23,47 +20,32 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node's part in the jobs of a ring. It passes requests to the {@link JobKeeper} and repeats
- * them until they are decided. It answers the renewals of this host's runs by itself and has the
- * keeper confirm them now and then, so that a change of leader stops no service. A service's lease
- * counts from before the last request that was confirmed; the answer says how much of it is left.
+ * One node's part in the jobs of a ring. It passes requests to the leader's {@link JobKeeper} and
+ * repeats them until they are decided. Renewals are answered at once by a {@link LocalRun}.
  *
  * <p><b>Threading:</b> confined to the loop, except for methods that say otherwise. <b>Bounds:</b>
  * one entry for each run on this host.
  */
 public final class JobMember {
-  private static final long HOLD = LeaseTimes.HOLD.toMillis();
-  private static final long LOCAL = LeaseTimes.LOCAL.toMillis();
   private static final Duration POLL = Duration.ofMillis(250);
-  private static final String DRAINED = "This host is drained.";
+  private static final Duration WATCH_INTERVAL = Duration.ofSeconds(1);
 
-  /** A run on this host. Times are elapsed milliseconds. */
-  private static final class Lease {
-    private final JobRequest renewal;
-    private final JobRun run; // as it was granted
-    private final long length; // from the leader; 0 for a run without a lease
-    private JobResult last; // the keeper's latest answer
-    private long asked; // by the holder
-    private long sent; // to the keeper
-    private long confirmed; // when the request of the latest answer was sent
-
-    private Lease(JobRequest renewal, JobResult last, long sent) {
-      this.renewal = renewal;
-      this.last = last;
-      this.run = last.getJob().getRuns(0);
-      this.length = JobRules.hasLease(last.getJob()) ? run.getLease() : 0;
-      this.sent = sent;
-      this.confirmed = sent;
-    }
-  }
+  /**
+   * The time that a leader gets to record the end of a run, before the run counts as unconfirmed.
+   */
+  private static final long TIME_TO_RECORD = 3_000;
 
   private final World world;
   private final NodeLife self;
@@ -71,8 +53,12 @@ public final class JobMember {
   private final JobKeeper keeper;
   private final LeaderCommands<LeaderRequest, JobResult> commands;
   private final KvStore.Watch watch;
-  private final Map<String, Lease> leases = new ConcurrentHashMap<>(); // by job and holder
+  private final LeaderContact contact;
+  private final Map<String, LocalRun> runs = new ConcurrentHashMap<>(); // by job and holder
   private volatile JobTable table = JobTable.EMPTY;
+  private volatile Set<String> unconfirmed = Set.of();
+  private boolean watching;
+  private boolean stopped;
 
   /** Starts to take part, without a disk. */
   public JobMember(
@@ -93,15 +79,14 @@ public final class JobMember {
     this.self = self;
     this.member = member;
     this.keeper = new JobKeeper(world, store, key, self, member, courier, disk);
-    // Renewals aren't changes of the ring, so they aren't counted as such.
     this.commands =
-        member.commands(
+        member.deciderCommands(
             key.name(),
             courier,
             keeper,
             new JobCodec.Commands(),
-            result -> new JobEntry(result.getJob()).memory(),
-            Metrics.noop());
+            result -> new JobEntry(result.getJob()).memory());
+    this.contact = new LeaderContact(world, this::send, () -> member.ring().instances().size());
     this.watch =
         store.watch(
             key,
@@ -110,6 +95,10 @@ public final class JobMember {
               // Voters get the empty table before the first job, so that a lost disk shows.
               if (!value.entries().isEmpty() || member.majority().isPresent()) {
                 keeper.wake();
+              }
+              if (!value.entries().isEmpty() && !watching) {
+                watching = true;
+                world.loop().execute(this::watchServices);
               }
             });
   }
@@ -120,6 +109,7 @@ public final class JobMember {
   }
 
   public void stop() {
+    stopped = true;
     watch.cancel();
     commands.stop();
     keeper.stop();
@@ -140,23 +130,46 @@ public final class JobMember {
     return keeper.obstacle();
   }
 
+  /**
+   * Whether the table says that a service runs, although its lease may have ended long ago: this
+   * node has heard no leader that could have recorded its end. Any thread.
+   */
+  public boolean isUnconfirmed(Job job) {
+    return JobRules.isRunning(job) && unconfirmed.contains(job.getName());
+  }
+
   /** The names of the jobs that run on this host. Any thread. */
   public List<String> running() {
+    // Without a leader no end is recorded, so the table alone proves nothing.
+    boolean led = member.decider().flatMap(it -> it.leaderAt(world.nanoTime())).isPresent();
     Stream<String> recorded =
         table.jobs().stream()
             .filter(job -> JobRules.isRunning(job) && job.getRuns(0).getNode().equals(self.name()))
+            .filter(job -> led && !isUnconfirmed(job))
             .map(Job::getName);
-    boolean led =
-        member
-            .leadership()
-            .flatMap(it -> it.leaderAt(world.nanoTime()))
-            .isPresent(); // else no end is recorded
-    return Stream.concat(
-            leases.values().stream().map(lease -> lease.renewal.getName()),
-            led ? recorded : Stream.empty())
+    return Stream.concat(runs.values().stream().map(LocalRun::name), recorded)
         .distinct()
         .sorted()
         .toList();
+  }
+
+  private void watchServices() {
+    if (stopped) {
+      return;
+    }
+    world.loop().after(WATCH_INTERVAL, this::watchServices);
+    List<Job> services =
+        table.jobs().stream().filter(it -> it.getEvery() == 0 && JobRules.isRunning(it)).toList();
+    // In a store every node sees each renewal, and needn't ask.
+    contact.watch(services.stream().filter(any -> !keeper.inStore()).map(Job::getName).findFirst());
+    unconfirmed =
+        services.stream()
+            .filter(
+                job ->
+                    (keeper.inStore() ? keeper.silence(job) : contact.silence())
+                        > RunKind.of(job).timeout() + TIME_TO_RECORD)
+            .map(Job::getName)
+            .collect(Collectors.toUnmodifiableSet());
   }
 
   /**
@@ -166,10 +179,9 @@ public final class JobMember {
   public void submit(JobRequest asked, Duration wait, CompletableFuture<JobResult> answer) {
     JobRequest request =
         asked.toBuilder().setRun(asked.getRun().toBuilder().setNode(self.name())).build();
-    Lease lease =
-        request.getVerb() == Verb.END ? leases.remove(id(request)) : leases.get(id(request));
-    if (lease != null && request.getVerb() == Verb.RENEW) {
-      answer.complete(renew(lease));
+    LocalRun run = request.getVerb() == Verb.END ? runs.remove(id(request)) : runs.get(id(request));
+    if (run != null && request.getVerb() == Verb.RENEW) {
+      answer.complete(renew(run));
     } else {
       attempt(request, millis(), wait.toMillis(), answer);
     }
@@ -184,7 +196,7 @@ public final class JobMember {
     JobRequest request = first.toBuilder().setWaited(first.getWaited() + sent - began).build();
     knownAnswer(request)
         .map(CompletableFuture::completedStage)
-        .orElseGet(() -> send(request))
+        .orElseGet(() -> request.getVerb() == Verb.BEGIN ? begin(request, answer) : send(request))
         .whenComplete(
             (result, failure) -> {
               if ((failure != null || result.getDecision() == Decision.WAIT)
@@ -195,14 +207,30 @@ public final class JobMember {
               } else if (result.getDecision() == Decision.GRANTED
                   && (request.getVerb() == Verb.BEGIN || request.getVerb() == Verb.RENEW)
                   && JobRules.isRunning(result.getJob())) {
-                Lease lease =
-                    new Lease(request.toBuilder().setVerb(Verb.RENEW).build(), result, sent);
-                hold(lease);
-                answer.complete(withTimeLeft(lease));
+                LocalRun run = new LocalRun(request, result, sent, millis());
+                runs.put(id(request), run);
+                expire(id(request), run);
+                answer.complete(run.answer(member.drained(), millis()));
               } else {
-                answer.complete(result.toBuilder().setLeaseLeft(LOCAL).build());
+                answer.complete(
+                    result.toBuilder().setLeaseLeft(LeaseTimes.LOCAL.toMillis()).build());
               }
             });
+  }
+
+  /** Sends the request once the leader has been heard, unless its client has gone by then. */
+  private CompletionStage<JobResult> begin(JobRequest request, Future<JobResult> answer) {
+    long asked = millis();
+    return contact
+        .confirm(request.getName())
+        .thenCompose(
+            heard ->
+                answer.isDone()
+                    ? CompletableFuture.failedStage(new CancellationException())
+                    : send(
+                        request.toBuilder()
+                            .setWaited(request.getWaited() + millis() - asked)
+                            .build()));
   }
 
   /** Hosts that wait for a run to end needn't ask the leader. */
@@ -214,7 +242,7 @@ public final class JobMember {
     if (member.drained()) {
       return Optional.of(
           JobRules.result(
-              request.getEvery() == 0 ? Decision.WAIT : Decision.REFUSED, job, DRAINED));
+              request.getEvery() == 0 ? Decision.WAIT : Decision.REFUSED, job, LocalRun.DRAINED));
     }
     return Optional.of(JobRules.apply(job, request, world.now().toEpochMilli(), false))
         .filter(it -> it.getDecision() == Decision.WAIT);
@@ -227,71 +255,23 @@ public final class JobMember {
             result -> result.effect().orElseThrow(() -> new IllegalStateException(result.why())));
   }
 
-  private void hold(Lease lease) {
-    lease.asked = millis();
-    leases.put(id(lease.renewal), lease);
-    expire(
-        lease,
-        lease.last.getJob().getEvery() == 0
-            ? LOCAL + lease.run.getStopTime()
-            : LeaseTimes.CRON.toMillis());
-  }
-
-  /**
-   * Forgets a holder that no longer asks. Its local lease is over, so others needn't wait for the
-   * keeper's timeout. Only the keeper ends a lease that it has granted.
-   */
-  private void expire(Lease lease, long timeout) {
-    long left = lease.asked + timeout - millis();
-    if (left > 0 && leases.get(id(lease.renewal)) == lease) {
-      world.loop().after(Duration.ofMillis(Math.min(left, HOLD)), () -> expire(lease, timeout));
-    } else if (leases.remove(id(lease.renewal), lease)
-        && lease.last.getJob().getEvery() == 0
-        && lease.length == 0) {
-      JobRequest.Builder end = lease.renewal.toBuilder().setVerb(Verb.END);
-      end.getRunBuilder()
-          .setEpoch(lease.run.getEpoch())
-          .setState(State.LOST)
-          .setReason("Its lease expired.");
-      var unused = send(end.build());
+  /** Forgets a holder that no longer asks. */
+  private void expire(String id, LocalRun run) {
+    long left = run.untilTimeout(millis());
+    if (left > 0 && run.equals(runs.get(id))) {
+      long pause =
+          Math.min(left, LeaseTimes.HOLD.toMillis()); // an ended run leaves no timer behind
+      world.loop().after(Duration.ofMillis(pause), () -> expire(id, run));
+    } else if (runs.remove(id, run)) {
+      var unused = run.endAfterTimeout().map(this::send);
     }
   }
 
-  private JobResult renew(Lease lease) {
+  private JobResult renew(LocalRun run) {
     long now = millis();
-    lease.asked = now;
-    if (now - lease.sent >= keeper.renewalInterval(Duration.ofMillis(lease.length)).toMillis()) {
-      lease.sent = now;
-      send(lease.renewal)
-          .thenAccept(
-              result -> {
-                if (now > lease.confirmed) {
-                  lease.last = result;
-                  lease.confirmed = now;
-                }
-              });
-    }
-    Job job = lease.last.getJob();
-    long limit = lease.length == 0 ? HOLD : lease.length;
-    boolean drained = member.drained() && !lease.renewal.getGraceful();
-    if (job.getEvery() == 0 && (drained || now - lease.confirmed >= limit)) {
-      return JobRules.result(
-          Decision.REFUSED,
-          job,
-          drained ? DRAINED : "No leader has confirmed it for %d s.".formatted(limit / 1_000));
-    }
-    return withTimeLeft(lease);
-  }
-
-  /** A grant has a reason only if a graceful holder must stop its service. */
-  private JobResult withTimeLeft(Lease lease) {
-    long left = lease.length == 0 ? LOCAL : lease.confirmed + lease.length - millis();
-    JobResult.Builder result = lease.last.toBuilder().setLeaseLeft(Math.max(0, left));
-    if (lease.renewal.getGraceful() && result.getDecision() == Decision.GRANTED) {
-      result.setReason(
-          member.drained() ? DRAINED : result.getJob().getPaused() ? "The job is paused." : "");
-    }
-    return result.build();
+    run.onRenewal(keeper.inStore(), now)
+        .ifPresent(renewal -> send(renewal).thenAccept(answer -> run.onAnswer(answer, now)));
+    return run.answer(member.drained(), now);
   }
 
   private static String id(JobRequest request) {

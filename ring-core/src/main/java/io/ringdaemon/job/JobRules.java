@@ -1,6 +1,7 @@
 package io.ringdaemon.job;
 
 import io.ringdaemon.proto.Job;
+import io.ringdaemon.proto.JobEvent;
 import io.ringdaemon.proto.JobRequest;
 import io.ringdaemon.proto.JobRequest.Verb;
 import io.ringdaemon.proto.JobResult;
@@ -23,19 +24,23 @@ public final class JobRules {
   /** A service that has run this long has recovered from earlier failures. */
   public static final Duration RECOVERED = Duration.ofMinutes(10);
 
+  /** Events beyond these are dropped, the oldest first, so that the latest status arrives. */
+  static final int MAX_UNDELIVERED = 6;
+
   private JobRules() {}
 
   public static boolean isName(String name) {
     return NAME.matcher(name).matches();
   }
 
-  static boolean isRunning(Job job) {
+  /** Whether the table says that it runs. */
+  public static boolean isRunning(Job job) {
     return !job.getRemoved() && job.getRuns(0).getState() == State.RUNNING;
   }
 
   /** Whether it is a running service with a lease from the leader. */
   static boolean hasLease(Job job) {
-    return isRunning(job) && job.getEvery() == 0 && job.getRuns(0).getLease() > 0;
+    return isRunning(job) && RunKind.of(job) instanceof RunKind.Leased;
   }
 
   /** Whether it should have begun by now. */
@@ -60,12 +65,12 @@ public final class JobRules {
 
   /** {@code silent}: the host of the current run may have failed. */
   static JobResult apply(Job job, JobRequest request, long now, boolean silent) {
-    if (job.getRemoved() && request.getVerb() != Verb.BEGIN) {
+    if (job.getRemoved() && request.getVerb() != Verb.BEGIN && request.getVerb() != Verb.FAIL) {
       return result(Decision.NOT_FOUND, job, "There is no such job.");
     }
     return switch (request.getVerb()) {
       case BEGIN ->
-          withoutRun(job, request, now, silent)
+          answerWithoutNewRun(job, request, now, silent)
               .map(
                   it ->
                       it.getDecision() == Decision.REFUSED && !request.getNow()
@@ -81,6 +86,9 @@ public final class JobRules {
                   .setPaused(false)
                   .setResumed(job.getPaused() ? now : job.getResumed()));
       case REPORT -> report(job, request);
+      case DELIVERED -> delivered(job, request.getDelivery());
+      case FAIL -> failToStart(job, request, now, silent);
+      case PING -> result(Decision.WAIT, job, "");
       case REMOVE ->
           isRunning(job)
               ? result(Decision.REFUSED, job, runsOn(job) + " Stop or pause it first.")
@@ -91,14 +99,14 @@ public final class JobRules {
   }
 
   /** The answer to a request to begin; empty if a new run may begin. */
-  private static Optional<JobResult> withoutRun(
+  private static Optional<JobResult> answerWithoutNewRun(
       Job job, JobRequest request, long now, boolean silent) {
     if (job.getRemoved()) {
       return Optional.empty();
     }
     JobRun last = job.getRuns(0);
     boolean service = request.getEvery() == 0;
-    boolean own = isOf(last, request.getRun()); // its answer was lost
+    boolean own = isOf(last, request.getRun()); // it repeats a request whose answer was lost
     if (own && (isRunning(job) || last.getState() == State.BEGUN)) {
       return Optional.of(marked(job, false));
     }
@@ -137,22 +145,79 @@ public final class JobRules {
     }
     JobRun.Builder run =
         request.getRun().toBuilder()
-            .setEpoch(nextIndex(job, now))
+            .setEpoch(nextEpoch(job, now))
             .setBegan(now)
             .setTrial(
                 newTurn ? request.getByHand() : !job.getRemoved() && job.getRuns(0).getTrial());
     return granted(next.setRemoved(false).addRuns(0, run));
   }
 
-  /** Only one holder is granted an event, and only for the version of the job that it has seen. */
-  private static JobResult report(Job job, JobRequest request) {
-    String holder = request.getRun().getHolder();
-    return job.getReporter().equals(holder) || job.getIndex() == request.getIndex()
-        ? granted(job.toBuilder().setReported(request.getEvent()).setReporter(holder))
-        : result(Decision.REFUSED, job, "The job has changed.");
+  /**
+   * Records a run whose command can't be started. It takes no turn, so that a host that has the
+   * command can still run it. If another host runs the job, or has had this turn, the job isn't
+   * failing: then the run goes only into its history, once for each host.
+   */
+  private static JobResult failToStart(Job job, JobRequest request, long now, boolean silent) {
+    JobRun.Builder run =
+        request.getRun().toBuilder()
+            .setState(State.FAILED)
+            .setEpoch(nextEpoch(job, now))
+            .setBegan(now)
+            .setEnded(now);
+    Job.Builder next = job.toBuilder();
+    if (job.getRemoved()) {
+      next.setRemoved(false).setEvery(request.getEvery()).setOverdue(request.getOverdue());
+      return granted(next.addRuns(run).setFailures(1));
+    }
+    JobRun last = job.getRuns(0);
+    if (job.getPaused() || job.getRunsList().stream().anyMatch(it -> isOf(it, request.getRun()))) {
+      return granted(next);
+    }
+    if (!isRunning(job) && !Turns.hadTurn(job, request, now)) {
+      return granted(
+          next.addRuns(0, run.setTrial(last.getTrial())).setFailures(job.getFailures() + 1));
+    }
+    boolean known =
+        job.getRunsList().stream()
+            .anyMatch(it -> it.getEpoch() > last.getEpoch() && it.getNode().equals(run.getNode()));
+    // Each change of the job would put off the end of a run that is silent.
+    return granted(known || silent || last.getSilent() ? next : next.addRuns(1, run));
   }
 
-  static long nextIndex(Job job, long now) {
+  /**
+   * Stores an event for the hooks. It counts only for the version of the job in which the leader
+   * found it, so two leaders can't both store it.
+   */
+  private static JobResult report(Job job, JobRequest request) {
+    String holder = request.getRun().getHolder();
+    if (job.getReporter().equals(holder)) {
+      return granted(job.toBuilder());
+    }
+    if (job.getIndex() != request.getIndex()) {
+      return result(Decision.REFUSED, job, "The job has changed.");
+    }
+    Job.Builder next = job.toBuilder().setReported(request.getEvent()).setReporter(holder);
+    if (request.hasDelivery()) {
+      next.addUndelivered(request.getDelivery());
+    }
+    return granted(next.getUndeliveredCount() > MAX_UNDELIVERED ? next.removeUndelivered(0) : next);
+  }
+
+  /** Notes which hooks are done with an event. Without any, all are, and the event is removed. */
+  private static JobResult delivered(Job job, JobEvent progress) {
+    Job.Builder next = job.toBuilder().clearUndelivered();
+    for (JobEvent event : job.getUndeliveredList()) {
+      if (event.getId() != progress.getId()) {
+        next.addUndelivered(event);
+      } else if (progress.getDoneCount() > 0) {
+        next.addUndelivered(event.toBuilder().clearDone().addAllDone(progress.getDoneList()));
+      }
+    }
+    return granted(next);
+  }
+
+  /** Higher than the epoch of every earlier run, because each run made a new version. */
+  private static long nextEpoch(Job job, long now) {
     return Math.max(job.getIndex() + 1, now);
   }
 
@@ -178,7 +243,7 @@ public final class JobRules {
         : marked(job, false);
   }
 
-  /** Sets or removes the mark of a silent run; see {@link RunTimers}. */
+  /** Sets or removes the mark of a silent run; see {@link io.ringdaemon.lease.Lease}. */
   static JobResult marked(Job job, boolean silent) {
     return granted(job.toBuilder().setRuns(0, job.getRuns(0).toBuilder().setSilent(silent)));
   }
@@ -196,13 +261,28 @@ public final class JobRules {
             next.setFailures(
                 told.getState() == State.SUCCEEDED
                     ? 0
-                    : failures(job, now) + (told.getState() == State.FAILED ? 1 : 0));
+                    : failures(job, now) + (isFailure(job, told.getState(), now) ? 1 : 0));
           }
         }
         return granted(next);
       }
     }
     return result(Decision.NOT_FOUND, job, "The job has no such run on this host.");
+  }
+
+  /**
+   * Whether this end of the latest run counts as a failure. A service that is lost once has only
+   * met a failed host. One that is lost again soon is probably being killed, or can't keep a lease.
+   */
+  private static boolean isFailure(Job job, State end, long now) {
+    return end == State.FAILED
+        || (end == State.LOST
+            && job.getEvery() == 0
+            && isRunning(job)
+            && job.getRunsList().stream()
+                .anyMatch(
+                    it ->
+                        it.getState() == State.LOST && now - it.getEnded() < RECOVERED.toMillis()));
   }
 
   private static boolean isOf(JobRun run, JobRun asking) {

@@ -1,15 +1,28 @@
 package io.ringdaemon.job;
 
 import io.ringdaemon.proto.Job;
+import io.ringdaemon.proto.JobRun;
+import io.ringdaemon.time.World;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
- * Knows how far the clocks that dated jobs are ahead of this node's, so that a change of the leader
- * neither repeats nor skips a turn. Of a node that is gone, it keeps the last value.
+ * Knows how far the clock that dated a job's turn was ahead of this node's present clock, so that
+ * neither a change of the leader nor a jump of a clock repeats or skips a turn.
+ *
+ * <p>If most clocks of the ring agree, a leader stores with each run how far its clock is from
+ * theirs. Any node can compare that with its own distance later, whichever clock has jumped since.
+ *
+ * <p>Otherwise, as with two nodes whose clocks differ, each node keeps the offset that it measured
+ * to the leader when it first saw the run. If its own clock jumps afterwards, that offset no longer
+ * holds, and it takes the present one.
  *
  * <p>Confined to the loop, except for {@link #ahead}. <b>Bounds:</b> one entry for each job.
  */
@@ -18,43 +31,114 @@ final class LeaderClocks {
   private static final long MIN_AHEAD = 5;
   private static final long MIN_BEHIND = 30;
 
-  private final Function<String, OptionalLong> measured;
-  private volatile Map<String, Long> seconds = Map.of();
+  /** More nodes than these wouldn't make the majority more certain. */
+  private static final int MAX_COMPARED = 15;
 
-  /** {@code measured}: by how many seconds the clock of a node is ahead; empty if unknown. */
-  LeaderClocks(Function<String, OptionalLong> measured) {
+  /**
+   * The offset of the clock that dated a run, in seconds.
+   *
+   * @param boot this node's {@link #boot} when it first saw the run
+   */
+  private record Sighting(long epoch, long seconds, long boot) {}
+
+  private final World world;
+  private final Function<String, OptionalLong> measured;
+  private final Supplier<Stream<String>> others;
+  private Map<String, Sighting> sightings = new HashMap<>(); // by job
+  private volatile Map<String, Long> published = Map.of(); // by job, without those that are 0
+
+  /**
+   * Starts without any run.
+   *
+   * @param measured by how many seconds the clock of a node is ahead; empty if unknown
+   * @param others the names of the ring's other nodes
+   */
+  LeaderClocks(
+      World world, Function<String, OptionalLong> measured, Supplier<Stream<String>> others) {
+    this.world = world;
     this.measured = measured;
+    this.others = others;
   }
 
   /** Must be called regularly, with all jobs. */
   void see(List<Job> jobs) {
-    Map<String, Long> next = new HashMap<>();
-    jobs.forEach(job -> next.computeIfAbsent(clock(job), this::latest));
-    seconds = next;
+    OptionalLong own = jobs.isEmpty() ? OptionalLong.empty() : ownAhead();
+    Map<String, Sighting> seen = new HashMap<>();
+    Map<String, Long> offsets = new HashMap<>();
+    for (Job job : jobs) {
+      sighting(job).ifPresent(it -> seen.put(job.getName(), it));
+      long ahead = offset(job, own);
+      if (ahead != 0) {
+        offsets.put(job.getName(), ahead);
+      }
+    }
+    sightings = seen;
+    published = offsets;
   }
 
   /** In milliseconds, as of the last {@link #see}. Any thread. */
   long ahead(Job job) {
-    return millis(seconds.getOrDefault(clock(job), 0L));
+    return published.getOrDefault(job.getName(), 0L);
   }
 
   /** The job with its turn by this node's clock. */
   Job local(Job job) {
-    long ahead = millis(latest(clock(job)));
-    return ahead == 0 || job.getTurn() == 0
-        ? job
-        : job.toBuilder().setTurn(Math.max(0, job.getTurn() - ahead)).build();
+    long ahead = job.getTurn() == 0 ? 0 : offset(job, ownAhead());
+    return ahead == 0 ? job : job.toBuilder().setTurn(Math.max(0, job.getTurn() - ahead)).build();
   }
 
-  private long latest(String node) {
-    return measured.apply(node).orElse(seconds.getOrDefault(node, 0L));
+  /** Records in a new run that the clock of this node, {@code self}, has dated it. */
+  void sign(JobRun.Builder run, String self) {
+    run.setClock(self);
+    ownAhead().ifPresent(run::setClockAhead);
   }
 
-  private static long millis(long ahead) {
-    return ahead > MIN_AHEAD || ahead < -MIN_BEHIND ? ahead * 1_000 : 0;
+  private long offset(Job job, OptionalLong own) {
+    if (job.getRemoved()) {
+      return 0;
+    }
+    JobRun run = job.getRuns(0);
+    return run.hasClockAhead() && own.isPresent()
+        ? run.getClockAhead() - own.getAsLong()
+        : sighting(job).map(it -> significant(it.seconds)).orElse(0L);
   }
 
-  private static String clock(Job job) {
-    return job.getRemoved() ? "" : job.getRuns(0).getClock();
+  /** Empty if this node has never heard from the node that dated the latest run. */
+  private Optional<Sighting> sighting(Job job) {
+    JobRun run = job.getRuns(0);
+    Optional<Sighting> first =
+        Optional.ofNullable(sightings.get(job.getName())).filter(it -> it.epoch == run.getEpoch());
+    if (first.filter(it -> Math.abs(it.boot - boot()) <= MIN_AHEAD).isPresent()) {
+      return first;
+    }
+    OptionalLong present = measured.apply(run.getClock());
+    long boot = first.map(Sighting::boot).orElseGet(this::boot);
+    return present.isPresent()
+        ? Optional.of(new Sighting(run.getEpoch(), present.getAsLong(), boot))
+        : first;
+  }
+
+  /** The Unix second at which elapsed time was 0. It changes only if this node's clock jumps. */
+  private long boot() {
+    return world.now().getEpochSecond() - world.nanoTime() / 1_000_000_000;
+  }
+
+  /**
+   * By how many milliseconds this node's clock is ahead of most clocks; empty unless most agree.
+   */
+  private OptionalLong ownAhead() {
+    LongStream peers = others.get().flatMapToLong(node -> measured.apply(node).stream());
+    long[] clocks =
+        LongStream.concat(LongStream.of(0), peers.limit(MAX_COMPARED)).sorted().toArray();
+    long median = clocks[clocks.length / 2];
+    long agreeing = LongStream.of(clocks).filter(it -> Math.abs(it - median) <= MIN_AHEAD).count();
+    return agreeing > 1 && agreeing > clocks.length / 2
+        ? OptionalLong.of(-significant(median))
+        : OptionalLong.empty();
+  }
+
+  /** An offset in milliseconds; 0 if the delay of messages could explain it. */
+  private static long significant(long seconds) {
+    return seconds > MIN_AHEAD || seconds < -MIN_BEHIND ? seconds * 1_000 : 0;
   }
 }

@@ -1,93 +1,76 @@
 package io.ringdaemon.job;
 
-import io.ringdaemon.collect.BoundedMap;
+import io.ringdaemon.lease.Lease;
+import io.ringdaemon.lease.LeaseTimers;
 import io.ringdaemon.proto.Job;
-import io.ringdaemon.proto.JobRun;
 import io.ringdaemon.time.LeaseTimes;
-import java.util.Map;
+import java.util.OptionalLong;
 
 /**
- * Measures how long runs haven't been renewed, and decides when a service's lease is over.
+ * The {@link LeaseTimers} of runs. Each change of a job counts as a renewal of its run, because in
+ * etcd and Consul a renewal is nothing but a new version.
  *
- * <p>A new leader doesn't know what the last one confirmed, so it counts each run anew. To keep
- * changes of the leader from postponing a failover for ever, a leader marks a silent run. Nobody
- * confirms a renewal before the mark's removal is stored. So every node can count the rest of the
- * lease from when it first saw that version of the job.
- *
- * <p>Older daemons confirm renewals without removing the mark, and hold every run for {@link
- * LeaseTimes#WITHOUT_LEASE}. While one is in the ring, marks don't count, and no lease is shorter.
+ * <p>Daemons that don't know leases confirm renewals without removing the mark. So while one is in
+ * the ring no run is marked, and a mark counts only from when the last of them has gone.
  *
  * <p>Pure; times are elapsed milliseconds. <b>Bounds:</b> two entries for each job.
  */
 final class RunTimers {
-  private static final long SILENT = LeaseTimes.SILENT.toMillis();
-
-  /** When this node first saw a version of a job, or last renewed it. */
-  private record Since(long term, long index, long millis) {
-    Since(Job job, long millis) {
-      this(job.getTerm(), job.getIndex(), millis);
-    }
-
-    Since orNewVersion(Since next) {
-      return term == next.term && index == next.index ? this : next;
+  private record Version(long term, long index) {
+    Version(Job job) {
+      this(job.getTerm(), job.getIndex());
     }
   }
 
-  private final Map<String, Since> renewals = BoundedMap.lru(JobKeeper.MAX_JOBS);
-  private final Map<String, Since> marks = BoundedMap.lru(JobKeeper.MAX_JOBS);
-  private long olderUntil = Long.MIN_VALUE; // what an older daemon granted may count until then
+  private final LeaseTimers<String, Version> timers = new LeaseTimers<>(JobKeeper.MAX_JOBS);
+
+  /** Until then a daemon that doesn't know leases may have confirmed renewals. */
+  private long olderUntil = Long.MIN_VALUE / 2;
 
   /** This node has become the leader. */
   void countAnew() {
-    renewals.clear();
+    timers.countAnew();
   }
 
   void renewed(Job job, long now) {
-    renewals.put(job.getName(), new Since(job, now));
+    timers.renewed(job.getName(), new Version(job), now);
   }
 
   /** Must be called regularly on every node, with each job. */
   void see(Job job, long now) {
-    if (isMarked(job)) {
-      markSeen(job, now);
-    }
+    var unused = sinceMark(job, now);
   }
 
-  /** Must be called regularly while an older daemon is in the ring. */
+  /** Must be called regularly while a daemon that doesn't know leases is in the ring. */
   void seeOlderDaemon(long now) {
-    olderUntil = now + SILENT;
+    olderUntil = now + LeaseTimes.SILENT.toMillis();
   }
 
-  /** Since the run was renewed, or since this node first saw this version. */
+  /** The time since the run was renewed, or since this node first saw this version of its job. */
   long silence(Job job, long now) {
-    return now - renewals.merge(job.getName(), new Since(job, now), Since::orNewVersion).millis;
+    return timers.sinceRenewal(job.getName(), new Version(job), now);
   }
 
   boolean needsMark(Job job, long now) {
     return JobRules.hasLease(job)
-        && !isMarked(job)
+        && !job.getRuns(0).getSilent()
         && now >= olderUntil
-        && silence(job, now) > SILENT;
+        && Lease.needsMark(silence(job, now));
   }
 
-  /** Whether the lease and the stop time of a run with a lease have passed. */
-  boolean isOver(Job job, long now) {
-    JobRun run = job.getRuns(0);
-    long lease =
-        now < olderUntil
-            ? Math.max(run.getLease(), LeaseTimes.WITHOUT_LEASE.toMillis())
-            : run.getLease();
-    return silence(job, now) > lease + run.getKillDelay()
-        || (isMarked(job)
-            && now - Math.max(markSeen(job, now), olderUntil)
-                > lease - SILENT + run.getKillDelay());
+  /** Whether a running job is lost. For {@code hostGone} see {@link RunKind.Silence}. */
+  boolean isLost(Job job, boolean hostGone, long now) {
+    return RunKind.of(job)
+        .isLost(
+            new RunKind.Silence(
+                silence(job, now), sinceMark(job, now), now < olderUntil, hostGone));
   }
 
-  private long markSeen(Job job, long now) {
-    return marks.merge(job.getName(), new Since(job, now), Since::orNewVersion).millis;
-  }
-
-  private static boolean isMarked(Job job) {
-    return JobRules.hasLease(job) && job.getRuns(0).getSilent();
+  private OptionalLong sinceMark(Job job, long now) {
+    if (!JobRules.hasLease(job) || !job.getRuns(0).getSilent()) {
+      return OptionalLong.empty();
+    }
+    long seen = timers.sinceMark(job.getName(), new Version(job), now);
+    return OptionalLong.of(Math.min(seen, now - olderUntil));
   }
 }

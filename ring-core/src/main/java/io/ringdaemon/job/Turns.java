@@ -34,7 +34,10 @@ final class Turns {
 
   private Turns() {}
 
-  /** A turn far in the future was dated by a wrong clock. */
+  /**
+   * Whether a run has already taken the turn that the request is for. A turn that lies far in the
+   * future was dated by a wrong clock, and doesn't count.
+   */
   static boolean hadTurn(Job job, JobRequest request, long now) {
     boolean trial = !job.getRemoved() && job.getRuns(0).getTrial() && !request.getByHand();
     return request.getEvery() > 0
@@ -50,7 +53,14 @@ final class Turns {
 
   /** The time without a run after which a job is overdue. */
   static long limit(Job job) {
-    return job.getOverdue() > 0 ? job.getOverdue() : job.getEvery() * 7 / 6 + MINUTE;
+    return job.getOverdue() > 0 ? job.getOverdue() : latest(job.getEvery()) + MINUTE;
+  }
+
+  /**
+   * The longest time between two runs of a period, if the second one is as late as a host may be.
+   */
+  static long latest(long every) {
+    return every * 7 / 6;
   }
 
   private static long sinceTurn(Job job, JobRequest request, long now) {

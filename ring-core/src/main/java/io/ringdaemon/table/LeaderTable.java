@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * CommandProtocol} limits how many rules wait.
  */
 public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<V> {
-  /** The same limit as in a replica. */
+  /** How many removed entries a leader remembers; a node's gossip store keeps as many. */
   public static final int MAX_TOMBSTONES = 10_000;
 
   private static final String LEAD_LOST = "the leader changed before the result was stored";
@@ -63,7 +63,8 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
   private final ExecutedTransactions executed = new ExecutedTransactions();
   private final KvStore.Watch watch;
   private @Nullable Term term; // while the protocol's term is settled
-  private CompletableFuture<Void> settled = new CompletableFuture<>(); // or the term has ended
+  private CompletableFuture<Void> settled =
+      new CompletableFuture<>(); // completes when the term is settled, or ends
   private long settledEpoch; // of the last term
   private boolean writing;
   private volatile Optional<String> obstacle = Optional.empty();
@@ -116,7 +117,7 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
     return apply(rule, changes -> changes.entry(id).isPresent());
   }
 
-  /** {@code matter}: whether the result may depend on these changes. */
+  /** {@code matter} says whether the rule's result may depend on a batch, and must wait for it. */
   private <R> CompletionStage<Result<R>> apply(Rule<V, R> rule, Predicate<V> matter) {
     execute(protocol.checkLead(world.nanoTime()));
     return term == null && protocol.epoch() > 0
@@ -210,7 +211,8 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
     execute(protocol.onTick(now));
     obstacle = protocol.obstacle(now);
     if (obstacle.isPresent()) {
-      wakeWaiting(); // to refuse them: their clients will be gone when the voters return
+      // Refuse the waiting rules now. Their clients will have given up before the voters return.
+      wakeWaiting();
     }
     Term current = term;
     if (current != null && now - current.purgedAt >= PURGE_INTERVAL) {
@@ -282,7 +284,9 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
       term = begun;
       owner.onMerged(begun.table);
       if (context.voters().isPresent() && settledEpoch == protocol.epoch()) {
-        // Rules take entries of this epoch for committed, but its last term may have left others.
+        // Rules assume that an entry with this epoch is committed. But this node has had a term
+        // with
+        // this epoch before, which may have left uncommitted entries. So replicate all of them.
         add(begun, begun.table, begun.table, Map.of());
       }
       settledEpoch = protocol.epoch();
@@ -376,7 +380,7 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
 
   private void store(NodeLife leader, TableMessage replicate) {
     V changes = key.codec().decode(replicate.getCopy().toByteArray());
-    // First, so that the change of the store finds nothing more to save.
+    // Write to disk before changing the store, whose watch would otherwise write the file again.
     CompletionStage<Void> onDisk =
         replicate.getOnDisk() ? saved.flush(changes) : CompletableFuture.completedFuture(null);
     var unused =

@@ -23,8 +23,8 @@ public final class SavedTable<V extends EntryMap<?, V>> {
   private final TableDisk<V> disk;
   private final KvStore.Watch watch;
   private boolean complete;
-  private V ahead; // flushed, but perhaps not in the store yet; later copies must keep it
-  private Copy<V> last; // given to the disk
+  private V ahead; // changes that are on disk, but not yet in the store; each copy must keep them
+  private Copy<V> last; // the copy that was last given to the disk
   private @Nullable CompletionStage<Void> flushing; // of the last copy
 
   public SavedTable(KvStore store, Key<V> key, TableDisk<V> disk, boolean hasVoters) {

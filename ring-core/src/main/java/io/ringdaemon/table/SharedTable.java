@@ -72,7 +72,8 @@ public interface SharedTable<V> {
    *
    * @param table the same object as in the state if nothing changed
    * @param changes the entries that differ; may contain others
-   * @param transactions ids of the transactions that made them, by a number that grows
+   * @param transactions the ids of the transactions that made the changes; the keys give their
+   *     order
    */
   record Outcome<V, R>(R result, V table, V changes, Map<Long, Long> transactions) {
     public static <V, R> Outcome<V, R> unchanged(R result, State<V> state) {

@@ -47,7 +47,10 @@ final class TableProtocol {
   /** Reachable nodes that don't answer within this time are assumed not to keep this table. */
   private static final long TIMEOUT = Duration.ofSeconds(3).toNanos();
 
-  /** Counted instead of timed, so that a pause of the leader doesn't count against the others. */
+  /**
+   * {@link #TIMEOUT} as a number of attempts. A leader that was paused has made no attempts
+   * meanwhile, so it doesn't take the others for silent.
+   */
   private static final int MAX_ATTEMPTS = (int) (TIMEOUT / RETRY);
 
   /** Longer than two writes to a slow disk. */
@@ -101,7 +104,10 @@ final class TableProtocol {
     /** Write the batch to this node's disk, then call {@link #onSaved}. */
     record Save(long batch) implements Directive {}
 
-    /** The batch counts. {@code receivers} were sent all of it. */
+    /**
+     * Enough nodes have stored the batch, so its rules may be answered. {@code receivers} were sent
+     * all of it, and needn't get it by gossip.
+     */
     record Commit(Set<NodeLife> receivers) implements Directive {}
 
     /** Send this node's table to a new leader. */
@@ -113,7 +119,10 @@ final class TableProtocol {
     /** Merge a part of another node's table, then call {@link #onMerged}. */
     record Merge(NodeLife from, TableMessage answer) implements Directive {}
 
-    /** Send the leader's table, including its batches. A lost disk may have confirmed them. */
+    /**
+     * Send the leader's table to a blank voter. The snapshot includes pending batches, because this
+     * voter may have confirmed them before it lost its disk.
+     */
     record SendSnapshot(NodeLife to, long epoch, long id) implements Directive {}
 
     /** Merge a part of a snapshot, then call {@link #onRestored}. */
@@ -165,7 +174,7 @@ final class TableProtocol {
     private final long since;
     private long sentAt;
     private int attempts;
-    private boolean saving; // or saved, on this node
+    private boolean saving; // this node is writing it to its own disk, or has done so
 
     private Batch(long id, long since) {
       this.id = id;
@@ -179,13 +188,14 @@ final class TableProtocol {
   private final NodeLife self;
   private final View view;
   private long promised; // epoch of the latest leader; earlier ones are refused
-  private NodeLife promisedTo = NodeLife.UNKNOWN; // of two with the same epoch, the smaller name
+  private NodeLife promisedTo = NodeLife.UNKNOWN; // that leader; the smaller name wins a tie
   private long refused; // this node's latest epoch that others refused
   private long lastId;
   private @Nullable Term term;
 
   /**
-   * The ids of the promised leader's messages that wait for the disk. It repeats them meanwhile.
+   * The ids of the promised leader's messages that are being written to disk. The leader repeats
+   * them meanwhile, and a repetition must not start another write.
    */
   private final Set<Long> storing = new HashSet<>();
 
@@ -227,7 +237,7 @@ final class TableProtocol {
           .map(
               it ->
                   "the leader needs the tables of %d voters that have kept their data_dir, or of all %d, but has %d and %d"
-                      .formatted(it.needed, it.size, vouching(current, it), answered(current, it)));
+                      .formatted(it.needed, it.size, withDisk(current, it), answered(current, it)));
     }
     return current.batch != null && now - current.batch.since > STALLED
         ? view.quorum()
@@ -320,13 +330,18 @@ final class TableProtocol {
     }
   }
 
+  /**
+   * Whether this leader has every committed change. That is so if a majority of voters that kept
+   * their disks has sent its tables, or all voters have. In a new cluster all voters are blank;
+   * then a majority is enough, as long as nothing suggests that a silent voter has a table.
+   */
   private boolean hasAllChanges(Term current, Quorum quorum, boolean waited) {
     int answered = answered(current, quorum);
-    int vouching = vouching(current, quorum);
-    return vouching >= quorum.needed
+    int withDisk = withDisk(current, quorum);
+    return withDisk >= quorum.needed
         || answered >= quorum.size
         || (answered >= quorum.needed
-            && vouching == 0
+            && withDisk == 0
             && waited
             && view.isEmpty()
             && !view.missesInstance(current.awaited.keySet()));
@@ -336,7 +351,8 @@ final class TableProtocol {
     return current.heard.size() + quorum.own();
   }
 
-  private int vouching(Term current, Quorum quorum) {
+  /** How many of the voters that have answered aren't blank. */
+  private int withDisk(Term current, Quorum quorum) {
     long others = current.heard.stream().filter(node -> !current.blank.contains(node)).count();
     return (int) others + (view.isBlank() ? 0 : quorum.own());
   }
@@ -365,10 +381,12 @@ final class TableProtocol {
     return todo;
   }
 
-  /** Each attempt goes to other nodes. */
+  /** Sends the batch to twice as many nodes as it needs. Each attempt begins with the next node. */
   private void send(Term current, Batch batch, long now, List<Directive> todo) {
     if (view.quorum().isEmpty() && batch.attempts % MAX_ATTEMPTS == 0) {
-      // Only their link to this node may be cut, so that they never count as down.
+      // These nodes haven't answered for three seconds. If only their link to this node is cut,
+      // they
+      // never count as down, so stop waiting for them until they have sent their tables again.
       current.heard.removeAll(batch.tried);
       batch.tried.clear();
     }
@@ -427,7 +445,11 @@ final class TableProtocol {
     };
   }
 
-  /** A blank voter's question, or its answer. No parts mean that both tables are empty. */
+  /**
+   * A message with epoch 0: a blank voter with an empty table asks for the table of this node, or
+   * this node is that voter and gets an answer. An answer without parts means that the other table
+   * is empty, too.
+   */
   private List<Directive> withoutLeader(NodeLife from, TableMessage message) {
     if (message.hasClaim() && (term == null || term.batch == null)) {
       return List.of(new Directive.AnswerPrepare(from, message));
@@ -444,7 +466,7 @@ final class TableProtocol {
   /** Obeys the latest leader known here, and refuses earlier ones from then on. */
   private List<Directive> fromLeader(NodeLife from, TableMessage message, Directive obey) {
     if (message.getEpoch() > view.maxEpoch()) {
-      return List.of(); // there could be no valid epoch after it
+      return List.of(); // promising an impossible epoch would shut out all later leaders
     }
     if (!isLatest(message.getEpoch(), from)) {
       return List.of(
@@ -474,7 +496,7 @@ final class TableProtocol {
         || (epoch == promised && (!promisedTo.known() || leader.compareTo(promisedTo) <= 0));
   }
 
-  /** After a failure, the leader's next attempt is obeyed again. */
+  /** Confirms the changes. If the write failed, it is tried again when the leader repeats them. */
   List<Directive> onStored(NodeLife leader, TableMessage replicate, boolean stored) {
     storing.remove(replicate.getId());
     List<Directive> todo = new ArrayList<>();
@@ -482,7 +504,8 @@ final class TableProtocol {
       var answer = message(replicate.getEpoch(), replicate.getId()).setStored(true);
       todo.add(new Directive.Send(leader, answer.build()));
       if (!replicate.getOnDisk()) {
-        todo.add(new Directive.Complete()); // an older leader sends no snapshot, so gossip must do
+        // An older leader never sends a snapshot. This node gets the table by gossip instead.
+        todo.add(new Directive.Complete());
       }
     }
     return todo;
@@ -500,8 +523,8 @@ final class TableProtocol {
   }
 
   private List<Directive> onAnswer(NodeLife from, TableMessage answer, long now) {
-    // A voter that restarted has forgotten its promise, so its answer counts only while the votes
-    // do.
+    // A voter that has restarted has forgotten its promise to a later leader, and may confirm a
+    // batch of this one. So first check that this node still has the votes.
     List<Directive> todo =
         term != null && view.quorum().isPresent() ? checkLead(now) : new ArrayList<>();
     Term current = term;

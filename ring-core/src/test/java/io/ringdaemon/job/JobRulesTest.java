@@ -3,12 +3,14 @@ package io.ringdaemon.job;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.proto.Job;
+import io.ringdaemon.proto.JobEvent;
 import io.ringdaemon.proto.JobRequest;
 import io.ringdaemon.proto.JobRequest.Verb;
 import io.ringdaemon.proto.JobResult;
 import io.ringdaemon.proto.JobResult.Decision;
 import io.ringdaemon.proto.JobRun;
 import io.ringdaemon.proto.JobRun.State;
+import java.time.ZoneOffset;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -125,6 +127,68 @@ class JobRulesTest {
     now += minutes * 60_000L;
     end("a2", result);
     assertThat(job.getFailures()).isEqualTo(failures);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 9, FAILING", "0, 10, LOST", "24, 9, LOST"})
+  void aServiceThatIsLostTwiceWithinTenMinutesIsFailing(int hours, int minutes, JobStatus status) {
+    ask(daily("a1").setEvery(hours * HOUR));
+    end("a1", State.LOST);
+    end("a1", State.LOST);
+    assertThat(job.getFailures()).isZero();
+
+    now += minutes * 60_000L;
+    ask(daily("a2").setEvery(hours * HOUR).setNow(hours > 0));
+    end("a2", State.LOST);
+
+    assertThat(status()).isEqualTo(status);
+  }
+
+  private JobStatus status() {
+    return JobStatus.of(job, now, ZoneOffset.UTC, false);
+  }
+
+  @Test
+  void aMissingCommandIsAFailedRunThatLeavesTheTurnToOthers() {
+    ask(daily("a1").setVerb(Verb.FAIL));
+    ask(daily("a1").setVerb(Verb.FAIL));
+    assertThat(status()).isEqualTo(JobStatus.FAILING);
+    assertThat(job.getFailures()).isOne();
+
+    assertThat(ask(daily("b1"))).isEqualTo(Decision.GRANTED);
+    end("b1", State.SUCCEEDED);
+    now += 24 * HOUR;
+    ask(daily("a2").setVerb(Verb.FAIL));
+    assertThat(status()).isEqualTo(JobStatus.FAILING);
+    assertThat(ask(daily("b2"))).isEqualTo(Decision.GRANTED);
+  }
+
+  @Test
+  void aStandbyWithoutTheCommandIsRecordedOnceAndDisturbsNothing() {
+    ask(daily("a1").setEvery(0));
+    now++;
+
+    ask(daily("b1").setEvery(0).setVerb(Verb.FAIL));
+    ask(daily("b2").setEvery(0).setVerb(Verb.FAIL));
+
+    assertThat(job.getRunsList())
+        .map(JobRun::getState)
+        .containsExactly(State.RUNNING, State.FAILED);
+    assertThat(ask(daily("a1").setVerb(Verb.RENEW))).isEqualTo(Decision.GRANTED);
+  }
+
+  @Test
+  void onlyTheLatestEventsAreKeptUntilTheyAreDelivered() {
+    ask(daily("a1"));
+    for (int id = 1; id <= JobRules.MAX_UNDELIVERED + 2; id++) {
+      var report =
+          daily("x" + id).setVerb(Verb.REPORT).setDelivery(JobEvent.newBuilder().setId(id));
+      ask(report);
+      ask(report);
+    }
+    ask(daily("x").setVerb(Verb.DELIVERED).setDelivery(JobEvent.newBuilder().setId(4)));
+
+    assertThat(job.getUndeliveredList()).map(JobEvent::getId).containsExactly(3L, 5L, 6L, 7L, 8L);
   }
 
   @Test

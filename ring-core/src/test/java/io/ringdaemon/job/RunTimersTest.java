@@ -19,8 +19,8 @@ class RunTimersTest {
   }
 
   private void assertOverAfter(Job job, long millis) {
-    assertThat(timers.isOver(job, millis)).isFalse();
-    assertThat(timers.isOver(job, millis + 1)).isTrue();
+    assertThat(timers.isLost(job, false, millis)).isFalse();
+    assertThat(timers.isLost(job, false, millis + 1)).isTrue();
   }
 
   @Test
@@ -38,7 +38,7 @@ class RunTimersTest {
     timers.renewed(job, 0);
     timers.see(job, 0);
     timers.countAnew();
-    assertThat(timers.isOver(job, 60_000)).isFalse();
+    assertThat(timers.isLost(job, false, 60_000)).isFalse();
     assertOverAfter(job, 77_000);
   }
 
@@ -57,7 +57,7 @@ class RunTimersTest {
     timers.see(job, 0);
     timers.seeOlderDaemon(60_000);
     timers.countAnew();
-    assertThat(timers.isOver(job, 70_000)).isFalse();
+    assertThat(timers.isLost(job, false, 70_000)).isFalse();
     assertOverAfter(job, 77_000);
   }
 

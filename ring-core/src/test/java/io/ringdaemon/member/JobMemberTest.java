@@ -20,6 +20,7 @@ import io.ringdaemon.proto.JobRun.State;
 import io.ringdaemon.table.LeaderTable;
 import io.ringdaemon.time.LeaseTimes;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -195,6 +196,88 @@ class JobMemberTest {
     assertThat(run().getSilent()).isFalse();
     assertThat(stateAfter(33)).isEqualTo(State.RUNNING);
     assertThat(stateAfter(3)).isEqualTo(State.LOST);
+  }
+
+  private void loseAnswers() {
+    all.arrives = (from, topic) -> !from.equals(leader.name) || !topic.startsWith("change/");
+  }
+
+  @Test
+  void aHostThatHearsNoAnswersIsGrantedNothing() {
+    inGossip();
+    withLease(15_000, 0);
+    loseAnswers();
+
+    var unused = submit(host, Verb.BEGIN);
+    all.time.runFor(ofSeconds(30));
+
+    assertThat(jobs.get(leader).table().jobs()).isEmpty();
+  }
+
+  @Test
+  void aHolderThatKeepsAskingAfterItsLeaseNoLongerRenewsIt() {
+    inGossip();
+    withLease(15_000, 0);
+    ask(host, Verb.BEGIN);
+    loseAnswers();
+
+    for (int i = 0; i < 32; i++) {
+      ask(host, Verb.RENEW);
+      stateAfter(1);
+    }
+
+    assertThat(run().getState()).isEqualTo(State.LOST);
+  }
+
+  @Test
+  void aServiceIsUnconfirmedWhileNoLeaderCouldRecordItsEnd() {
+    inGossip();
+    withLease(15_000, 0);
+    ask(host, Verb.BEGIN);
+    renewFor(30);
+    JobMember here = jobs.get(host);
+    assertThat(here.isUnconfirmed(here.table().job("j"))).isFalse();
+
+    all.nodes.values().forEach(node -> node.loop.enter(() -> node.member.drain(true)));
+
+    assertThat(stateAfter(10)).isEqualTo(State.RUNNING);
+    assertThat(here.isUnconfirmed(here.table().job("j"))).as("within its lease").isFalse();
+    assertThat(stateAfter(15)).isEqualTo(State.RUNNING);
+    assertThat(jobs.values()).allMatch(it -> it.isUnconfirmed(it.table().job("j")));
+  }
+
+  @Test
+  void aServiceThatWasLostGoesToAnotherHostEvenIfItsNamePrefersThisOne() {
+    inGossip();
+    withLease(5_000, 0);
+    List<String> hosts = new ArrayList<>();
+    for (int i = 0; i < 3; i++) {
+      request.getRunBuilder().setHolder("h" + i);
+      var answers = List.of(submit(leader, Verb.BEGIN), submit(host, Verb.BEGIN));
+      all.time.runUntil(ofSeconds(10), () -> answers.stream().anyMatch(CompletableFuture::isDone));
+      answers.forEach(answer -> answer.cancel(false));
+      assertThat(stateAfter(7)).isEqualTo(State.LOST);
+      hosts.add(run().getNode());
+    }
+
+    assertThat(hosts.get(1)).isNotIn(hosts.get(0), hosts.get(2));
+  }
+
+  @Test
+  void jobsGoOnWhileAllHealthChecksFailButNobodyLeads() {
+    inGossip();
+    withLease(5_000, 0);
+    ask(host, Verb.BEGIN);
+    long epoch = leader.member.leadership().orElseThrow().epoch();
+
+    all.nodes.values().forEach(node -> node.loop.enter(() -> node.member.failingCheck("no db")));
+    renewFor(30);
+    assertThat(all.nodes.values()).noneMatch(Node::leads);
+    assertThat(all.nodes.values()).filteredOn(node -> node.member.decides()).hasSize(1);
+
+    all.nodes.values().forEach(node -> node.loop.enter(() -> node.member.failingCheck("")));
+    renewFor(30);
+    assertThat(all.leader().member.leadership().orElseThrow().epoch()).isGreaterThan(epoch);
   }
 
   @Test

@@ -35,6 +35,11 @@ public interface Feature {
     return List.of();
   }
 
+  /** Work of this drained host that no other host has taken over, one sentence each. */
+  default List<String> strandedWork() {
+    return List.of();
+  }
+
   /** Called once, after the daemon has left its rings. */
   CompletionStage<Void> stop();
 }

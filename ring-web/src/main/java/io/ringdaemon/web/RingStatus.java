@@ -30,6 +30,7 @@ import java.util.Optional;
  * @param lastContact when this node last heard from the instances
  * @param events newest first, at most 50
  * @param alerts problems that need attention
+ * @param own what has failed for this node's instance
  */
 public record RingStatus(
     Ring ring,
@@ -48,7 +49,18 @@ public record RingStatus(
     Optional<String> gossipKey,
     LastContact lastContact,
     List<Event> events,
-    List<String> alerts) {
+    List<String> alerts,
+    OwnFailures own) {
+
+  /**
+   * What has failed for this node's instance.
+   *
+   * @param hooks those that failed when it last became or stopped being the leader, one line each
+   * @param storage why its tokens and read-only flag aren't saved; empty if they are
+   */
+  public record OwnFailures(List<String> hooks, String storage) {
+    public static final OwnFailures NONE = new OwnFailures(List.of(), "");
+  }
 
   public String name() {
     return ring.name();

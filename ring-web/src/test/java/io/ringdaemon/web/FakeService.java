@@ -153,7 +153,8 @@ public final class FakeService implements Service {
             Optional.of("collectors/" + view.name()),
             lastContact,
             events,
-            List.of(alerts));
+            List.of(alerts),
+            own);
     rings.put(view.name(), status);
     waiters.stream()
         .filter(waiter -> waiter.ring.equals(view.name()) && waiter.index < index)
@@ -297,6 +298,8 @@ public final class FakeService implements Service {
   }
 
   /** Of rings that are put from now on. */
+  public RingStatus.OwnFailures own = RingStatus.OwnFailures.NONE;
+
   public Optional<Predecessor> predecessor = Optional.empty();
 
   /** Of rings that are put from now on. */

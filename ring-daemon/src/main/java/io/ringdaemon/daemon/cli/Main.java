@@ -87,8 +87,11 @@ public final class Main extends CliCommand {
   public static void main(String[] args) {
     // Other programs read our numbers, and some languages have digits of their own.
     Locale.setDefault(Locale.ENGLISH);
-    // HttpCall needs it, but the JDK reads it with the first request of any client.
+    // HttpCall needs these, but the JDK reads them with the first request of any client. They allow
+    // the header Host and a proxy's password, and keep the true cause of a failure to connect.
     System.setProperty("jdk.httpclient.allowRestrictedHeaders", "host");
+    System.setProperty("jdk.http.auth.tunneling.disabledSchemes", "");
+    System.setProperty("jdk.httpclient.disableRetryConnect", "true");
     if (args.length == 1 && (args[0].equals("version") || args[0].equals("--version"))) {
       System.out.println(VersionCommand.line()); // without picocli: a third of the time
       return;

@@ -80,11 +80,9 @@ final class ReadOnlyCommand extends ClientCommand {
   /** The flag is lost at a restart if the daemon can't write to its disk. */
   private void warnIfNotSaved(DaemonClient daemon, String ring) {
     for (JsonNode one : daemon.get("/api/v1/health").body().path("rings")) {
-      for (JsonNode problem : one.path("problems")) {
-        String text = problem.path("what").asString("");
-        if (one.path("ring").asString("").equals(ring) && text.contains("read-only flag")) {
-          err().println("ring-daemon: " + Printable.text(text));
-        }
+      String why = one.path("notSaved").asString("");
+      if (one.path("ring").asString("").equals(ring) && !why.isEmpty()) {
+        err().println("ring-daemon: This instance: " + Printable.text(why) + ".");
       }
     }
   }

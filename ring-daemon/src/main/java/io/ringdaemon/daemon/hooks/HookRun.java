@@ -7,6 +7,8 @@ import io.ringdaemon.text.Printable;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -20,13 +22,18 @@ final class HookRun {
   private HookRun() {}
 
   /**
-   * Runs {@code hook}.
+   * Runs {@code hook}, and repeats a webhook that fails as often as its {@code retries} say.
    *
    * @param environment of a command
    * @param body of a webhook
    */
   static Result run(HookConfig hook, Map<String, String> environment, String body) {
     return hook.webhook().isEmpty() ? command(hook, environment) : webhook(hook, body);
+  }
+
+  /** The same without repeating. */
+  static Result once(HookConfig hook, Map<String, String> environment, String body) {
+    return hook.webhook().isEmpty() ? command(hook, environment) : post(hook, body);
   }
 
   private static Result command(HookConfig hook, Map<String, String> environment) {
@@ -54,7 +61,9 @@ final class HookRun {
         return result;
       }
       try {
-        TimeUnit.NANOSECONDS.sleep(pause.toNanos());
+        // The next hooks wait for this one, so its receiver can't ask for more than its timeout.
+        Duration asked = Collections.min(List.of(result.retryAfter(), hook.timeout()));
+        TimeUnit.NANOSECONDS.sleep(Math.max(pause.toNanos(), asked.toNanos()));
       } catch (InterruptedException stopped) {
         return new Result(Result.Kind.CUT_SHORT, result.detail());
       }
@@ -68,7 +77,7 @@ final class HookRun {
             .header("Content-Type", "application/json")
             .POST(HttpRequest.BodyPublishers.ofString(body))
             .build();
-    CompletableFuture<HttpCall.Outcome> call = HttpCall.send(request, hook.timeout());
+    CompletableFuture<HttpCall.Outcome> call = HttpCall.sendOutward(request, hook.timeout());
     try {
       HttpCall.Outcome outcome = call.get();
       if (outcome.failure().isEmpty()) {
@@ -76,7 +85,8 @@ final class HookRun {
       }
       return new Result(
           outcome.timedOut() ? Result.Kind.TIMEOUT : Result.Kind.FAILED,
-          firstLine(outcome.failure()));
+          firstLine(outcome.failure()),
+          outcome.retryAfter());
     } catch (InterruptedException stopped) {
       call.cancel(true);
       return new Result(Result.Kind.CUT_SHORT, "");

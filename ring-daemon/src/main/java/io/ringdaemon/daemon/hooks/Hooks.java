@@ -7,9 +7,11 @@ import io.ringdaemon.member.RingMember;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.time.World;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
@@ -43,6 +45,7 @@ public final class Hooks {
   private final ExecutorService thread;
   private final AtomicLong leftOut = new AtomicLong();
   private final CompletableFuture<Void> finished = new CompletableFuture<>();
+  private final List<String> failures = new CopyOnWriteArrayList<>(); // of the latest run
   private volatile @Nullable Thread worker;
   private boolean leaving;
 
@@ -100,13 +103,27 @@ public final class Hooks {
     next();
   }
 
+  /**
+   * The hooks that failed when this node last became or stopped being the leader, one line each.
+   * Any thread.
+   */
+  public List<String> failures() {
+    return List.copyOf(failures);
+  }
+
   /** Whether hooks run or wait. */
   public boolean busy() {
     return !queue.idle();
   }
 
   private void next() {
-    queue.next().ifPresent(run -> thread.execute(() -> runHooks(run)));
+    queue
+        .next()
+        .ifPresent(
+            run -> {
+              failures.clear();
+              thread.execute(() -> runHooks(run));
+            });
     if (leaving && queue.idle()) {
       finished.complete(null);
     }
@@ -156,6 +173,7 @@ public final class Hooks {
 
   private String body(HookQueue.Run run) {
     return JSON.createObjectNode()
+        .put("id", "%s/%s/%d".formatted(ring, run.start() ? "start" : "stop", run.epoch()))
         .put("event", run.start() ? "leader_start" : "leader_stop")
         .put("ring", ring)
         .put("leaderId", member.config().selfId())
@@ -166,8 +184,7 @@ public final class Hooks {
 
   private void report(HookQueue.Run run, HookConfig hook, Result result, long tookNanos) {
     count(metrics, ring, run.option(), result, tookNanos);
-    member.note(
-        result.ok() ? "hook" : "hook-failed",
+    String line =
         "%s %s: %s in %.2f s, epoch %d%s"
             .formatted(
                 run.option(),
@@ -175,7 +192,11 @@ public final class Hooks {
                 result.kind().word,
                 tookNanos / NANOS,
                 run.epoch(),
-                result.detail().isEmpty() ? "" : ": " + result.detail()));
+                result.detail().isEmpty() ? "" : ": " + result.detail());
+    member.note(result.ok() ? "hook" : "hook-failed", line);
+    if (!result.ok()) {
+      failures.add(line);
+    }
   }
 
   static void count(Metrics metrics, String ring, String option, Result result, long tookNanos) {

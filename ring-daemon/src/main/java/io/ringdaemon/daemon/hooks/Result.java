@@ -1,11 +1,18 @@
 package io.ringdaemon.daemon.hooks;
 
+import java.time.Duration;
+
 /**
  * The result of a hook.
  *
  * @param detail first line of its output, or why it failed; may be empty
+ * @param retryAfter the pause that a webhook's receiver has asked for; zero if it hasn't
  */
-record Result(Kind kind, String detail) {
+record Result(Kind kind, String detail, Duration retryAfter) {
+  Result(Kind kind, String detail) {
+    this(kind, detail, Duration.ZERO);
+  }
+
   enum Kind {
     OK("ok"),
     FAILED("failed"),

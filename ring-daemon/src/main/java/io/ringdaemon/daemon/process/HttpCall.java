@@ -4,15 +4,23 @@ import io.ringdaemon.text.Failures;
 import java.net.ConnectException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.channels.UnresolvedAddressException;
+import java.security.cert.CertificateException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -20,16 +28,25 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /** Sends a request of a hook or a health check. Only a status of 200 to 299 is a success. */
 public final class HttpCall {
-  private static final HttpClient CLIENT =
+  private static final HttpClient DIRECT =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+  private static final EnvironmentProxy PROXY = new EnvironmentProxy(System.getenv());
+
+  /** Created with the first request that needs a proxy, because each client has a thread. */
+  private static final class Proxied {
+    private static final HttpClient CLIENT =
+        HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).proxy(PROXY).build();
+  }
 
   /**
    * How it ended.
    *
    * @param failure what went wrong; empty if it succeeded
    * @param timedOut there was no complete response in time
+   * @param retryAfter the pause that the server has asked for; zero if it hasn't
    */
-  public record Outcome(String failure, boolean timedOut) {}
+  public record Outcome(String failure, boolean timedOut, Duration retryAfter) {}
 
   private HttpCall() {}
 
@@ -37,20 +54,57 @@ public final class HttpCall {
   public static CompletableFuture<Outcome> send(HttpRequest request, Duration limit) {
     AtomicReference<CompletableFuture<?>> running = new AtomicReference<>();
     CompletableFuture<HttpResponse<Void>> response =
-        attempt(request, running)
+        attempt(DIRECT, request, running)
             .exceptionallyComposeAsync(refused -> elsewhere(request, running, refused));
+    return outcome(response, running, limit, "");
+  }
+
+  /** The same through the proxy that the environment names for this request, if there is one. */
+  public static CompletableFuture<Outcome> sendOutward(HttpRequest request, Duration limit) {
+    Optional<EnvironmentProxy.Server> proxy;
+    try {
+      proxy = PROXY.of(request.uri());
+    } catch (IllegalArgumentException unusable) {
+      return CompletableFuture.completedFuture(
+          new Outcome(Failures.message(unusable), false, Duration.ZERO));
+    }
+    if (proxy.isEmpty()) {
+      return send(request, limit);
+    }
+    HttpRequest.Builder signed = HttpRequest.newBuilder(request, (name, value) -> true);
+    proxy.get().authorization().ifPresent(value -> signed.header("Proxy-Authorization", value));
+    AtomicReference<CompletableFuture<?>> running = new AtomicReference<>();
+    return outcome(
+        attempt(Proxied.CLIENT, signed.build(), running),
+        running,
+        limit,
+        "through the proxy %s:%d: ".formatted(proxy.get().host(), proxy.get().port()));
+  }
+
+  /** {@code route} begins the text of a failure. */
+  private static CompletableFuture<Outcome> outcome(
+      CompletableFuture<HttpResponse<Void>> response,
+      AtomicReference<CompletableFuture<?>> running,
+      Duration limit,
+      String route) {
     CompletableFuture<Outcome> outcome =
         response
             .copy()
             .orTimeout(limit.toNanos(), TimeUnit.NANOSECONDS) // the body too, if it never ends
-            .thenApply(got -> got.statusCode() / 100 == 2 ? "" : "status " + got.statusCode())
             .handle(
-                (failure, thrown) -> {
+                (got, thrown) -> {
                   if (thrown == null) {
-                    return new Outcome(failure, false);
+                    return new Outcome(
+                        got.statusCode() / 100 == 2 ? "" : route + "status " + got.statusCode(),
+                        false,
+                        retryAfter(
+                            got.headers().firstValue("Retry-After").orElse(""), Instant.now()));
                   }
                   Throwable cause = thrown.getCause() == null ? thrown : thrown.getCause();
-                  return new Outcome(describe(cause, limit), cause instanceof TimeoutException);
+                  return new Outcome(
+                      route + describe(cause, limit),
+                      cause instanceof TimeoutException,
+                      Duration.ZERO);
                 });
     var unused =
         outcome.whenComplete(
@@ -61,10 +115,23 @@ public final class HttpCall {
     return outcome;
   }
 
+  /** The header has seconds or a date (RFC 9110, 10.2.3). Zero if it is missing or malformed. */
+  static Duration retryAfter(String header, Instant now) {
+    if (header.matches("\\d{1,9}")) {
+      return Duration.ofSeconds(Long.parseLong(header));
+    }
+    try {
+      Instant date = DateTimeFormatter.RFC_1123_DATE_TIME.parse(header, Instant::from);
+      return date.isAfter(now) ? Duration.between(now, date) : Duration.ZERO;
+    } catch (DateTimeParseException malformed) {
+      return Duration.ZERO;
+    }
+  }
+
   private static CompletableFuture<HttpResponse<Void>> attempt(
-      HttpRequest request, AtomicReference<CompletableFuture<?>> running) {
+      HttpClient client, HttpRequest request, AtomicReference<CompletableFuture<?>> running) {
     CompletableFuture<HttpResponse<Void>> sent =
-        CLIENT.sendAsync(request, HttpResponse.BodyHandlers.discarding());
+        client.sendAsync(request, HttpResponse.BodyHandlers.discarding());
     running.set(sent);
     return sent.copy();
   }
@@ -82,7 +149,7 @@ public final class HttpCall {
             response.exceptionallyCompose(
                 failure ->
                     Failures.hasCause(failure, ConnectException.class)
-                        ? attempt(at(address, request), running)
+                        ? attempt(DIRECT, at(address, request), running)
                         : CompletableFuture.failedFuture(failure));
       }
     }
@@ -116,13 +183,24 @@ public final class HttpCall {
     if (cause instanceof TimeoutException || cause instanceof SocketTimeoutException) {
       return "no answer within %d ms".formatted(limit.toMillis());
     }
-    if (cause instanceof ConnectException) {
-      return "connection refused";
-    }
-    if (cause instanceof UnknownHostException) {
+    if (Failures.hasCause(cause, UnknownHostException.class)
+        || Failures.hasCause(cause, UnresolvedAddressException.class)) {
       return "no such host";
     }
-    String message = cause.getMessage();
-    return message == null ? cause.toString() : message;
+    if (Failures.hasCause(cause, CertificateException.class)) {
+      return "its certificate isn't accepted: " + innermostMessage(cause);
+    }
+    // The system's words, such as "Connection refused" or "No route to host".
+    return cause instanceof SocketException
+        ? innermostMessage(cause).toLowerCase(Locale.ROOT)
+        : Failures.message(cause);
+  }
+
+  private static String innermostMessage(Throwable thrown) {
+    String message = "can't connect";
+    for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
+      message = Objects.requireNonNullElse(cause.getMessage(), message);
+    }
+    return message;
   }
 }

@@ -148,7 +148,8 @@ public final class ApplicationRings {
         gossip.store().isFull(key)
             ? List.of(
                 "Instances may be missing here, because rings of applications have used up their eighth of the heap. Raise -Xmx in JAVA_OPTS.")
-            : List.of());
+            : List.of(),
+        RingStatus.OwnFailures.NONE);
   }
 
   /** See {@link RingRuntime#changed}. Fails for a ring that isn't followed. */

@@ -300,7 +300,10 @@ public final class RingRuntime {
             .<LastContact>map(it -> new PeerContacts(it.mesh(), now))
             .orElse(LastContact.BY_HEARTBEAT),
         events(member.events()),
-        Stream.concat(store.alert().stream(), member.alerts().stream()).toList());
+        Stream.concat(store.alert().stream(), member.alerts().stream()).toList(),
+        new RingStatus.OwnFailures(
+            hooks.map(Hooks::failures).orElse(List.of()),
+            member.lifecycler().map(Lifecycler::storageTrouble).orElse("")));
   }
 
   static List<RingStatus.Event> events(List<Event> events) {

@@ -26,16 +26,16 @@ import java.util.concurrent.TimeUnit;
  * (watchdog.sh), so it holds also when this program is killed, frozen or out of memory. The command
  * inherits standard input, output and error; see {@link CallerState} for the rest.
  *
- * <p><b>Not</b> when the watchdog is frozen or killed too: then only fencing helps.
+ * <p><b>Not guaranteed</b> if the watchdog is frozen or killed too. Then only fencing helps.
  *
- * <p><b>Threading:</b> one thread, but for {@link #signal}.
+ * <p><b>Threading:</b> one thread, except for {@link #signal}.
  */
 public final class LeasedCommand implements AutoCloseable {
   /**
    * The time between TERM and KILL.
    *
    * @param usual when the lease runs out
-   * @param early at most, when the command is stopped before that
+   * @param early the longest time if the command is stopped while its lease lasts
    */
   public record Grace(Duration usual, Duration early) {
     /** For the leader's work, which may use the rest of its short lease. */
@@ -126,7 +126,7 @@ public final class LeasedCommand implements AutoCloseable {
     OutputStream watchdog = null;
     try {
       makePipes(pipes, kind.starting);
-      // Both ways first: opening one way alone waits for somebody at the other end.
+      // Opening a named pipe only to read or to write would wait for its other end, so open both.
       for (Path each : pipes) {
         both.add(new RandomAccessFile(each.toFile(), "rw"));
       }
@@ -279,12 +279,12 @@ public final class LeasedCommand implements AutoCloseable {
     return LeaseTimes.poll(lease.left().minus(lease.asked().age()));
   }
 
-  /** Whether it is time to end it because nothing was renewed for too long. */
+  /** Whether the command is due for SIGTERM, because its lease wasn't renewed in time. */
   public boolean overdue() {
     return lease.overdue();
   }
 
-  /** Whether, if it ended, that was because its lease ran out, and not by itself. */
+  /** For a command that has ended: whether the end of its lease was the cause. */
   public boolean lapsed() {
     return overdue() || signalled();
   }
@@ -309,7 +309,7 @@ public final class LeasedCommand implements AutoCloseable {
     try {
       watchdog.write((line + "\n").getBytes(StandardCharsets.US_ASCII));
     } catch (IOException watchdogGone) {
-      // it ends nothing then
+      // A watchdog that has exited needs no message.
     }
   }
 
@@ -322,7 +322,7 @@ public final class LeasedCommand implements AutoCloseable {
     try {
       Files.deleteIfExists(directory);
     } catch (DirectoryNotEmptyException markedMeanwhile) {
-      // the watchdog removes both
+      // The watchdog has just written its mark, and removes the directory itself.
     }
   }
 }

@@ -24,11 +24,6 @@ import org.jspecify.annotations.Nullable;
  * one thread; signals come in others.
  */
 public final class LeasedWork {
-  public static final Duration RENEWAL = LeaseTimes.POLL;
-
-  /** Timeout of renewals. It must leave time to end the command. */
-  public static final Duration PROMPT = LeaseTimes.REQUEST_TIMEOUT;
-
   private static final Duration CRON_RENEWAL = Duration.ofMillis(500);
   private static final Map<String, Integer> ENDING = Map.of("HUP", 1, "INT", 2, "TERM", 15);
 
@@ -39,8 +34,10 @@ public final class LeasedWork {
    * @param leftBehind the names of processes that outlived a command that ended by itself, or that
    *     can't be stopped; empty if there are none
    * @param errors the end of its standard error
+   * @param lapsed whether it was stopped because its lease wasn't renewed in time
    */
-  public record Ended(int exitCode, String stopped, String leftBehind, String errors) {}
+  public record Ended(
+      int exitCode, String stopped, String leftBehind, String errors, boolean lapsed) {}
 
   private final LeasedCommand.Kind kind;
   private final List<String> command;
@@ -65,7 +62,7 @@ public final class LeasedWork {
   /** Fails as a shell does if there is no such program, or it may not be run. */
   public static void requireProgram(String program) {
     String searchPath = System.getenv().getOrDefault("PATH", "/bin:/usr/bin");
-    // Java can't name a file whose name it can't decode.
+    // Java can't look for a file whose name it couldn't decode, so the shell has to try.
     if (program.contains("\uFFFD") || ProcessGroup.find(program, searchPath).isPresent()) {
       return;
     }
@@ -80,11 +77,11 @@ public final class LeasedWork {
         : new CommandFailure(ExitCode.NO_COMMAND, "Can't run " + program + ": no such command.");
   }
 
-  /** Goes to the command; while there is none, those that end a program end this one. */
+  /** Passes a signal to the command. While none runs, HUP, INT and TERM end this program. */
   private synchronized void onSignal(String name) {
     LeasedCommand now = running;
     Integer number = ENDING.get(name);
-    toldToEnd |= name.equals("INT") || name.equals("TERM"); // HUP asks many to read their settings
+    toldToEnd |= name.equals("INT") || name.equals("TERM"); // many servers reload at HUP
     if (now != null && kind == LeasedCommand.Kind.CRON && name.equals("HUP")) {
       now.group().signal(name); // its terminal has hung up
     } else if (now != null) {
@@ -102,7 +99,7 @@ public final class LeasedWork {
     return started;
   }
 
-  /** {@code step} ends what the command has started elsewhere. A run ends only after it. */
+  /** {@code step} waits for what the command has started elsewhere, such as a systemd unit. */
   public void afterEachRun(Runnable step) {
     afterRun = step;
   }
@@ -128,7 +125,8 @@ public final class LeasedWork {
   /**
    * Runs the command on {@code lease}. Empty if the host was too busy to start it.
    *
-   * @param renewal answers within {@link #PROMPT}; fails if the daemon doesn't answer
+   * @param renewal answers within {@link LeaseTimes#REQUEST_TIMEOUT}; fails if the daemon doesn't
+   *     answer
    */
   public Optional<Ended> run(
       Map<String, String> environment, Renewal.Granted lease, Supplier<Renewal> renewal) {
@@ -138,8 +136,9 @@ public final class LeasedWork {
       if (!lost.isEmpty()) {
         say("Stopping the command: " + lost);
       }
-      // The script's helpers leave the session at once, but may be slower than a short command.
-      boolean clean = !lost.isEmpty() || toldToEnd || started.group().awaitEmpty(RENEWAL);
+      // The watchdog starts in the command's session and leaves it at once. After a very short
+      // command it may still be there, so wait a moment before calling it left behind.
+      boolean clean = !lost.isEmpty() || toldToEnd || started.group().awaitEmpty(LeaseTimes.POLL);
       String left = clean ? "" : names(started);
       if (!left.isEmpty()) {
         say(
@@ -170,7 +169,8 @@ public final class LeasedWork {
       throws IOException {
     var lease = new Renewal.Granted(Moment.now(), limit.plus(LeaseTimes.TERM_BEFORE_END));
     try (LeasedCommand started = start(environment, lease)) {
-      // The watchdog sends the signals. Many programs skip their clean-up after a second TERM.
+      // At the limit only the watchdog sends TERM. If this process sent one too, many programs
+      // would skip their clean-up.
       Duration last = limit.plus(grace.usual());
       while (!ends(started.process(), CRON_RENEWAL) && lease.asked().age().compareTo(last) < 0) {
         renewal.run();
@@ -191,7 +191,7 @@ public final class LeasedWork {
             "The command ended, but left processes behind: %s. They go on, and don't keep the next run from starting."
                 .formatted(left));
       }
-      return new Ended(started.process().exitValue(), "", left, started.errors());
+      return new Ended(started.process().exitValue(), "", left, started.errors(), false);
     } finally {
       afterRun.run();
       running = null;
@@ -199,6 +199,7 @@ public final class LeasedWork {
   }
 
   private Ended stop(LeasedCommand started, String why, String leftBehind) {
+    boolean lapsed = !why.isEmpty() && started.overdue();
     started.end();
     if (!ends(started.process(), Duration.ofSeconds(10))) {
       throw new CommandFailure(
@@ -212,14 +213,14 @@ public final class LeasedWork {
               .formatted(survivors));
     }
     String left = survivors.isEmpty() ? leftBehind : survivors;
-    return new Ended(started.process().exitValue(), why, left, started.errors());
+    return new Ended(started.process().exitValue(), why, left, started.errors(), lapsed);
   }
 
   private static String names(LeasedCommand started) {
     return Printable.text(String.join(", ", started.group().names().stream().limit(4).toList()));
   }
 
-  /** Renews until the command ends (empty) or is stopped (why). */
+  /** Renews the lease while the command runs. Returns why it must stop; empty if it has ended. */
   private String keep(LeasedCommand started, Supplier<Renewal> renewal) {
     while (!ends(started.process(), started.untilRenewal())) {
       try {
@@ -235,7 +236,7 @@ public final class LeasedWork {
           started.signal("TERM");
         }
       } catch (IOException watchdogGone) {
-        if (!ends(started.process(), RENEWAL)) {
+        if (!ends(started.process(), LeaseTimes.POLL)) {
           return "its watchdog has exited.";
         }
       } catch (CommandFailure unheard) {
@@ -244,7 +245,8 @@ public final class LeasedWork {
         }
       }
     }
-    // By itself, or by the watchdog while this process could do nothing.
+    // The command has ended by itself, or the watchdog has stopped it while this process was
+    // frozen.
     return started.lapsed() ? "its lease has expired." : plannedStop;
   }
 

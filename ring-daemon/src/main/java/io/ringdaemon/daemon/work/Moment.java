@@ -9,13 +9,15 @@ import java.time.Duration;
  * A moment in elapsed time, as this program counts it and as any process of the host can read it.
  *
  * @param nanos of {@link System#nanoTime}
- * @param uptime hundredths of a second since the host started, sleep included; -1: not to be read
+ * @param uptime hundredths of a second since the host started, including suspensions; -1 if unknown
  */
 public record Moment(long nanos, long uptime) {
   private static final Path UPTIME = Path.of("/proc/uptime");
   private static final int NONE = -1;
 
-  /** Now; where both clocks can't be read at once the earlier reading counts. */
+  /**
+   * Reads the uptime first, so that the watchdog's deadlines are never later than this program's.
+   */
   public static Moment now() {
     long uptime = readUptime();
     return new Moment(System.nanoTime(), uptime);

@@ -45,6 +45,7 @@ public final class Drain implements Feature {
   private final List<RingMember> members;
   private final Applications applications;
   private final Supplier<Stream<String>> work;
+  private final Supplier<Stream<String>> stranded;
   private final Function<Boolean, CompletionStage<Void>> save;
   private volatile boolean drained;
 
@@ -53,11 +54,13 @@ public final class Drain implements Feature {
       List<RingMember> members,
       Applications applications,
       Supplier<Stream<String>> work,
+      Supplier<Stream<String>> stranded,
       Function<Boolean, CompletionStage<Void>> save) {
     this.loop = loop;
     this.members = members;
     this.applications = applications;
     this.work = work;
+    this.stranded = stranded;
     this.save = save;
   }
 
@@ -77,6 +80,7 @@ public final class Drain implements Feature {
                 Stream.concat(
                     rings.values().stream().flatMap(ring -> ring.work().stream()),
                     features.stream().flatMap(feature -> feature.work().stream())),
+            () -> features.stream().flatMap(feature -> feature.strandedWork().stream()),
             on -> node.dataDir().write(file, () -> on ? "drained\n" : ""));
     if (file.toFile().length() > 0) {
       node.world().loop().execute(() -> drain.set(true));
@@ -123,6 +127,7 @@ public final class Drain implements Feature {
 
   private Response status(List<String> more) {
     List<String> warnings = new ArrayList<>(more);
+    stranded.get().forEach(warnings::add);
     List<String> remaining = new ArrayList<>(work.get().toList());
     for (RingMember member : drained ? members : List.<RingMember>of()) {
       Ring ring = member.ring();

@@ -19,7 +19,7 @@ import tools.jackson.databind.JsonNode;
       "Hand over this host's work before maintenance",
       "",
       "Other hosts take the lead, keys, services and scrape targets. Cron jobs that have begun run to"
-          + " their end. Returns when the host may be turned off. It stays drained after a restart."
+          + " their end. Returns when its services run elsewhere, and it may be turned off. It stays drained after a restart."
     },
     footer = {
       "",

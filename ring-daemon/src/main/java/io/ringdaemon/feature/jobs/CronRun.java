@@ -39,11 +39,16 @@ record CronRun(
       String late = "exceeded --max-time of " + GoDuration.print(maxTime);
       LeasedWork.Ended ended = work.runToEnd(environment, maxTime, late, this::renew);
       int code = ended.stopped().isEmpty() ? ended.exitCode() : ExitCode.TIMED_OUT;
-      job.end(code, false, ended.stopped(), code == 0 ? "" : ended.errors(), patience);
+      job.end(
+          JobClient.End.BY_ITSELF,
+          code,
+          ended.stopped(),
+          code == 0 ? "" : ended.errors(),
+          patience);
       return code;
     } catch (IOException failed) {
       String why = "Can't run the command: " + failed.getMessage();
-      job.end(ExitCode.NO, false, why, patience);
+      job.end(JobClient.End.BY_ITSELF, ExitCode.NO, why, "", patience);
       throw new CommandFailure(ExitCode.NO, why);
     }
   }

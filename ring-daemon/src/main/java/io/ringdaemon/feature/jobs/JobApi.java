@@ -91,7 +91,7 @@ record JobApi(JobRings rings, JobErrors errors) {
     return Json.response(200, json(named(request), Integer.MAX_VALUE));
   }
 
-  private JobStatus named(Request request) {
+  private JobView named(Request request) {
     return rings.jobs().stream()
         .filter(job -> job.name().equals(request.pathParam("job")))
         .findFirst()
@@ -99,7 +99,7 @@ record JobApi(JobRings rings, JobErrors errors) {
   }
 
   CompletionStage<Response> stderr(Request request) {
-    JobStatus job = named(request);
+    JobView job = named(request);
     JobRun run =
         job.job().getRunsList().stream()
             .filter(it -> Long.toString(it.getEpoch()).equals(request.pathParam("epoch")))
@@ -113,21 +113,21 @@ record JobApi(JobRings rings, JobErrors errors) {
                     200, new StderrJson(job.name(), run.getEpoch(), run.getNode(), text)));
   }
 
-  private static JobJson json(JobStatus job, int runs) {
+  private static JobJson json(JobView job, int runs) {
     return new JobJson(
         job.name(),
         Json.orNull(job.every()),
-        job.status(),
+        job.status().word(),
         job.failures(),
         job.ring().name(),
         job.ring().strength(),
-        job.job().getRunsList().stream().limit(runs).map(JobApi::json).toList(),
+        job.job().getRunsList().stream().limit(runs).map(run -> json(job, run)).toList(),
         job.job().getSkipsList().stream().limit(runs).map(JobApi::json).toList());
   }
 
   private static SkipJson json(JobSkip skip) {
     return new SkipJson(
-        JobStatus.cause(skip),
+        JobView.word(skip.getCause()),
         skip.getReason(),
         Json.orNull(skip.getNode()),
         Json.time(Instant.ofEpochMilli(skip.getFirst())),
@@ -136,11 +136,11 @@ record JobApi(JobRings rings, JobErrors errors) {
         skip.getAfter());
   }
 
-  private static RunJson json(JobRun run) {
+  private static RunJson json(JobView job, JobRun run) {
     return new RunJson(
         run.getEpoch(),
         run.getNode(),
-        JobStatus.state(run),
+        job.state(run),
         Json.time(Instant.ofEpochMilli(run.getBegan())),
         run.getEnded() == 0 ? null : Json.time(Instant.ofEpochMilli(run.getEnded())),
         run.hasExitCode() ? run.getExitCode() : null,
@@ -190,9 +190,33 @@ record JobApi(JobRings rings, JobErrors errors) {
   }
 
   CompletionStage<Response> end(Request request) {
-    JobRequest.Builder end = of(request, Verb.END);
+    JobRequest.Builder end = withResult(request, Verb.END);
+    JobRun.Builder run = end.getRunBuilder();
+    if (flag(request.query(), "lost")) {
+      run.setState(State.LOST);
+    } else if (flag(request.query(), "stopped")) {
+      run.setState(State.STOPPED);
+    } else {
+      run.setState(failed(run) ? State.FAILED : State.SUCCEEDED);
+    }
+    return submit(end, CHANGE_WAIT);
+  }
+
+  /** Records a run whose command can't be started. */
+  CompletionStage<Response> fail(Request request) {
+    return submit(
+        withResult(request, Verb.FAIL)
+            .setEvery(millis(request.query(), "every", "1s", YEAR))
+            .setOverdue(millis(request.query(), "overdue", "1s", YEAR)),
+        CHANGE_WAIT);
+  }
+
+  /** Reads how a run has ended, and keeps the standard error of a failure on this host. */
+  private JobRequest.Builder withResult(Request request, Verb verb) {
+    JobRequest.Builder result = of(request, verb);
     JobRun.Builder run =
-        end.getRunBuilder()
+        result
+            .getRunBuilder()
             .setReason(Printable.text(request.query().text("reason"), MAX_REASON, '?'));
     request
         .query()
@@ -205,16 +229,19 @@ record JobApi(JobRings rings, JobErrors errors) {
               }
               run.setExitCode(Integer.parseInt(code));
             });
-    boolean failed = run.getExitCode() != 0 || !run.getReason().isEmpty();
-    run.setState(
-        flag(request.query(), "stopped") ? State.STOPPED : failed ? State.FAILED : State.SUCCEEDED);
     String stderr = request.query().text("stderr");
-    if (failed && !stderr.isEmpty() && JobRules.isName(end.getName())) {
+    if (failed(run) && !stderr.isEmpty() && JobRules.isName(result.getName())) {
       // Before the leader is asked, so that it is also kept if the run is recorded as lost.
       errors.keep(
-          end.getName(), run.getHolder().isEmpty() ? lastHolder(request) : run.getHolder(), stderr);
+          result.getName(),
+          run.getHolder().isEmpty() ? lastHolder(request) : run.getHolder(),
+          stderr);
     }
-    return submit(end, CHANGE_WAIT);
+    return result;
+  }
+
+  private static boolean failed(JobRun.Builder run) {
+    return run.getExitCode() != 0 || !run.getReason().isEmpty();
   }
 
   /** An end without a holder is that of this host's latest run. */
@@ -247,7 +274,7 @@ record JobApi(JobRings rings, JobErrors errors) {
 
   private static JobRequest.Builder of(Request request, Verb verb) {
     String holder = request.query().text("holder");
-    if ((verb == Verb.RENEW || request.query().has("holder"))
+    if ((verb == Verb.RENEW || verb == Verb.FAIL || request.query().has("holder"))
         && !HOLDER.matcher(holder).matches()) {
       throw HttpProblem.invalidParameter(
           "holder",

@@ -4,10 +4,10 @@ import io.ringdaemon.daemon.console.Answer;
 import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.DaemonClient;
 import io.ringdaemon.daemon.console.Table;
-import io.ringdaemon.daemon.work.LeasedWork;
 import io.ringdaemon.daemon.work.Moment;
 import io.ringdaemon.daemon.work.Renewal;
 import io.ringdaemon.text.PercentEncoding;
+import io.ringdaemon.time.LeaseTimes;
 import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;
@@ -21,7 +21,7 @@ final class JobClient {
   private static final Duration PAUSE = Duration.ofMillis(500);
 
   /** More than the daemon needs to give up on a leader. */
-  private static final Duration PATIENT = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final DaemonClient daemon;
   private final String name;
@@ -36,17 +36,20 @@ final class JobClient {
 
   /** Status 200 or 409. {@code waited}: since this host was due. */
   Answer begin(Duration waited) {
-    return post("begin", terms + "&wait=5s&waited=" + waited.toMillis() + "ms", PATIENT);
+    return post("begin", terms + "&wait=5s&waited=" + waited.toMillis() + "ms", TIMEOUT);
   }
 
   Map<String, String> environment(Answer begun) {
     return Map.of("JOB_NAME", name, "JOB_EPOCH", Table.field(begun.body(), "epoch"));
   }
 
-  /** A job that is unknown is refused too: another host may begin it at once. */
+  /**
+   * The lease counts from before the request, because the answer may have been delayed. If the
+   * leader doesn't know the job, the command must stop too: another host may begin it at once.
+   */
   Renewal renew() {
     Moment asked = Moment.now();
-    Answer answer = send("renew", terms, LeasedWork.PROMPT);
+    Answer answer = send("renew", terms, LeaseTimes.REQUEST_TIMEOUT);
     if (answer.status() == 404 || answer.status() == 409) {
       return new Renewal.Refused(answer.problem());
     }
@@ -54,30 +57,33 @@ final class JobClient {
     return new Renewal.Granted(asked, Duration.ofMillis(left), Table.field(answer.body(), "stop"));
   }
 
-  /** Tries for {@code limit}. After that the leader records the run as lost. */
-  void end(int exitCode, boolean stopped, String reason, Duration limit) {
-    end(exitCode, stopped, reason, "", limit);
+  /** How a run has ended, as the parameters of the request say it. */
+  enum End {
+    BY_ITSELF(""),
+    STOPPED("&stopped=true"),
+    /** Older daemons don't know "lost". */
+    LOST("&stopped=true&lost=true");
+
+    private final String query;
+
+    End(String query) {
+      this.query = query;
+    }
   }
 
-  /** The same with the end of the run's standard error, which older daemons ignore. */
-  void end(int exitCode, boolean stopped, String reason, String errors, Duration limit) {
+  /**
+   * Reports the end of the run, and tries for {@code limit}. After that the leader records it as
+   * lost. {@code errors}: the end of its standard error, which older daemons ignore.
+   */
+  void end(End how, int exitCode, String reason, String errors, Duration limit) {
     Moment began = Moment.now();
     while (true) {
       try {
-        post(
-            "end",
-            "&exit_code="
-                + exitCode
-                + "&stopped="
-                + stopped
-                + "&reason="
-                + PercentEncoding.encode(reason)
-                + (errors.isEmpty() ? "" : "&stderr=" + PercentEncoding.encode(errors)),
-            PATIENT);
+        post("end", how.query + result(exitCode, reason, errors), TIMEOUT);
         return;
       } catch (CommandFailure failure) {
         if (!errors.isEmpty() && !failure.temporary()) { // the end matters more than its text
-          end(exitCode, stopped, reason, limit.minus(began.age()));
+          end(how, exitCode, reason, "", limit.minus(began.age()));
           return;
         }
         if (!failure.temporary() || began.age().compareTo(limit) >= 0) {
@@ -86,6 +92,19 @@ final class JobClient {
         pause();
       }
     }
+  }
+
+  /** Reports that the command can't be started. */
+  void fail(int exitCode, String reason, String errors) {
+    post("fail", terms + result(exitCode, reason, errors), TIMEOUT);
+  }
+
+  private static String result(int exitCode, String reason, String errors) {
+    return "&exit_code="
+        + exitCode
+        + "&reason="
+        + PercentEncoding.encode(reason)
+        + (errors.isEmpty() ? "" : "&stderr=" + PercentEncoding.encode(errors));
   }
 
   static void pause() {

@@ -10,6 +10,7 @@ import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.daemon.console.Prompt;
 import io.ringdaemon.daemon.work.LeasedCommand;
 import io.ringdaemon.daemon.work.LeasedWork;
+import io.ringdaemon.text.Failures;
 import io.ringdaemon.time.GoDuration;
 import io.ringdaemon.time.LeaseTimes;
 import java.time.Duration;
@@ -148,7 +149,6 @@ public final class JobCommand extends CliCommand {
       command = unit.get().command();
       stopTime = every.isPresent() ? stopTime : stopTime.or(() -> Optional.of(UNIT_STOP_TIME));
     }
-    LeasedWork.requireProgram(command.get(0));
     String terms =
         term("overdue", overdue)
             + term("every", every)
@@ -158,6 +158,7 @@ public final class JobCommand extends CliCommand {
             + "&now="
             + now
             + (every.isPresent() && Prompt.errorsGoToTerminal() ? "&by_hand=true" : "");
+    requireProgram(terms);
     DaemonClient client = daemon.client();
     if (every.isPresent()) {
       Duration limit = maxTime();
@@ -173,6 +174,32 @@ public final class JobCommand extends CliCommand {
     var work = new LeasedWork(LeasedCommand.Kind.SERVICE, command, grace, err());
     unit.ifPresent(it -> work.afterEachRun(it::awaitGone));
     return new ServiceLoop(() -> new JobClient(client, name, leased), work, checked).run();
+  }
+
+  /**
+   * Cron discards what this command prints, so a missing program is recorded as a failed run. On a
+   * terminal it is probably a typing error, which shouldn't raise an alert.
+   */
+  private void requireProgram(String terms) {
+    try {
+      LeasedWork.requireProgram(command.get(0));
+    } catch (CommandFailure missing) {
+      if (!Prompt.errorsGoToTerminal()) {
+        report(missing, terms);
+      }
+      throw missing;
+    }
+  }
+
+  private void report(CommandFailure missing, String terms) {
+    String why = Failures.message(missing);
+    try {
+      new JobClient(daemon.client(), name, terms)
+          .fail(
+              missing.exitCode(), why, why + "\nPATH=" + System.getenv().getOrDefault("PATH", ""));
+    } catch (CommandFailure unheard) {
+      err().println("ring-daemon: This failure isn't recorded. " + unheard.getMessage());
+    }
   }
 
   /** A timer that doesn't repeat counts as daily. */

@@ -81,7 +81,7 @@ final class JobErrors {
    * Only for operators. Empty if none is kept. Fails with an {@link HttpProblem} if the run's host
    * doesn't answer within 3 s.
    */
-  CompletionStage<String> of(JobStatus job, JobRun run) {
+  CompletionStage<String> of(JobView job, JobRun run) {
     CompletableFuture<String> text = new CompletableFuture<>();
     world
         .loop()
@@ -96,7 +96,7 @@ final class JobErrors {
     return text;
   }
 
-  private void ask(JobStatus job, JobRun run, CompletableFuture<String> text) {
+  private void ask(JobView job, JobRun run, CompletableFuture<String> text) {
     Optional<NodeLife> host =
         job.ring().ring().ring().instances().stream()
             .map(it -> it.desc().origin().node())
@@ -124,7 +124,7 @@ final class JobErrors {
             });
   }
 
-  private static HttpProblem elsewhere(JobStatus job, JobRun run, String why) {
+  private static HttpProblem elsewhere(JobView job, JobRun run, String why) {
     return new HttpProblem(
         503,
         "The standard error is kept on %s, which %s. Run there: ring-daemon jobs %s"

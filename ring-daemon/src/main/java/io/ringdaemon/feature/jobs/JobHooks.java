@@ -2,12 +2,9 @@ package io.ringdaemon.feature.jobs;
 
 import io.ringdaemon.daemon.config.JobsConfig;
 import io.ringdaemon.daemon.hooks.EventHooks;
-import io.ringdaemon.election.Election;
-import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.proto.JobRequest;
 import io.ringdaemon.proto.JobResult;
 import io.ringdaemon.proto.JobRun;
-import io.ringdaemon.proto.JobSkip;
 import io.ringdaemon.time.World;
 import java.time.Duration;
 import java.util.List;
@@ -15,168 +12,163 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import tools.jackson.databind.json.JsonMapper;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Function;
 
 /**
- * Runs hooks when a job begins to fail, becomes overdue or recovers. The leader first stores the
- * event in the job, so neither a restart nor the next leader repeats it.
+ * Runs hooks when a job begins to fail, becomes overdue or recovers. The leader stores each event
+ * in its job, and removes it when the hooks have heard of it. So the next leader continues where
+ * this one stopped.
  *
- * <p><b>Not guaranteed:</b> an event is lost if the leader crashes before its hooks have run.
+ * <p><b>Not guaranteed:</b> that a hook runs only once. If the leader stops before it has stored a
+ * success, the next one repeats the event, with the same id.
  *
  * <p><b>Threading:</b> confined to the loop, unless a method says otherwise. <b>Bounds:</b> one
- * event at a time; the others are found in the jobs again.
+ * event is stored and one hook runs at a time; the others are found in the jobs again.
  */
 final class JobHooks {
-  private static final JsonMapper JSON = new JsonMapper();
+  private static final System.Logger LOG = System.getLogger("io.ringdaemon");
   private static final Duration POLL = Duration.ofSeconds(1);
-  private static final Duration REPORT_WAIT = Duration.ofMinutes(1);
+
+  /** Without hooks, a leader only removes the expired events of leaders that had some. */
+  private static final Duration POLL_WITHOUT_HOOKS = Duration.ofMinutes(10);
+
+  private static final Duration STORE_WAIT = Duration.ofSeconds(5);
   private static final Duration STOP_WAIT = Duration.ofSeconds(1);
-  private static final String FAILURE = "failure";
-  private static final String OVERDUE = "overdue";
-  private static final String RECOVERY = "recovery";
 
   private final World world;
   private final JobRings rings;
   private final JobsConfig config;
   private final EventHooks hooks;
+  private final Deliveries deliveries;
+  private final Map<String, String> failures = new ConcurrentSkipListMap<>(); // by option and place
+  private volatile Optional<String> retrying = Optional.empty();
   private CompletionStage<?> running = CompletableFuture.completedFuture(null);
   private boolean stopped;
 
   /** Any thread. */
-  JobHooks(JobRings rings, JobsConfig config, Metrics metrics) {
+  JobHooks(JobRings rings, JobsConfig config, EventHooks hooks) {
     this.world = rings.world();
     this.rings = rings;
     this.config = config;
-    this.hooks = new EventHooks(world, "jobs", metrics);
+    this.hooks = hooks;
+    this.deliveries = new Deliveries(config);
+    // Two loops, so that a hook that hangs doesn't keep the next events from being stored.
     if (config.enabled()) {
-      world.loop().execute(this::poll);
+      world.loop().execute(() -> repeat(this::storeNextEvent));
     }
+    world.loop().execute(() -> repeat(this::deliverNext));
   }
 
-  /** The event that hasn't been reported yet. */
-  static Optional<String> event(JobStatus job) {
-    String reported = job.job().getReported().isEmpty() ? RECOVERY : job.job().getReported();
-    boolean service = job.every().isEmpty();
-    boolean runs = job.last().getState() == JobRun.State.RUNNING;
-    String event;
-    if (job.overdue() && !(service && job.failing())) { // that one pauses between its attempts
-      event = OVERDUE;
-    } else if (job.job().getPaused() || (!service && runs && reported.equals(OVERDUE))) {
-      event = reported; // until a run has ended
-    } else if (job.warns()) {
-      event = FAILURE;
-    } else {
-      event = job.status().equals("healthy") ? RECOVERY : reported;
-    }
-    return Optional.of(event).filter(it -> !it.equals(reported));
-  }
-
-  private void poll() {
+  /** Repeats {@code step} at once if it has achieved something, and otherwise after a pause. */
+  private void repeat(Function<List<JobView>, CompletionStage<Boolean>> step) {
     if (stopped) {
       return;
     }
-    List<JobStatus> due =
-        rings.rings().stream().anyMatch(JobHooks::leads)
-            ? rings.jobs().stream().filter(it -> leads(it.ring()) && event(it).isPresent()).toList()
+    List<JobView> jobs =
+        rings.rings().stream().anyMatch(JobRing::decides)
+            ? rings.jobs().stream().filter(job -> job.ring().decides()).toList()
             : List.of();
+    Duration pause = config.enabled() ? POLL : POLL_WITHOUT_HOOKS;
+    var unused =
+        step.apply(jobs)
+            .whenComplete(
+                (achieved, failure) ->
+                    world
+                        .loop()
+                        .after(
+                            failure == null && achieved ? Duration.ZERO : pause,
+                            () -> repeat(step)));
+  }
+
+  private CompletionStage<Boolean> storeNextEvent(List<JobView> jobs) {
+    List<JobView> due = jobs.stream().filter(job -> JobEvents.due(job).isPresent()).toList();
     if (due.isEmpty()) {
-      world.loop().after(POLL, this::poll);
-      return;
+      return CompletableFuture.completedStage(false);
     }
     // By chance, so that a job that keeps changing doesn't hold up the others.
-    JobStatus job = due.get(world.chance().nextInt(due.size()));
-    running =
-        report(job, event(job).orElseThrow())
-            .whenCompleteAsync(
-                (ran, failure) ->
-                    world.loop().after(failure == null && ran ? Duration.ZERO : POLL, this::poll),
-                world.loop());
-  }
-
-  private static boolean leads(JobRing ring) {
-    return ring.ring().election().filter(Election::leads).isPresent();
-  }
-
-  private CompletionStage<Boolean> report(JobStatus job, String event) {
-    JobRequest request =
+    JobView job = due.get(world.chance().nextInt(due.size()));
+    JobEvents.Kind kind = JobEvents.due(job).orElseThrow();
+    JobRequest.Builder report =
         JobRequest.newBuilder()
             .setVerb(JobRequest.Verb.REPORT)
-            .setName(job.name())
-            .setEvent(event)
+            .setEvent(kind.word())
             .setIndex(job.job().getIndex())
-            .setRun(JobRun.newBuilder().setHolder(Long.toHexString(world.chance().nextLong())))
-            .build();
+            .setRun(JobRun.newBuilder().setHolder(Long.toHexString(world.chance().nextLong())));
+    boolean hasHooks = !config.hooks(kind.option()).isEmpty();
+    return submit(job, hasHooks ? report.setDelivery(JobEvents.of(job, kind)) : report);
+  }
+
+  private CompletionStage<Boolean> deliverNext(List<JobView> jobs) {
+    if (jobs.stream().allMatch(job -> job.job().getUndeliveredCount() == 0)) {
+      retrying = Optional.empty();
+    }
+    Deliveries.Step step = deliveries.next(jobs, millis()).orElse(null);
+    CompletionStage<Boolean> achieved = CompletableFuture.completedStage(false);
+    if (step instanceof Deliveries.Step.Attempt attempt) {
+      achieved =
+          hooks
+              .attempt(JobEvents.described(attempt.job(), attempt.event()), attempt.hook())
+              .thenApplyAsync(failure -> onAttempt(attempt, failure), world.loop());
+    } else if (step instanceof Deliveries.Step.Store store) {
+      achieved =
+          submit(
+              store.job(),
+              JobRequest.newBuilder()
+                  .setVerb(JobRequest.Verb.DELIVERED)
+                  .setDelivery(store.progress()));
+    }
+    running = achieved;
+    return achieved;
+  }
+
+  private boolean onAttempt(Deliveries.Step.Attempt attempt, Optional<EventHooks.Failure> failure) {
+    String place = attempt.event().getKind() + " " + attempt.place();
+    boolean givenUp = deliveries.onAttempt(attempt, failure, millis());
+    if (failure.isEmpty()) {
+      failures.remove(place);
+    } else if (givenUp) {
+      failures.put(place, failure.get().text());
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "the event {0} isn''t repeated: {1}",
+          JobEvents.id(attempt.job(), attempt.event()),
+          failure.get().text());
+    } else {
+      retrying = failure.map(EventHooks.Failure::text);
+    }
+    return true;
+  }
+
+  private static CompletionStage<Boolean> submit(JobView job, JobRequest.Builder request) {
     CompletableFuture<JobResult> answer = new CompletableFuture<>();
-    job.ring().member().orElseThrow().submit(request, REPORT_WAIT, answer);
-    return answer.thenCompose(
-        result ->
-            result.getDecision() == JobResult.Decision.GRANTED
-                ? hooks
-                    .run(described(job, event), config.hooks("on_" + event))
-                    .thenApply(it -> true)
-                : CompletableFuture.completedFuture(false));
+    job.ring()
+        .member()
+        .orElseThrow()
+        .submit(request.setName(job.name()).build(), STORE_WAIT, answer);
+    return answer.thenApply(result -> result.getDecision() == JobResult.Decision.GRANTED);
   }
 
-  /** Without the standard error, which only operators may see. */
-  private EventHooks.Event described(JobStatus job, String event) {
-    JobRun run = event.equals(FAILURE) ? job.decisive() : job.last();
-    String status = event.equals(OVERDUE) ? OVERDUE : job.status();
-    String reason =
-        job.conflict()
-            .filter(any -> status.equals("conflict"))
-            .map(JobSkip::getReason)
-            .orElse(run.getReason());
-    String exitCode = run.hasExitCode() ? Integer.toString(run.getExitCode()) : "";
-    String text =
-        "Job %s: %s. Last run: %s on %s%s. %s"
-            .formatted(
-                job.name(),
-                status,
-                JobStatus.state(run),
-                run.getNode(),
-                exitCode.isEmpty() ? "" : ", exit code " + exitCode,
-                reason)
-            .strip();
-    String ring = job.ring().name();
-    return new EventHooks.Event(
-        ring,
-        "jobs.on_" + event,
-        text,
-        Map.of(
-            "JOB_EVENT", event,
-            "JOB_NAME", job.name(),
-            "JOB_STATUS", status,
-            "JOB_HOST", run.getNode(),
-            "JOB_EPOCH", Long.toString(run.getEpoch()),
-            "JOB_EXIT_CODE", exitCode,
-            "JOB_REASON", reason,
-            "JOB_TEXT", text,
-            "RING", ring),
-        JSON.createObjectNode()
-            .put("event", "job_" + event)
-            .put("ring", ring)
-            .put("job", job.name())
-            .put("status", status)
-            .put("host", run.getNode())
-            .put("epoch", run.getEpoch())
-            .put("exitCode", run.hasExitCode() ? Integer.valueOf(run.getExitCode()) : null)
-            .put("reason", reason)
-            .put("text", text)
-            .put("time", world.now().toString())
-            .toString());
-  }
-
-  /** The hooks whose last run failed, one line each. Any thread. */
+  /** The hooks that have failed for good and haven't succeeded since, one line each. Any thread. */
   List<String> failures() {
-    return hooks.failures();
+    return List.copyOf(failures.values());
   }
 
-  /** Completes when the hooks that run have ended. They get a second. */
+  /** The last failure of a webhook that this leader will repeat. Any thread. */
+  Optional<String> retrying() {
+    return retrying;
+  }
+
+  /** Completes when the hook that runs has ended. It gets a second. */
   CompletionStage<Void> stop() {
     stopped = true;
     CompletableFuture<Void> ended = new CompletableFuture<>();
     running.whenComplete((ran, failure) -> ended.complete(null));
     world.loop().after(STOP_WAIT, () -> ended.complete(null));
     return ended.thenRun(hooks::stop);
+  }
+
+  private long millis() {
+    return world.nanoTime() / 1_000_000;
   }
 }

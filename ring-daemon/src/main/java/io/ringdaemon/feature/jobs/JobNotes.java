@@ -4,6 +4,7 @@ import io.ringdaemon.daemon.console.Ages;
 import io.ringdaemon.daemon.console.Answer;
 import io.ringdaemon.daemon.console.DaemonClient;
 import io.ringdaemon.daemon.console.Table;
+import io.ringdaemon.job.JobStatus;
 import io.ringdaemon.text.PercentEncoding;
 import io.ringdaemon.text.Printable;
 import java.io.PrintWriter;
@@ -29,15 +30,19 @@ record JobNotes(DaemonClient daemon, PrintWriter to) {
     for (JsonNode job : jobs) {
       JsonNode skip = job.at("/skips/0");
       if (skip.path("afterEpoch").equals(job.at("/runs/0/epoch"))
-          || (skip.isObject() && Table.field(job, "status").equals("conflict"))) {
+          || (skip.isObject() && has(job, JobStatus.CONFLICT))) {
         printSkip(job, skip);
       }
     }
     jobs.valueStream()
-        .filter(job -> Set.of("failing", "lost").contains(Table.field(job, "status")))
+        .filter(job -> has(job, JobStatus.FAILING) || has(job, JobStatus.LOST))
         .limit(MAX_JOBS)
         .forEach(job -> printError(daemon.get(path(job)).body(), LINES_IN_LIST));
     to.flush();
+  }
+
+  private static boolean has(JsonNode job, JobStatus status) {
+    return Table.field(job, "status").equals(status.word());
   }
 
   private void printSkip(JsonNode job, JsonNode skip) {

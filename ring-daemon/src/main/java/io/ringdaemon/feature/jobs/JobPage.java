@@ -1,5 +1,6 @@
 package io.ringdaemon.feature.jobs;
 
+import io.ringdaemon.job.JobStatus;
 import io.ringdaemon.proto.JobRun;
 import io.ringdaemon.proto.JobRun.State;
 import io.ringdaemon.proto.JobSkip;
@@ -32,7 +33,7 @@ import java.util.stream.Stream;
  *
  * @param operator whether the reader may see standard error
  */
-record JobPage(Feature.Summary summary, JobStatus job, boolean operator) {
+record JobPage(Feature.Summary summary, JobView job, boolean operator) {
   /** A run or skipped turns. {@code error}: the address of its standard error, or empty. */
   private record Event(
       String host,
@@ -94,7 +95,7 @@ record JobPage(Feature.Summary summary, JobStatus job, boolean operator) {
     Timeline timeline = Timeline.of(events.stream().map(this::span).toList(), now());
     return new FeaturePage(
         summary,
-        job.every().isEmpty() ? "A service on one host." : "A cron job, " + schedule(job) + ".",
+        job.isService() ? "A service on one host." : "A cron job, " + schedule(job) + ".",
         List.of(verdict()),
         tiles(),
         List.of(history),
@@ -113,14 +114,16 @@ record JobPage(Feature.Summary summary, JobStatus job, boolean operator) {
                 cause(run));
     String action =
         switch (job.status()) {
-          case "paused" -> "No run begins until it is resumed.";
-          case "overdue" -> "No host has begun it in time. Check cron and the units on the hosts.";
-          case "conflict" -> job.conflict().map(JobSkip::getReason).orElse("");
-          case "lost", "stopped" ->
+          case PAUSED -> "No run begins until it is resumed.";
+          case OVERDUE -> "No host has begun it in time. Check cron and the units on the hosts.";
+          case CONFLICT -> job.conflict().map(JobSkip::getReason).orElse("");
+          case LOST, STOPPED ->
               job.warns() ? "It may not have finished its work." : "It waits for a host.";
-          default -> "";
+          case UNKNOWN ->
+              "This node hears no leader. Without one, a service stops after its lease.";
+          case HEALTHY, FAILING -> "";
         };
-    String status = job.status().replace("conflict", "in conflict");
+    String status = JobProblems.adjective(job.status());
     return new Finding(
         level(job), job.warns() ? status : "", job.name() + " is " + status + ".", last, action);
   }
@@ -131,7 +134,7 @@ record JobPage(Feature.Summary summary, JobStatus job, boolean operator) {
     long failed = runs(State.FAILED).count();
     return List.of(
         new Tile(
-            last.getState() == State.RUNNING ? "Runs on" : "Last ran on",
+            job.running() ? "Runs on" : "Last ran on",
             Wording.shown(last.getNode()),
             "epoch " + last.getEpoch()),
         new Tile("Began", when(last.getBegan()).age() + " ago", when(last.getBegan()).utc()),
@@ -154,7 +157,7 @@ record JobPage(Feature.Summary summary, JobStatus job, boolean operator) {
           case LOST -> Level.WARNING;
           case RUNNING, BEGUN, STOPPED, UNRECOGNIZED -> Level.NOTICE;
         },
-        JobStatus.state(run),
+        job.state(run),
         cause(run),
         duration(run, job.now()),
         run.getState() == State.FAILED ? address(job) + "&run=" + run.getEpoch() : "");
@@ -198,16 +201,18 @@ record JobPage(Feature.Summary summary, JobStatus job, boolean operator) {
     return When.of(Instant.ofEpochMilli(millis), now());
   }
 
-  static String address(JobStatus job) {
+  static String address(JobView job) {
     return "/jobs?job=" + PercentEncoding.encode(job.name());
   }
 
-  static String schedule(JobStatus job) {
-    return job.every().isEmpty() ? "service" : "every " + job.every();
+  static String schedule(JobView job) {
+    return job.isService() ? "service" : "every " + job.every();
   }
 
-  static Level level(JobStatus job) {
-    return job.warns() ? Level.WARNING : job.status().equals("healthy") ? Level.WELL : Level.NOTICE;
+  static Level level(JobView job) {
+    return job.warns()
+        ? Level.WARNING
+        : job.status() == JobStatus.HEALTHY ? Level.WELL : Level.NOTICE;
   }
 
   /** Empty if nobody reports the run's end. */
@@ -216,7 +221,7 @@ record JobPage(Feature.Summary summary, JobStatus job, boolean operator) {
     return end == 0 ? "" : Wording.age(Duration.ofMillis(end - run.getBegan()));
   }
 
-  static List<Table.Action> actions(JobStatus job) {
+  static List<Table.Action> actions(JobView job) {
     Stream<String> verbs =
         job.job().getPaused() ? Stream.of("Resume", "Remove") : Stream.of("Pause");
     return verbs

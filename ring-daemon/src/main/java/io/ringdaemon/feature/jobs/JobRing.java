@@ -12,6 +12,7 @@ import io.ringdaemon.job.JobTable;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.KvStore;
 import io.ringdaemon.member.RingMember;
+import io.ringdaemon.proto.Job;
 import io.ringdaemon.table.SavedTable;
 import io.ringdaemon.table.TableDisk;
 import java.util.Optional;
@@ -77,6 +78,17 @@ record JobRing(
   /** That of its leader. Any thread. */
   String strength() {
     return ring.leadership().map(Leadership::strength).orElse("advisory");
+  }
+
+  /** One of the jobs in its {@link #member}'s table. Any thread. */
+  JobView view(Job job) {
+    JobMember jobs = member.orElseThrow();
+    return new JobView(job, this, jobs.now(job), jobs.isUnconfirmed(job));
+  }
+
+  /** Whether this node decides on its jobs now. Any thread. */
+  boolean decides() {
+    return ring.decides();
   }
 
   Key<JobTable> key() {

@@ -109,7 +109,7 @@ record JobRings(World world, List<JobRing> rings, List<LeftJobs> left) {
   }
 
   /** Sorted by name. */
-  List<JobStatus> jobs() {
+  List<JobView> jobs() {
     Function<JobRing, JobTable> known =
         it -> it.member().map(JobMember::table).orElse(JobTable.EMPTY);
     return rings.stream()
@@ -117,8 +117,8 @@ record JobRings(World world, List<JobRing> rings, List<LeftJobs> left) {
             ring ->
                 known.apply(ring).jobs().stream()
                     .filter(job -> ringOf(job.getName(), known).equals(ring))
-                    .map(job -> new JobStatus(job, ring, ring.member().orElseThrow().now(job))))
-        .sorted(Comparator.comparing(JobStatus::name))
+                    .map(ring::view))
+        .sorted(Comparator.comparing(JobView::name))
         .toList();
   }
 

@@ -1,10 +1,9 @@
 package io.ringdaemon.feature.jobs;
 
-import io.ringdaemon.job.DaylightSaving;
 import io.ringdaemon.job.JobRules;
+import io.ringdaemon.job.JobStatus;
 import io.ringdaemon.proto.Job;
 import io.ringdaemon.proto.JobRun;
-import io.ringdaemon.proto.JobRun.State;
 import io.ringdaemon.proto.JobSkip;
 import io.ringdaemon.time.GoDuration;
 import java.time.Duration;
@@ -12,9 +11,13 @@ import java.time.ZoneId;
 import java.util.Locale;
 import java.util.Optional;
 
-/** A job at one moment, in the words of the page and the API. */
-record JobStatus(Job job, JobRing ring, long now) {
-  private static final long MINUTE = 60_000;
+/**
+ * A job as this node sees it at one moment, for the page, the API and hooks.
+ *
+ * @param now Unix milliseconds by the clock that dated the job
+ * @param unconfirmed see {@link JobMember#isUnconfirmed}
+ */
+record JobView(Job job, JobRing ring, long now, boolean unconfirmed) {
 
   String name() {
     return job.getName();
@@ -24,14 +27,21 @@ record JobStatus(Job job, JobRing ring, long now) {
     return job.getRuns(0);
   }
 
+  boolean isService() {
+    return job.getEvery() == 0;
+  }
+
   /** Empty for a service. */
   String every() {
-    return job.getEvery() == 0 ? "" : GoDuration.print(Duration.ofMillis(job.getEvery()));
+    return isService() ? "" : GoDuration.print(Duration.ofMillis(job.getEvery()));
+  }
+
+  boolean running() {
+    return JobRules.isRunning(job) && !unconfirmed;
   }
 
   boolean overdue() {
-    long shift = DaylightSaving.shift(ZoneId.systemDefault(), now, job.getEvery());
-    return JobRules.isOverdue(job, now - shift);
+    return JobStatus.isOverdue(job, now, ZoneId.systemDefault());
   }
 
   int failures() {
@@ -42,53 +52,31 @@ record JobStatus(Job job, JobRing ring, long now) {
     return failures() > 0;
   }
 
-  /** The run that the status is about. A cron job that runs again hasn't recovered yet. */
   JobRun decisive() {
-    boolean running = last().getState() == State.RUNNING;
-    return running && (job.getEvery() > 0 || failing()) && job.getRunsCount() > 1
-        ? job.getRuns(1)
-        : last();
+    return JobStatus.decisiveRun(job, now);
   }
 
-  /** A line that was refused in its last period, because another one has its name. */
   Optional<JobSkip> conflict() {
-    return job.getSkipsList().stream()
-        .filter(it -> it.getCause() == JobSkip.Cause.CONFLICT && it.getEvery() != job.getEvery())
-        .filter(it -> now - it.getLast() <= it.getEvery() * 7 / 6 + MINUTE)
-        .findFirst();
+    return JobStatus.conflict(job, now);
   }
 
-  String status() {
-    if (job.getPaused()) {
-      return "paused";
-    }
-    if (failing() || overdue()) {
-      return failing() ? "failing" : "overdue";
-    }
-    State state = decisive().getState();
-    if (state == State.LOST) {
-      return "lost";
-    }
-    if (state == State.STOPPED || (job.getEvery() == 0 && state != State.RUNNING)) {
-      return "stopped";
-    }
-    return conflict().isPresent() ? "conflict" : "healthy";
+  JobStatus status() {
+    return JobStatus.of(job, now, ZoneId.systemDefault(), unconfirmed);
   }
 
-  /** Whether somebody should look at it. A service may be on its way to another host. */
   boolean warns() {
-    return switch (status()) {
-      case "healthy", "paused" -> false;
-      case "lost", "stopped" -> job.getEvery() > 0;
-      default -> true;
-    };
+    return status().warns(job);
   }
 
-  static String state(JobRun run) {
-    return run.getState().name().toLowerCase(Locale.ROOT);
+  /** The state of one of its runs, as in the API. */
+  String state(JobRun run) {
+    return unconfirmed && run.getState() == JobRun.State.RUNNING
+        ? JobStatus.UNKNOWN.word()
+        : word(run.getState());
   }
 
-  static String cause(JobSkip skip) {
-    return skip.getCause().name().toLowerCase(Locale.ROOT).replace('_', '-');
+  /** A state or the cause of a skip, as in the API. */
+  static String word(Enum<?> value) {
+    return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 }

@@ -1,6 +1,6 @@
 package io.ringdaemon.feature.jobs;
 
-import io.ringdaemon.proto.JobRun;
+import io.ringdaemon.job.JobStatus;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.health.When;
 import io.ringdaemon.web.health.Wording;
@@ -16,15 +16,15 @@ import java.util.function.Predicate;
 final class JobsPage {
   private JobsPage() {}
 
-  static FeaturePage of(Feature.Summary summary, List<JobStatus> jobs, Instant now) {
-    Table<JobStatus> all =
+  static FeaturePage of(Feature.Summary summary, List<JobView> jobs, Instant now) {
+    Table<JobView> all =
         new Table<>("All jobs", "Start one with \"ring-daemon job NAME -- COMMAND\".", jobs)
-            .link("Job", JobStatus::name, JobPage::schedule, JobPage::address)
-            .status("Status", JobPage::level, JobStatus::status, JobsPage::lastRun)
+            .link("Job", JobView::name, JobPage::schedule, JobPage::address)
+            .status("Status", JobPage::level, it -> it.status().word(), JobsPage::lastRun)
             .time("Last run began", now, it -> Instant.ofEpochMilli(it.last().getBegan()))
             .text("Duration", it -> JobPage.duration(it.last(), it.now()))
             .text("Ring", it -> it.ring().name(), it -> it.ring().strength())
-            .warnIf(JobStatus::warns)
+            .warnIf(JobView::warns)
             .actions(JobPage::actions);
     return new FeaturePage(
         summary,
@@ -35,26 +35,26 @@ final class JobsPage {
         List.of(all));
   }
 
-  private static String lastRun(JobStatus job) {
-    return JobStatus.state(job.last()) + " on " + job.last().getNode();
+  private static String lastRun(JobView job) {
+    return job.state(job.last()) + " on " + job.last().getNode();
   }
 
-  private static List<Tile> tiles(List<JobStatus> jobs, Instant now) {
-    long warning = count(jobs, JobStatus::warns);
-    long services = count(jobs, it -> it.every().isEmpty());
-    JobStatus latest =
+  private static List<Tile> tiles(List<JobView> jobs, Instant now) {
+    long warning = count(jobs, JobView::warns);
+    long services = count(jobs, JobView::isService);
+    JobView latest =
         jobs.stream().max(Comparator.comparingLong(it -> it.last().getBegan())).orElseThrow();
     return List.of(
         new Tile(
             "Healthy",
-            Wording.number(count(jobs, it -> it.status().equals("healthy")))
+            Wording.number(count(jobs, it -> it.status() == JobStatus.HEALTHY))
                 + " of "
                 + Wording.number(jobs.size()),
             warning == 0 ? "no problems" : Wording.number(warning) + " with problems",
             warning == 0 ? "" : "alarm"),
         new Tile(
             "Running now",
-            Wording.number(count(jobs, it -> it.last().getState() == JobRun.State.RUNNING)),
+            Wording.number(count(jobs, JobView::running)),
             "of "
                 + Wording.count(services, "service", "services")
                 + " and "
@@ -67,7 +67,7 @@ final class JobsPage {
             latest.name() + " on " + Wording.shown(latest.last().getNode())));
   }
 
-  private static long count(List<JobStatus> jobs, Predicate<JobStatus> condition) {
+  private static long count(List<JobView> jobs, Predicate<JobView> condition) {
     return jobs.stream().filter(condition).count();
   }
 }

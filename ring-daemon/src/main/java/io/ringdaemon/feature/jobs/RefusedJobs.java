@@ -26,7 +26,8 @@ import java.util.regex.Pattern;
  */
 public final class RefusedJobs {
   private static final System.Logger LOG = System.getLogger("io.ringdaemon");
-  private static final Pattern WORK = Pattern.compile("/api/v1/jobs/([^/]+)/(?:begin|renew|end)");
+  private static final Pattern WORK =
+      Pattern.compile("/api/v1/jobs/([^/]+)/(?:begin|renew|end|fail)");
   private static final int MAX_JOBS = 100;
   private static final int MAX_NAME = 128;
   private static final long LOG_PAUSE = Duration.ofSeconds(1).toNanos();

@@ -6,6 +6,7 @@ import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.daemon.work.LeasedWork;
 import io.ringdaemon.daemon.work.Moment;
 import io.ringdaemon.daemon.work.Renewal;
+import io.ringdaemon.feature.jobs.JobClient.End;
 import io.ringdaemon.job.JobRules;
 import java.time.Duration;
 import java.util.Map;
@@ -23,14 +24,14 @@ record ServiceLoop(Supplier<JobClient> runs, LeasedWork work, Optional<ServiceCh
   int run() {
     long pause = 0; // seconds
     while (true) {
-      Lease lease = await();
-      JobClient job = lease.job;
-      work.say("Starting the command (epoch " + lease.environment.get("JOB_EPOCH") + ").");
+      Run run = await();
+      JobClient job = run.job;
+      work.say("Starting the command (epoch " + run.environment.get("JOB_EPOCH") + ").");
       check.ifPresent(ServiceCheck::restart);
       LeasedWork.Ended ended =
           work.run(
-                  lease.environment,
-                  lease.granted,
+                  run.environment,
+                  run.granted,
                   () ->
                       check
                           .filter(it -> !work.stopping())
@@ -38,21 +39,23 @@ record ServiceLoop(Supplier<JobClient> runs, LeasedWork work, Optional<ServiceCh
                           .<Renewal>map(Renewal.Refused::new)
                           .orElseGet(job::renew))
               .orElse(
-                  new LeasedWork.Ended(ExitCode.NO, "The host was too busy to start it.", "", ""));
+                  new LeasedWork.Ended(
+                      ExitCode.NO, "The host was too busy to start it.", "", "", true));
       if (work.toldToEnd()) {
-        job.end(ended.exitCode(), true, reason("It got a signal.", ended), Duration.ZERO);
+        job.end(
+            End.STOPPED, ended.exitCode(), reason("It got a signal.", ended), "", Duration.ZERO);
         return ended.exitCode();
       }
       boolean failed =
           ended.stopped().isEmpty() || check.flatMap(ServiceCheck::failure).isPresent();
       job.end(
+          failed ? End.BY_ITSELF : ended.lapsed() ? End.LOST : End.STOPPED,
           ended.exitCode(),
-          !failed,
           reason(ended.stopped().isEmpty() ? "The command ended." : ended.stopped(), ended),
           failed ? ended.errors() : "",
           Duration.ofMinutes(1));
       if (failed) {
-        pause = nextPause(pause, lease.granted.asked().age());
+        pause = nextPause(pause, run.granted.asked().age());
         work.say(
             "The command ended with exit code %d. Asking again in %d s."
                 .formatted(ended.exitCode(), pause));
@@ -76,17 +79,17 @@ record ServiceLoop(Supplier<JobClient> runs, LeasedWork work, Optional<ServiceCh
         : Math.min(2 * last, MAX_PAUSE);
   }
 
-  private record Lease(JobClient job, Map<String, String> environment, Renewal.Granted granted) {}
+  private record Run(JobClient job, Map<String, String> environment, Renewal.Granted granted) {}
 
   /** The request to begin may have waited long, so the lease counts from a first renewal. */
-  private Lease await() {
+  private Run await() {
     JobClient job = runs.get();
     while (true) {
       try {
         Answer answer = job.begin(Duration.ZERO);
         Renewal first = answer.ok() ? job.renew() : new Renewal.Refused(answer.problem());
         if (first instanceof Renewal.Granted granted && !granted.overdue()) {
-          return new Lease(job, job.environment(answer), granted);
+          return new Run(job, job.environment(answer), granted);
         }
         String why =
             first instanceof Renewal.Refused refused
@@ -94,7 +97,8 @@ record ServiceLoop(Supplier<JobClient> runs, LeasedWork work, Optional<ServiceCh
                 : "Its lease expired before it started.";
         work.say("Waiting: " + why);
         if (answer.ok()) {
-          job.end(0, true, why, Duration.ZERO);
+          job.end(
+              first instanceof Renewal.Granted ? End.LOST : End.STOPPED, 0, why, "", Duration.ZERO);
           job = runs.get();
         }
       } catch (CommandFailure failure) {

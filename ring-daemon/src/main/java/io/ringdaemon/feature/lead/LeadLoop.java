@@ -73,18 +73,18 @@ final class LeadLoop {
 
   private LeaseClient.Lease await() {
     long began = System.nanoTime();
-    Duration retry = LeasedWork.RENEWAL;
+    Duration retry = LeaseTimes.POLL;
     while (true) {
       CommandFailure problem;
       try {
         LeaseClient.Lease turn = leases.ask(LeaseClient.PATIENT);
         if (turn.granted()) {
-          if (turn.asked().age().compareTo(LeasedWork.PROMPT) < 0) {
+          if (turn.asked().age().compareTo(LeaseTimes.REQUEST_TIMEOUT) < 0) {
             return turn;
           }
           continue; // too old by now to start on
         }
-        retry = LeasedWork.RENEWAL;
+        retry = LeaseTimes.POLL;
         problem = new CommandFailure(ExitCode.NO, turn.reason());
         waitFor(turn, left(began, LOOK));
       } catch (CommandFailure failure) {
@@ -107,7 +107,7 @@ final class LeadLoop {
     JsonNode leader = leases.look(Duration.ZERO);
     if (leader.path("isLeader").asBoolean(false)) {
       work.say("Waiting to start: " + turn.reason());
-      pause(shorter(shorter(turn.pause(), LeasedWork.RENEWAL), limit));
+      pause(shorter(shorter(turn.pause(), LeaseTimes.POLL), limit));
       return;
     }
     String id = Printable.text(Table.field(leader, "leaderId"));
@@ -136,7 +136,7 @@ final class LeadLoop {
   }
 
   private Renewal renew(long epoch) {
-    LeaseClient.Lease next = leases.ask(LeasedWork.PROMPT);
+    LeaseClient.Lease next = leases.ask(LeaseTimes.REQUEST_TIMEOUT);
     return next.epoch() == epoch
         ? new Renewal.Granted(next.asked(), LeaseTimes.LOCAL)
         : new Renewal.Refused(next.granted() ? "the epoch has changed." : next.reason());

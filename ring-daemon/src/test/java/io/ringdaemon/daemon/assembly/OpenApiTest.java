@@ -342,6 +342,7 @@ final class OpenApiTest {
             "POST /renew?holder=h",
             "GET ",
             "POST /end?holder=h&exit_code=1",
+            "POST /fail?holder=f&exit_code=127",
             "POST /pause",
             "POST /resume",
             "GET ",

@@ -96,7 +96,7 @@ class LeadCommandTest {
     Supplier<String> late =
         () -> {
           Moment asked = Moment.now();
-          Awaitility.await().until(() -> asked.age().compareTo(LeasedWork.PROMPT) >= 0);
+          Awaitility.await().until(() -> asked.age().compareTo(LeaseTimes.REQUEST_TIMEOUT) >= 0);
           return granted(7);
         };
     daemon.answer(ASK, 200, late).answer(ASK, 200, granted(8));

@@ -106,6 +106,18 @@ class HooksTest {
   }
 
   @Test
+  void aFailureIsReportedUntilThisNodesPartChanges() {
+    start(hook("exit 1"));
+    loop.until("it is reported", () -> hooks.failures().size() == 1);
+    assertThat(hooks.failures().get(0)).startsWith("on_leader_start sh: failed");
+
+    mayStart = false;
+    resign();
+    loop.until("the stop hook has run", () -> notes().size() == 1);
+    assertThat(hooks.failures()).isEmpty();
+  }
+
+  @Test
   void aStartHookIsEndedWithTheLead() {
     start(hook("echo begun >>" + folder.resolve("notes") + "; sleep 60"));
     loop.until("it runs", () -> notes().size() == 1);

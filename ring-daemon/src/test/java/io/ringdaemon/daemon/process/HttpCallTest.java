@@ -1,38 +1,43 @@
 package io.ringdaemon.daemon.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.URI;
-import java.net.http.HttpRequest;
-import java.nio.channels.ServerSocketChannel;
-import java.nio.channels.SocketChannel;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-@Timeout(120)
 class HttpCallTest {
+  @ParameterizedTest
+  @CsvSource({
+    "12, 12",
+    "'Sun, 27 Dec 2026 12:01:00 GMT', 60",
+    "'Sun, 27 Dec 2026 11:00:00 GMT', 0",
+    "-1, 0",
+    "soon, 0",
+    "'', 0"
+  })
+  void retryAfterHasSecondsOrADate(String header, long seconds) {
+    assertThat(HttpCall.retryAfter(header, Instant.parse("2026-12-27T12:00:00Z")))
+        .hasSeconds(seconds);
+  }
+
+  /** The JDK's client wraps each failure to connect in a ConnectException. */
   @Test
-  void aCallThatTimesOutClosesItsConnection() throws IOException {
-    var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    try (var silent = ServerSocketChannel.open().bind(address)) {
-      silent.configureBlocking(false);
-      URI uri = URI.create("http://127.0.0.1:" + silent.socket().getLocalPort());
-      SocketChannel accepted = null;
-      // On a busy machine a call can time out before it has connected.
-      for (long millis = 200; accepted == null; millis *= 2) {
-        var call = HttpCall.send(HttpRequest.newBuilder(uri).build(), Duration.ofMillis(millis));
-        assertThat(call.join().timedOut()).isTrue();
-        accepted = silent.accept();
-      }
-      try (var connection = accepted.socket()) {
-        connection.setSoTimeout(20_000);
-        assertThatCode(connection.getInputStream()::readAllBytes).doesNotThrowAnyException();
-      }
-    }
+  void aFailureToConnectIsNamedByItsCause() {
+    assertThat(
+            Stream.of(
+                    new UnresolvedAddressException(),
+                    new NoRouteToHostException("No route to host"),
+                    new ConnectException("Connection refused"))
+                .map(
+                    cause ->
+                        HttpCall.describe(new ConnectException().initCause(cause), Duration.ZERO)))
+        .containsExactly("no such host", "no route to host", "connection refused");
   }
 }

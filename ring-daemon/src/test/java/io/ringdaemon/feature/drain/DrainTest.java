@@ -22,6 +22,7 @@ public class DrainTest {
         List.of(node.member),
         new Drain.Applications(on -> {}, List::of),
         Stream::empty,
+        Stream::empty,
         on -> CompletableFuture.failedFuture(new IOException("disk full")));
   }
 
@@ -48,6 +49,7 @@ public class DrainTest {
               node.world.loop(),
               List.of(node.member),
               new Drain.Applications(on -> {}, List::of),
+              Stream::empty,
               Stream::empty,
               on -> {
                 saved.add(on);

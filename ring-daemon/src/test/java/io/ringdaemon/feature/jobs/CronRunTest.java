@@ -7,10 +7,12 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import io.ringdaemon.daemon.console.CommandFailure;
+import io.ringdaemon.daemon.console.DaemonClient;
 import io.ringdaemon.daemon.console.DaemonOptions;
 import io.ringdaemon.daemon.work.LeasedCommand;
 import io.ringdaemon.daemon.work.LeasedWork;
 import io.ringdaemon.daemon.work.Moment;
+import io.ringdaemon.daemon.work.Renewal;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -20,13 +22,14 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import picocli.CommandLine;
 
-/** When a cron job gives up, and with which exit code. */
+/** When a cron job gives up and with which exit code, and from when a lease counts. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class CronRunTest {
   private static final Duration PATIENCE = Duration.ofSeconds(1);
@@ -68,6 +71,33 @@ class CronRunTest {
     assertThat(toldToWait.get().age()).isGreaterThanOrEqualTo(PATIENCE);
   }
 
+  @Test
+  void aLeaseCountsFromBeforeItsRequest() throws IOException {
+    AtomicReference<Moment> arrived = new AtomicReference<>();
+    HttpServer server = HttpServer.create(FREE_PORT, 0);
+    server.createContext(
+        "/",
+        exchange -> {
+          arrived.set(Moment.now());
+          respond(exchange, 200, "{\"leaseMillis\":15000}");
+        });
+    server.start();
+    try {
+      var job = new JobClient(daemon(server.getAddress().getPort()), "j", "");
+      // On a busy machine a request may time out.
+      Renewal renewal = Awaitility.await().ignoreExceptions().until(job::renew, Objects::nonNull);
+
+      assertThat(((Renewal.Granted) renewal).asked().nanos()).isLessThan(arrived.get().nanos());
+    } finally {
+      server.stop(0);
+    }
+  }
+
+  private static DaemonClient daemon(int port) {
+    return CommandLine.populateCommand(new DaemonOptions(), "--url=http://127.0.0.1:" + port)
+        .client();
+  }
+
   private static void assertGivesUpWithoutALeader(HttpHandler daemon) throws IOException {
     HttpServer server = HttpServer.create(FREE_PORT, 0);
     server.createContext("/", daemon);
@@ -80,8 +110,6 @@ class CronRunTest {
   }
 
   private static void assertGivesUp(int port, int exitCode, String message) {
-    DaemonOptions daemon =
-        CommandLine.populateCommand(new DaemonOptions(), "--url=http://127.0.0.1:" + port);
     var work =
         new LeasedWork(
             LeasedCommand.Kind.CRON,
@@ -89,8 +117,7 @@ class CronRunTest {
             LeasedCommand.Grace.CRON,
             new PrintWriter(new StringWriter()));
     var run =
-        new CronRun(
-            new JobClient(daemon.client(), "j", ""), work, false, CronRun.UNLIMITED, PATIENCE);
+        new CronRun(new JobClient(daemon(port), "j", ""), work, false, CronRun.UNLIMITED, PATIENCE);
     Moment began = Moment.now();
 
     assertThatThrownBy(run::run)

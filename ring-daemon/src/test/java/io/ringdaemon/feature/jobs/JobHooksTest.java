@@ -73,25 +73,20 @@ class JobHooksTest {
     var ring =
         new JobRing(
             NODE.member, NODE.store, Optional.empty(), Optional.empty(), Optional.empty(), "");
-    var now = new JobStatus(job.build(), ring, age * MINUTE);
+    var now = new JobView(job.build(), ring, age * MINUTE, false);
 
-    assertThat(now.status()).isEqualTo(status);
-    assertThat(JobHooks.event(now)).isEqualTo(Optional.ofNullable(event));
-    assertThat(JobHooks.event(new JobStatus(job.setPaused(true).build(), ring, age * MINUTE)))
+    assertThat(now.status().word()).isEqualTo(status);
+    assertThat(JobEvents.due(now).map(JobEvents.Kind::word)).isEqualTo(Optional.ofNullable(event));
+    assertThat(JobEvents.due(new JobView(job.setPaused(true).build(), ring, age * MINUTE, false)))
         .isEmpty();
   }
 
   @Test
-  void ofTwoThatLeadOnlyOneRunsTheHooksAndOneThatFailsIsReported(@TempDir Path folder)
-      throws IOException {
+  void commandsRunOnceAndOneThatFailsIsReported(@TempDir Path folder) throws IOException {
     Path log = Files.createFile(folder.resolve("log"));
     HookConfig note = hook("echo $JOB_EVENT $JOB_NAME $JOB_HOST $JOB_EXIT_CODE >> " + log);
     var config = new JobsConfig(List.of(hook("exit 9"), note), List.of(), List.of(note));
-    List<Site> sites =
-        List.of(
-            new Site(new FakeService().with(JobsTest.feature(NODE, config))),
-            new Site(new FakeService().with(JobsTest.feature(NODE, config))));
-    Site site = sites.get(0);
+    Site site = new Site(new FakeService().with(JobsTest.feature(NODE, config)));
 
     site.postJson(JOB + "/begin?every=1h", "");
     site.postJson(JOB + "/end?exit_code=3", "");
@@ -102,9 +97,7 @@ class JobHooksTest {
 
     assertThat(Files.readAllLines(log))
         .containsExactly("failure nightly node 3", "recovery nightly node 0");
-    assertThat(sites)
-        .filteredOn(it -> it.get("/api/v1/health").body().contains("jobs.on_failure sh: failed"))
-        .hasSize(1);
+    assertThat(site.get("/api/v1/health").body()).contains("jobs.on_failure sh: failed");
   }
 
   private static HookConfig hook(String script) {

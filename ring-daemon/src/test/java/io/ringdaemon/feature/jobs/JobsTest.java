@@ -6,6 +6,8 @@ import io.ringdaemon.LoneMember;
 import io.ringdaemon.LoneNode;
 import io.ringdaemon.daemon.config.Defaults;
 import io.ringdaemon.daemon.config.JobsConfig;
+import io.ringdaemon.daemon.hooks.EventHooks;
+import io.ringdaemon.daemon.hooks.HookThread;
 import io.ringdaemon.job.JobEntry;
 import io.ringdaemon.job.JobMember;
 import io.ringdaemon.job.JobTable;
@@ -41,13 +43,25 @@ public class JobsTest {
 
   private static Feature feature(
       World world, KvStore store, RingMember ring, JobMember member, JobsConfig hooks) {
+    return feature(
+        world, store, ring, member, hooks, new HookThread(world, "jobs", Metrics.noop()));
+  }
+
+  static Feature feature(
+      World world,
+      KvStore store,
+      RingMember ring,
+      JobMember member,
+      JobsConfig hooks,
+      EventHooks runner) {
     var jobs =
         new JobRing(ring, store, Optional.of(member), Optional.empty(), Optional.empty(), "");
     var rings = new JobRings(world, List.of(jobs), List.of());
     return new Jobs(
+        LoneMember.NODE.name(),
         rings,
         new JobErrors(world, LoneMember.NODE.name(), Optional.empty(), Optional.empty()),
-        new JobHooks(rings, hooks, Metrics.noop()),
+        new JobHooks(rings, hooks, runner),
         new RefusedJobs(world::nanoTime, ""));
   }
 

@@ -26,6 +26,10 @@ final class JobStories {
           new Scenario(
               "jobs-without-voters", 3, (sim, count) -> new JobStories(sim).play(count, false)),
           new Scenario(
+              "jobs-with-a-jumping-clock",
+              3,
+              (sim, count) -> new JobStories(sim).jumpingClock(count)),
+          new Scenario(
               "jobs-with-a-wrong-clock", 3, (sim, count) -> new JobStories(sim).wrongClock(count)));
 
   private static final Duration MINUTE = Duration.ofMinutes(1);
@@ -107,6 +111,35 @@ final class JobStories {
           .forEach(name -> askForTurn(name, "late" + sim.time().nanoTime(), begun));
       sim.runFor(Duration.ofSeconds(7));
       leaders.forEach(name -> sim.start(name).jobs());
+      sim.runFor(Duration.ofSeconds(30));
+      assertThat(begun).as("the runs of minute " + minute).hasSize(1);
+    }
+  }
+
+  /**
+   * After each turn one clock jumps by minutes, the leader changes, and perhaps a node restarts.
+   */
+  private void jumpingClock(int count) {
+    List<String> names = Simulation.names(count);
+    sim.voters = names.subList(0, Math.min(count, 5));
+    names.forEach(name -> sim.start(name).jobs());
+    sim.runFor(Duration.ofSeconds(30));
+    String jumps = Scenarios.shuffled(sim, names).get(0);
+    for (int minute = 0; minute < 6; minute++) {
+      List<String> begun = new ArrayList<>();
+      List<String> hosts = Scenarios.shuffled(sim, names);
+      askForTurn(hosts.get(0), "h" + minute, begun);
+      sim.runFor(Duration.ofSeconds(5));
+      sim.leading().stream()
+          .map(sim::node)
+          .forEach(it -> it.loop().execute(() -> it.member().election().orElseThrow().resign()));
+      sim.node(jumps).skew(Duration.ofMinutes(sim.chance().nextInt(-1, 2) * 5L));
+      if (sim.chance().nextBoolean()) {
+        sim.node(hosts.get(1)).kill();
+        sim.start(hosts.get(1)).jobs();
+      }
+      sim.runFor(Duration.ofSeconds(25));
+      askForTurn(hosts.get(2), "late" + minute, begun);
       sim.runFor(Duration.ofSeconds(30));
       assertThat(begun).as("the runs of minute " + minute).hasSize(1);
     }

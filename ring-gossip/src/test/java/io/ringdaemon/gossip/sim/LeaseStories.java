@@ -2,10 +2,12 @@ package io.ringdaemon.gossip.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.job.JobStatus;
 import io.ringdaemon.time.LeaseTimes;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** A {@link Service} never runs twice, stays through short faults, and moves after long ones. */
@@ -16,6 +18,9 @@ final class LeaseStories {
           new Scenario("lease-storm-without-voters", 3, (sim, count) -> storm(sim, count, false)),
           new Scenario("service-outlasts-its-daemon", 3, LeaseStories::outlastsItsDaemon),
           new Scenario("service-moves-while-leaders-change", 4, LeaseStories::leadersChange),
+          new Scenario("service-outlasts-failing-checks", 3, LeaseStories::allChecksFail),
+          new Scenario("service-moves-from-a-deaf-host", 3, LeaseStories::deafHost),
+          new Scenario("service-without-a-leader", 3, LeaseStories::withoutALeader),
           new Scenario("lone-starter-waits", 2, LeaseStories::loneStarter));
 
   private static final Duration MINUTE = Duration.ofMinutes(1);
@@ -40,6 +45,7 @@ final class LeaseStories {
     sim.restartGrace = Duration.ofSeconds(30);
     Duration lease = Duration.ofSeconds(List.of(5, 15, 15, 30).get(sim.chance().nextInt(4)));
     var service = new Service(sim, lease, Duration.ofSeconds(sim.chance().nextInt(2) * 5L));
+    service.graceful = Duration.ofSeconds(sim.chance().nextInt(2) * 20L);
     running(sim, service, count);
     Set<String> down = new HashSet<>();
     while (sim.time().nanoTime() < MINUTE.multipliedBy(5).toNanos()) {
@@ -56,7 +62,7 @@ final class LeaseStories {
       Duration lasts =
           Duration.ofMillis(
               sim.chance().nextInt(2_000, sim.chance().nextBoolean() ? 10_000 : 40_000));
-      int fault = sim.chance().nextInt(voters ? 11 : 9);
+      int fault = sim.chance().nextInt(voters ? 14 : 9);
       sim.tell("fault %d at %s for %s".formatted(fault, host, lasts));
       switch (fault) {
         case 0 -> daemon.announceRestart();
@@ -78,6 +84,20 @@ final class LeaseStories {
               .cutBetween(List.of(host), names.stream().filter(it -> !it.equals(host)).toList());
           sim.at(lasts, sim.mesh()::heal);
         }
+        case 10 -> {
+          String other = names.get(sim.chance().nextInt(count));
+          boolean deaf = sim.chance().nextBoolean();
+          sim.mesh().cut(deaf ? other : host, deaf ? host : other);
+          sim.at(lasts, sim.mesh()::heal);
+        }
+        case 11 -> {
+          daemon.loop().execute(() -> daemon.member().drain(true));
+          sim.at(lasts, () -> daemon.loop().execute(() -> daemon.member().drain(false)));
+        }
+        case 12 -> {
+          setChecks(sim, "no database");
+          sim.at(lasts, () -> setChecks(sim, ""));
+        }
         default -> {
           sim.mesh().conditions(Conditions.CALM.loss(0.1).doubling(0.1).straying(0.1));
           sim.at(lasts, () -> sim.mesh().conditions(Conditions.CALM));
@@ -98,6 +118,68 @@ final class LeaseStories {
     sim.runFor(MINUTE);
     sim.runUntil(
         MINUTE.multipliedBy(3), "the service runs in the end", () -> service.host().isPresent());
+  }
+
+  private static void setChecks(Simulation sim, String failure) {
+    sim.running().forEach(node -> node.loop().execute(() -> node.member().failingCheck(failure)));
+  }
+
+  /**
+   * The application fails everywhere. The caretaker's daemon crashes, and the application returns.
+   */
+  private static void allChecksFail(Simulation sim, int count) {
+    sim.voters = sim.chance().nextBoolean() ? Simulation.names(3) : List.of();
+    var service = new Service(sim, LeaseTimes.DEFAULT, Duration.ZERO);
+    String host = running(sim, service, count);
+    sim.always(() -> assertThat(service.host()).contains(host));
+
+    setChecks(sim, "no database");
+    sim.runFor(Duration.ofSeconds(30));
+    assertThat(sim.leading()).isEmpty();
+    List<SimNode> caretakers = sim.running().stream().filter(it -> it.member().decides()).toList();
+    assertThat(caretakers).hasSize(1);
+
+    caretakers.get(0).kill();
+    sim.runFor(Duration.ofSeconds(caretakers.get(0).name().equals(host) ? 3 : 30));
+    SimNode back = service.start(caretakers.get(0).name());
+    back.loop().enter(() -> back.member().failingCheck("no database"));
+    sim.runFor(Duration.ofSeconds(30));
+    assertThat(sim.leading()).isEmpty();
+
+    setChecks(sim, "");
+    sim.endsWell();
+  }
+
+  /** The leader gets the requests of a host that doesn't get its answers. */
+  private static void deafHost(Simulation sim, int count) {
+    sim.voters = Simulation.names(3);
+    var service = new Service(sim, LeaseTimes.DEFAULT, Duration.ZERO);
+    String host = running(sim, service, count);
+    while (sim.leading().contains(host) || sim.leading().isEmpty()) {
+      resign(sim);
+      sim.runFor(Duration.ofSeconds(10));
+    }
+
+    sim.mesh().cut(sim.leading().get(0), host);
+
+    sim.runUntil(MINUTE, "the service moves", () -> service.starts() == 2);
+    sim.runFor(MINUTE);
+    assertThat(service.starts()).isEqualTo(2);
+    assertThat(service.host()).isPresent().isNotEqualTo(Optional.of(host));
+  }
+
+  /** Most voters lose power. Nobody can record that the service has stopped. */
+  private static void withoutALeader(Simulation sim, int count) {
+    sim.voters = Simulation.names(3);
+    var service = new Service(sim, LeaseTimes.DEFAULT, Duration.ZERO);
+    running(sim, service, count);
+    List<String> order = Scenarios.shuffled(sim, sim.voters);
+
+    order.subList(1, 3).forEach(name -> service.powerOff(name, FOR_EVER));
+    sim.runFor(MINUTE.multipliedBy(2));
+
+    assertThat(service.host()).isEmpty();
+    assertThat(service.status(sim.node(order.get(0)))).contains(JobStatus.UNKNOWN);
   }
 
   private static void resign(Simulation sim) {

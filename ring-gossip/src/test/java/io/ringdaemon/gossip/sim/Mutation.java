@@ -237,6 +237,18 @@ record Mutation(String name, String source, String text, String replacement, Str
               "false",
               "service-moves-while-leaders-change"),
           new Mutation(
+              "leases: a service counts as running without a leader",
+              CORE + "job/JobMember.java",
+              "JobRules.isRunning(job) && unconfirmed.contains(job.getName())",
+              "false",
+              "service-without-a-leader"),
+          new Mutation(
+              "jobs: nobody takes care of them while all checks fail",
+              CORE + "election/Electorate.java",
+              "mayTakeCare(instance) && able.test(instance)",
+              "false",
+              "service-outlasts-failing-checks"),
+          new Mutation(
               "leases: a lone starter doesn't wait",
               CORE + "job/JobKeeper.java",
               "millis() - started <= longest",

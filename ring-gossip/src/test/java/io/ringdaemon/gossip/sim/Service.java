@@ -1,6 +1,10 @@
 package io.ringdaemon.gossip.sim;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ringdaemon.job.JobMember;
+import io.ringdaemon.job.JobStatus;
+import io.ringdaemon.proto.Job;
 import io.ringdaemon.proto.JobRequest;
 import io.ringdaemon.proto.JobRequest.Verb;
 import io.ringdaemon.proto.JobResult;
@@ -8,6 +12,8 @@ import io.ringdaemon.proto.JobResult.Decision;
 import io.ringdaemon.proto.JobRun;
 import io.ringdaemon.time.LeaseTimes;
 import java.time.Duration;
+import java.time.ZoneOffset;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -16,20 +22,66 @@ import java.util.function.Consumer;
 
 /**
  * A service with a lease. Each host has a {@code job}, which outlives its daemon, and a watchdog
- * that never fails. Commands ignore SIGTERM. <b>Invariant:</b> never two commands at once.
+ * that never fails. Commands ignore SIGTERM. <b>Invariants:</b> never two commands at once, and no
+ * daemon calls the service healthy when no host has run it for a minute.
  */
 final class Service {
+  private static final long MINUTE = Duration.ofMinutes(1).toNanos();
+
   private final Simulation sim;
   private final Duration lease;
   private final Duration stopTime;
   private final Map<String, Holder> holders = new TreeMap<>();
   private int starts;
   private int runs;
+  private long startedEpoch;
+  private final Map<SimNode, Long> awakeSince = new HashMap<>();
+
+  /**
+   * How long a command takes to stop for a drain or a pause; zero if it keeps no lease for that.
+   */
+  Duration graceful = Duration.ZERO;
 
   Service(Simulation sim, Duration lease, Duration stopTime) {
     this.sim = sim;
     this.lease = lease;
     this.stopTime = stopTime;
+    sim.always(this::checkStatus);
+  }
+
+  /** A daemon that has just started or woken up needs a lease's time to find out. */
+  private void checkStatus() {
+    long ran = holders.values().stream().mapToLong(it -> it.kill).max().orElse(0);
+    for (SimNode node : sim.running()) {
+      if (node.loop().frozen()) {
+        awakeSince.remove(node);
+      } else if (holders.containsKey(node.name())
+          && now() - Math.max(ran, awakeSince.computeIfAbsent(node, any -> now())) > MINUTE
+          && !mayBeStarting(node.jobs())) {
+        assertThat(status(node))
+            .as("the status at %s of a service that hasn't run for a minute", node)
+            .isNotEqualTo(Optional.of(JobStatus.HEALTHY));
+      }
+    }
+  }
+
+  /** Nobody can tell at once that a granted run hasn't started. That excuse holds only twice. */
+  private boolean mayBeStarting(JobMember jobs) {
+    Job job = jobs.table().job("service");
+    return !job.getRemoved()
+        && jobs.now(job) - job.getRuns(0).getBegan() < MINUTE / 1_000_000
+        && job.getRunsList().stream()
+                .filter(run -> run.getEpoch() > startedEpoch && run.getState() == JobRun.State.LOST)
+                .count()
+            < 2;
+  }
+
+  /** Empty if the node doesn't know the service. */
+  Optional<JobStatus> status(SimNode node) {
+    JobMember jobs = node.jobs();
+    return Optional.of(jobs.table().job("service"))
+        .filter(job -> !job.getRemoved())
+        .map(job -> JobStatus.of(job, jobs.now(job), ZoneOffset.UTC, jobs.isUnconfirmed(job)));
   }
 
   /** Starts a host's daemon with the jobs on its disk, and its {@code job} unless that runs. */
@@ -82,6 +134,8 @@ final class Service {
     private long term; // when the command gets SIGTERM
     private long kill;
     private long frozenUntil;
+    private long stoppedAt; // when a graceful stop ends; 0 unless one has begun
+    private boolean lapsed;
 
     Holder(String host) {
       this.host = host;
@@ -93,6 +147,8 @@ final class Service {
       run = "run-" + ++runs;
       granted = false;
       started = false;
+      stoppedAt = 0;
+      lapsed = true;
     }
 
     private void later(Runnable next) {
@@ -110,6 +166,11 @@ final class Service {
 
     private void step() {
       long asked = now();
+      if (stoppedAt > 0 && stoppedAt <= asked && term > asked) {
+        lapsed = false;
+        term = asked;
+        kill = asked;
+      }
       if (!granted) {
         ask(
             Verb.BEGIN,
@@ -131,11 +192,16 @@ final class Service {
                   .minus(LeaseTimes.TERM_BEFORE_END)
                   .toNanos();
       if (result.getDecision() != Decision.GRANTED || nextTerm <= now()) {
+        lapsed = result.getDecision() == Decision.GRANTED || (started && term <= now());
         terminate();
         started = true;
       } else if (!started || term > now()) {
         if (!started) {
           startCommand();
+          startedEpoch = result.getJob().getRuns(0).getEpoch();
+        }
+        if (stoppedAt == 0 && !result.getReason().isEmpty()) {
+          stoppedAt = now() + graceful.toNanos();
         }
         term = nextTerm;
         kill = term + LeaseTimes.KILL_AFTER_TERM.plus(stopTime).toNanos();
@@ -193,9 +259,14 @@ final class Service {
             .setKillDelay(stopTime.toMillis())
             .setStopTime(lease.plus(stopTime).toMillis());
       } else if (verb == Verb.END) {
-        asking.setState(JobRun.State.STOPPED);
+        asking.setState(lapsed ? JobRun.State.LOST : JobRun.State.STOPPED);
       }
-      return JobRequest.newBuilder().setVerb(verb).setName("service").setRun(asking).build();
+      return JobRequest.newBuilder()
+          .setVerb(verb)
+          .setName("service")
+          .setGraceful(!graceful.isZero())
+          .setRun(asking)
+          .build();
     }
   }
 }

@@ -22,7 +22,12 @@ final class HealthApi {
 
   private record Node(String name, String status, List<Problem> problems) {}
 
-  private record RingHealth(String ring, String status, String verdict, List<Problem> problems) {}
+  private record RingHealth(
+      String ring,
+      String status,
+      String verdict,
+      List<Problem> problems,
+      @Nullable String notSaved) {}
 
   private record Problem(
       String level, String what, @Nullable String effect, @Nullable String action) {}
@@ -43,13 +48,20 @@ final class HealthApi {
       List<Finding> findings = Verdict.of(ring, now.node()).aboutRing();
       List<Problem> problems = problems(findings);
       all.addAll(problems);
-      rings.add(new RingHealth(ring.name(), status(problems), findings.get(0).what(), problems));
+      rings.add(
+          new RingHealth(
+              ring.name(),
+              status(problems),
+              findings.get(0).what(),
+              problems,
+              Json.orNull(ring.own().storage())));
     }
     for (PartitionRingStatus ring : now.partitionRings()) {
       List<Finding> findings = PartitionFindings.of(ring);
       List<Problem> problems = problems(findings);
       all.addAll(problems);
-      rings.add(new RingHealth(ring.name(), status(problems), findings.get(0).what(), problems));
+      rings.add(
+          new RingHealth(ring.name(), status(problems), findings.get(0).what(), problems, null));
     }
     return Json.response(200, new Health(status(all), node, rings));
   }

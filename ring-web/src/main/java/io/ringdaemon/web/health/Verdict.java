@@ -16,11 +16,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -347,26 +345,15 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
       return !with(Status.JOINING).isEmpty() || !with(Status.PENDING).isEmpty();
     }
 
-    /**
-     * Hooks of this node that failed when it last became or stopped being the leader. Those of
-     * earlier changes no longer matter.
-     */
     private void hooks() {
-      String option = status.selfLeads() ? "on_leader_start" : "on_leader_stop";
-      Set<String> hooks = new HashSet<>();
-      status.events().stream()
-          .filter(event -> event.kind().startsWith("hook"))
-          .takeWhile(event -> event.text().startsWith(option))
-          .filter(event -> hooks.add(event.text().split(": ", 2)[0])) // its newest result
-          .filter(event -> event.kind().equals("hook-failed"))
-          .forEach(
-              event ->
-                  add(
-                      Level.WARNING,
-                      "hook failed",
-                      "A hook failed.",
-                      Wording.stop(Wording.sentence(event.text())),
-                      "Fix the cause. Hooks run again when the leader changes."));
+      for (String failure : status.own().hooks()) {
+        add(
+            Level.WARNING,
+            "hook failed",
+            "A hook failed.",
+            Wording.stop(Wording.sentence(failure)),
+            "Fix the cause. Hooks run again when the leader changes.");
+      }
     }
 
     /** Too few replicas for another reason than instances that are down. */

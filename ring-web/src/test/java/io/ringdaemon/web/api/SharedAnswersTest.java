@@ -96,7 +96,8 @@ final class SharedAnswersTest {
         now.gossipKey(),
         now.lastContact(),
         now.events(),
-        now.alerts());
+        now.alerts(),
+        now.own());
   }
 
   @Test

@@ -62,24 +62,12 @@ final class VerdictTest {
   }
 
   @Test
-  void aFailedHookIsReportedUntilItWorksOrThisNodesPartChanges() {
-    RingStatus.Event failed = hook("hook-failed", "take-address: failed in 0.02 s");
-    RingStatus.Event other = hook("hook", "tell: done in 0.1 s");
-    RingStatus.Event worked = hook("hook", "take-address: done in 0.1 s");
+  void aFailedHookIsReported() {
+    FakeService service = new FakeService();
+    service.own = new RingStatus.OwnFailures(List.of("take-address: failed in 0.02 s"), "");
 
-    assertThat(afterHooks("a", other, failed).first().effect()).contains("take-address");
-    assertThat(afterHooks("a", worked, failed).first().level()).isEqualTo(Level.WELL);
-    assertThat(afterHooks("b", other, failed).first().level()).isEqualTo(Level.WELL);
-  }
-
-  private static RingStatus.Event hook(String kind, String text) {
-    return new RingStatus.Event(Views.NOW, kind, "a", "on_leader_start " + text);
-  }
-
-  private static Verdict afterHooks(String leader, RingStatus.Event... events) {
-    FakeService service = new FakeService().with(Views.ring(HEALTHY), leader); // this node is a
-    RingStatus status = service.rings().get(0);
-    return of(service.put(status.ring(), status.leadership(), List.of(events)));
+    assertThat(of(service.with(Views.ring(HEALTHY), "a")).first().effect())
+        .contains("take-address");
   }
 
   @Test

@@ -1,0 +1,79 @@
+package io.ringdaemon.job;
+
+import io.ringdaemon.collect.BoundedMap;
+import io.ringdaemon.proto.Job;
+import io.ringdaemon.proto.JobRequest;
+import io.ringdaemon.proto.JobRun;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+
+/**
+ * Chooses among the hosts that ask for a free job at about the same time, by letting the others
+ * wait. The owner of the job's name on the ring begins at once, which spreads jobs over the hosts.
+ *
+ * <p>Pure; times are elapsed milliseconds. <b>Bounds:</b> one entry for each job.
+ */
+final class Contests {
+  /** How long a host waits for those before it, from the first request of any host. */
+  private enum Place {
+    OWNER(0),
+    NEXT_ON_THE_RING(2_000),
+    OTHER(2_300),
+    /** The last run of the service was lost there, so the next one may be lost, too. */
+    LOST_IT(3_500);
+
+    private final long wait;
+
+    Place(long wait) {
+      this.wait = wait;
+    }
+  }
+
+  /**
+   * After this time the host that asked first has given up, and the next request counts as first.
+   */
+  private static final long MAX_AGE = 10_000;
+
+  /**
+   * Hosts ask for the version {@code index} of a job.
+   *
+   * @param opened when the first request arrived
+   * @param firstDue when the host of that request was due; it may have waited before it arrived
+   */
+  private record Contest(long index, long opened, long firstDue) {}
+
+  private final Map<String, Contest> contests = BoundedMap.fifo(JobKeeper.MAX_JOBS);
+
+  /**
+   * Enters a request that may begin a run. Returns when the first host was due, or nothing if this
+   * request must wait for hosts that are preferred.
+   *
+   * @param owners the nodes that own the job's name, in the order of the ring
+   */
+  OptionalLong enter(Job job, JobRequest request, List<String> owners, long now) {
+    Contest contest =
+        contests.merge(
+            job.getName(),
+            new Contest(job.getIndex(), now, now - request.getWaited()),
+            (old, next) -> old.index == next.index && now - old.opened < MAX_AGE ? old : next);
+    return now - contest.opened >= place(job, request, owners).wait
+        ? OptionalLong.of(contest.firstDue)
+        : OptionalLong.empty();
+  }
+
+  private static Place place(Job job, JobRequest request, List<String> owners) {
+    String node = request.getRun().getNode();
+    if (!job.getRemoved()
+        && job.getEvery() == 0
+        && job.getRuns(0).getState() == JobRun.State.LOST
+        && job.getRuns(0).getNode().equals(node)) {
+      return Place.LOST_IT;
+    }
+    return switch (owners.indexOf(node)) {
+      case 0 -> Place.OWNER;
+      case 1 -> Place.NEXT_ON_THE_RING;
+      default -> Place.OTHER;
+    };
+  }
+}

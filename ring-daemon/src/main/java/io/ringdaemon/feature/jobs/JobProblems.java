@@ -1,0 +1,153 @@
+package io.ringdaemon.feature.jobs;
+
+import io.ringdaemon.job.JobMember;
+import io.ringdaemon.job.JobStatus;
+import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.health.Wording;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** What is wrong with jobs, in the words of {@code status} and the health page. */
+final class JobProblems {
+  private static final String LOOK = "See where and why: ring-daemon jobs NAME";
+
+  /** Hooks that work need less time than this to hear of an event. */
+  private static final long DELIVERY_TIME = 10_000;
+
+  private JobProblems() {}
+
+  static List<Finding> ofJobs(List<JobView> jobs) {
+    List<Finding> problems = new ArrayList<>();
+    // A job can be overdue and failing at once, and each has its own remedy.
+    of(jobs.stream().filter(JobView::overdue), JobStatus.OVERDUE).ifPresent(problems::add);
+    Map<JobStatus, List<JobView>> warning = new EnumMap<>(JobStatus.class);
+    jobs.stream()
+        .filter(job -> job.warns() && job.status() != JobStatus.OVERDUE)
+        .forEach(job -> warning.computeIfAbsent(job.status(), any -> new ArrayList<>()).add(job));
+    warning.forEach((status, same) -> of(same.stream(), status).ifPresent(problems::add));
+    return problems;
+  }
+
+  /** Completes "The job is …". */
+  static String adjective(JobStatus status) {
+    return switch (status) {
+      case CONFLICT -> "in conflict";
+      case UNKNOWN -> "not known to run";
+      default -> status.word();
+    };
+  }
+
+  private static Optional<Finding> of(Stream<JobView> jobs, JobStatus status) {
+    List<String> names = jobs.map(JobView::name).toList();
+    if (names.isEmpty()) {
+      return Optional.empty();
+    }
+    String label = names.size() + " " + adjective(status);
+    String what = "Jobs that are %s: %s.".formatted(adjective(status), Wording.names(names));
+    return Optional.of(
+        switch (status) {
+          case OVERDUE ->
+              warning(
+                  label,
+                  what,
+                  "No host has begun them in time.",
+                  "Check cron and the units on the hosts. If a job is no longer needed: ring-daemon jobs NAME --remove");
+          case FAILING ->
+              warning(
+                  label, what, "Their last run failed, or they are lost again and again.", LOOK);
+          case CONFLICT ->
+              warning(
+                  label,
+                  what,
+                  "A line didn't run, because one with another --every or a service has its name.",
+                  "Give each line its own name. See which: ring-daemon jobs NAME");
+          case UNKNOWN ->
+              warning(
+                  label,
+                  what,
+                  "This node has heard no leader for longer than their leases. Unless one leads out of its reach, they have stopped.",
+                  "Check the ring's leader and its voters, and this host's network.");
+          default -> warning(label, what, "Their last run may not have finished its work.", LOOK);
+        });
+  }
+
+  /** {@code cause}: why this node's last attempt failed; empty if it has made none. */
+  static Optional<Finding> undelivered(List<JobView> jobs, Optional<String> cause) {
+    List<String> names =
+        jobs.stream()
+            .filter(job -> job.job().getUndeliveredCount() > 0)
+            .filter(
+                job ->
+                    cause.isPresent()
+                        || job.now() - job.job().getUndelivered(0).getTime() > DELIVERY_TIME)
+            .map(JobView::name)
+            .toList();
+    return names.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            warning(
+                "not delivered",
+                "A hook hasn't heard of the events of these jobs: " + Wording.names(names) + ".",
+                "The leader keeps trying for an hour.",
+                cause
+                    .map(it -> "Fix the cause: " + it)
+                    .orElse("See the cause in the leader's status and log.")));
+  }
+
+  static Finding hookFailed(String failure) {
+    return warning(
+        "hook failed",
+        "A hook of jobs failed: " + failure,
+        "An event may have reached nobody.",
+        "Fix the cause. This ends when the hook next succeeds here, or the daemon restarts.");
+  }
+
+  static Finding errorsNotSaved(String why) {
+    return warning(
+        "errors not saved",
+        "The standard error of failed jobs can't be saved: " + why + ".",
+        "It is lost when this daemon restarts.",
+        "Fix data_dir.");
+  }
+
+  static List<Finding> ofRing(JobRing ring) {
+    List<Finding> problems = new ArrayList<>();
+    ring.file()
+        .flatMap(JobFile::failure)
+        .ifPresent(
+            why ->
+                problems.add(
+                    warning(
+                        "not saved",
+                        "Jobs can't be saved: " + why + ".",
+                        "Without voters they can run twice if all daemons restart. With voters none begins unless most can save it.",
+                        "Fix data_dir.")));
+    if (ring.file().filter(it -> it.usesReserve() && it.failure().isEmpty()).isPresent()) {
+      problems.add(
+          warning(
+              "disk full",
+              "Jobs couldn't be saved, so the space reserved for them is used up.",
+              "None begins if most voters can't save it.",
+              "Free space in data_dir, and restart the daemon."));
+    }
+    ring.member()
+        .flatMap(JobMember::obstacle)
+        .ifPresent(
+            why ->
+                problems.add(
+                    warning(
+                        "waiting",
+                        "Jobs wait, because " + why + ".",
+                        "None begins until then.",
+                        "Start the missing voters, and check their data_dir: see docs/jobs.md.")));
+    return problems;
+  }
+
+  private static Finding warning(String label, String what, String effect, String action) {
+    return new Finding(Finding.Level.WARNING, label, what, effect, action);
+  }
+}
