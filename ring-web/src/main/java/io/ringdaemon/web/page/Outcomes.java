@@ -59,7 +59,7 @@ final class Outcomes {
     boolean complete = done.nodes().stream().allMatch(Sighting::gone);
     boolean rejoin = done.forgotten().size() == done.living().size();
     if (!rejoin) {
-      done.nodes().forEach(node -> lines.add(line(node, status.name(), members)));
+      done.nodes().forEach(node -> lines.add(line(node, done, members)));
     }
     List<String> also = new ArrayList<>();
     for (Map.Entry<String, String> ring : done.otherRings().entrySet()) {
@@ -104,12 +104,16 @@ final class Outcomes {
   }
 
   /** What a node shows, with a link to its page of the ring. */
-  private static RingPage.OutcomeLine line(Sighting node, String ring, List<MemberStatus> members) {
+  private static RingPage.OutcomeLine line(Sighting node, Done done, List<MemberStatus> members) {
     String text =
         !node.answered()
             ? "didn't answer within " + Wording.age(node.after()) + ". Check it again later."
-            : node.gone() ? "removed" : "still lists " + Wording.names(node.still());
+            : node.gone()
+                ? "no longer lists " + Wording.names(done.forgotten())
+                : "still lists " + Wording.names(node.still());
     return new RingPage.OutcomeLine(
-        Wording.shown(node.node()), Paths.onNode(members, node.node(), Paths.ring(ring)), text);
+        Wording.shown(node.node()),
+        Paths.onNode(members, node.node(), Paths.ring(done.ring())),
+        text);
   }
 }

@@ -2,6 +2,7 @@ package io.ringdaemon.web.browser;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
@@ -185,6 +186,28 @@ final class BrowserTest {
 
     serve(Integer.parseInt(base.substring(base.lastIndexOf(':') + 1)));
     assertThat(bar).isHidden(new LocatorAssertions.IsHiddenOptions().setTimeout(60_000));
+    page.context().close();
+  }
+
+  @Test
+  void aPageThatOpensInTheBackgroundHasNoStreamUntilItIsShown() {
+    Page page = chromium.open(Mode.WIDE, base);
+    page.addInitScript(
+        """
+        window.inBackground = true;
+        Object.defineProperty(document, "hidden", { get: () => window.inBackground });
+        window.streams = [];
+        window.EventSource = class extends EventSource {
+          constructor(url) { super(url); streams.push(this); }
+        };
+        """);
+    page.navigate("/default/ring");
+    String open = "streams.filter(it => it.readyState !== EventSource.CLOSED).length";
+    String change = "; document.dispatchEvent(new Event('visibilitychange')); " + open;
+
+    assertEquals(0, page.evaluate(open));
+    assertEquals(1, page.evaluate("inBackground = false" + change));
+    assertEquals(0, page.evaluate("inBackground = true" + change));
     page.context().close();
   }
 

@@ -290,7 +290,7 @@ final class ForgetTest {
     assertThat(location).isEqualTo("ring?done=1");
     assertThat(site.page("/default/" + location).body())
         .contains("c was forgotten on 2 of 3 nodes.")
-        .containsSubsequence("ring-2", "removed", "//10.0.0.3:7980/default/ring", "3 s");
+        .containsSubsequence("ring-2", "no longer lists c", "//10.0.0.3:7980/default/ring", "3 s");
     assertThat(site.page("/ring?done=99").body()).doesNotContain("forgotten");
   }
 

@@ -88,7 +88,10 @@
     }
   };
 
+  // A hidden page has no connection, because browsers allow only six for each host.
   const listen = () => {
+    source?.close();
+    if (document.hidden) return;
     source = new EventSource(body.dataset.watch);
     source.addEventListener("beat", (beat) => {
       if (beat.data === body.dataset.mark) alive();
@@ -99,7 +102,7 @@
     source.addEventListener("error", () => {
       broken = true;
       show();
-      if (source.readyState === EventSource.CLOSED) setTimeout(() => document.hidden || listen(), 2000);
+      if (source.readyState === EventSource.CLOSED) setTimeout(listen, 2000);
     });
   };
 
@@ -127,13 +130,9 @@
   if (here) here.parentElement.scrollLeft = here.offsetLeft - (here.parentElement.clientWidth - here.clientWidth) / 2;
 
   if (!body.dataset.watch || !window.EventSource) return;
-  // A hidden page closes its connection, because browsers allow only six for each host.
   document.addEventListener("visibilitychange", () => {
-    source?.close();
-    if (!document.hidden) {
-      load();
-      listen();
-    }
+    if (!document.hidden) load();
+    listen();
   });
   listen();
   show();
