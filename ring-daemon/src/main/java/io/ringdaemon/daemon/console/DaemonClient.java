@@ -1,18 +1,11 @@
 package io.ringdaemon.daemon.console;
 
-import io.ringdaemon.text.Failures;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.net.NoRouteToHostException;
 import java.net.SocketException;
-import java.net.SocketTimeoutException;
 import java.net.URI;
-import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.security.cert.CertificateExpiredException;
-import java.security.cert.CertificateNotYetValidException;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
@@ -102,8 +95,8 @@ public final class DaemonClient {
   }
 
   /**
-   * Changes something; who is there was asked first, so that silence is noticed as soon as in
-   * {@link #get}.
+   * Changes something. A change has a longer time limit than a read. So unless the daemon has
+   * answered before, a read comes first, which notices a silent port sooner.
    */
   public Answer change(String method, String path, @Nullable JsonNode body) {
     if (!known) {
@@ -181,12 +174,12 @@ public final class DaemonClient {
       known = true;
       return answer;
     } catch (TimeoutException silent) {
-      throw silent(all);
+      throw errors().silent(all);
     } catch (ExecutionException failed) {
       if (failed.getCause() instanceof TlsRequiredException) {
         return withTls(limit, exchange);
       }
-      CommandFailure failure = explained(failed.getCause(), limit);
+      CommandFailure failure = errors().explain(failed.getCause(), limit);
       if (failed.getCause() instanceof ConnectException refused) {
         failure.initCause(refused);
       }
@@ -230,7 +223,7 @@ public final class DaemonClient {
         if (mayRepeat && (ended || failed instanceof SSLException)) {
           continue;
         }
-        throw call.once() && ended ? new UnansweredException(failed) : failed;
+        throw call.once() && ended ? new DaemonErrors.UnansweredException(failed) : failed;
       }
       return receive(connection, head);
     }
@@ -253,7 +246,7 @@ public final class DaemonClient {
     boolean keep = false;
     try {
       if (!head.headers().containsKey(HEADER)) {
-        throw foreign();
+        throw errors().notFromDaemon(head);
       }
       if (head.headers().containsKey("Upgrade") && !url.secured() && url.isLocal()) {
         throw new TlsRequiredException();
@@ -287,18 +280,13 @@ public final class DaemonClient {
     idleSince = System.nanoTime();
   }
 
-  /** The connection ended after a change was sent. */
-  private static final class UnansweredException extends IOException {
-    private static final long serialVersionUID = 1;
-
-    private UnansweredException(IOException cause) {
-      super(cause);
-    }
-  }
-
   /** The daemon serves https only. */
   private static final class TlsRequiredException extends IOException {
     private static final long serialVersionUID = 1;
+  }
+
+  private DaemonErrors errors() {
+    return new DaemonErrors(url);
   }
 
   private JsonNode json(Response response) {
@@ -310,92 +298,12 @@ public final class DaemonClient {
     boolean json =
         type.startsWith("application/json") || type.startsWith("application/problem+json");
     if (!json || bytes.length > MAX) {
-      throw foreign();
+      throw errors().foreign();
     }
     try {
       return JsonTree.read(bytes);
     } catch (JacksonException notJson) {
-      throw foreign();
+      throw errors().foreign();
     }
-  }
-
-  private CommandFailure explained(@Nullable Throwable failure, Duration limit) {
-    if (failure instanceof CommandFailure told) {
-      return told;
-    }
-    if (failure instanceof SocketTimeoutException) {
-      return silent(limit);
-    }
-    if (failure instanceof UnansweredException) {
-      return new CommandFailure(
-          ExitCode.UNREACHABLE,
-          "The connection to "
-              + url
-              + " ended without an answer. The change may have been made: check before you repeat"
-              + " it.");
-    }
-    if (failure instanceof UnknownHostException) {
-      return unreachable("unknown host. Check --url.");
-    }
-    if (failure instanceof ConnectException || failure instanceof NoRouteToHostException) {
-      String reason =
-          String.valueOf(failure.getMessage())
-              .toLowerCase(Locale.ROOT)
-              .replaceAll(" *\\(.*\\)", "");
-      return unreachable(reason + ". " + StartAdvice.of(url.isLocal(), Path.of("/")));
-    }
-    if (failure instanceof SSLException tls) {
-      return unreachable(tlsTrouble(tls));
-    }
-    if (failure instanceof IOException) {
-      return foreign();
-    }
-    throw new IllegalStateException("asking " + url, failure);
-  }
-
-  /** Why TLS failed, with the next step. */
-  static String tlsTrouble(SSLException failure) {
-    String why = String.valueOf(failure.getMessage());
-    if (why.contains("plaintext") || why.contains("Unsupported or unrecognized")) {
-      return "the server doesn't use TLS. Use http://.";
-    }
-    if (why.contains("Received fatal alert")) {
-      return "the server rejected the client certificate (" + why + "). See --cert-file.";
-    }
-    if (Failures.hasCause(failure, CertificateExpiredException.class)) {
-      return "the server's certificate has expired, or this host's clock is wrong. Renew"
-          + " server.tls_cert_path there.";
-    }
-    if (Failures.hasCause(failure, CertificateNotYetValidException.class)) {
-      return "the server's certificate isn't valid yet. This host's clock is probably wrong.";
-    }
-    if (why.startsWith("No name matching") || why.startsWith("No subject alternative")) {
-      return "the server's certificate is for another name or address. In the URL, use one that it"
-          + " contains.";
-    }
-    return why.startsWith("PKIX path")
-        ? "the server's certificate isn't trusted. Use --ca-file=FILE with the CA that signed it."
-        : "the server's certificate isn't trusted (" + why + "). Use --ca-file=FILE.";
-  }
-
-  private CommandFailure unreachable(String reason) {
-    return new CommandFailure(ExitCode.UNREACHABLE, "Can't reach " + url + ": " + reason);
-  }
-
-  private CommandFailure silent(Duration limit) {
-    String time = String.format(Locale.ROOT, "%.1f s", limit.toMillis() / 1000.0);
-    return new CommandFailure(
-        ExitCode.UNREACHABLE,
-        "No answer from "
-            + url
-            + " within "
-            + time
-            + ". The daemon is stuck or overloaded, or another program uses this port. See --url=URL.");
-  }
-
-  private CommandFailure foreign() {
-    return new CommandFailure(
-        ExitCode.UNREACHABLE,
-        "The server at " + url + " isn't ring-daemon. Check the port, or use --url=URL.");
   }
 }

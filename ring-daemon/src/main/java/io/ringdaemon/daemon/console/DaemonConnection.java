@@ -6,10 +6,13 @@ import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
+import java.net.NoRouteToHostException;
 import java.net.ProtocolException;
 import java.net.Proxy;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -53,19 +56,18 @@ final class DaemonConnection implements Closeable {
   static DaemonConnection open(URI url, int defaultPort, int timeoutMillis) throws IOException {
     var socket = new Socket(Proxy.NO_PROXY);
     try {
-      int port = url.getPort() < 0 ? defaultPort : url.getPort();
-      socket.connect(new InetSocketAddress(host(url), port), timeoutMillis);
+      int port = DaemonUrl.port(url, defaultPort);
+      socket.connect(new InetSocketAddress(DaemonUrl.host(url), port), timeoutMillis);
       socket.setTcpNoDelay(true);
       return new DaemonConnection(socket);
     } catch (IOException failed) {
       socket.close();
+      if (failed instanceof SocketException && !(failed instanceof ConnectException)) {
+        // Java has no class for most such errors, for example "Network is unreachable".
+        throw new NoRouteToHostException(failed.getMessage());
+      }
       throw failed;
     }
-  }
-
-  private static String host(URI url) {
-    String host = url.getHost();
-    return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
   }
 
   /**
@@ -77,7 +79,8 @@ final class DaemonConnection implements Closeable {
       throws IOException {
     try {
       socket.setSoTimeout(timeoutMillis);
-      var secured = (SSLSocket) sockets.createSocket(socket, host(url), socket.getPort(), true);
+      var secured =
+          (SSLSocket) sockets.createSocket(socket, DaemonUrl.host(url), socket.getPort(), true);
       SSLParameters parameters = secured.getSSLParameters();
       parameters.setEndpointIdentificationAlgorithm(checkName ? "HTTPS" : "");
       secured.setSSLParameters(parameters);
@@ -100,8 +103,7 @@ final class DaemonConnection implements Closeable {
     String head =
         (method + " " + url.getRawPath())
             + (url.getRawQuery() == null ? "" : "?" + url.getRawQuery())
-            + (" HTTP/1.1\r\nHost: " + url.getHost())
-            + (url.getPort() < 0 ? "" : ":" + url.getPort())
+            + (" HTTP/1.1\r\nHost: " + url.getRawAuthority())
             + (method.equals("GET") ? "" : "\r\nContent-Length: " + body.length)
             + ("\r\n" + headers + "\r\n");
     var request = new ByteArrayOutputStream();

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The client against the bytes that a daemon, or a proxy before it, may send. */
@@ -88,11 +89,8 @@ class DaemonConnectionTest {
 
   static Stream<String> invalid() {
     return Stream.of(
-        "",
         "HTTP/1.1 OK\r\n\r\n",
-        HEAD + "Content-Length: 8\r\n\r\n{\"a\":1}",
         HEAD + "Content-Length: -1\r\n\r\n{}",
-        CHUNKED + "2\r\n{}\r\n",
         CHUNKED + "many\r\n",
         HEAD + "More: x\r\n".repeat(8000) + "\r\n{}",
         "HTTP/1.1 100 Continue\r\n\r\n".repeat(3000) + SIZED);
@@ -100,8 +98,34 @@ class DaemonConnectionTest {
 
   @ParameterizedTest(name = "{index}")
   @MethodSource("invalid")
-  void aResponseThatIsCutInvalidOrEndlessIsRefused(String response) {
+  void aResponseThatIsInvalidOrEndlessIsRefused(String response) {
     assertThatThrownBy(() -> serving(response).get("/x")).hasMessageContaining("isn't ring-daemon");
+  }
+
+  static Stream<String> cut() {
+    return Stream.of("", HEAD + "Content-Length: 8\r\n\r\n{\"a\":1}", CHUNKED + "2\r\n{}\r\n");
+  }
+
+  @ParameterizedTest(name = "{index}")
+  @MethodSource("cut")
+  void aResponseThatIsCutIsRefused(String response) {
+    assertThatThrownBy(() -> serving(response).get("/x"))
+        .hasMessageContaining("ended without a whole answer");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "401, Use --user=NAME",
+    "403, rules for access",
+    "308, 'redirects to https://ring.test/x?***,'",
+    "502, no answer from the daemon",
+    "504, no answer from the daemon",
+    "429, Check its log"
+  })
+  void theStatusOfAProxyIsNamed(int status, String advice) {
+    String response = "HTTP/1.1 " + status + " X\r\nLocation: https://ring.test/x?key=1\r\n\r\n";
+    assertThatThrownBy(() -> serving(response).get("/x"))
+        .hasMessageContainingAll("status " + status, advice);
   }
 
   @Test

@@ -153,7 +153,7 @@ class HttpsCommandTest {
     assertThat(runWith(ours.tlsFrom("-9d", "old"))).contains("certificate has expired");
     assertThat(runWith(ours.tlsFrom("+9d", "early"))).contains("isn't valid yet");
     // On the host itself, names in certificates aren't compared.
-    assertThat(DaemonClient.tlsTrouble(new SSLException("No name matching ring.test found")))
+    assertThat(DaemonErrors.tlsTrouble(new SSLException("No name matching ring.test found")))
         .contains("for another name or address");
   }
 
