@@ -7,6 +7,8 @@ import io.ringdaemon.daemon.console.ClientCommand;
 import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.DaemonClient;
 import io.ringdaemon.daemon.console.ExitCode;
+import io.ringdaemon.daemon.local.Journal;
+import io.ringdaemon.daemon.local.LogLevel;
 import io.ringdaemon.daemon.setup.InitCommand;
 import io.ringdaemon.feature.drain.DrainCommand;
 import io.ringdaemon.feature.jobs.JobCommand;
@@ -20,6 +22,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help;
@@ -220,9 +223,13 @@ public final class Main extends CliCommand {
   }
 
   static int tell(CommandFailure failure, PrintWriter err) {
-    err.println("ring-daemon: " + failure.getMessage());
+    err.println(errorLine(failure.getMessage()));
     err.flush();
     return failure.exitCode();
+  }
+
+  private static String errorLine(@Nullable String problem) {
+    return Journal.ofStandardError().mark(LogLevel.ERROR, "ring-daemon: " + problem);
   }
 
   private static int fail(Exception failure, CommandLine command) throws Exception {
@@ -231,7 +238,7 @@ public final class Main extends CliCommand {
       return tell(known, err);
     }
     if (failure instanceof ConfigException config) {
-      config.problems().forEach(problem -> err.println("ring-daemon: " + problem));
+      config.problems().forEach(problem -> err.println(errorLine(problem)));
       err.flush();
       return ExitCode.USAGE;
     }

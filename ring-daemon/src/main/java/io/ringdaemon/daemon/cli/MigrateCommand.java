@@ -61,7 +61,7 @@ final class MigrateCommand extends CliCommand {
 
   @Override
   public Integer call() {
-    LogSetup.start(LogLevel.ERROR, LogFormat.TEXT, System.err);
+    LogSetup.start(LogLevel.ERROR, LogFormat.TEXT);
     StoreSpec left = StoreSpec.parse(from, "--from");
     StoreSpec right = StoreSpec.parse(to, "--to");
     DaemonConfig resolved = config.resolve();

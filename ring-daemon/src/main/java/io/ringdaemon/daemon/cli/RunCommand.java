@@ -87,7 +87,7 @@ final class RunCommand extends CliCommand {
     Supplier<DaemonConfig> configuration = () -> sources.resolve(System.getenv(), moved);
     DaemonConfig resolved = moved.isEmpty() ? written : configuration.get();
     ConfigCheck.refuseUnstartable(resolved);
-    LogSetup.start(resolved.server().logLevel(), logFormat, System.err);
+    LogSetup.start(resolved.server().logLevel(), logFormat);
     moved.ifPresent(
         address ->
             System.getLogger("io.ringdaemon")

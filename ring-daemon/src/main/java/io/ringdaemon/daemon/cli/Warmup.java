@@ -40,7 +40,7 @@ public final class Warmup {
   /** Takes a directory for the daemons' data, and the command line of {@link CommandWarmup}. */
   public static void main(String[] args) throws IOException, InterruptedException {
     limitTime();
-    LogSetup.start(LogLevel.INFO, LogFormat.TEXT, System.err);
+    LogSetup.start(LogLevel.INFO, LogFormat.TEXT);
     Daemon one = Startup.start(config("one", args[0], List.of()), false);
     Daemon other = Startup.start(config("other", args[0], List.of(one.gossipAddress())), false);
     while (!ready(one) || !ready(other) || !(leads(one) || leads(other))) {

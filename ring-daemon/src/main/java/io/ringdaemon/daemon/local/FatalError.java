@@ -54,7 +54,9 @@ public final class FatalError {
   static void exit(String reason) {
     try {
       exitWithin(MAX_MESSAGE, EXIT_CODE);
-      byte[] line = ("ring-daemon: exiting: " + reason + "\n").getBytes(StandardCharsets.UTF_8);
+      String text =
+          Journal.ofStandardError().mark(LogLevel.ERROR, "ring-daemon: exiting: " + reason);
+      byte[] line = (text + "\n").getBytes(StandardCharsets.UTF_8);
       new FileOutputStream(FileDescriptor.err).write(line); // not closed: others write there
     } catch (IOException | Error unreported) {
       // exits all the same

@@ -32,7 +32,7 @@ public enum LogFormat {
     String line(LogRecord record, String message) {
       var json = new StringBuilder("{");
       field(json, "time", time(record));
-      field(json, "level", LogLevel.word(record.getLevel()));
+      field(json, "level", LogLevel.of(record.getLevel()).toString());
       field(json, "logger", logger(record));
       field(json, "message", message);
       Throwable thrown = record.getThrown();
@@ -50,12 +50,13 @@ public enum LogFormat {
 
   abstract String line(LogRecord record, String message);
 
-  Formatter formatter() {
+  Formatter formatter(Journal journal) {
     LogFormat format = this;
     return new Formatter() {
       @Override
       public String format(LogRecord record) {
-        return format.line(record, formatMessage(record)) + "\n";
+        String line = format.line(record, formatMessage(record));
+        return journal.mark(LogLevel.of(record.getLevel()), line) + "\n";
       }
     };
   }
@@ -70,7 +71,7 @@ public enum LogFormat {
   }
 
   private static String level(LogRecord record) {
-    return String.format(Locale.ROOT, "%-5s", LogLevel.word(record.getLevel()));
+    return String.format(Locale.ROOT, "%-5s", LogLevel.of(record.getLevel()));
   }
 
   private static String logger(LogRecord record) {

@@ -24,15 +24,15 @@ public enum LogLevel {
     };
   }
 
-  /** The word for a record's level, as written in the log. */
-  static String word(Level level) {
+  /** The level of a record, as written in the log. */
+  static LogLevel of(Level level) {
     LogLevel found = DEBUG;
     for (LogLevel candidate : values()) {
       if (level.intValue() >= candidate.julLevel().intValue()) {
         found = candidate;
       }
     }
-    return found.toString();
+    return found;
   }
 
   @Override

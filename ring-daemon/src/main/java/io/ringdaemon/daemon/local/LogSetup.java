@@ -29,12 +29,16 @@ public final class LogSetup {
 
   private LogSetup() {}
 
-  /** Logs from {@code level} on to {@code out}. */
-  public static void start(LogLevel level, LogFormat format, PrintStream out) {
+  /** Logs from {@code level} on to standard error. */
+  public static void start(LogLevel level, LogFormat format) {
+    start(level, format, System.err, Journal.ofStandardError());
+  }
+
+  static void start(LogLevel level, LogFormat format, PrintStream out, Journal journal) {
     LogManager.getLogManager().reset();
     level(level);
     Logger root = Logger.getLogger("");
-    root.addHandler(new LineHandler(out, format.formatter()));
+    root.addHandler(new LineHandler(out, format.formatter(journal)));
     QUIET.forEach(logger -> logger.setLevel(Level.SEVERE));
     AUDIT.setLevel(Level.INFO);
   }

@@ -100,7 +100,7 @@ class FatalErrorTest {
                   throw error;
                 });
       } else { // a library caught it
-        LogSetup.start(LogLevel.INFO, LogFormat.TEXT, System.err);
+        LogSetup.start(LogLevel.INFO, LogFormat.TEXT);
         System.getLogger("io.netty").log(Level.WARNING, "a task raised an exception", error);
       }
       TimeUnit.SECONDS.sleep(60);

@@ -3,13 +3,17 @@ package io.ringdaemon.daemon.local;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.logging.Level;
 import java.util.logging.LogManager;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 class LogSetupTest {
@@ -98,8 +102,38 @@ class LogSetupTest {
         .hasLineCount(1);
   }
 
+  @Test
+  void inTheJournalEachLineHasItsPriority() {
+    start(LogLevel.DEBUG, LogFormat.TEXT, Journal.CONNECTED);
+    Logger logger = Logger.getLogger("a.B");
+
+    logger.fine("a");
+    logger.info("b");
+    logger.warning("c");
+    logger.log(Level.SEVERE, "d", new IllegalStateException("why"));
+
+    assertThat(log().lines().map(line -> line.substring(0, 3)).distinct())
+        .containsExactly("<7>", "<6>", "<4>", "<3>");
+  }
+
+  @Test
+  void aStreamIsTheJournalOnlyIfSystemdNamesIt(@TempDir Path folder) throws IOException {
+    Path stream = Files.createFile(folder.resolve("stream"));
+    String name =
+        Files.getAttribute(stream, "unix:dev") + ":" + Files.getAttribute(stream, "unix:ino");
+
+    assertThat(Journal.of(name, stream)).isEqualTo(Journal.CONNECTED);
+    assertThat(Journal.of(name, folder)).isEqualTo(Journal.ABSENT);
+    assertThat(Journal.of(name, folder.resolve("none"))).isEqualTo(Journal.ABSENT);
+    assertThat(Journal.of(null, stream)).isEqualTo(Journal.ABSENT);
+  }
+
   private void start(LogLevel level, LogFormat format) {
-    LogSetup.start(level, format, new PrintStream(bytes, true, StandardCharsets.UTF_8));
+    start(level, format, Journal.ABSENT);
+  }
+
+  private void start(LogLevel level, LogFormat format, Journal journal) {
+    LogSetup.start(level, format, new PrintStream(bytes, true, StandardCharsets.UTF_8), journal);
   }
 
   private String log() {
