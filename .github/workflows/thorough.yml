@@ -22,7 +22,7 @@ jobs:
           - {part: jobs, packages: faketime cron celery}
           - {part: targets, packages: faketime victoria-metrics}
           - {part: routing, packages: faketime bind9-dnsutils dnsmasq-base unbound}
-          - {part: packages, packages: systemd-container dbus cron}
+          - {part: packages, packages: systemd-container dbus cron lintian}
     runs-on: ubuntu-24.04
     timeout-minutes: 180
     container:
