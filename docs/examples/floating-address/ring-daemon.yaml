@@ -1,4 +1,5 @@
-# /etc/ring-daemon/ring-daemon.yaml on the host 10.0.0.5. On the other host bind_addr is 10.0.0.6, and the rest is the same.
+# If "ring-daemon init" has written /etc/ring-daemon/ring-daemon.yaml, add only the lines below leader_election to it.
+# Otherwise this is the whole file on the host 10.0.0.5. On the other host bind_addr is 10.0.0.6, and the rest is the same.
 memberlist:
   bind_addr: 10.0.0.5
   join_members: [10.0.0.5:7946, 10.0.0.6:7946]

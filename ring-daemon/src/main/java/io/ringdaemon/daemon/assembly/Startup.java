@@ -153,7 +153,12 @@ public final class Startup {
     CompletableFuture<HttpHandler> routes = new CompletableFuture<>();
     HttpServer http =
         parts.add(
-            new HttpServer(handler(routes), metrics, limits(first), credentials::tls),
+            new HttpServer(
+                handler(routes),
+                metrics,
+                limits(first),
+                credentials::tls,
+                server.httpBesideHttps()),
             it -> awaitBriefly(it.stop()));
     credentials.listen(http::closeStreams);
     InetSocketAddress bound =
@@ -360,9 +365,6 @@ public final class Startup {
    */
   private static CsrfGuard guard(DaemonConfig config) {
     ServerConfig server = config.server();
-    if (server.credentials() && !HostPort.isLoopback(server.httpListenAddress())) {
-      return CsrfGuard.anyHost();
-    }
     Set<String> names = new LinkedHashSet<>(server.httpAllowedHosts());
     names.add(server.httpListenAddress());
     names.add(config.nodeName());
@@ -370,7 +372,9 @@ public final class Startup {
     names.add(config.memberlist().advertiseAddr());
     config.rings().values().forEach(ring -> names.add(ring.instanceAddr()));
     names.remove("");
-    return CsrfGuard.onlyHosts(names);
+    return server.credentials() && !HostPort.isLoopback(server.httpListenAddress())
+        ? CsrfGuard.onlyHostsForLocalReaders(names)
+        : CsrfGuard.onlyHosts(names);
   }
 
   private static void log(Peer peer) {

@@ -15,6 +15,8 @@ import java.util.List;
  * @param tlsKeyPath its private key in PEM, PKCS #8
  * @param tlsClientCaPath PEM files, separated by commas, of those who sign clients' certificates;
  *     empty: none is asked for
+ * @param httpBesideHttps with HTTPS, the port also serves plain HTTP: see {@link
+ *     io.ringdaemon.web.http.Gate}
  * @param authFile who may look and who may change, see {@link io.ringdaemon.web.http.Accounts};
  *     empty: everybody, or, with {@code tlsClientCaPath}, whoever has a certificate
  * @param logLevel the least important level that is logged; {@code --log.level} wins
@@ -27,6 +29,7 @@ public record ServerConfig(
     String tlsCertPath,
     String tlsKeyPath,
     String tlsClientCaPath,
+    boolean httpBesideHttps,
     String authFile,
     LogLevel logLevel) {
   public ServerConfig {

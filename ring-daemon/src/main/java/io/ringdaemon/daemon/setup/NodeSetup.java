@@ -102,6 +102,7 @@ record NodeSetup(
       lines.add("  http_listen_address: " + quoted(any));
       lines.add("  tls_cert_path: " + quoted(dir.resolve(CERTIFICATE)));
       lines.add("  tls_key_path: " + quoted(dir.resolve(PRIVATE_KEY)));
+      lines.add("  http_beside_https: true");
     }
     lines.add("");
     lines.add("memberlist:");

@@ -39,6 +39,10 @@ server:
   # reloaded while HTTPS stays on.
   tls_client_ca_path: ""
 
+  # With HTTPS, also serve plain HTTP on the same port. Programs on this host can then use it for everything, and read without
+  # an account. Other hosts get only /live, /ready, /leader and /owner that way.
+  http_beside_https: false
+
   # File with the accounts that may read or change the rings. Empty: everyone, or everyone with a client certificate if
   # tls_client_ca_path is set. Can be reloaded.
   auth_file: ""

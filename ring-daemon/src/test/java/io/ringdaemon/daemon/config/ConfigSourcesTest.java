@@ -91,7 +91,8 @@ class ConfigSourcesTest {
     assertThat(config.dataDir()).isEqualTo("d");
     assertThat(config.server())
         .isEqualTo(
-            new ServerConfig("localhost", 3, List.of(), false, "", "", "", "", LogLevel.INFO));
+            new ServerConfig(
+                "localhost", 3, List.of(), false, "", "", "", false, "", LogLevel.INFO));
     MemberlistConfig gossip = config.memberlist();
     assertThat(gossip.bindAddr() + " " + gossip.bindPort()).isEqualTo("::1 1");
     assertThat(gossip.advertiseAddr() + " " + gossip.advertisePort()).isEqualTo("host 2");

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Examples of the documents, so that they stay true. */
@@ -22,16 +23,20 @@ final class Docs {
 
   /** All commands that users are shown in blocks, in the order of the pages. */
   static List<Command> commands() throws IOException {
-    List<Command> found = new ArrayList<>(commands(ROOT.resolve("README.md")));
-    try (Stream<Path> files = Files.walk(ROOT.resolve("docs"))) {
-      for (Path file : files.filter(it -> it.toString().endsWith(".md")).sorted().toList()) {
-        if (!file.startsWith(ROOT.resolve("docs/dev"))) { // their commands are for a checkout
-
-          found.addAll(commands(file));
-        }
-      }
+    List<Command> found = new ArrayList<>();
+    for (Path page : pages()) {
+      found.addAll(commands(page));
     }
     return found;
+  }
+
+  /** The pages for users. Those for developers are about a checkout, not a cluster. */
+  static List<Path> pages() throws IOException {
+    try (Stream<Path> files = Files.walk(ROOT.resolve("docs"))) {
+      return Stream.concat(Stream.of(ROOT.resolve("README.md")), files.sorted())
+          .filter(it -> it.toString().endsWith(".md") && !it.startsWith(ROOT.resolve("docs/dev")))
+          .toList();
+    }
   }
 
   static List<Command> commands(Path file) throws IOException {
@@ -60,13 +65,16 @@ final class Docs {
 
   /** The first block of {@code language} in a document. */
   static String block(String document, String language) throws IOException {
-    String text = Files.readString(ROOT.resolve("docs").resolve(document));
-    String begin = "\n```" + language + "\n";
-    int start = text.indexOf(begin);
-    int end = text.indexOf("\n```", start + begin.length());
-    if (start < 0 || end < 0) {
-      throw new AssertionError(document + " has no block of " + language);
-    }
-    return text.substring(start + begin.length(), end + 1);
+    return blocks(document, language).stream()
+        .findFirst()
+        .orElseThrow(() -> new AssertionError(document + " has no block of " + language));
+  }
+
+  static List<String> blocks(String document, String language) throws IOException {
+    return Pattern.compile("\n```" + language + "\n(.*?\n)```", Pattern.DOTALL)
+        .matcher(Files.readString(ROOT.resolve("docs").resolve(document)))
+        .results()
+        .map(found -> found.group(1))
+        .toList();
   }
 }

@@ -43,7 +43,7 @@ class DocumentedCommandsIT {
     except("^scripts/local-cluster", "LocalClusterIT runs it, and these daemons have its options");
     except("^mvn ", "builds the project, as CI does");
     except("ring-daemon (attach|forget ring) ", "needs Loki or Mimir: scripts/interop");
-    except("^curl .*--cacert", "needs HTTPS, which HttpSecurityIT tests");
+    except("^curl .*--oauth2-bearer", "needs the tokens of init: ExamplesIT");
     except("^apt-get |/etc/ring-daemon/", "changes this machine: CI installs the package");
     except("ring-daemon init ", "changes this machine: InitIT, ring-daemon/src/package/test-init");
     except("^systemctl ", "needs systemd");

@@ -115,6 +115,7 @@ class InitCommandTest {
     assertThat(JoinToken.parse(token().strip())).isEqualTo(before.withOpenPages(true));
     assertThat(config().server().httpListenAddress()).isEqualTo("0.0.0.0");
     assertThat(config().server().tls()).isTrue();
+    assertThat(config().server().httpBesideHttps()).isTrue();
     assertThat(Files.readAllLines(dir.resolve("http.auth"))).doesNotContain("reader anonymous");
     X509Certificate certificate = Pem.certificates(dir.resolve("http.pem")).get(0);
     certificate.verify(certificate.getPublicKey());

@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
@@ -24,13 +25,13 @@ public final class CsrfGuard {
   private static final System.Logger log = System.getLogger(CsrfGuard.class.getName());
   private static final int MAX_LOGGED = 100;
 
-  private final boolean anyHost;
+  private final Predicate<Caller> checksHost;
   private final Set<String> hosts = new HashSet<>();
   private final Set<String> logged = ConcurrentHashMap.newKeySet();
   private volatile String lastAllowed = "localhost";
 
-  private CsrfGuard(boolean anyHost, Set<String> hosts) {
-    this.anyHost = anyHost;
+  private CsrfGuard(Predicate<Caller> checksHost, Set<String> hosts) {
+    this.checksHost = checksHost;
     hosts.forEach(host -> this.hosts.add(host.toLowerCase(Locale.ROOT)));
   }
 
@@ -39,7 +40,7 @@ public final class CsrfGuard {
    * doesn't have.
    */
   public static CsrfGuard anyHost() {
-    return new CsrfGuard(true, Set.of());
+    return new CsrfGuard(caller -> false, Set.of());
   }
 
   /**
@@ -47,12 +48,21 @@ public final class CsrfGuard {
    * allows all names below it.
    */
   public static CsrfGuard onlyHosts(Set<String> names) {
-    return new CsrfGuard(false, names);
+    return new CsrfGuard(caller -> true, names);
+  }
+
+  /**
+   * For servers that require credentials, except from clients that use plain HTTP on this host. A
+   * browser can be such a client, so they are checked as by {@link #onlyHosts}.
+   */
+  public static CsrfGuard onlyHostsForLocalReaders(Set<String> names) {
+    return new CsrfGuard(Caller::isLocalReader, names);
   }
 
   /** Why {@code request} is refused; empty if it is allowed. */
   public Optional<HttpProblem> check(Request request) {
     String host = request.header("host").orElse("");
+    boolean anyHost = !checksHost.test(request.caller());
     if (!anyHost && !host.equals(lastAllowed)) {
       if (!isAllowed(hostName(host))) {
         return Optional.of(unknownHost(request, host));

@@ -22,6 +22,10 @@ import java.util.stream.Stream;
  * Authorization: Bearer TOKEN}, as the password of {@code Basic}, or in one of {@link
  * #TOKEN_HEADERS}. Consul's API also accepts it as {@code ?token=}.
  *
+ * <p>If a port serves plain HTTP beside HTTPS, no credential has to cross the network unencrypted:
+ * other hosts get only the open routes that way. Clients on this host get all routes, and may read
+ * without a credential, as if the daemon listened only on loopback.
+ *
  * <p>A wrong credential is counted, and refused after a delay: half a second for each refusal that
  * is pending for the client's address, at most 10 s. This slows down guessing, but doesn't prevent
  * it if an attacker uses many connections.
@@ -34,6 +38,10 @@ public final class Gate {
 
   /** Headers that contain just a token, for clients that don't send {@code Authorization}. */
   private static final List<String> TOKEN_HEADERS = List.of("X-Consul-Token");
+
+  private static final String UNKNOWN_PASSWORD =
+      "Unknown token. If this password is for a proxy, the proxy must not pass it on: see"
+          + " docs/security.md, \"Behind a reverse proxy\".";
 
   private static final int MAX_PENDING_REFUSALS = 1000;
   private static final long DELAY_MILLIS = 500;
@@ -67,13 +75,18 @@ public final class Gate {
    * route.
    */
   CompletionStage<Identity> identify(Request request, Access access) {
+    Caller caller = request.caller();
+    if (caller.besideTls() && !caller.isLocal() && access != Access.OPEN) {
+      throw tlsRequired(request);
+    }
     Accounts current = accounts.get();
     if (!current.needed()) {
       return CompletableFuture.completedFuture(Identity.ANYBODY);
     }
+    boolean anonymousMayRead = current.anonymousMayRead() || caller.isLocalReader();
     if (access == Access.OPEN) {
       return CompletableFuture.completedFuture(
-          current.anonymousMayRead() ? Identity.ANONYMOUS : Identity.UNKNOWN);
+          anonymousMayRead ? Identity.ANONYMOUS : Identity.UNKNOWN);
     }
     Optional<String> authorization = request.header("authorization");
     if (authorization.isPresent()) {
@@ -92,15 +105,23 @@ public final class Gate {
     Optional<Identity> identity =
         current
             .byCertificate(request.caller().certificate())
-            .or(
-                () ->
-                    current.anonymousMayRead()
-                        ? Optional.of(Identity.ANONYMOUS)
-                        : Optional.empty());
+            .or(() -> anonymousMayRead ? Optional.of(Identity.ANONYMOUS) : Optional.empty());
     if (identity.isEmpty() || (!identity.get().authenticated() && !access.allows(Role.READER))) {
       throw challenge("Sign in with a token or a client certificate.");
     }
     return CompletableFuture.completedFuture(identity.get());
+  }
+
+  /** Browsers are redirected, because links between the nodes' pages keep the scheme. */
+  private static HttpProblem tlsRequired(Request request) {
+    String detail = "This port uses TLS. Use https://.";
+    Optional<String> host = request.header("host");
+    if (request.isSafe() && request.accepts("text/html") && host.isPresent()) {
+      return new HttpProblem(307, detail)
+          .withHeader(
+              "Location", "https://" + host.get() + request.query().appendTo(request.path()));
+    }
+    return HttpProblem.badRequest(detail).withHeader("Upgrade", "TLS/1.2");
   }
 
   /** Refuses the request if the client's role isn't sufficient. */
@@ -168,7 +189,7 @@ public final class Gate {
           pendingRefusals.decrementAndGet();
           pendingByAddress.computeIfPresent(address, (key, count) -> count > 1 ? count - 1 : null);
           log.log(System.Logger.Level.DEBUG, "login refused reason={0}", reason);
-          throw challenge("Unknown token.");
+          throw challenge(reason.equals("password") ? UNKNOWN_PASSWORD : "Unknown token.");
         },
         afterMillis.apply(delay));
   }

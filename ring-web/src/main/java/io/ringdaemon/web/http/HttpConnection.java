@@ -230,7 +230,11 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     Caller known = caller;
     if (known == null) {
       known =
-          new Caller(address(ctx.channel()), CertificateNames.of(ctx.pipeline()), Identity.UNKNOWN);
+          new Caller(
+              address(ctx.channel()),
+              CertificateNames.of(ctx.pipeline()),
+              HttpsHandler.isPlain(ctx.channel()),
+              Identity.UNKNOWN);
       caller = known;
     }
     return known;

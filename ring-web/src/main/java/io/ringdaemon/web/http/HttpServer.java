@@ -60,6 +60,7 @@ public final class HttpServer {
       new MultiThreadIoEventLoopGroup(
           LOOPS, new DefaultThreadFactory("http", true), NioIoHandler.newFactory());
   private final Supplier<Optional<SslContext>> tls;
+  private final boolean plainBesideTls;
   private final ExecutorService handshakes =
       Executors.newSingleThreadExecutor(new DefaultThreadFactory("http-tls", true));
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
@@ -71,6 +72,20 @@ public final class HttpServer {
    */
   public HttpServer(
       HttpHandler handler, Metrics metrics, HttpLimits limits, Supplier<Optional<SslContext>> tls) {
+    this(handler, metrics, limits, tls, false);
+  }
+
+  /**
+   * With {@code plainBesideTls}, a port with TLS also passes plain requests to {@code handler},
+   * which must restrict them as {@link Gate} does.
+   */
+  public HttpServer(
+      HttpHandler handler,
+      Metrics metrics,
+      HttpLimits limits,
+      Supplier<Optional<SslContext>> tls,
+      boolean plainBesideTls) {
+    this.plainBesideTls = plainBesideTls;
     this.limits = limits;
     this.tls = tls;
     this.shared = new SharedState(handler, limits, metrics, () -> stopping);
@@ -168,7 +183,7 @@ public final class HttpServer {
               @Override
               protected void initChannel(SocketChannel channel) {
                 tls.get()
-                    .map(context -> new HttpsOnlyHandler(context, handshakes, shared))
+                    .map(context -> new HttpsHandler(context, handshakes, shared, plainBesideTls))
                     .ifPresent(channel.pipeline()::addLast);
                 addHandlers(channel.pipeline(), shared);
               }

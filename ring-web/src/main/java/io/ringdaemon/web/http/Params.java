@@ -1,6 +1,7 @@
 package io.ringdaemon.web.http;
 
 import io.netty.handler.codec.http.QueryStringDecoder;
+import io.netty.handler.codec.http.QueryStringEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -82,6 +83,13 @@ public final class Params {
 
   public boolean has(String name) {
     return fields.containsKey(name);
+  }
+
+  /** {@code path} with these fields as its query. */
+  String appendTo(String path) {
+    var target = new QueryStringEncoder(path);
+    fields.forEach((name, values) -> values.forEach(value -> target.addParam(name, value)));
+    return target.toString();
   }
 
   @Override

@@ -1,10 +1,12 @@
 package io.ringdaemon.web.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringdaemon.metrics.Metrics;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
@@ -25,7 +27,7 @@ final class LoginTest {
         "GET",
         "/",
         authorization.isEmpty() ? Map.of() : Map.of("authorization", authorization),
-        new Caller("10.0.0.7", List.of(certificate), Identity.UNKNOWN),
+        new Caller("10.0.0.7", List.of(certificate), false, Identity.UNKNOWN),
         () -> CompletableFuture.completedStage(Body.Bytes.NONE));
   }
 
@@ -60,6 +62,58 @@ final class LoginTest {
     assertThat(ask(request("Bearer " + READ + "x"), Access.READ)).isEqualTo("401");
     assertThat(ask(request("", "stranger"), Access.READ)).isEqualTo("401");
     assertThat(ask(request("", "stranger", "admin"), Access.CHANGE)).isEqualTo("admin operator");
+  }
+
+  private static Request plain(String address, String target, Map<String, String> headers) {
+    return Request.of(
+        "GET",
+        target,
+        headers,
+        new Caller(address, List.of(), true, Identity.UNKNOWN),
+        () -> CompletableFuture.completedStage(Body.Bytes.NONE));
+  }
+
+  @Test
+  void plainHttpOnThisHostReadsWithoutAnAccountAndChangesOnlyWithOne() {
+    for (String address : List.of("127.0.0.1", "0:0:0:0:0:0:0:1")) {
+      Request anonymous = plain(address, "/", Map.of());
+      assertThat(ask(anonymous, Access.READ)).isEqualTo("anonymous reader");
+      assertThat(ask(anonymous, Access.WORK)).isEqualTo("401");
+      assertThat(ask(anonymous, Access.CHANGE)).isEqualTo("401");
+      Request operator = plain(address, "/", Map.of("authorization", "Bearer " + CHANGE));
+      assertThat(ask(operator, Access.CHANGE)).isEqualTo("doer operator");
+    }
+  }
+
+  @Test
+  void plainHttpFromOtherHostsGetsOnlyOpenRoutesWhateverTheAccounts() {
+    Request request = plain("10.0.0.7", "/", Map.of("authorization", "Bearer " + CHANGE));
+    assertThat(ask(request, Access.OPEN)).isEqualTo("unknown reader");
+    for (Accounts each : List.of(accounts, Accounts.NOT_NEEDED)) {
+      accounts = each;
+      assertThat(List.of(Access.READ, Access.WORK, Access.CHANGE))
+          .allMatch(access -> ask(request, access).equals("400"));
+    }
+  }
+
+  @Test
+  void aBrowserOnAnotherHostIsSentToHttps() {
+    Request request =
+        plain("10.0.0.7", "/ring?q=a%26b", Map.of("accept", "text/html", "host", "ring-1:7980"));
+    assertThatThrownBy(() -> gate.identify(request, Access.READ))
+        .isInstanceOfSatisfying(
+            HttpProblem.class,
+            moved ->
+                assertThat(moved.status() + " " + moved.headers().get("Location"))
+                    .isEqualTo("307 https://ring-1:7980/ring?q=a%26b"));
+  }
+
+  @Test
+  void whoReadsWithoutAnAccountMustUseAKnownHostName() {
+    CsrfGuard guard = CsrfGuard.onlyHostsForLocalReaders(Set.of("ring-1"));
+    assertThat(guard.check(plain("127.0.0.1", "/", Map.of("host", "ring-1:7980")))).isEmpty();
+    assertThat(guard.check(plain("127.0.0.1", "/", Map.of("host", "other.test")))).isPresent();
+    assertThat(guard.check(plain("10.0.0.7", "/", Map.of("host", "other.test")))).isEmpty();
   }
 
   @Test

@@ -31,7 +31,7 @@ public final class PlainHttp {
         method,
         target,
         headers,
-        new Caller(remote, List.of(), Identity.UNKNOWN),
+        new Caller(remote, List.of(), false, Identity.UNKNOWN),
         () -> CompletableFuture.completedStage(Body.Bytes.of(body)));
   }
 

@@ -262,7 +262,7 @@ final class RequestMemoryTest {
 
   private EmbeddedChannel beginHandshake(SslContext context) {
     EmbeddedChannel client =
-        new EmbeddedChannel(new HttpsOnlyHandler(context, Runnable::run, server.shared));
+        new EmbeddedChannel(new HttpsHandler(context, Runnable::run, server.shared, false));
     client.writeInbound(Unpooled.wrappedBuffer(new byte[] {22, 3, 1, 2, 0})); // the rest follows
     return client;
   }

@@ -8,23 +8,38 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.OptionalSslHandler;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.AttributeKey;
 import io.netty.util.ReferenceCountUtil;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
-/** Starts TLS. Responds to plain HTTP with an error that says to use https. */
+/**
+ * Starts TLS if the client does. Plain HTTP gets an error that says to use https, or, if the server
+ * allows it, is marked and passed on; {@link Gate} then decides what the client may ask.
+ */
 @SuppressWarnings("FutureReturnValueIgnored") // the connection closes either way
-final class HttpsOnlyHandler extends OptionalSslHandler {
+final class HttpsHandler extends OptionalSslHandler {
+  private static final AttributeKey<Boolean> PLAIN = AttributeKey.valueOf("plain-beside-tls");
+
   private final SslContext context;
   private final Executor handshakeExecutor;
   private final SharedState shared;
+  private final boolean allowsPlain;
 
   /** {@code handshakeExecutor} computes signatures, so that they don't delay other clients. */
-  HttpsOnlyHandler(SslContext context, Executor handshakeExecutor, SharedState shared) {
+  HttpsHandler(
+      SslContext context, Executor handshakeExecutor, SharedState shared, boolean allowsPlain) {
     super(context);
     this.context = context;
     this.handshakeExecutor = handshakeExecutor;
     this.shared = shared;
+    this.allowsPlain = allowsPlain;
+  }
+
+  /** Whether the client of {@code channel} uses plain HTTP although the server offers TLS. */
+  static boolean isPlain(Channel channel) {
+    return channel.hasAttr(PLAIN);
   }
 
   @Override
@@ -47,7 +62,11 @@ final class HttpsOnlyHandler extends OptionalSslHandler {
   }
 
   @Override
-  protected ChannelHandler newNonSslHandler(ChannelHandlerContext ctx) {
+  protected @Nullable ChannelHandler newNonSslHandler(ChannelHandlerContext ctx) {
+    if (allowsPlain) {
+      ctx.channel().attr(PLAIN).set(true);
+      return null;
+    }
     return new ChannelInboundHandlerAdapter() {
       private boolean answered;
 
