@@ -20,6 +20,7 @@ final class LeadershipPublisher {
   private Leadership.Rules rules;
   private final @Nullable Majority majority;
   private @Nullable Ring checked; // the ring whose lists of voters were compared last
+  private long checkedList; // this node's list at that time
 
   private final String selfId;
   private final List<Consumer<Leadership>> listeners = new ArrayList<>();
@@ -72,7 +73,8 @@ final class LeadershipPublisher {
       Optional<Claim> held,
       LongPredicate confirmed,
       Optional<Obstacle> obstacle) {
-    if (majority != null && checked != view.ring()) {
+    if (majority != null && (checked != view.ring() || checkedList != majority.list())) {
+      checkedList = majority.list();
       checked = view.ring();
       rules = rules(rules.policy(), majority.differing(view.ring()).isEmpty());
     }

@@ -37,6 +37,14 @@ public interface Majority extends LeaderLock {
   /** Hash of the list of voters. Any thread. */
   long list();
 
+  /** Sets the one listener that is called after {@link #list} has changed. */
+  default void onListChange(Runnable listener) {}
+
+  /** Why the configured list of voters isn't in use yet; empty if it is. Any thread. */
+  default Optional<String> changeObstacle() {
+    return Optional.empty();
+  }
+
   /** How many voters there are. Any thread. */
   int size();
 
@@ -135,8 +143,11 @@ public interface Majority extends LeaderLock {
         .forEach(
             problem ->
                 alerts.add(
-                    "Voter %s. A leader needs %d voters, see docs/voters.md."
+                    "Voter %s. A leader needs %d voters. Start or repair it. If it is gone for good, replace it with \"ring-daemon voters\", see docs/voters.md."
                         .formatted(problem, needed())));
+    changeObstacle()
+        .map("The new list of voters isn't in use yet: %s. See docs/voters.md."::formatted)
+        .ifPresent(alerts::add);
     advice().ifPresent(alerts::add);
     List<String> others = differing(ring);
     if (!others.isEmpty()) {

@@ -394,6 +394,13 @@ public final class Lifecycler {
     }
   }
 
+  /** Changes one of the versions in the instance's entry; 0 removes it. */
+  public void publish(long component, long value) {
+    if (own.version(component, value)) {
+      rewrite();
+    }
+  }
+
   private void rewrite() {
     if (status.phase().inRing()) {
       writer.write(

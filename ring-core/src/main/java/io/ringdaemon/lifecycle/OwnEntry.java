@@ -171,6 +171,12 @@ final class OwnEntry {
     return failingCheck;
   }
 
+  /** Sets a component for the next write; 0 removes it. Returns whether that is a change. */
+  boolean version(long component, long value) {
+    Long before = value == 0 ? versions.remove(component) : versions.put(component, value);
+    return (before == null ? 0 : before) != value;
+  }
+
   /** The announcement for the next write. */
   void restart(Optional<Restart> announced) {
     restart = announced;

@@ -202,6 +202,10 @@ public final class RingMember {
             Effect::memory,
             context.metrics());
     watcher.listen(this::onRing);
+    majority.ifPresent(
+        votes ->
+            votes.onListChange(
+                () -> lifecycler().ifPresent(it -> it.publish(InstanceDesc.VOTERS, votes.list()))));
     if (election != null) {
       election.listen(this::onLeadership);
       if (lifecycler != null) {

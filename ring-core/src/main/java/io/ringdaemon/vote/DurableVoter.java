@@ -24,14 +24,15 @@ final class DurableVoter {
   private static final Duration MAX_WRITE = Duration.ofSeconds(10);
 
   private final World world;
-  private final VoterList voters;
   private final VoteStore store;
   private final long grant;
+  private VoterList voters;
   private @Nullable Voter voter; // null until the disk was read
   private long savedEpoch = -1; // until this process has saved its list and its grant
   private boolean writing;
   private Runnable afterWrite = () -> {};
   private String problem = "is starting";
+  private boolean forced; // the list needn't fit the one on disk
   private boolean stopped;
 
   DurableVoter(World world, VoterList voters, VoteStore store, long grant) {
@@ -39,27 +40,35 @@ final class DurableVoter {
     this.voters = voters;
     this.store = store;
     this.grant = grant;
-    load();
   }
 
-  private void load() {
+  /**
+   * Reads the last vote and starts. A node that has voted goes on with the list of that vote, and
+   * passes it to {@code resumed}.
+   */
+  void load(Consumer<VoterList> resumed) {
+    Runnable again = () -> load(resumed);
     store
         .load()
         .whenComplete(
             (found, failure) -> {
               if (failure != null) {
-                retry("can't read its last vote: " + Failures.message(failure), this::load);
+                retry("can't read its last vote: " + Failures.message(failure), again);
                 return;
               }
               VoteStore.Saved last = found.orElse(new VoteStore.Saved(0, NodeLife.UNKNOWN, voters));
-              if (voters.isOneStepFrom(last.voters())) {
+              if (forced || voters.isOneStepFrom(last.voters())) {
+                if (!forced && last.epoch() > 0 && !voters.equals(last.voters())) {
+                  voters = last.voters();
+                  resumed.accept(voters);
+                }
                 start(new VoteStore.Saved(last.epoch(), last.holder(), voters, last.grant()));
               } else {
                 retry(
                     "refuses a list that differs in more than one address from its last one ("
                         + last.voters()
                         + ")",
-                    this::load);
+                    again);
               }
             });
   }
@@ -69,6 +78,33 @@ final class DurableVoter {
     voter = started;
     save(started);
     later(Duration.ofNanos(started.startWait(world.nanoTime())), () -> checkDisk(started));
+  }
+
+  /** Starts with its list, whatever list its disk has. */
+  void force() {
+    forced = true;
+  }
+
+  boolean hasStarted() {
+    return voter != null;
+  }
+
+  /** Whether it grants no new epoch yet. */
+  boolean isStarting() {
+    return voter == null || voter.startWait(world.nanoTime()) > 0;
+  }
+
+  /**
+   * Answers only nodes with this list from now on. It is on disk with the next grant at the latest.
+   */
+  void use(VoterList next) {
+    voters = next;
+    if (voter != null) {
+      voter.use(next);
+      if (!writing) {
+        save(voter);
+      }
+    }
   }
 
   private void checkDisk(Voter current) {
@@ -155,7 +191,6 @@ final class DurableVoter {
               .setHighest(current.state().epoch())
               .setPrevious(current.previous())
               .setGrantMillis((int) Duration.ofNanos(grant).toMillis())
-              .setStarting(current.startWait(world.nanoTime()) > 0)
               .setWarning(problem);
       if (asks && granted && request.getEpoch() != savedEpoch) {
         reply.accept(answer.clone().setGranted(false).setSaving(true));
@@ -170,8 +205,11 @@ final class DurableVoter {
   }
 
   private String refusal(VoteRequest request) {
+    if (voter == null) {
+      return problem;
+    }
     if (request.getList() != voters.hash()) {
-      return "has another list of voters (" + voters + ")";
+      return voters.refusal();
     }
     if (request.getEpoch() > DateLimit.seconds(world.now())) {
       return "refuses an epoch more than a day ahead of its clock";

@@ -45,6 +45,9 @@ import org.jspecify.annotations.Nullable;
  * late release would free a vote that counts. A candidate waits for voters that are saving its
  * epoch, because a new epoch would only need another write.
  *
+ * <p>The list of voters can be {@linkplain #configure changed} while it runs. As in a restart, the
+ * node then gives up the lead, and its voter keeps its last grant.
+ *
  * <p><b>Guarantees:</b> {@link #heldUntil} is never in the future on two nodes, unless elapsed time
  * stood still on one of them.
  *
@@ -81,8 +84,6 @@ public final class Vote implements Majority {
 
   private final World world;
   private final NodeLife self;
-  private final VoterList list;
-  private final long hash;
   private final int patience;
   private final VoteTiming timing;
   private final Function<String, Optional<NodeLife>> nodeAt;
@@ -91,6 +92,13 @@ public final class Vote implements Majority {
   private final DurableVoter voter;
   private final Map<String, Contact> contacts = new TreeMap<>();
   private final Timeouts timeouts = new Timeouts();
+  private volatile VoterList list; // in use
+  private volatile long hash;
+  private volatile VoterList configured;
+  private @Nullable ListChange change; // while the two lists differ
+  private volatile Optional<String> changeObstacle = Optional.empty();
+  private volatile boolean elected; // a leader is known to have won with the list in use
+  private Runnable listChanged = () -> {};
   private State state = State.IDLE;
   private Ballot ballot;
   private long highest; // of all epochs known, or asked for
@@ -136,6 +144,7 @@ public final class Vote implements Majority {
     this.self = self;
     this.list = list;
     this.hash = list.hash();
+    this.configured = list;
     this.patience = patience;
     this.timing = VoteTiming.of(patience);
     this.nodeAt = nodeAt;
@@ -146,6 +155,95 @@ public final class Vote implements Majority {
     list.addresses().forEach(address -> contacts.put(address, new Contact()));
     this.timer = world.loop().after(Duration.ofNanos(timing.renewal()), this::tick);
     courier.receive(topic, this::received);
+    voter.load(this::use);
+  }
+
+  /** Sets the list to change to. {@link ListChange} decides when it is used. */
+  public void configure(VoterList next) {
+    if (next.equals(configured)) {
+      return;
+    }
+    configured = next;
+    if (voter.hasStarted()) {
+      planChange();
+    } else {
+      use(next); // the voter will compare it with its disk
+    }
+    tick();
+  }
+
+  /**
+   * Uses the configured list at once, if most voters don't vote for this node. There can be two
+   * leaders if they still run elsewhere. Returns whether the configured list is in use now.
+   */
+  public boolean forceChange() {
+    voter.force();
+    if (change != null && obstacle().isPresent()) {
+      use(configured);
+      tick();
+    }
+    return change == null;
+  }
+
+  private void planChange() {
+    change = configured.equals(list) ? null : new ListChange(list, configured);
+    changeObstacle = change == null ? Optional.empty() : Optional.of(ListChange.NO_ANSWERS);
+  }
+
+  private void continueChange() {
+    if (change != null) {
+      changeObstacle = change.obstacle(elected, nodeAt, world.nanoTime());
+      if (changeObstacle.isEmpty()) {
+        use(configured);
+      }
+    }
+  }
+
+  /** No vote that was given for the old list counts for the new one. */
+  private void use(VoterList next) {
+    if (state == State.HOLDING) {
+      lose();
+    }
+    begin(state == State.IDLE ? State.IDLE : State.QUESTIONING, 0);
+    list = next;
+    hash = next.hash();
+    elected = false;
+    ballot = new Ballot(0, next.majority(), world.nanoTime());
+    contacts.keySet().retainAll(next.addresses());
+    for (String address : next.addresses()) {
+      Contact contact = contacts.computeIfAbsent(address, any -> new Contact());
+      contact.node = Optional.empty(); // so that it is asked with the next tick
+      contact.refusal = "";
+    }
+    voter.use(next);
+    planChange();
+    updateProblems();
+    listChanged.run();
+  }
+
+  /** The list in the configuration. Any thread. */
+  public VoterList configured() {
+    return configured;
+  }
+
+  /** The list that this node votes with. Any thread. */
+  public VoterList inUse() {
+    return list;
+  }
+
+  /** Whether a leader is known to have been elected with the list in use. Any thread. */
+  public boolean hasElected() {
+    return elected;
+  }
+
+  @Override
+  public Optional<String> changeObstacle() {
+    return changeObstacle;
+  }
+
+  @Override
+  public void onListChange(Runnable listener) {
+    listChanged = listener;
   }
 
   @Override
@@ -188,6 +286,7 @@ public final class Vote implements Majority {
   }
 
   private void tick() {
+    continueChange();
     long now = world.nanoTime();
     if (state == State.HOLDING && !ballot.isWon(now)) {
       lose();
@@ -203,7 +302,7 @@ public final class Vote implements Majority {
                   && node.equals(contact.node)
                   && contact.unansweredSince == null
                   && contact.refusal.isEmpty();
-          boolean idle = state == State.IDLE && drainedSince == null;
+          boolean idle = state == State.IDLE && drainedSince == null && change == null;
           if (!idle || !answers || now - contact.asked >= IDLE_INTERVAL) {
             contact.node = node;
             contact.asked = now;
@@ -211,6 +310,9 @@ public final class Vote implements Majority {
             send(address, ballot.epoch() == 0 ? VoteRequest.Kind.QUESTION : VoteRequest.Kind.ASK);
           }
         });
+    if (change != null) {
+      change.added().forEach(address -> send(address, VoteRequest.Kind.QUESTION));
+    }
     boolean urgent =
         (state == State.QUESTIONING || state == State.ASKING)
             && ballot.age(now) < 2 * timing.grant();
@@ -228,6 +330,7 @@ public final class Vote implements Majority {
         .setLife(self.life())
         .setSent(world.nanoTime())
         .setList(hash)
+        .setElected(elected)
         .setVoter(address);
     nodeAt
         .apply(address)
@@ -238,19 +341,20 @@ public final class Vote implements Majority {
     VoteMessage message = ProtobufLimit.parse(bytes, VoteMessage.getDefaultInstance());
     VoteRequest request = message.getRequest();
     if (message.hasAnswer()) {
-      Contact contact = contacts.get(request.getVoter());
-      if (contact != null
-          && request.getLife() == self.life()
-          && contact.node.equals(Optional.of(from))) {
-        contact.heard = Optional.of(from);
-        contact.name = from.name();
-        onAnswer(contact, request, message.getAnswer());
+      if (request.getLife() == self.life() && request.getList() == hash) {
+        onAnswer(from, request, message.getAnswer());
       }
       return;
     }
+    elected |= request.getList() == hash && request.getElected();
     Consumer<VoteAnswer.Builder> reply =
         answer -> {
-          answer.setDrained(drainedSince != null).setTimeouts(timeouts.recent(world.nanoTime()));
+          answer
+              .setStarting(voter.isStarting())
+              .setDrained(drainedSince != null)
+              .setTimeouts(timeouts.recent(world.nanoTime()))
+              .setConfigured(configured.hash())
+              .setElected(elected ? hash : 0);
           courier.send(from, topic, message.toBuilder().setAnswer(answer).build().toByteArray());
         };
     if (request.getList() != hash || ownAddress().equals(request.getVoter())) {
@@ -262,6 +366,11 @@ public final class Vote implements Majority {
     }
   }
 
+  /** Whether the list in use names this node. */
+  public boolean isVoter() {
+    return !ownAddress().isEmpty();
+  }
+
   /** A node has one vote, even if the list names it twice. */
   private String ownAddress() {
     return list.addresses().stream()
@@ -270,7 +379,20 @@ public final class Vote implements Majority {
         .orElse("");
   }
 
-  private void onAnswer(Contact contact, VoteRequest request, VoteAnswer answer) {
+  private void onAnswer(NodeLife from, VoteRequest request, VoteAnswer answer) {
+    elected |= answer.getElected() == hash;
+    if (change != null && nodeAt.apply(request.getVoter()).equals(Optional.of(from))) {
+      change.onAnswer(request.getVoter(), answer, request.getSent());
+    }
+    Contact contact = contacts.get(request.getVoter());
+    if (contact != null && contact.node.equals(Optional.of(from))) {
+      contact.heard = Optional.of(from);
+      contact.name = from.name();
+      count(contact, request, answer);
+    }
+  }
+
+  private void count(Contact contact, VoteRequest request, VoteAnswer answer) {
     contact.unansweredSince = null;
     contact.answer = answer;
     contact.answered = request.getSent();
@@ -302,6 +424,7 @@ public final class Vote implements Majority {
       begin(State.QUESTIONING, 0);
     } else if (state == State.ASKING && won) {
       state = State.HOLDING;
+      elected = true;
       acquired.complete(null);
     } else if (state == State.HOLDING && outbid) {
       lose();
@@ -328,7 +451,11 @@ public final class Vote implements Majority {
                   ? Printable.text(contact.answer.getWarning(), MAX_PROBLEM, '?')
                   : refusal;
           if (!problem.isEmpty()) {
-            found.add(new Problem(contact.name, address + " " + problem, refusal.isEmpty()));
+            String who =
+                contact.name.isEmpty() || contact.name.equals(address)
+                    ? address
+                    : contact.name + " at " + address;
+            found.add(new Problem(contact.name, who + " " + problem, refusal.isEmpty()));
           }
           all.add(new VoterStatus(address, contact.name, problem));
         });

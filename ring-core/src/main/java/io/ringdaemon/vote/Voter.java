@@ -52,6 +52,11 @@ final class Voter {
     return state;
   }
 
+  /** The last grant stays, and lasts as long as it would have. */
+  void use(VoterList voters) {
+    state = new VoteStore.Saved(state.epoch(), state.holder(), voters, state.grant());
+  }
+
   long previous() {
     return previous;
   }

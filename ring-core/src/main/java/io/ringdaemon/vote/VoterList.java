@@ -10,7 +10,7 @@ public record VoterList(List<String> addresses) {
     addresses = addresses.stream().distinct().sorted().toList();
   }
 
-  int majority() {
+  public int majority() {
     return addresses.size() / 2 + 1;
   }
 
@@ -23,9 +23,14 @@ public record VoterList(List<String> addresses) {
    * Whether at most one address was added or removed. Then any majorities of both lists have a
    * voter in common.
    */
-  boolean isOneStepFrom(VoterList other) {
+  public boolean isOneStepFrom(VoterList other) {
     long shared = addresses.stream().filter(other.addresses::contains).count();
     return addresses.size() - shared + other.addresses.size() - shared <= 1;
+  }
+
+  /** How a voter with this list refuses nodes with another. All releases use these words. */
+  public String refusal() {
+    return "has another list of voters (" + this + ")";
   }
 
   @Override

@@ -100,7 +100,7 @@ final class Votes {
           sim.runFor(Duration.ofMillis(50));
         }
         case 10 -> {
-          if (oldList.isEmpty() && count >= 5) {
+          if (oldList.isEmpty() && count >= 5 && allUseTheList(sim)) {
             sim.voters =
                 names.subList(0, sim.voters.size() == 4 ? 3 + 2 * sim.chance().nextInt(2) : 4);
             oldList.addAll(names);
@@ -114,6 +114,12 @@ final class Votes {
     sim.runUntil(
         MINUTE.multipliedBy(3), "one leader at the end", () -> sim.agreedLeader().isPresent());
     assertThat(epochs).as("leaderships").hasSizeGreaterThan(5);
+  }
+
+  private static boolean allUseTheList(Simulation sim) {
+    return sim.running().stream()
+        .map(VoterChanges::vote)
+        .allMatch(vote -> vote.hasElected() && vote.changeObstacle().isEmpty());
   }
 
   private static void calm(Simulation sim) {
