@@ -104,6 +104,26 @@ public final class InstanceDesc implements EntryMap.Entry<InstanceDesc> {
    */
   public static final long VOTERS = 0x766f7465L;
 
+  /** Component id in {@code versions} whose value is a hash of the names of all rings: "rngs". */
+  public static final long RINGS = 0x726e6773L;
+
+  /**
+   * Component id in {@code versions} whose value is a fingerprint of the leader's hooks, left out
+   * if there are none: "hook". Its bits in {@link #EVENTS_WITH_HOOKS} say which events have any.
+   */
+  public static final long HOOKS = 0x686f6f6bL;
+
+  /** The same as {@link #HOOKS} about the hooks of jobs: "jobh". */
+  public static final long JOB_HOOKS = 0x6a6f6268L;
+
+  public static final long EVENTS_WITH_HOOKS = 0xff;
+
+  /**
+   * Component id in {@code versions} that is 1 while the instance's node has changes of its
+   * configuration that wait for a restart: "rstr".
+   */
+  public static final long NEEDS_RESTART = 0x72737472L;
+
   /**
    * Component id in {@code versions} whose value is the number of the hash function for keys, left
    * out if it is 0: "hash".

@@ -25,6 +25,7 @@ import io.ringdaemon.partition.PartitionRingDesc;
 import io.ringdaemon.registration.Registrar;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.web.Feature;
+import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.GossipStatus;
 import io.ringdaemon.web.KeyStatus;
 import io.ringdaemon.web.MemberStatus;
@@ -78,6 +79,9 @@ public final class Daemon implements Service {
   private final ClientTasks changes;
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
   private volatile String refusedReload = "";
+  private volatile List<String> awaitRestart = List.of(); // options
+  private volatile Optional<Finding> unreadFile = Optional.empty();
+  private volatile Runnable reloader = () -> refuseReload(List.of("the daemon is still starting"));
   private volatile String hiddenRings = "";
   private volatile boolean startsAgain;
   private boolean leaving;
@@ -146,6 +150,8 @@ public final class Daemon implements Service {
     LogSetup.level(now.server().logLevel());
     config.set(now);
     refusedReload = "";
+    awaitRestart = change.left();
+    loop.execute(() -> rings.values().forEach(ring -> ring.needsRestart(!change.left().isEmpty())));
     LOG.log(
         Level.INFO,
         "reloaded changed_options={0}",
@@ -163,6 +169,42 @@ public final class Daemon implements Service {
     refusedReload = problems.get(0);
     problems.forEach(
         problem -> LOG.log(Level.ERROR, "reload refused, nothing has changed: {0}", problem));
+  }
+
+  /** Sets what reads the configuration again when a client asks for that. Any thread. */
+  public void reloadBy(Runnable reloader) {
+    this.reloader = reloader;
+  }
+
+  /** Reads the configuration again. Returns why it was refused, or an empty text. Blocks. */
+  String reloadOnRequest() {
+    reloader.run();
+    return refusedReload;
+  }
+
+  /** Shows that the file has changes that weren't reloaded, or no longer. Any thread. */
+  public void reportUnreadFile(Optional<Finding> finding) {
+    unreadFile = finding;
+  }
+
+  private Optional<Feature.Summary> pendingChanges() {
+    List<Finding> findings = new ArrayList<>();
+    List<String> options = awaitRestart;
+    if (!options.isEmpty()) {
+      findings.add(
+          new Finding(
+              Finding.Level.WARNING,
+              "restart",
+              "Changes of the configuration wait for a restart: "
+                  + String.join(", ", options)
+                  + ".",
+              "The daemon still runs with the earlier values.",
+              "Restart it: systemctl restart ring-daemon"));
+    }
+    unreadFile.ifPresent(findings::add);
+    return findings.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new Feature.Summary("Pending changes", "/config", findings));
   }
 
   /** Shows from now on why some rings are missing. Any thread. */
@@ -225,7 +267,10 @@ public final class Daemon implements Service {
             .toList(),
         partitionRings.values().stream().map(PartitionRuntime::status).toList(),
         members(),
-        features.stream().flatMap(feature -> feature.summary().stream()).toList());
+        Stream.concat(
+                features.stream().flatMap(feature -> feature.summary().stream()),
+                pendingChanges().stream())
+            .toList());
   }
 
   private NodeStatus status() {

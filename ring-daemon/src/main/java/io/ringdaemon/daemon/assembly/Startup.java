@@ -19,6 +19,7 @@ import io.ringdaemon.daemon.runtime.RingValue;
 import io.ringdaemon.daemon.runtime.Stores;
 import io.ringdaemon.feature.dns.Dns;
 import io.ringdaemon.feature.drain.Drain;
+import io.ringdaemon.feature.hosts.HostChanges;
 import io.ringdaemon.feature.jobs.Jobs;
 import io.ringdaemon.feature.jobs.RefusedJobs;
 import io.ringdaemon.feature.locks.Locks;
@@ -125,6 +126,7 @@ public final class Startup {
         new World(Clock.systemUTC(), loop, new SplittableRandom(new SecureRandom().nextLong()));
     NodeLife self = new NodeLife(first.nodeName(), world.now().toEpochMilli());
     DataDir dataDir = parts.add(DataDir.open(Path.of(first.dataDir()), loop), DataDir::close);
+    HostChanges.refuseRetired(dataDir);
     if (dataDir.trouble().isEmpty()) {
       LOG.log(Level.INFO, "data_dir={0}", dataDir);
     } else {
@@ -212,6 +214,8 @@ public final class Startup {
     run.accept(Jobs.start(node, rings, refusedJobs));
     run.accept(Targets.start(node, rings));
     run.accept(Registrations.start(node, applications));
+    CompletableFuture<Daemon> started = new CompletableFuture<>();
+    run.accept(HostChanges.start(node, rings, () -> started.join().reloadOnRequest()));
 
     Daemon daemon =
         node.create(
@@ -226,6 +230,7 @@ public final class Startup {
                     credentials,
                     loop,
                     parts));
+    started.complete(daemon);
     parts.add(daemon, it -> loop.execute(it::stopRings));
     if (first.discoverRings()) {
       Discovery discovery =

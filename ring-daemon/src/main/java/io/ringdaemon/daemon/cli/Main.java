@@ -11,6 +11,7 @@ import io.ringdaemon.daemon.local.Journal;
 import io.ringdaemon.daemon.local.LogLevel;
 import io.ringdaemon.daemon.setup.InitCommand;
 import io.ringdaemon.feature.drain.DrainCommand;
+import io.ringdaemon.feature.hosts.VotersCommand;
 import io.ringdaemon.feature.jobs.JobCommand;
 import io.ringdaemon.feature.jobs.JobsCommand;
 import io.ringdaemon.feature.lead.LeadCommand;
@@ -68,6 +69,7 @@ public final class Main extends CliCommand {
           JobsCommand.class,
           EventsCommand.class,
           ForgetCommand.class,
+          VotersCommand.class,
           ResignCommand.class,
           ReadOnlyCommand.class,
           PartitionCommand.class,

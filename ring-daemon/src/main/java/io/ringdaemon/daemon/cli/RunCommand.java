@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
       "",
       "Ctrl-C, SIGTERM or \"ring-daemon leave\" stops it cleanly. SIGUSR1 stops it for a restart: it keeps"
           + " its keys for restart_grace. SIGHUP reloads the log level, seeds, cluster label,"
-          + " certificates, keys, restart_grace and kvstore.multi."
+          + " certificates, keys, voters, restart_grace and kvstore.multi."
     },
     sortOptions = false,
     footer = {
@@ -100,6 +100,7 @@ final class RunCommand extends CliCommand {
     stop.watch();
     var reload = new ReloadOnSignal(configuration);
     reload.watch();
+    sources.file().ifPresent(file -> reload.watchFile(file, resolved));
     Optional<DaemonConfig> next = Optional.of(resolved);
     while (next.isPresent()) {
       Daemon daemon = start(next.get(), bootstrap);

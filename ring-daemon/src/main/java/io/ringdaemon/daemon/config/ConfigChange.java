@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -56,11 +57,23 @@ public record ConfigChange(DaemonConfig effective, List<String> taken, List<Stri
     if (running.server().tls() && next.server().tls()) {
       now.addAll(WHILE_HTTP_HAS_TLS);
     }
+    running
+        .rings()
+        .forEach(
+            (name, ring) -> {
+              if (hasVoters(ring) && hasVoters(next.rings().get(name))) {
+                now.add("rings." + name + ".leader_election.voters");
+              }
+            });
     var taken = new ArrayList<String>();
     var left = new ArrayList<String>();
     ObjectNode tree = ConfigMapper.tree(running);
     compare("", tree, ConfigMapper.tree(next), now, taken, left);
     return new ConfigChange(ConfigMapper.YAML.treeToValue(tree, DaemonConfig.class), taken, left);
+  }
+
+  private static boolean hasVoters(@Nullable RingConfig ring) {
+    return ring != null && !ring.leaderElection().voters().isEmpty();
   }
 
   /** Puts into {@code running} those options that may be taken up {@code now}. */

@@ -151,10 +151,10 @@ public record RingConfig(
             Collections.frequency(voters, voter) == 1, "voters", voter, "each address only once");
       }
       InvalidSetting.unless(
-          voters.size() != 1 && voters.size() <= MAX_VOTERS,
+          voters.size() <= MAX_VOTERS,
           "voters",
           voters.size(),
-          "three or five addresses, or two or four during a change");
+          "three or five addresses, or fewer during a change");
       InvalidSetting.unless(
           voters.isEmpty() || minVisible == 0,
           "min_visible",

@@ -59,7 +59,7 @@ final class YamlSource {
     }
   }
 
-  private static JsonParser parser(String text) {
+  static JsonParser parser(String text) {
     return ConfigMapper.YAML.createParser(
         new YamlText(
             new StringReader(text), new StringReader(text), LoadSettings.builder().build()));

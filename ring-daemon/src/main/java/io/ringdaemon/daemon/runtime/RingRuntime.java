@@ -17,10 +17,12 @@ import io.ringdaemon.lifecycle.Phase;
 import io.ringdaemon.member.AutoForget;
 import io.ringdaemon.member.Event;
 import io.ringdaemon.member.RingMember;
+import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.ring.AnnouncedHashes;
 import io.ringdaemon.ring.RingOptions;
+import io.ringdaemon.vote.Vote;
 import io.ringdaemon.web.LastContact;
 import io.ringdaemon.web.RingStatus;
 import java.lang.System.Logger.Level;
@@ -117,7 +119,7 @@ public final class RingRuntime {
             gossips && !othersNeedHeartbeats(node) ? Duration.ZERO : ring.heartbeatPeriod(),
             ALONE_AFTER,
             ring.unregisterOnShutdown(),
-            partitionKeyHashes(node, name));
+            versions(node, name, ring));
     RingMember.Config config =
         new RingMember.Config(
             new RingOptions(
@@ -161,9 +163,9 @@ public final class RingRuntime {
             event -> log(node, name, event)));
   }
 
-  /** What the instance announces about the partition rings in which it is an owner. */
-  private static Map<Long, Long> partitionKeyHashes(NodeContext node, String ring) {
-    Map<Long, Long> versions = new HashMap<>();
+  /** What the instance announces about its settings, and the partition rings that it owns. */
+  private static Map<Long, Long> versions(NodeContext node, String ring, RingConfig options) {
+    Map<Long, Long> versions = new HashMap<>(Fingerprints.of(node.config(), options));
     node.config()
         .partitionRings()
         .forEach(
@@ -257,9 +259,26 @@ public final class RingRuntime {
     member.lifecycler().ifPresent(lifecycler -> lifecycler.restartGrace(grace));
   }
 
-  /** See {@link RingStore#reload}. */
+  /** See {@link RingStore#reload} and {@link Vote#configure}. */
   public void reload(RingConfig next) {
     store.reload(next.kvstore());
+    vote()
+        .ifPresent(
+            it ->
+                it.configure(
+                    Voters.list(
+                        next.leaderElection().voters(),
+                        node.gossip().orElseThrow().mesh().self().address())));
+  }
+
+  /** This node's part in the votes; empty if the ring has no voters. Any thread. */
+  public Optional<Vote> vote() {
+    return member.majority().map(Vote.class::cast);
+  }
+
+  /** Tells the other nodes whether this one has changes that wait for a restart. */
+  public void needsRestart(boolean needs) {
+    member.lifecycler().ifPresent(it -> it.publish(InstanceDesc.NEEDS_RESTART, needs ? 1 : 0));
   }
 
   /** Grants leases for the leader's work. Fails where this node is in no election. */

@@ -21,8 +21,11 @@ import java.util.stream.Stream;
  * Finds the nodes at the addresses of a ring's voters. Host names are looked up every few seconds,
  * off the loop.
  */
-final class Voters {
+public final class Voters {
   private static final Duration LOOK_UP = Duration.ofSeconds(2);
+
+  /** A name that nobody has asked for in this time is no longer in a list. */
+  private static final Duration UNUSED = Duration.ofMinutes(10);
 
   /** Debian gives a host's own name this address. */
   private static final String OWN_NAME = "127.0.1.1";
@@ -31,6 +34,7 @@ final class Voters {
   private final Mesh mesh;
   private final Address own;
   private final Map<String, List<String>> resolved = new ConcurrentHashMap<>();
+  private final Map<String, Long> lastAsked = new ConcurrentHashMap<>(); // by entry of a list
 
   private Voters(World world, Mesh mesh) {
     this.world = world;
@@ -42,7 +46,8 @@ final class Voters {
   static Vote start(NodeContext node, RingStore store, List<String> configured, int patience) {
     Gossip gossip = node.gossip().orElseThrow();
     Voters voters = new Voters(node.world(), gossip.mesh());
-    VoterList list = new VoterList(configured.stream().map(voters::add).toList());
+    VoterList list = list(configured, gossip.mesh().self().address());
+    list.addresses().forEach(voters::follow);
     Vote vote =
         new Vote(
             store.world(),
@@ -63,14 +68,37 @@ final class Voters {
     return vote;
   }
 
-  /** Returns the form in which all nodes compare the address. */
-  private String add(String text) {
-    HostPort voter = HostPort.parse(text).orElse(new HostPort(text, own.port()));
-    Optional<Address> literal = Address.literal(voter.host(), voter.port());
-    if (literal.isEmpty()) {
-      lookUp(voter);
+  /** The form in which all nodes compare a list, for a node with the gossip address {@code own}. */
+  public static VoterList list(List<String> configured, String own) {
+    int port = HostPort.parse(own).orElseThrow().port();
+    return new VoterList(
+        configured.stream()
+            .map(text -> HostPort.parse(text).orElse(new HostPort(text, port)))
+            .map(
+                it ->
+                    Address.literal(it.host(), it.port())
+                        .map(Address::toString)
+                        .orElse(it.toString()))
+            .toList());
+  }
+
+  /** Begins to look up a name, or goes on with it. */
+  private void follow(String voter) {
+    if (lastAsked.put(voter, world.nanoTime()) == null) {
+      HostPort.parse(voter)
+          .filter(it -> Address.literal(it.host(), it.port()).isEmpty())
+          .ifPresent(this::lookUp);
     }
-    return literal.map(Address::toString).orElse(voter.toString());
+  }
+
+  private void lookUpAgain(HostPort voter) {
+    String name = voter.toString();
+    if (world.nanoTime() - lastAsked.getOrDefault(name, 0L) < UNUSED.toNanos()) {
+      lookUp(voter);
+    } else {
+      lastAsked.remove(name);
+      resolved.remove(name);
+    }
   }
 
   /**
@@ -92,7 +120,7 @@ final class Voters {
               if (!found.isEmpty()) {
                 resolved.put(voter.toString(), found);
               }
-              world.loop().after(LOOK_UP, () -> lookUp(voter));
+              world.loop().after(LOOK_UP, () -> lookUpAgain(voter));
             },
             "voter-address");
     thread.setDaemon(true);
@@ -101,6 +129,7 @@ final class Voters {
 
   /** A name that stands for several nodes is no voter. */
   private Optional<NodeLife> nodeAt(String voter) {
+    follow(voter);
     List<String> addresses = resolved.getOrDefault(voter, List.of(voter));
     List<Peer> found =
         Stream.concat(Stream.of(mesh.self()), mesh.peers().stream())

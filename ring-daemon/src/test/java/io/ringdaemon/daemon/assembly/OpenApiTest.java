@@ -9,6 +9,7 @@ import com.networknt.schema.SpecificationVersion;
 import io.ringdaemon.Generated;
 import io.ringdaemon.LoneNode;
 import io.ringdaemon.feature.drain.DrainTest;
+import io.ringdaemon.feature.hosts.HostChangesTest;
 import io.ringdaemon.feature.jobs.JobsTest;
 import io.ringdaemon.feature.pairs.FakePairs;
 import io.ringdaemon.feature.registrations.RegistrationsTest;
@@ -83,6 +84,7 @@ final class OpenApiTest {
           .with(pairs.feature())
           .with(JobsTest.feature(NODE))
           .with(DrainTest.feature(NODE))
+          .with(HostChangesTest.feature(NODE))
           .with(RegistrationsTest.feature(NODE))
           .with(targets);
   private final Site site = new Site(service);
@@ -366,10 +368,17 @@ final class OpenApiTest {
             "GET /jobs",
             "GET /targets",
             "GET /api/v1/jobs",
+            "POST /api/v1/retire",
             "PUT /api/v1/drain",
             "GET /api/v1/drain",
             "DELETE /api/v1/drain")) {
       calls.add(new Call(call, call.replaceAll(".* ", "")));
+    }
+    calls.add(new Call("GET " + RING + "/voters", "/api/v1/rings/default/voters"));
+    calls.add(new Call("GET " + RING + "/voters", "/api/v1/rings/bare/voters"));
+    for (String action : List.of("/voters/reload", "/voters/force")) {
+      calls.add(new Call("POST " + RING + action, "/api/v1/rings/default" + action));
+      calls.add(new Call("POST " + RING + action, "/api/v1/rings/bare" + action));
     }
     String registration = RING + "/registrations/{id}";
     String worker = "/api/v1/rings/cache/registrations/w";

@@ -78,6 +78,16 @@ class ConfigChangeTest {
     assertThat(ConfigChange.between(tls, plain).taken()).as("TLS is not turned off").isEmpty();
   }
 
+  @Test
+  void votersAreChangedButNotTurnedOnOrOff() {
+    DaemonConfig none = read("rings: {a: {}}");
+    DaemonConfig three = read("rings: {a: {leader_election: {voters: [a, b, c]}}}");
+    DaemonConfig one = read("rings: {a: {leader_election: {voters: [a]}}}");
+    assertThat(ConfigChange.between(three, one).effective()).isEqualTo(one);
+    assertThat(ConfigChange.between(none, three).effective()).isEqualTo(none);
+    assertThat(ConfigChange.between(three, none).effective()).isEqualTo(three);
+  }
+
   private DaemonConfig read(String yaml) {
     return ConfigFiles.read(directory, yaml);
   }

@@ -213,7 +213,7 @@ class ConfigCheckTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "leader_election: {voters: [a]} | three or five",
+        "leader_election: {voters: [a, b, c, d, e, f]} | three or five",
         "leader_election: {voters: [a, A, b]} | only once",
         "leader_election: {voters: [a, b, c d]} | HOST or HOST:PORT",
         "leader_election: {patience: 2} | 1 without voters",

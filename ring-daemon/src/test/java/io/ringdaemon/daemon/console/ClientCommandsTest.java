@@ -222,7 +222,12 @@ class ClientCommandsTest {
   void leavingIsToldToTheDaemon() {
     daemon.answer("POST /api/v1/leave", 202, "");
 
-    assertThat(ask("leave")).isEqualTo(new Outcome(0, "Leaving. The daemon will stop.\n", ""));
+    assertThat(ask("leave"))
+        .isEqualTo(
+            new Outcome(
+                0,
+                "Leaving. The daemon will stop. It joins again at its next start, such as after a reboot.\n",
+                ""));
   }
 
   @Test

@@ -46,6 +46,7 @@ class DocumentedCommandsIT {
     except("^curl .*--oauth2-bearer", "needs the tokens of init: ExamplesIT");
     except("^apt-get |/etc/ring-daemon/", "changes this machine: CI installs the package");
     except("ring-daemon init ", "changes this machine: InitIT, ring-daemon/src/package/test-init");
+    except("ring-daemon voters --", "needs voters: ring-daemon/src/package/test-runbooks");
     except("^systemctl ", "needs systemd");
     except("^(docker|podman|skopeo) ", "needs a container runtime");
     except("^consul ", "needs Consul: LocksIT");

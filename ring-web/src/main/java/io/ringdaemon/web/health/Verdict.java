@@ -116,6 +116,7 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
       }
       hooks();
       alerts();
+      findings.addAll(Differences.of(ring, node.name()));
       if (findings.isEmpty()) {
         add(Level.WELL, "", healthy(), everything(), "");
       }

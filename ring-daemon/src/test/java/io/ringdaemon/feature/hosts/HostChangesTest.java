@@ -1,0 +1,80 @@
+package io.ringdaemon.feature.hosts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringdaemon.LoneNode;
+import io.ringdaemon.node.Courier;
+import io.ringdaemon.node.NodeLife;
+import io.ringdaemon.vote.Vote;
+import io.ringdaemon.vote.VoteStore;
+import io.ringdaemon.vote.VoterList;
+import io.ringdaemon.web.FakeService;
+import io.ringdaemon.web.Feature;
+import io.ringdaemon.web.Site;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Test;
+
+public class HostChangesTest {
+  private static final NodeLife SELF = new NodeLife("self", 1);
+
+  /** This node isn't one of the voters. */
+  public static Feature feature(LoneNode node) {
+    return feature(node, "other:1", "");
+  }
+
+  private static Feature feature(LoneNode node, String voter, String refusal) {
+    Vote vote =
+        node.create(
+            () ->
+                new Vote(
+                    node.world,
+                    "default",
+                    SELF,
+                    new VoterList(List.of(voter)),
+                    address -> Optional.of(SELF).filter(any -> address.equals("self:1")),
+                    new Silence(),
+                    new Silence()));
+    return new HostChanges(
+        node.world.loop(),
+        "self:1",
+        Map.of("default", vote),
+        () -> refusal,
+        () -> CompletableFuture.completedFuture(null));
+  }
+
+  @Test
+  void aVoterCannotRetireAndARefusedReloadSaysWhy() {
+    try (LoneNode node = new LoneNode()) {
+      Site site = new Site(new FakeService().with(feature(node, "self:1", "not YAML")));
+      assertThat(site.postJson("/api/v1/retire", "").body()).contains("409", "is a voter");
+      assertThat(site.postJson("/api/v1/rings/default/voters/reload", "").body())
+          .contains("409", "not YAML");
+    }
+  }
+
+  /** Neither the network nor the disk ever answers. */
+  private static final class Silence implements Courier, VoteStore {
+    @Override
+    public void send(NodeLife to, String topic, byte[] message) {}
+
+    @Override
+    public void receive(String topic, Receiver receiver) {}
+
+    @Override
+    public void stopReceiving(String topic) {}
+
+    @Override
+    public CompletionStage<Optional<Saved>> load() {
+      return new CompletableFuture<>();
+    }
+
+    @Override
+    public CompletionStage<Void> save(Saved saved) {
+      return new CompletableFuture<>();
+    }
+  }
+}

@@ -1,0 +1,110 @@
+package io.ringdaemon.web.health;
+
+import io.ringdaemon.model.InstanceDesc;
+import io.ringdaemon.ring.Instance;
+import io.ringdaemon.ring.Ring;
+import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.Finding.Level;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Names the instances whose configuration differs from that of most others. Hosts may differ on
+ * purpose, so this is only a notice, unless an alert about a job could be lost. Older daemons
+ * publish no fingerprints, and are left out like those that are down.
+ */
+final class Differences {
+  private final List<Instance> compared;
+  private final String self;
+  private final List<Finding> findings = new ArrayList<>();
+
+  private Differences(Ring ring, String self) {
+    this.self = self;
+    this.compared =
+        ring.instances().stream()
+            .filter(one -> version(one, InstanceDesc.RINGS) != 0 && !one.health().down())
+            .toList();
+  }
+
+  /** {@code self}: the name of this node, which reports its own pending restart in more detail. */
+  static List<Finding> of(Ring ring, String self) {
+    Differences differences = new Differences(ring, self);
+    differences.find();
+    return differences.findings;
+  }
+
+  private void find() {
+    List<Instance> mayLead =
+        compared.stream()
+            .filter(one -> one.desc().versions().containsKey(InstanceDesc.LEADER_POLICY))
+            .toList();
+    notice(
+        unusual(compared, InstanceDesc.RINGS),
+        "Other rings than on the other hosts are configured on %s.",
+        "If that isn't intended, compare \"ring-daemon rings\" on the hosts.");
+    notice(
+        unusual(mayLead, InstanceDesc.HOOKS),
+        "The leader's hooks on %s differ from those on the other hosts.",
+        "If that isn't intended, compare leader_election in the hosts' configuration.");
+    jobHooks(mayLead);
+    notice(
+        compared.stream()
+            .filter(one -> version(one, InstanceDesc.NEEDS_RESTART) != 0)
+            .filter(one -> !one.desc().origin().node().name().equals(self))
+            .toList(),
+        "A change of the configuration waits for a restart on %s.",
+        "\"ring-daemon status\" there names the options.");
+  }
+
+  private void jobHooks(List<Instance> mayLead) {
+    long all = mayLead.stream().mapToLong(Differences::jobEvents).reduce(0, (a, b) -> a | b);
+    List<Instance> lacking = mayLead.stream().filter(one -> jobEvents(one) != all).toList();
+    String action = "Give all hosts the same section \"jobs\", and restart those that you changed.";
+    if (lacking.isEmpty()) {
+      notice(
+          unusual(mayLead, InstanceDesc.JOB_HOOKS),
+          "The job hooks on %s differ from those on the other hosts.",
+          action);
+    } else {
+      findings.add(
+          new Finding(
+              Level.WARNING,
+              "hooks differ",
+              "Job hooks that other hosts have are missing on %s.".formatted(names(lacking)),
+              "Only the leader runs them, so alerts are lost while such a host leads.",
+              action));
+    }
+  }
+
+  private static long jobEvents(Instance instance) {
+    return version(instance, InstanceDesc.JOB_HOOKS) & InstanceDesc.EVENTS_WITH_HOOKS;
+  }
+
+  /** All but the largest group with one value. Of equal groups, all nodes choose the same. */
+  private static List<Instance> unusual(List<Instance> instances, long component) {
+    Map<Long, Integer> counts = new TreeMap<>();
+    instances.forEach(one -> counts.merge(version(one, component), 1, Integer::sum));
+    long usual =
+        counts.entrySet().stream()
+            .max(Map.Entry.comparingByValue())
+            .map(Map.Entry::getKey)
+            .orElse(0L);
+    return instances.stream().filter(one -> version(one, component) != usual).toList();
+  }
+
+  private static long version(Instance instance, long component) {
+    return instance.desc().versions().getOrDefault(component, 0L);
+  }
+
+  private void notice(List<Instance> instances, String what, String action) {
+    if (!instances.isEmpty()) {
+      findings.add(new Finding(Level.NOTICE, "", what.formatted(names(instances)), "", action));
+    }
+  }
+
+  private static String names(List<Instance> instances) {
+    return Wording.names(instances.stream().map(Instance::id).toList());
+  }
+}
