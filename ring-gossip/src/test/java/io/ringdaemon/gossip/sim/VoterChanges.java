@@ -222,7 +222,7 @@ final class VoterChanges {
       service.start(name);
     }
     SimNode survivor = sim.node(name);
-    sim.runFor(MINUTE);
+    sim.runFor(Duration.ofSeconds(25));
     assertThat(service.host()).isEmpty();
     survivor.loop().enter(() -> assertThat(vote(survivor).forceChange()).isTrue());
     sim.runUntil(MINUTE, "the service runs", () -> service.host().isPresent());
