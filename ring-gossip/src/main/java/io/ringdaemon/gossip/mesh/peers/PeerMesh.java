@@ -5,6 +5,7 @@ import io.ringdaemon.gossip.mesh.MeshException;
 import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.gossip.mesh.PeerState;
 import io.ringdaemon.gossip.mesh.security.Credentials;
+import io.ringdaemon.gossip.mesh.security.KeyRing;
 import io.ringdaemon.gossip.mesh.security.SecretFileException;
 import io.ringdaemon.gossip.mesh.security.TlsCredentials;
 import io.ringdaemon.gossip.mesh.security.WatchedFiles;
@@ -222,6 +223,11 @@ public final class PeerMesh implements Mesh {
   @Override
   public Optional<String> unreachable() {
     return engine.unreachable();
+  }
+
+  /** The shared keys in use; empty with TLS or without protection. Any thread. */
+  public Optional<KeyRing> keys() {
+    return credentials.value() instanceof KeyRing keys ? Optional.of(keys) : Optional.empty();
   }
 
   private double certificateExpiry() {

@@ -8,6 +8,9 @@ package io.ringdaemon.gossip.mesh.security;
  *     fix it. Never contains text from the network
  */
 public record ConnectionFailure(String reason, String description) {
+  private static final String AFTER_ROTATION =
+      ". If one of the two has missed \"ring-daemon rotate\", run its --accept on that one instead";
+
   /** A failure that operators can't fix, such as invalid data. */
   public static ConnectionFailure of(String reason) {
     return new ConnectionFailure(reason, "");
@@ -52,7 +55,8 @@ public record ConnectionFailure(String reason, String description) {
     return new ConnectionFailure(
         "key",
         "encrypts with a key that is not in memberlist.encryption_keys_file here: put its key there"
-            + " too, or one of these first there");
+            + " too, or one of these first there"
+            + AFTER_ROTATION);
   }
 
   /** The peer doesn't have the key that this node encrypts with. */
@@ -60,7 +64,8 @@ public record ConnectionFailure(String reason, String description) {
     return new ConnectionFailure(
         "key",
         "does not know the first key of memberlist.encryption_keys_file here: add that key there, or"
-            + " put a key first that both have");
+            + " put a key first that both have"
+            + AFTER_ROTATION);
   }
 
   /** This node uses TLS, the peer doesn't. */

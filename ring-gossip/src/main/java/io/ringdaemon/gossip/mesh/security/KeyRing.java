@@ -6,16 +6,19 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
-import java.util.stream.Collectors;
 
 /**
- * The keys that the nodes of a cluster share. The first one encrypts, all can decrypt. The file has
- * one key per line, 16, 24 or 32 bytes in base64, as in memberlist and Serf. Empty lines and
- * comments after {@code #} are ignored. Immutable. <b>Bounds:</b> 16 keys.
+ * The keys that the nodes of a cluster share. The first one that a peer has too encrypts, all can
+ * decrypt. The file has one key per line, 16, 24 or 32 bytes in base64, as in memberlist and Serf.
+ * Empty lines and comments after {@code #} are ignored. Immutable. <b>Bounds:</b> 16 keys.
  */
 public final class KeyRing implements Credentials {
+  /** The comment after the new key, while {@code ring-daemon rotate} is halfway. */
+  public static final String NEXT = "# next";
+
   static final int MAX = 16;
   private static final Set<Integer> SIZES = Set.of(16, 24, 32);
 
@@ -52,7 +55,10 @@ public final class KeyRing implements Credentials {
 
   private final List<Key> keys;
 
-  private KeyRing(List<Key> keys) {
+  private final Optional<String> next;
+
+  private KeyRing(List<Key> keys, Optional<String> next) {
+    this.next = next;
     this.keys = List.copyOf(keys);
   }
 
@@ -64,6 +70,7 @@ public final class KeyRing implements Credentials {
   /** The keys in {@code text}; {@code file} is for messages. Error messages never contain keys. */
   public static KeyRing parse(Path file, String text) {
     List<Key> keys = new ArrayList<>();
+    Optional<String> next = Optional.empty();
     int number = 0;
     for (String line : text.split("\n", -1)) {
       number++;
@@ -71,13 +78,16 @@ public final class KeyRing implements Credentials {
       String encoded = (comment < 0 ? line : line.substring(0, comment)).strip();
       if (!encoded.isEmpty()) {
         add(keys, new Key(decoded(file, number, encoded)), file, number);
+        if (next.isEmpty() && line.strip().endsWith(" " + NEXT)) {
+          next = Optional.of(keys.get(keys.size() - 1).toString());
+        }
       }
     }
     if (keys.isEmpty()) {
       throw new SecretFileException(
           file, "holds no key: \"ring-daemon keygen\" prints one; it wants one key a line");
     }
-    return new KeyRing(keys);
+    return new KeyRing(keys, next);
   }
 
   private static void add(List<Key> keys, Key key, Path file, int line) {
@@ -127,9 +137,18 @@ public final class KeyRing implements Credentials {
     return keys;
   }
 
+  public List<String> fingerprints() {
+    return keys.stream().map(Key::toString).toList();
+  }
+
+  /** The fingerprint of the key that is marked with {@link #NEXT}. */
+  public Optional<String> next() {
+    return next;
+  }
+
   @Override
   public String description() {
-    return keys.stream().map(Key::toString).collect(Collectors.joining(", ", "keys ", ""));
+    return "keys " + String.join(", ", fingerprints());
   }
 
   @Override

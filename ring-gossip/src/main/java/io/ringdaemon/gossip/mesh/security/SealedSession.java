@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   dialer                                              acceptor
- *     00 01, 32 random bytes  ────────────────────────▶
- *                             ◀────────────────────────  00 01, 32 random bytes
+ *     00 01, 32 bytes  ───────────────────────────────▶
+ *                             ◀────────────────────────  00 01, 32 bytes
  *     00 02, sealed frame 0, 1, 2 …  ◀─────────────────▶  00 02, sealed frame 0, 1, 2 …
  *     00 03: "I have none of your keys", then the connection ends (either way)
  * </pre>
@@ -21,9 +21,10 @@ import org.jspecify.annotations.Nullable;
  * (loss is normal in gossip), and forward secrecy, which TLS has: whoever learns a key can decrypt
  * recorded traffic. A holder of a key can pretend to be any node.
  *
- * <p>Each side encrypts with its first key; the other side tries all its keys on frame 0.
- * Unencrypted frames never begin with 00, because 0 isn't a valid field number in protobuf. Pure;
- * not thread-safe.
+ * <p>Each side encrypts with the first of its keys that the other side's greeting hints at ({@link
+ * KeyHints}), or else with its first key. The other side tries all its keys on frame 0. Unencrypted
+ * frames never begin with 00, because 0 isn't a valid field number in protobuf. Pure; not
+ * thread-safe.
  */
 public final class SealedSession {
   /** How many bytes encryption adds to a frame. */
@@ -33,7 +34,7 @@ public final class SealedSession {
   private static final byte HELLO = 1;
   private static final byte SEALED = 2;
   private static final byte NO_COMMON_KEY = 3;
-  private static final int RANDOM = 32;
+  private static final int RANDOM = KeyHints.LENGTH;
 
   /** The result of a received frame. Exactly one method is called. */
   public interface Outcome {
@@ -51,17 +52,19 @@ public final class SealedSession {
 
   private final Side side;
   private final KeyRing keys;
-  private final byte[] mine = new byte[RANDOM];
+  private final byte[] mine;
   private byte @Nullable [] theirs;
   private @Nullable SealKey out;
   private @Nullable SealKey in;
+  private KeyRing.Key outShared;
   private KeyRing.@Nullable Key inShared;
 
   /** {@code chance} must be cryptographically secure, or two sessions could have the same keys. */
   public SealedSession(Side side, KeyRing keys, RandomGenerator chance) {
     this.side = side;
     this.keys = keys;
-    chance.nextBytes(mine);
+    this.mine = KeyHints.create(keys, chance);
+    this.outShared = keys.first();
   }
 
   /** Whether a frame belongs to this protocol, so isn't an unencrypted one. */
@@ -79,10 +82,23 @@ public final class SealedSession {
    * arrived.
    */
   public byte[] hello() {
-    byte[] frame = new byte[2 + RANDOM];
-    frame[1] = HELLO;
+    byte[] frame = helloWithoutKeys();
     System.arraycopy(mine, 0, frame, 2, RANDOM);
     return frame;
+  }
+
+  /** The first frame of a caller that only wants to read the answer's {@link #hints}. */
+  public static byte[] helloWithoutKeys() {
+    byte[] frame = new byte[2 + RANDOM];
+    frame[1] = HELLO;
+    return frame;
+  }
+
+  /** Empty unless the frame is a greeting. */
+  public static Optional<KeyHints> hints(byte[] frame) {
+    return greets(frame)
+        ? Optional.of(new KeyHints(Arrays.copyOfRange(frame, 2, frame.length)))
+        : Optional.empty();
   }
 
   /** Whether {@link #seal} can be used. */
@@ -104,7 +120,7 @@ public final class SealedSession {
 
   /** Whether every key this connection has used so far is among {@code keys}. */
   public boolean usesOnly(KeyRing others) {
-    return others.all().contains(keys.first())
+    return others.all().contains(outShared)
         && (inShared == null || others.all().contains(inShared));
   }
 
@@ -120,7 +136,10 @@ public final class SealedSession {
     byte[] random = theirs;
     if (greets(frame) && random == null) {
       theirs = Arrays.copyOfRange(frame, 2, frame.length);
-      out = key(keys.first(), theirs, side);
+      KeyHints hints = new KeyHints(theirs);
+      outShared =
+          keys.all().stream().filter(key -> hints.has(key.bytes())).findFirst().orElse(outShared);
+      out = key(outShared, theirs, side);
       outcome.greeted();
     } else if (kind == SEALED && random != null) {
       open(frame, random, outcome);

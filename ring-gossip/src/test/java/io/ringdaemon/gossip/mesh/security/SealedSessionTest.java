@@ -212,9 +212,45 @@ class SealedSessionTest {
     System.arraycopy(repeated(0x33, 32), 0, answer, 2, 32);
     answer[1] = 1;
     dialer.received(answer, new End(Side.ACCEPTOR, key, chance));
-    assertThat(HexFormat.of().formatHex(dialer.hello())).isEqualTo("0001" + "22".repeat(32));
+    assertThat(HexFormat.of().formatHex(dialer.hello()))
+        .isEqualTo("0001" + "22".repeat(16) + "19e3ace7" + "00".repeat(12));
     assertThat(HexFormat.of().formatHex(dialer.seal("hello".getBytes(StandardCharsets.UTF_8))))
-        .isEqualTo("00020bb486c94e789290b9ed55606251e4cacab04c7658");
+        .isEqualTo("0002cc1ae68d135e271a6b2fbe02e6d56d5d8bd6317661");
+  }
+
+  @Test
+  void theFramesOfAReleaseWithoutHintsOpen() {
+    KeyRing key = ring(java.util.Base64.getEncoder().encodeToString(repeated(0x11, 16)));
+    End acceptor = new End(Side.ACCEPTOR, ring(KeyRing.generate(128, chance)), chance);
+    byte[] greeting = HexFormat.of().parseHex("0001" + "22".repeat(32));
+
+    assertThat(SealedSession.hints(greeting).orElseThrow().lacks(KeyRing.generate(128, chance)))
+        .isFalse();
+    assertThat(acceptor.take(greeting).session.ready()).isTrue();
+    assertThat(
+            new SealKey(key.first(), repeated(0x22, 32), repeated(0x33, 32), Side.DIALER)
+                .open(HexFormat.of().parseHex("00020bb486c94e789290b9ed55606251e4cacab04c7658"), 2))
+        .contains("hello".getBytes(StandardCharsets.UTF_8));
+  }
+
+  @Test
+  void nodesThatAreOneStepOfARotationApartUseTheKeyThatBothHave() {
+    String old = KeyRing.generate(256, chance);
+    String fresh = KeyRing.generate(256, chance);
+    KeyRing halfway = ring(old, fresh + " " + KeyRing.NEXT);
+    for (KeyRing other : List.of(ring(old), ring(fresh))) {
+      for (Pair pair : List.of(pair(halfway, other), pair(other, halfway))) {
+        assertThat(pair.acceptor.take(pair.dialer.seal("a")).opened).containsExactly("a");
+        assertThat(pair.dialer.take(pair.acceptor.seal("b")).opened).containsExactly("b");
+        assertThat(pair.dialer.session.usesOnly(other)).isTrue();
+        assertThat(pair.acceptor.session.usesOnly(other)).isTrue();
+      }
+    }
+    assertThat(halfway.next()).contains(ring(fresh).fingerprints().get(0));
+    KeyHints hints =
+        SealedSession.hints(pair(ring(old), keys).dialer.session.hello()).orElseThrow();
+    assertThat(List.of(hints.has(old), hints.lacks(fresh))).containsOnly(true);
+    assertThat(List.of(hints.lacks(old), hints.has(fresh))).containsOnly(false);
   }
 
   private static byte[] repeated(int value, int count) {
