@@ -1,19 +1,12 @@
 package io.ringdaemon.daemon.console;
 
-import io.ringdaemon.daemon.config.Secret;
-import io.ringdaemon.gossip.mesh.security.SecretFileException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
-/**
- * How a command signs in.
- *
- * @param authorization value of that header; empty: none
- * @param ifUnknown what to do about status 401
- * @param ifTooWeak what to do about status 403; may be empty
- */
-public record Credential(String authorization, String ifUnknown, String ifTooWeak) {
+/** How a command signs in. */
+public final class Credential {
   /** Has the tokens that commands use by default. */
   public static final Path DIRECTORY = Path.of("/etc/ring-daemon");
 
@@ -25,9 +18,33 @@ public record Credential(String authorization, String ifUnknown, String ifTooWea
 
   static final Credential NONE = given("");
 
+  private static final String SEE_OPTIONS = "See --token-file, --user and --cert-file.";
+
+  private final String fixed;
+  private final Optional<TokenFile> file;
+  private final String ifUnknown;
+  private final String ifTooWeak;
+
+  /**
+   * @param fixed the header without a {@code file}; empty: none
+   * @param ifUnknown what to do about status 401
+   * @param ifTooWeak what to do about status 403; may be empty
+   */
+  private Credential(String fixed, Optional<TokenFile> file, String ifUnknown, String ifTooWeak) {
+    this.fixed = fixed;
+    this.file = file;
+    this.ifUnknown = ifUnknown;
+    this.ifTooWeak = ifTooWeak;
+  }
+
   /** One that the user has chosen. */
   static Credential given(String authorization) {
-    return new Credential(authorization, "See --token-file, --user and --cert-file.", "");
+    return new Credential(authorization, Optional.empty(), SEE_OPTIONS, "");
+  }
+
+  /** The token in a file that the user has chosen. */
+  static Credential given(Path file) {
+    return new Credential("", Optional.of(new TokenFile(file)), SEE_OPTIONS, "");
   }
 
   /**
@@ -43,13 +60,15 @@ public record Credential(String authorization, String ifUnknown, String ifTooWea
       Path file = dir.resolve(name);
       if (Files.isReadable(file)) {
         return new Credential(
-            bearer(file),
+            "",
+            Optional.of(new TokenFile(file)),
             "The token in " + file + " must be in server.auth_file.",
             name.equals(WORKER_FILE) ? "Run this as root." : "");
       }
     }
     return new Credential(
         "",
+        Optional.empty(),
         Files.exists(dir.resolve(WORKER_FILE))
             ? "Run this as root. Or, to read and run jobs, join the group %1$s (usermod -aG %1$s %2$s) and log in again."
                 .formatted(WORKERS, System.getProperty("user.name"))
@@ -63,21 +82,19 @@ public record Credential(String authorization, String ifUnknown, String ifTooWea
     return status == 401 ? ifUnknown : status == 403 ? ifTooWeak : "";
   }
 
-  /** The header for the token in {@code file}. */
-  static String bearer(Path file) {
-    try {
-      String token = Secret.read(file).strip();
-      if (token.isEmpty() || token.chars().anyMatch(c -> c <= ' ' || c > '~')) {
-        throw new CommandFailure(ExitCode.USAGE, file + " must contain one line with a token.");
-      }
-      return "Bearer " + token;
-    } catch (SecretFileException unusable) {
-      throw new CommandFailure(ExitCode.USAGE, String.valueOf(unusable.getMessage()));
-    }
+  /** The value of that header; empty: none. */
+  String authorization() {
+    return file.map(TokenFile::header).orElse(fixed);
+  }
+
+  /** After {@code refused} got status 401: whether there is another token to try by now. */
+  boolean hasReplaced(String refused) {
+    file.ifPresent(TokenFile::readAgain);
+    return !authorization().equals(refused);
   }
 
   @Override
   public String toString() {
-    return authorization.isEmpty() ? "none" : "<hidden>";
+    return fixed.isEmpty() && file.isEmpty() ? "none" : "<hidden>";
   }
 }

@@ -199,11 +199,20 @@ public final class DaemonClient {
     return within(limit, exchange);
   }
 
+  /** A request that got 401 had no effect, so it is repeated if the token has changed since. */
   private Response exchange(Call call, Duration limit, String accept) throws IOException {
+    String authorization = credential.authorization();
+    Response response = exchange(call, limit, accept, authorization);
+    return response.head().status() == 401 && credential.hasReplaced(authorization)
+        ? exchange(call, limit, accept, credential.authorization())
+        : response;
+  }
+
+  private Response exchange(Call call, Duration limit, String accept, String authorization)
+      throws IOException {
     URI target = URI.create(url + call.path());
     JsonNode json = call.body();
     byte[] body = json == null ? new byte[0] : json.toString().getBytes(StandardCharsets.UTF_8);
-    String authorization = credential.authorization();
     String headers =
         ("Accept: " + accept + "\r\nUser-Agent: ring-daemon\r\n")
             + (authorization.isEmpty() ? "" : "Authorization: " + authorization + "\r\n")

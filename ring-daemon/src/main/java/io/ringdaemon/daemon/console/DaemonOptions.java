@@ -92,7 +92,7 @@ public final class DaemonOptions {
 
   private Credential credential(DaemonUrl daemon, List<String> tokenFiles) {
     if (tokenFile.isPresent()) {
-      return Credential.given(Credential.bearer(tokenFile.get()));
+      return Credential.given(tokenFile.get());
     }
     if (user.isPresent()) {
       byte[] pair = (user.get() + ":" + password(user.get())).getBytes(StandardCharsets.UTF_8);
