@@ -10,6 +10,7 @@ import io.ringdaemon.daemon.config.DaemonConfig;
 import io.ringdaemon.daemon.config.Defaults;
 import io.ringdaemon.daemon.config.HostPort;
 import io.ringdaemon.daemon.config.HttpFiles;
+import io.ringdaemon.daemon.config.SharedOptions;
 import io.ringdaemon.daemon.config.Version;
 import io.ringdaemon.daemon.local.LogSetup;
 import io.ringdaemon.daemon.local.NettyLoop;
@@ -21,6 +22,7 @@ import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.election.WorkLease;
 import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.gossip.mesh.security.WatchedFiles;
+import io.ringdaemon.node.Courier;
 import io.ringdaemon.partition.PartitionRingDesc;
 import io.ringdaemon.registration.Registrar;
 import io.ringdaemon.ring.Ring;
@@ -76,6 +78,7 @@ public final class Daemon implements Service {
   private final NettyLoop loop;
   private final Parts parts;
   private final Optional<ForgetCheck> forgetCheck;
+  private final Optional<RotationWatch> rotation;
   private final ClientTasks changes;
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
   private volatile String refusedReload = "";
@@ -111,6 +114,22 @@ public final class Daemon implements Service {
         node.gossip()
             .map(it -> new ForgetCheck(node.world(), it.mesh(), it.store().courier(), this::view));
     node.gossip().ifPresent(it -> it.mesh().addressOutdated().thenAccept(this::startAgain));
+    this.rotation =
+        node.gossip()
+            .map(
+                it ->
+                    new RotationWatch(
+                        node.world(), it.mesh(), it.store().courier(), it.mesh()::keys));
+    node.gossip().ifPresent(it -> answerJoiningHosts(it.store().courier()));
+  }
+
+  private void answerJoiningHosts(Courier courier) {
+    courier.receive(
+        SharedOptions.TOPIC,
+        (from, question) ->
+            SharedOptions.of(config())
+                .filter(options -> question.length == 0)
+                .ifPresent(options -> courier.send(from, SharedOptions.TOPIC, options.encode())));
   }
 
   private void startAgain(String why) {
@@ -276,6 +295,7 @@ public final class Daemon implements Service {
   private NodeStatus status() {
     List<String> alerts = new ArrayList<>();
     node.gossip().ifPresent(it -> alerts.addAll(it.problems()));
+    rotation.ifPresent(it -> alerts.addAll(it.alerts()));
     alerts.addAll(credentials.alerts(node.world().now()));
     if (!node.dataDir().trouble().isEmpty()) {
       alerts.add(

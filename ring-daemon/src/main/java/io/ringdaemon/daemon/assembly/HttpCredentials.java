@@ -136,7 +136,7 @@ final class HttpCredentials {
         .ifPresent(
             end ->
                 alerts.add(
-                    "the TLS certificate of HTTP %s at %s: renew server.tls_cert_path"
+                    "the TLS certificate of HTTP %s at %s: renew server.tls_cert_path, after init with \"ring-daemon init --renew-certificate\""
                         .formatted(end.isBefore(now) ? "ended" : "ends", end)));
     return alerts;
   }

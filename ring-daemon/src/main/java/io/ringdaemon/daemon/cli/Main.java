@@ -10,6 +10,7 @@ import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.daemon.local.Journal;
 import io.ringdaemon.daemon.local.LogLevel;
 import io.ringdaemon.daemon.setup.InitCommand;
+import io.ringdaemon.daemon.setup.RotateCommand;
 import io.ringdaemon.feature.drain.DrainCommand;
 import io.ringdaemon.feature.hosts.VotersCommand;
 import io.ringdaemon.feature.jobs.JobCommand;
@@ -75,6 +76,7 @@ public final class Main extends CliCommand {
           PartitionCommand.class,
           LeadCommand.class,
           InitCommand.class,
+          RotateCommand.class,
           ConfigCommand.class,
           KeygenCommand.class,
           MigrateCommand.class,

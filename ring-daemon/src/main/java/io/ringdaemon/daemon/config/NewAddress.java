@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import tools.jackson.databind.node.JsonNodeFactory;
 
 /**
@@ -23,9 +24,9 @@ import tools.jackson.databind.node.JsonNodeFactory;
  */
 public record NewAddress(String configured, String actual) {
   /**
-   * Empty unless {@code bind_addr} is gone and the host has exactly one address in its subnet. Also
-   * empty until the node has met a peer, because it is probably a typing error then, and if a port
-   * is unprotected, because a firewall may guard only the configured address.
+   * Empty unless {@code bind_addr} is gone and the host has exactly one lasting address in its
+   * subnet. Also empty until the node has met a peer, because it is probably a typing error then,
+   * and if a port is unprotected, because a firewall may guard only the configured address.
    */
   public static Optional<NewAddress> find(DaemonConfig config) {
     String configured = config.memberlist().bindAddr();
@@ -52,10 +53,11 @@ public record NewAddress(String configured, String actual) {
   }
 
   private static List<String> inSameSubnet(InetAddress ip) {
+    Set<InetAddress> temporary = TemporaryAddresses.ofThisHost();
     try {
       return NetworkInterface.networkInterfaces()
           .flatMap(one -> one.getInterfaceAddresses().stream())
-          .filter(own -> contains(own, ip.getAddress()))
+          .filter(own -> contains(own, ip.getAddress()) && !temporary.contains(own.getAddress()))
           .map(own -> own.getAddress().getHostAddress().replaceFirst("%.*", ""))
           .toList();
     } catch (SocketException unknown) {

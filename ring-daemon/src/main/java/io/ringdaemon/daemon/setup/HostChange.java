@@ -1,5 +1,8 @@
 package io.ringdaemon.daemon.setup;
 
+import io.ringdaemon.daemon.config.ConfigException;
+import io.ringdaemon.daemon.config.DaemonConfig;
+import io.ringdaemon.daemon.config.SharedOptions;
 import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.DaemonClient;
 import io.ringdaemon.daemon.console.DaemonOptions;
@@ -14,12 +17,11 @@ import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import tools.jackson.databind.JsonNode;
 
 /**
  * Applies a setup to this host: tries it, writes its files and restarts the service. If a step
- * fails, files, data and service are put back as they were.
+ * fails or is interrupted, files, data and service are put back as they were.
  */
 final class HostChange {
   private static final Duration JOIN_TIMEOUT = Duration.ofMinutes(1);
@@ -31,56 +33,171 @@ final class HostChange {
 
   private final Installation installation;
   private final SetupFiles files;
-  private final NodeSetup node;
+  private final Interruption interruption;
+  private final boolean force;
+  private NodeSetup node; // with the cluster's present options, once those are known
+  private List<Entry> changes = List.of();
+  private boolean optionsUnconfirmed;
   private boolean serviceChanged;
 
-  HostChange(Installation installation, SetupFiles files, NodeSetup node) {
+  /** {@code force}: edited files are replaced. */
+  HostChange(
+      Installation installation,
+      SetupFiles files,
+      NodeSetup node,
+      boolean force,
+      Interruption interruption) {
     this.installation = installation;
     this.files = files;
     this.node = node;
+    this.force = force;
+    this.interruption = interruption;
+  }
+
+  NodeSetup node() {
+    return node;
+  }
+
+  /** The files that were written. */
+  List<Entry> changes() {
+    return changes;
+  }
+
+  /** Whether the host joined with the token's voters, because no daemon has told its own. */
+  boolean optionsUnconfirmed() {
+    return optionsUnconfirmed;
   }
 
   /** For a host that isn't in this cluster yet. {@code joining}: the cluster has other hosts. */
-  void enter(List<Entry> changes, boolean joining) throws IOException {
+  void enter(boolean joining) throws IOException {
+    changes = files.changes(node.files(), force);
+    if (!joining) {
+      checkWitness();
+    }
     allOrNothing(
         () -> {
-          if (portTrouble().isPresent()) {
-            control("stop"); // it may be the one that has the port
-          }
-          Optional<String> trouble = portTrouble();
-          if (trouble.isPresent()) {
-            throw new CommandFailure(ExitCode.NO, trouble.get());
-          }
+          freePort();
           if (joining) {
-            TrialJoin.run(node);
+            tryJoin();
+            checkWitness();
           }
           control("stop");
           files.setDataAside();
           files.write(node.cluster(), changes);
           control("start");
-          if (installation.isService()) {
-            awaitDaemon(joining);
-          }
+          awaitDaemon(joining);
         });
   }
 
-  /** For a host of this cluster. */
-  void update(List<Entry> changes) throws IOException {
+  /**
+   * For a host of this cluster. Its own configuration, not the token, says who votes. {@code
+   * joining}: another name, address or key is tried first.
+   */
+  void update(boolean joining) throws IOException {
+    Optional<DaemonConfig> present = presentConfig();
+    SharedOptions given = node.cluster().shared();
+    node = node.with(files.shared().orElse(given)); // a repetition has nothing new for the file
+    changes = files.changes(node.files(), force);
+    boolean reconfigures = isChanged(NodeSetup.CONFIG);
+    node = node.with(present.flatMap(SharedOptions::of).orElse(node.cluster().shared()));
+    if (reconfigures) {
+      changes = files.changes(node.files(), force);
+    }
     if (changes.isEmpty()) {
       installation.control("start");
       return;
     }
+    boolean tried =
+        joining
+            && (isChanged(NodeSetup.KEYS)
+                || (reconfigures && present.filter(this::hasSameIdentity).isEmpty()));
+    if (tried) {
+      present.ifPresent(this::refuseTakenName);
+    }
     allOrNothing(
         () -> {
+          if (tried) {
+            control("stop"); // it has the port, or the name at another address
+            freePort();
+            tryJoin();
+          }
+          checkWitness();
           files.write(node.cluster(), changes);
           control("restart");
+          if (isChanged(NodeSetup.CONFIG)) {
+            awaitDaemon(tried);
+          }
         });
+  }
+
+  private boolean isChanged(String file) {
+    return changes.stream().anyMatch(entry -> entry.name().equals(file));
+  }
+
+  /** Empty if it is broken. */
+  private Optional<DaemonConfig> presentConfig() {
+    try {
+      return Optional.of(NodeSetup.readConfig(node.dir()));
+    } catch (ConfigException broken) {
+      return Optional.empty();
+    }
+  }
+
+  private boolean hasSameIdentity(DaemonConfig present) {
+    return present.nodeName().equals(node.name())
+        && new LocalDaemon(present).advertised().equals(node.address());
+  }
+
+  /** Asks the running daemon, so that it needn't be stopped for this refusal. */
+  private void refuseTakenName(DaemonConfig present) {
+    var daemon = new LocalDaemon(present);
+    List<LocalDaemon.Member> peers;
+    try {
+      peers =
+          daemon.greet().isPresent() ? daemon.peers(node.cluster().secrets().worker()) : List.of();
+    } catch (CommandFailure unanswered) {
+      return; // the trial finds a taken name, too
+    }
+    for (LocalDaemon.Member peer : peers) {
+      if (peer.name().equals(node.name()) && peer.state().equals("alive")) {
+        throw TrialJoin.nameTaken(peer.address().toString(), peer.name());
+      }
+    }
+  }
+
+  private void tryJoin() throws IOException {
+    Optional<SharedOptions> present = TrialJoin.run(node, interruption);
+    optionsUnconfirmed = present.isEmpty();
+    if (present.filter(options -> !options.equals(node.cluster().shared())).isPresent()) {
+      node = node.with(present.get());
+      changes = files.changes(node.files(), force);
+    }
+  }
+
+  private void checkWitness() {
+    if (node.witness() && !node.votes()) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "A witness must be a voter, as the first three of --hosts are, and %s isn't."
+              .formatted(node.address()));
+    }
+  }
+
+  private void freePort() {
+    if (portTrouble().isPresent()) {
+      control("stop"); // it may be the one that has the port
+    }
+    Optional<String> trouble = portTrouble();
+    if (trouble.isPresent()) {
+      throw new CommandFailure(ExitCode.NO, trouble.get());
+    }
   }
 
   private void allOrNothing(Steps steps) throws IOException {
     boolean wasRunning = installation.isRunning();
     try {
       steps.run();
+      interruption.check();
     } catch (IOException | RuntimeException failed) {
       try {
         if (serviceChanged) {
@@ -95,12 +212,14 @@ final class HostChange {
             ExitCode.NO,
             failed.getMessage() + "\nPutting this host back failed, too: " + again.getMessage());
       }
+      interruption.check(); // Ctrl-C also ends systemctl, whose failure isn't the cause
       throw failed;
     }
     files.commit();
   }
 
   private void control(String verb) {
+    interruption.check();
     serviceChanged = true;
     installation.control(verb);
   }
@@ -108,7 +227,7 @@ final class HostChange {
   private Optional<String> portTrouble() {
     int port = node.address().port();
     try (var socket = new ServerSocket()) {
-      socket.bind(new InetSocketAddress(node.address().ip(), port));
+      socket.bind(new InetSocketAddress(node.bindHost(), port));
       return Optional.empty();
     } catch (IOException taken) {
       return Optional.of(
@@ -118,6 +237,9 @@ final class HostChange {
   }
 
   private void awaitDaemon(boolean joining) {
+    if (!installation.isService()) {
+      return;
+    }
     DaemonClient daemon = DaemonOptions.local(node.httpPort(), node.cluster().secrets().worker());
     long end = System.nanoTime() + JOIN_TIMEOUT.toNanos();
     while (true) {
@@ -138,7 +260,7 @@ final class HostChange {
                 "The daemon hasn't joined within a minute. See \"journalctl -u ring-daemon\". "
                     + obstacle));
       }
-      LockSupport.parkNanos(PAUSE.toNanos());
+      interruption.pause(PAUSE);
     }
   }
 

@@ -2,9 +2,16 @@ package io.ringdaemon.daemon.setup;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /** Where a daemon's files are, and what runs it: the package's service, or the user. */
 interface Installation {
+  /** {@code dir}: the option {@code --dir}. */
+  static Installation of(Optional<Path> dir) {
+    return dir.<Installation>map(it -> new Directory(it.toAbsolutePath().normalize()))
+        .orElseGet(PackageInstallation::new);
+  }
+
   /** Of the configuration; absolute. */
   Path dir();
 

@@ -1,17 +1,23 @@
 package io.ringdaemon.daemon.setup;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.ringdaemon.daemon.config.SharedOptions;
 import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.ExitCode;
+import io.ringdaemon.daemon.console.Prompt;
 import io.ringdaemon.gossip.mesh.security.KeyRing;
 import io.ringdaemon.token.HashFunction;
+import java.io.PrintWriter;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Scanner;
 import java.util.zip.CRC32;
 
 /**
@@ -29,6 +35,7 @@ public record JoinToken(
 
   static final int NUM_TOKENS = 2048;
 
+  private static final int MAX_INPUT = 64 << 10;
   private static final int MAX_SEEDS = 20;
   private static final int VOTERS = 3;
   private static final int CHECKSUM_LENGTH = 8;
@@ -42,6 +49,14 @@ public record JoinToken(
       require("gossip key", List.of(16, 24, 32).contains(Base64.getDecoder().decode(key).length));
       require("operator's token", operator.matches(SECRET));
       require("worker's token", worker.matches(SECRET));
+    }
+
+    static Secrets generate() {
+      var random = new SecureRandom();
+      return new Secrets(
+          KeyRing.generate(256, random),
+          KeyRing.generate(192, random),
+          KeyRing.generate(192, random));
     }
 
     @Override
@@ -72,13 +87,9 @@ public record JoinToken(
 
   /** A new cluster of these hosts. */
   static JoinToken create(List<String> hosts, boolean openPages) {
-    var random = new SecureRandom();
     return create(
-        "ring-" + HexFormat.of().toHexDigits(random.nextLong()),
-        new Secrets(
-            KeyRing.generate(256, random),
-            KeyRing.generate(192, random),
-            KeyRing.generate(192, random)),
+        "ring-" + HexFormat.of().toHexDigits(new SecureRandom().nextLong()),
+        Secrets.generate(),
         hosts,
         openPages);
   }
@@ -99,6 +110,34 @@ public record JoinToken(
 
   JoinToken withOpenPages(boolean open) {
     return new JoinToken(label, secrets, seeds, ring, open);
+  }
+
+  JoinToken with(SharedOptions shared) {
+    var options =
+        new RingOptions(
+            shared.keyHash(), ring.numTokens, shared.replicationFactor(), shared.voters());
+    return new JoinToken(label, secrets, seeds, options, openPages);
+  }
+
+  SharedOptions shared() {
+    return new SharedOptions(ring.keyHash, ring.replicationFactor, ring.voters);
+  }
+
+  /** Asks for a token at the terminal, or reads it from standard input. */
+  static JoinToken ask(PrintWriter err) {
+    return parse(
+        Prompt.secret("Token (not shown): ").map(String::new).orElseGet(() -> read(err)).strip());
+  }
+
+  /** Skips other lines, so that all that the first host has printed can be passed on. */
+  private static String read(PrintWriter err) {
+    if (Prompt.errorsGoToTerminal()) {
+      err.println("Reading the token from standard input.");
+      err.flush();
+    }
+    String line = "(?m)^\\h*" + PREFIX + "\\S*\\h*$";
+    return Objects.requireNonNullElse(
+        new Scanner(System.in, ISO_8859_1).findWithinHorizon(line, MAX_INPUT), "");
   }
 
   String text() {

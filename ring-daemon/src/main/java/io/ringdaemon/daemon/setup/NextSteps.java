@@ -25,6 +25,11 @@ record NextSteps(NodeSetup node, boolean isService, PrintWriter out) {
         isService ? "is in" : "is set up for",
         node.cluster().label(),
         role());
+    if (node.behindNat()) {
+      out.printf(
+          "This host doesn't have that address, so NAT must forward TCP port %d to it.%n",
+          node.address().port());
+    }
     if (!isService) {
       printStart();
     }
@@ -69,7 +74,9 @@ record NextSteps(NodeSetup node, boolean isService, PrintWriter out) {
         node.url(),
         node.cluster().openPages() ? "" : " (for other hosts, repeat this with --open-pages)");
     if (node.cluster().openPages()) {
-      out.println("  The browser may ask you to accept this certificate: SHA-256 " + fingerprint());
+      out.println(
+          "  The browser may ask you to accept this certificate: SHA-256 "
+              + fingerprint(node.dir()));
     }
     out.printf(
         "  Sign in with any name, and the token in %s as the password.%n",
@@ -81,8 +88,8 @@ record NextSteps(NodeSetup node, boolean isService, PrintWriter out) {
     }
   }
 
-  private String fingerprint() {
-    Path file = node.dir().resolve(NodeSetup.CERTIFICATE);
+  static String fingerprint(Path dir) {
+    Path file = dir.resolve(HostCertificate.FILE);
     try {
       return SetupFiles.sha256(Pem.certificates(file).get(0).getEncoded()).toUpperCase(Locale.ROOT);
     } catch (CertificateEncodingException | IllegalArgumentException unusable) {

@@ -5,6 +5,7 @@ import io.ringdaemon.daemon.config.DaemonConfig;
 import io.ringdaemon.daemon.config.HostPort;
 import io.ringdaemon.daemon.config.RingConfig;
 import io.ringdaemon.daemon.config.Secret;
+import io.ringdaemon.daemon.config.SharedOptions;
 import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.Credential;
 import io.ringdaemon.daemon.console.ExitCode;
@@ -19,6 +20,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -26,6 +28,7 @@ import java.util.stream.Collectors;
  *
  * @param dir of the files; absolute
  * @param name the node's name
+ * @param behindNat whether {@code address} leads to this host, but isn't one of its own
  */
 record NodeSetup(
     JoinToken cluster,
@@ -33,16 +36,35 @@ record NodeSetup(
     Path dataDir,
     String name,
     Address address,
+    boolean behindNat,
     int httpPort,
     boolean witness) {
   static final String CONFIG = "ring-daemon.yaml";
   static final String KEYS = "gossip.keys";
-  static final String CERTIFICATE = "http.pem";
-  private static final String PRIVATE_KEY = "http-key.pem";
-  private static final String ACCOUNTS = "http.auth";
+  static final String ACCOUNTS = "http.auth";
 
   boolean votes() {
-    return cluster.ring().voters().contains(address.toString());
+    return cluster.ring().voters().stream()
+        .anyMatch(voter -> HostAddresses.standsFor(voter, address));
+  }
+
+  NodeSetup with(SharedOptions shared) {
+    return new NodeSetup(
+        cluster.with(shared), dir, dataDir, name, address, behindNat, httpPort, witness);
+  }
+
+  /** The addresses of the seeds but this one. */
+  List<Address> otherHosts() {
+    return HostAddresses.others(cluster.seeds(), address);
+  }
+
+  /** The IP address that gossip listens on. */
+  String bindHost() {
+    return behindNat ? anyAddress() : HostPort.host(address.host());
+  }
+
+  private String anyAddress() {
+    return address.ip() instanceof Inet4Address ? "0.0.0.0" : "::";
   }
 
   /** Where this node's pages are. */
@@ -52,25 +74,25 @@ record NodeSetup(
         + httpPort;
   }
 
-  /** A certificate that is there is kept: it may be the operator's own. */
   List<Entry> files() {
-    JoinToken.Secrets secrets = cluster.secrets();
-    List<Entry> files = new ArrayList<>();
-    files.add(new Entry(KEYS, secrets.key() + "\n", Reader.DAEMON));
-    files.add(new Entry(ACCOUNTS, accounts(), Reader.DAEMON));
-    files.add(new Entry(Credential.OPERATOR_FILE, secrets.operator() + "\n", Reader.OWNER));
-    files.add(new Entry(Credential.WORKER_FILE, secrets.worker() + "\n", Reader.WORKERS));
-    if (cluster.openPages()
-        && !(Files.exists(dir.resolve(CERTIFICATE)) && Files.exists(dir.resolve(PRIVATE_KEY)))) {
-      var made = SelfSignedCertificate.create(name, address.ip(), InstantSource.system().instant());
-      files.add(new Entry(CERTIFICATE, made.certificate(), Reader.EVERYONE));
-      files.add(new Entry(PRIVATE_KEY, made.key(), Reader.DAEMON));
+    List<Entry> files = new ArrayList<>(secretEntries(cluster));
+    if (cluster.openPages()) {
+      files.addAll(
+          HostCertificate.of(dir, name, address, cluster).needed(InstantSource.system().instant()));
     }
     files.add(new Entry(CONFIG, configuration(), Reader.EVERYONE));
     return files;
   }
 
-  private String accounts() {
+  static List<Entry> secretEntries(JoinToken cluster) {
+    List<Entry> files =
+        new ArrayList<>(
+            new SecretFiles(cluster.secrets().key() + "\n", accounts(cluster)).entries());
+    files.addAll(SecretFiles.tokens(cluster.secrets()));
+    return files;
+  }
+
+  private static String accounts(JoinToken cluster) {
     return """
         # Accounts for HTTP: see docs/security.md. The tokens are in %s and %s.
         operator token operator sha256:%s
@@ -98,15 +120,17 @@ record NodeSetup(
     lines.add("  http_listen_port: " + httpPort);
     lines.add("  auth_file: " + quoted(dir.resolve(ACCOUNTS)));
     if (cluster.openPages()) {
-      String any = address.ip() instanceof Inet4Address ? "0.0.0.0" : "::";
-      lines.add("  http_listen_address: " + quoted(any));
-      lines.add("  tls_cert_path: " + quoted(dir.resolve(CERTIFICATE)));
-      lines.add("  tls_key_path: " + quoted(dir.resolve(PRIVATE_KEY)));
+      lines.add("  http_listen_address: " + quoted(anyAddress()));
+      lines.add("  tls_cert_path: " + quoted(dir.resolve(HostCertificate.FILE)));
+      lines.add("  tls_key_path: " + quoted(dir.resolve(HostCertificate.KEY_FILE)));
       lines.add("  http_beside_https: true");
     }
     lines.add("");
     lines.add("memberlist:");
-    lines.add("  bind_addr: " + quoted(HostPort.host(address.host())));
+    lines.add("  bind_addr: " + quoted(bindHost()));
+    if (behindNat) {
+      lines.add("  advertise_addr: " + quoted(HostPort.host(address.host())));
+    }
     lines.add("  bind_port: " + address.port());
     lines.add("  join_members: " + list(cluster.seeds()));
     lines.add("  cluster_label: " + quoted(cluster.label()));
@@ -130,9 +154,19 @@ record NodeSetup(
     return JsonTree.NODES.stringNode(value.toString()).toString();
   }
 
+  static DaemonConfig readConfig(Path dir) {
+    return ConfigSources.of(dir.resolve(CONFIG)).resolve(Map.of());
+  }
+
+  /** A file that is missing counts as empty. */
+  static SecretFiles readSecretFiles(Path dir) {
+    Function<Path, String> text = file -> Files.exists(file) ? Secret.read(file) : "";
+    return new SecretFiles(text.apply(dir.resolve(KEYS)), text.apply(dir.resolve(ACCOUNTS)));
+  }
+
   /** The token for what the files in {@code dir} say now, so that it follows a rotated key. */
   static JoinToken readToken(Path dir) {
-    DaemonConfig config = ConfigSources.of(dir.resolve(CONFIG)).resolve(Map.of());
+    DaemonConfig config = readConfig(dir);
     RingConfig ring = config.rings().get("default");
     String keys = config.memberlist().encryptionKeysFile();
     try {
@@ -158,7 +192,7 @@ record NodeSetup(
   static JoinToken.Secrets readSecrets(Path dir, Path keys) {
     try {
       return new JoinToken.Secrets(
-          firstKey(Secret.read(keys)),
+          new SecretFiles(Secret.read(keys), "").newestKey(),
           Secret.read(dir.resolve(Credential.OPERATOR_FILE)).strip(),
           Secret.read(dir.resolve(Credential.WORKER_FILE)).strip());
     } catch (IllegalArgumentException unusable) {
@@ -167,13 +201,5 @@ record NodeSetup(
           "Can't read the cluster's secrets: %s. Restore them with \"ring-daemon init --join --force\" and the token of another host."
               .formatted(unusable.getMessage()));
     }
-  }
-
-  private static String firstKey(String keys) {
-    return keys.lines()
-        .map(line -> line.replaceFirst("#.*", "").strip())
-        .filter(line -> !line.isEmpty())
-        .findFirst()
-        .orElse("");
   }
 }

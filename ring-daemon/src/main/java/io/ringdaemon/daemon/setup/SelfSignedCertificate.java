@@ -10,20 +10,27 @@ import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.SecureRandom;
 import java.security.Signature;
+import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A certificate for HTTPS and its key, both in PEM. The JDK has no public way to make one, so this
  * writes the structure of RFC 5280, section 4.1, in DER.
  */
 record SelfSignedCertificate(String certificate, String key) {
-  private static final Duration VALIDITY = Duration.ofDays(3650);
+  /** Apple's systems refuse more than 825 days, even if the user trusts the certificate. */
+  private static final Duration VALIDITY = Duration.ofDays(820);
+
+  private static final String SUBJECT = "ring-daemon ";
   private static final String HOST_NAME = "[A-Za-z0-9][A-Za-z0-9-]*(\\.[A-Za-z0-9][A-Za-z0-9-]*)*";
 
   private static final int INTEGER = 0x02;
@@ -45,13 +52,24 @@ record SelfSignedCertificate(String certificate, String key) {
   private static final byte[] EXTENDED_KEY_USAGE = oid("551d25");
   private static final byte[] SERVER_AUTH = oid("2b06010505070301");
 
-  /** For the host with this name and address, and for its loopback. */
-  static SelfSignedCertificate create(String name, InetAddress address, Instant now) {
+  static boolean isDnsName(String name) {
+    return name.matches(HOST_NAME);
+  }
+
+  /** Whether this class has made {@code certificate}, in this release or an earlier one. */
+  static boolean isOurs(X509Certificate certificate) {
+    var subject = certificate.getSubjectX500Principal();
+    return subject.equals(certificate.getIssuerX500Principal())
+        && subject.getName().matches("CN=" + SUBJECT + "[\\p{XDigit}.:]+");
+  }
+
+  /** For the host with these names and this address, and for its loopback. */
+  static SelfSignedCertificate create(List<String> names, InetAddress address, Instant now) {
     try {
       KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
       generator.initialize(new ECGenParameterSpec("secp256r1"));
       KeyPair keys = generator.generateKeyPair();
-      byte[] content = content(name, address, now, keys);
+      byte[] content = content(names, address, now, keys);
       Signature signer = Signature.getInstance("SHA256withECDSA");
       signer.initSign(keys.getPrivate());
       signer.update(content);
@@ -64,17 +82,18 @@ record SelfSignedCertificate(String certificate, String key) {
     }
   }
 
-  private static byte[] content(String name, InetAddress address, Instant now, KeyPair keys) {
-    byte[] commonName =
-        der(UTF8_STRING, ("ring-daemon " + address.getHostAddress()).getBytes(US_ASCII));
+  private static byte[] content(
+      List<String> hostNames, InetAddress address, Instant now, KeyPair keys) {
+    byte[] commonName = der(UTF8_STRING, (SUBJECT + address.getHostAddress()).getBytes(US_ASCII));
     byte[] subject = der(SEQUENCE, der(SET, der(SEQUENCE, COMMON_NAME, commonName)));
-    byte[] names =
-        der(
-            SEQUENCE,
-            der(IP_ADDRESS, address.getAddress()),
-            der(IP_ADDRESS, new byte[] {127, 0, 0, 1}),
-            name.matches(HOST_NAME) ? der(DNS_NAME, name.getBytes(US_ASCII)) : new byte[0],
-            der(DNS_NAME, "localhost".getBytes(US_ASCII)));
+    List<byte[]> all = new ArrayList<>();
+    all.add(der(IP_ADDRESS, address.getAddress()));
+    all.add(der(IP_ADDRESS, new byte[] {127, 0, 0, 1}));
+    all.add(der(IP_ADDRESS, HexFormat.of().parseHex("00".repeat(15) + "01")));
+    Stream.concat(hostNames.stream(), Stream.of("localhost"))
+        .distinct()
+        .forEach(name -> all.add(der(DNS_NAME, name.getBytes(US_ASCII))));
+    byte[] names = der(SEQUENCE, all.toArray(byte[][]::new));
     return der(
         SEQUENCE,
         der(VERSION, der(INTEGER, new byte[] {2})),

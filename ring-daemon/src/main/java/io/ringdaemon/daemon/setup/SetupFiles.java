@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.setup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ringdaemon.daemon.config.SharedOptions;
 import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.ExitCode;
 import java.io.IOException;
@@ -19,8 +20,10 @@ import java.util.Deque;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -36,6 +39,9 @@ final class SetupFiles {
 
   private static final String CLUSTER = "cluster";
   private static final String SEEDS = "seeds";
+  private static final String SHARED = "shared";
+  private static final String RETIRED = "retired";
+  private static final int MAX_RETIRED = 32;
   private static final String OLD_DATA = "before-init-";
 
   /** Who may read a file, beside the user who runs {@code init}. */
@@ -72,6 +78,26 @@ final class SetupFiles {
 
   boolean isSetUp() {
     return recorded.containsKey(CLUSTER);
+  }
+
+  void requireSetUp() {
+    if (!isSetUp()) {
+      throw new CommandFailure(ExitCode.NO, "\"ring-daemon init\" hasn't set up " + dir + ".");
+    }
+  }
+
+  /** The ring's options as {@code init} last wrote them. */
+  Optional<SharedOptions> shared() {
+    return SharedOptions.decode(recorded.getOrDefault(SHARED, "").getBytes(UTF_8));
+  }
+
+  boolean hasRotated() {
+    return recorded.containsKey(RETIRED);
+  }
+
+  /** Whether a rotation has removed this key. */
+  boolean isRetired(String key) {
+    return recorded.getOrDefault(RETIRED, "").contains(sha256(key));
   }
 
   /** The label with which this host was set up; empty if it wasn't. */
@@ -140,6 +166,39 @@ final class SetupFiles {
     }
     recorded.put(CLUSTER, cluster.label());
     recorded.put(SEEDS, String.join(",", cluster.seeds()));
+    if (changes.stream().anyMatch(entry -> entry.name.equals(NodeSetup.CONFIG))) {
+      recorded.put(SHARED, new String(cluster.shared().encode(), UTF_8));
+    }
+    writeRecord();
+  }
+
+  /** Writes files without making them count as unedited. */
+  void write(List<Entry> entries) throws IOException {
+    for (Entry entry : entries) {
+      write(entry);
+    }
+  }
+
+  /** Makes these texts count as what {@code init} last wrote. */
+  void record(List<Entry> entries) throws IOException {
+    entries.forEach(entry -> recorded.put(entry.name, sha256(entry.text)));
+    writeRecord();
+  }
+
+  /** {@code secrets}: what {@code init} would write from now on. */
+  void recordRotation(List<Entry> secrets, List<String> removedKeys) throws IOException {
+    recorded.put(
+        RETIRED,
+        Stream.concat(
+                removedKeys.stream().map(SetupFiles::sha256),
+                Stream.of(recorded.getOrDefault(RETIRED, "").split(",", -1)))
+            .filter(hash -> !hash.isEmpty())
+            .limit(MAX_RETIRED)
+            .collect(Collectors.joining(",")));
+    record(secrets);
+  }
+
+  private void writeRecord() throws IOException {
     var record = new StringBuilder();
     recorded.forEach((name, value) -> record.append(name + " " + value + "\n"));
     write(new Entry(RECORD, record.toString(), Reader.OWNER));
@@ -153,10 +212,15 @@ final class SetupFiles {
     installation.permit(next, entry.reader);
     if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
       Path old = Files.createTempFile(dir, entry.name, ".old");
-      move(file, old);
+      Files.delete(old);
+      Files.createLink(old, file); // so that programs that run never miss the file
+      undo.push(() -> Files.deleteIfExists(old));
       replaced.add(old);
+      Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+      undo.push(() -> Files.move(old, file, StandardCopyOption.ATOMIC_MOVE));
+    } else {
+      move(next, file);
     }
-    move(next, file);
   }
 
   /**
@@ -212,7 +276,7 @@ final class SetupFiles {
     }
   }
 
-  /** Undoes every change. The daemon must not run. */
+  /** Undoes every change. If data was set aside, the daemon must not run. */
   void rollBack() throws IOException {
     while (!undo.isEmpty()) {
       undo.pop().run();

@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.setup;
 
 import io.ringdaemon.daemon.config.ConfigSources;
 import io.ringdaemon.daemon.config.DaemonConfig;
+import io.ringdaemon.daemon.config.SharedOptions;
 import io.ringdaemon.daemon.config.ShorthandFlags;
 import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.ExitCode;
@@ -10,6 +11,9 @@ import io.ringdaemon.gossip.mesh.Mesh;
 import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.gossip.mesh.peers.PeerMemory;
 import io.ringdaemon.gossip.mesh.scalecube.ScalecubeEngine;
+import io.ringdaemon.gossip.replica.Message;
+import io.ringdaemon.gossip.wire.MessageCodec;
+import io.ringdaemon.kv.MalformedValueException;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.text.Failures;
@@ -20,14 +24,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.logging.LogManager;
 import java.util.stream.Collectors;
 
@@ -40,23 +45,35 @@ final class TrialJoin implements Mesh.Listener {
   private static final Duration PAUSE = Duration.ofSeconds(1);
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(20);
 
-  /** Completes when another node has sent a message, for which it had to connect to this one. */
-  private final CompletableFuture<Boolean> called = new CompletableFuture<>();
+  private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(10);
+  private static final int MAX_ASKED = 5;
 
+  /**
+   * Nodes that have sent a message, for which they had to connect to this one. They are daemons:
+   * the trial of another host that joins at the same time never sends first.
+   */
+  private final Set<NodeLife> callers = ConcurrentHashMap.newKeySet();
+
+  private final Map<String, SharedOptions> answers = new ConcurrentSkipListMap<>(); // by name
+  private final MessageCodec codec = new MessageCodec(List.of());
   private final NodeSetup node;
   private final Mesh mesh;
+  private final Interruption interruption;
 
-  private TrialJoin(NodeSetup node, Mesh mesh) {
+  private TrialJoin(NodeSetup node, Mesh mesh, Interruption interruption) {
     this.node = node;
     this.mesh = mesh;
+    this.interruption = interruption;
   }
 
-  /** Fails with the reason why the daemon couldn't join. */
-  static void run(NodeSetup node) throws IOException {
+  /**
+   * Returns the options that the cluster has now; empty if its daemons are too old to tell. Fails
+   * with the reason why the daemon couldn't join, which is temporary if no host answers.
+   */
+  static Optional<SharedOptions> run(NodeSetup node, Interruption interruption) throws IOException {
     LogManager.getLogManager().reset(); // the mesh's log would repeat the reason
     Path config = Files.createTempFile("ring-daemon", ".yaml");
     Path keys = Files.createTempFile("ring-daemon", ".keys"); // only its owner can read it
-    keys.toFile().deleteOnExit(); // after Ctrl-C
     var loop = new NettyLoop(Metrics.noop());
     try {
       Files.writeString(config, node.configuration());
@@ -70,7 +87,7 @@ final class TrialJoin implements Mesh.Listener {
           ScalecubeEngine.mesh(
               daemon.mesh(world.now().toEpochMilli(), ""), world, Metrics.noop(), PeerMemory.NONE);
       try {
-        new TrialJoin(node, mesh).join();
+        return new TrialJoin(node, mesh, interruption).join();
       } finally {
         mesh.leave().toCompletableFuture().join();
       }
@@ -83,51 +100,74 @@ final class TrialJoin implements Mesh.Listener {
     }
   }
 
-  private void join() {
+  private Optional<SharedOptions> join() {
     mesh.start(this).toCompletableFuture().join();
     contactSeeds();
-    if (!called.completeOnTimeout(false, CALL_TIMEOUT.toSeconds(), TimeUnit.SECONDS).join()) {
+    if (!interruption.await(CALL_TIMEOUT, () -> !callers.isEmpty())) {
       refuseTakenName();
+      if (mesh.peers().stream().allMatch(peer -> peer.httpAddress().isEmpty())) {
+        throw notYet("Only hosts that are joining too have answered.");
+      }
       throw refused(
           "the other hosts can't connect to %s. Open TCP port %d on this host, or choose another address with --address."
               .formatted(node.address(), node.address().port()));
     }
-    LockSupport.parkNanos(PAUSE.toNanos()); // for the rest of the members
+    interruption.pause(PAUSE); // for the rest of the members
     refuseTakenName();
+    return askForOptions();
+  }
+
+  private Optional<SharedOptions> askForOptions() {
+    var question = new Message.Direct(SharedOptions.TOPIC, new byte[0]);
+    byte[] bytes = codec.encode(question, InstantSource.system().instant());
+    if (!interruption.await(
+        ANSWER_TIMEOUT,
+        () -> {
+          callers.forEach(daemon -> mesh.send(daemon, bytes));
+          return !answers.isEmpty();
+        })) {
+      return Optional.empty();
+    }
+    var unused = interruption.await(PAUSE, () -> answers.size() >= callers.size());
+    if (answers.values().stream().map(it -> Set.copyOf(it.voters())).distinct().count() > 1) {
+      throw refused(
+          answers.entrySet().stream()
+              .map(answer -> answer.getKey() + " has " + answer.getValue().voters())
+              .collect(
+                  Collectors.joining(
+                      ", ",
+                      "the hosts have different voters: ",
+                      ". First give all the same list.")));
+    }
+    return answers.values().stream().findFirst();
   }
 
   private void contactSeeds() {
     List<String> seeds =
         node.cluster().seeds().stream()
-            .filter(it -> !it.equals(node.address().toString()))
+            .filter(it -> !HostAddresses.standsFor(it, node.address()))
             .toList();
     if (seeds.isEmpty()) {
       throw refused("the token names no host but this one. Run this on another host.");
     }
-    Map<String, String> answers = Map.of();
+    Map<String, String> results = Map.of();
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-      answers = mesh.join(seeds).toCompletableFuture().join();
-      if (answers.containsValue("")) {
+      results = mesh.join(seeds).toCompletableFuture().join();
+      if (results.containsValue("")) {
         return;
       }
-      LockSupport.parkNanos(PAUSE.toNanos());
+      interruption.pause(PAUSE);
     }
-    answers.forEach(
+    results.forEach(
         (seed, why) -> {
           if (why.contains("encrypt") || why.contains("belongs to cluster")) {
-            throw refused(
-                "the host at %s has another key or label: the token is of another cluster, or outdated. There, run: ring-daemon init --print-token"
-                    .formatted(seed));
+            throw otherKey(seed);
           }
         });
-    throw refused(
-        answers.entrySet().stream()
-            .map(answer -> answer.getKey() + " (" + answer.getValue() + ")")
-            .collect(
-                Collectors.joining(
-                    ", ",
-                    "no host answers. Does the first one run, and is its TCP port open? Tried ",
-                    ".")));
+    throw notYet(
+        results.entrySet().stream()
+            .map(result -> result.getKey() + " (" + result.getValue() + ")")
+            .collect(Collectors.joining(", ", "Tried ", ".")));
   }
 
   private void refuseTakenName() {
@@ -135,11 +175,30 @@ final class TrialJoin implements Mesh.Listener {
       if (peer.state().reachable()
           && peer.id().name().equals(node.name())
           && !peer.address().equals(mesh.self().address())) {
-        throw refused(
-            "the host at %s already has the name %s. Choose another with --node-name=NAME."
-                .formatted(peer.address(), node.name()));
+        throw nameTaken(peer.address(), node.name());
       }
     }
+  }
+
+  static CommandFailure otherKey(String seed) {
+    return refused(
+        "the host at %s has another key or label: the token is of another cluster, or outdated. There, run: ring-daemon init --print-token"
+            .formatted(seed));
+  }
+
+  static CommandFailure nameTaken(String address, String name) {
+    return refused(
+        "the host at %s already has the name %s. Choose another with --node-name=NAME."
+            .formatted(address, name));
+  }
+
+  static CommandFailure notYet(String detail) {
+    return new CommandFailure(
+        ExitCode.NO,
+        Printable.text(
+            "Can't join: no host answers. Does the first one run, and is its TCP port open? "
+                + detail),
+        true);
   }
 
   private static CommandFailure refused(String why) {
@@ -151,6 +210,17 @@ final class TrialJoin implements Mesh.Listener {
 
   @Override
   public void received(NodeLife from, byte[] message) {
-    called.complete(true);
+    if (callers.size() < MAX_ASKED) {
+      callers.add(from);
+    }
+    try {
+      if (callers.contains(from)
+          && codec.decode(message) instanceof Message.Direct direct
+          && direct.topic().equals(SharedOptions.TOPIC)) {
+        SharedOptions.decode(direct.body()).ifPresent(options -> answers.put(from.name(), options));
+      }
+    } catch (MalformedValueException ofALaterRelease) {
+      // It isn't the answer, which is all that a trial reads.
+    }
   }
 }

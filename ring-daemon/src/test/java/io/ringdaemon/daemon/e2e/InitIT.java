@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringdaemon.FreePorts;
 import io.ringdaemon.daemon.cli.Outcome;
 import io.ringdaemon.daemon.harness.DaemonProcess;
+import io.ringdaemon.daemon.setup.JoinToken;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.awaitility.Awaitility;
@@ -107,6 +110,13 @@ class InitIT {
     }
   }
 
+  /** A token from before the voters were named. */
+  private static String withoutVoters(String token) {
+    String encoded = token.substring("ring1-".length(), token.strip().length() - 8);
+    String fields = new String(Base64.getUrlDecoder().decode(encoded), StandardCharsets.US_ASCII);
+    return JoinToken.wrap(fields.replaceFirst("voters=\\S+", "voters="));
+  }
+
   @Test
   void twoHostsAndAWitness() throws Exception {
     String foreign =
@@ -119,8 +129,13 @@ class InitIT {
     refused("host-1", foreign, "of another cluster");
     refused("host-0", token, "already has the name host-0");
 
+    Outcome rebuilt = init(1, "host-1", "", hosts, "--force");
+    assertThat(rebuilt.err()).contains("already runs at " + gossip(0), "--join");
+    assertThat(dir(1)).doesNotExist();
+
     start(1, init(1, "host-1", token, "--join"));
-    start(2, init(2, "host-2", token, "--join", "--witness"));
+    assertThat(init(1, "host-0", token, "--join").err()).contains("already has the name host-0");
+    start(2, init(2, "host-2", withoutVoters(token), "--join", "--witness"));
 
     await(() -> ask(1, "", "leader", "-o", "json").out().contains("\"strong\""));
     await(() -> ask(1, "", "ring").out().matches("(?s).*host-0.*ACTIVE.*host-1.*ACTIVE.*"));

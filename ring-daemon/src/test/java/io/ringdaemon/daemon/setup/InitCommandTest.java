@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,8 +30,10 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@code init} on the first host, which contacts nobody. InitIT has the hosts that join. */
+/** {@code init} on the first host, whose other hosts don't run. InitIT has the hosts that join. */
 class InitCommandTest {
   @TempDir Path dir;
 
@@ -124,6 +127,84 @@ class InitCommandTest {
         .contains(List.of(7, "127.0.0.1"), List.of(2, "a"));
     assertThat(outcome.out()).containsIgnoringCase(SetupFiles.sha256(certificate.getEncoded()));
     assertThat(init(3, 0, "--open-pages").out()).contains("Nothing has changed");
+  }
+
+  @Test
+  void namesAreKeptAndMatchTheirAddressesInARepetition() {
+    String names =
+        "--hosts=" + String.join(",", hosts.subList(0, 3)).replace("127.0.0.1", "localhost");
+
+    Outcome outcome =
+        Outcome.of("init", "--dir=" + dir, "--node-name=a", names, "--address=" + hosts.get(0));
+
+    assertThat(outcome.out()).contains("and votes");
+    assertThat(ring().leaderElection().voters())
+        .hasSize(3)
+        .allMatch(it -> it.startsWith("localhost:"));
+    assertThat(config().memberlist().joinMembers()).isEqualTo(ring().leaderElection().voters());
+    assertThat(init(3, 0).out()).contains("Nothing has changed");
+  }
+
+  @Test
+  void behindNatThePublicAddressIsAdvertised() throws IOException {
+    Address outside = Address.canonical("203.0.113.1:7946").orElseThrow();
+    var cluster = JoinToken.create(List.of(outside.toString()), false);
+    var node = new NodeSetup(cluster, dir, dir.resolve("data"), "a", outside, true, 1, false);
+    new SetupFiles(new Installation.Directory(dir)).write(cluster, node.files());
+
+    assertThat(config().memberlist().bindAddr()).isEqualTo("0.0.0.0");
+    assertThat(config().memberlist().advertiseAddr()).isEqualTo("203.0.113.1");
+  }
+
+  @Test
+  void aRepetitionKeepsVotersThatHaveChangedSince() throws IOException {
+    init(3, 0);
+    Path file = dir.resolve("ring-daemon.yaml");
+    Files.writeString(file, Files.readString(file).replace(hosts.get(2), hosts.get(3)));
+
+    assertThat(init(3, 0).out()).contains("Nothing has changed");
+    assertThat(init(3, 0, "--open-pages", "--force").code()).isZero();
+
+    assertThat(ring().leaderElection().voters())
+        .contains(hosts.get(3))
+        .doesNotContain(hosts.get(2));
+    assertThat(init(3, 0, "--open-pages").out()).contains("Nothing has changed");
+  }
+
+  private X509Certificate certificate() {
+    return Pem.certificates(dir.resolve("http.pem")).get(0);
+  }
+
+  @Test
+  void aCertificateIsShortLivedEnoughForAppleAndIsRenewedOnRequest() {
+    init(3, 0, "--open-pages");
+    X509Certificate first = certificate();
+    assertThat(Duration.between(first.getNotBefore().toInstant(), first.getNotAfter().toInstant()))
+        .isLessThanOrEqualTo(Duration.ofDays(825));
+
+    assertThat(Outcome.of("init", "--renew-certificate", "--dir=" + dir).code()).isZero();
+
+    assertThat(certificate()).isNotEqualTo(first);
+    assertThat(init(3, 0, "--open-pages").out()).contains("Nothing has changed");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"a, -20000", "a, -800", "a, 5", "b, 0"})
+  void aRepetitionRenewsACertificateThatDoesNotFit(String name, int days) throws Exception {
+    init(3, 0, "--open-pages");
+    var unfit =
+        new HostCertificate(dir, List.of(name), InetAddress.getLoopbackAddress())
+            .create(InstantSource.system().instant().plus(Duration.ofDays(days)));
+    var files = new SetupFiles(new Installation.Directory(dir));
+    files.write(unfit);
+    files.record(unfit);
+    files.commit();
+
+    assertThat(init(3, 0, "--open-pages").out()).contains(": http.pem, http-key.pem.");
+
+    certificate().checkValidity();
+    var moved = new HostCertificate(dir, List.of("a"), InetAddress.getByName("127.0.0.2"));
+    assertThat(moved.needed(InstantSource.system().instant())).hasSize(2);
   }
 
   @Test
@@ -234,11 +315,11 @@ class InitCommandTest {
     Address address = Address.canonical(hosts.get(0)).orElseThrow();
     var node =
         new NodeSetup(
-            JoinToken.create(hosts, true), dir, service.dataDir(), "a", address, 1, false);
+            JoinToken.create(hosts, true), dir, service.dataDir(), "a", address, false, 1, false);
     var files = new SetupFiles(service);
-    List<SetupFiles.Entry> changes = files.changes(node.files(), true);
 
-    assertThatThrownBy(() -> new HostChange(service, files, node).enter(changes, false))
+    assertThatThrownBy(
+            () -> new HostChange(service, files, node, true, new Interruption()).enter(false))
         .hasMessage("no start");
 
     assertThat(state()).isEqualTo(before);

@@ -1,0 +1,41 @@
+package io.ringdaemon.daemon.config;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.ringdaemon.token.HashFunction;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The options of the ring {@code default} that must be the same on all hosts. A daemon tells them
+ * to a host that joins, whose token may be older (docs/dev/formats.md, "The join token").
+ */
+public record SharedOptions(HashFunction keyHash, int replicationFactor, List<String> voters) {
+  /** Of the question, which is empty, and of the answer. */
+  public static final String TOPIC = "shared-options";
+
+  /** Empty without that ring. */
+  public static Optional<SharedOptions> of(DaemonConfig config) {
+    return Optional.ofNullable(config.rings().get("default"))
+        .map(
+            ring ->
+                new SharedOptions(
+                    ring.keyHash(), ring.replicationFactor(), ring.leaderElection().voters()));
+  }
+
+  public byte[] encode() {
+    return (keyHash + " " + replicationFactor + " " + String.join(",", voters)).getBytes(US_ASCII);
+  }
+
+  /** Empty if it is malformed. Further words are ignored. */
+  public static Optional<SharedOptions> decode(byte[] message) {
+    String[] words = new String(message, US_ASCII).split(" ", 4);
+    if (words.length < 3 || !words[1].matches("\\d{1,4}") || words[2].length() > 2_000) {
+      return Optional.empty();
+    }
+    List<String> voters = words[2].isEmpty() ? List.of() : List.of(words[2].split(",", -1));
+    return HashFunction.named(words[0])
+        .filter(hash -> voters.stream().allMatch(voter -> voter.matches("[\\w.:\\[\\]-]{1,255}")))
+        .map(hash -> new SharedOptions(hash, Integer.parseInt(words[1]), voters));
+  }
+}
