@@ -8,6 +8,7 @@ import io.ringdaemon.daemon.console.CliCommand;
 import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.daemon.disk.DataDir;
+import io.ringdaemon.gossip.mesh.security.SecretFileException;
 import io.ringdaemon.gossip.mesh.wire.Address;
 import io.ringdaemon.gossip.mesh.wire.HostNetwork;
 import io.ringdaemon.text.Printable;
@@ -139,6 +140,8 @@ public final class InitCommand extends CliCommand {
       }
     } catch (IOException failed) {
       throw new CommandFailure(ExitCode.NO, "Can't set up this host: " + DataDir.text(failed));
+    } catch (SecretFileException unusable) {
+      throw new CommandFailure(ExitCode.NO, "Can't set up this host: " + unusable.getMessage());
     }
     out().flush();
     return ExitCode.OK;

@@ -4,6 +4,7 @@ import io.ringdaemon.daemon.console.CliCommand;
 import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.daemon.disk.DataDir;
+import io.ringdaemon.gossip.mesh.security.SecretFileException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -85,6 +86,8 @@ public final class RotateCommand extends CliCommand {
                   installation.dir()));
     } catch (IOException failed) {
       throw new CommandFailure(ExitCode.NO, "Can't replace the secrets: " + DataDir.text(failed));
+    } catch (SecretFileException unusable) {
+      throw new CommandFailure(ExitCode.NO, "Can't replace the secrets: " + unusable.getMessage());
     }
     out().flush();
     return ExitCode.OK;
