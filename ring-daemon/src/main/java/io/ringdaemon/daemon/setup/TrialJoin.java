@@ -105,7 +105,8 @@ final class TrialJoin implements Mesh.Listener {
     contactSeeds();
     if (!interruption.await(CALL_TIMEOUT, () -> !callers.isEmpty())) {
       refuseTakenName();
-      if (mesh.peers().stream().allMatch(peer -> peer.httpAddress().isEmpty())) {
+      List<Peer> peers = mesh.peers(); // empty if the port is closed; only trials have no HTTP
+      if (!peers.isEmpty() && peers.stream().allMatch(peer -> peer.httpAddress().isEmpty())) {
         throw notYet("Only hosts that are joining too have answered.");
       }
       throw refused(
