@@ -333,7 +333,7 @@
       <allow class="com.google.protobuf.ByteString"/>
     </subpackage>
     <subpackage name="jobs">
-      <allow pkg="io.ringdaemon.(job|proto)" regex="true"/>
+      <allow pkg="io.ringdaemon.(feature.jobs|job|proto)" regex="true"/>
     </subpackage>
     <subpackage name="targets">
       <allow pkg="org.snakeyaml"/>
@@ -411,6 +411,9 @@
     <subpackage name="disk">
       <allow pkg="tools.jackson"/>
       <allow pkg="com.fasterxml.jackson.annotation"/>
+    </subpackage>
+    <subpackage name="process">
+      <allow class="io.netty.util.NetUtil"/>
     </subpackage>
     <subpackage name="local">
       <allow class="io.ringdaemon.gossip.mesh.wire.IoLoop"/>

@@ -13,6 +13,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.channels.UnresolvedAddressException;
 import java.security.cert.CertificateException;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
@@ -98,7 +99,8 @@ public final class HttpCall {
                         got.statusCode() / 100 == 2 ? "" : route + "status " + got.statusCode(),
                         false,
                         retryAfter(
-                            got.headers().firstValue("Retry-After").orElse(""), Instant.now()));
+                            got.headers().firstValue("Retry-After").orElse(""),
+                            Clock.systemUTC().instant()));
                   }
                   Throwable cause = thrown.getCause() == null ? thrown : thrown.getCause();
                   return new Outcome(

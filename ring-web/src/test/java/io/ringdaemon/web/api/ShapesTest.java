@@ -345,7 +345,7 @@ final class ShapesTest {
     well.with(Views.ring("ok", 1, "a:ACTIVE:1"), "a");
     assertThat(new Site(well).get("/api/v1/health").body())
         .startsWith(healthy)
-        .endsWith("\"problems\":[]}]}\n");
+        .endsWith("\"problems\":[],\"notSaved\":null}]}\n");
 
     service.notReady.add("a is JOINING");
     assertThat(site.get("/api/v1/health").body())
