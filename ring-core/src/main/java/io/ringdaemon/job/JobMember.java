@@ -1,5 +1,6 @@
 package io.ringdaemon.job;
 
+import io.ringdaemon.election.Leadership;
 import io.ringdaemon.job.JobCodec.LeaderRequest;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.KvStore;
@@ -56,7 +57,9 @@ public final class JobMember {
   private final LeaderContact contact;
   private final Map<String, LocalRun> runs = new ConcurrentHashMap<>(); // by job and holder
   private volatile JobTable table = JobTable.EMPTY;
-  private volatile Set<String> unconfirmed = Set.of();
+  private volatile Set<String> unconfirmed = Set.of(); // by job and epoch
+  private long heardEpoch; // of the latest leader
+  private long heardSince; // that leader, after a time in which a service had none
   private boolean watching;
   private boolean stopped;
 
@@ -135,7 +138,11 @@ public final class JobMember {
    * node has heard no leader that could have recorded its end. Any thread.
    */
   public boolean isUnconfirmed(Job job) {
-    return JobRules.isRunning(job) && unconfirmed.contains(job.getName());
+    return JobRules.isRunning(job) && unconfirmed.contains(latestRun(job));
+  }
+
+  private static String latestRun(Job job) {
+    return job.getName() + " " + job.getRuns(0).getEpoch();
   }
 
   /** The names of the jobs that run on this host. Any thread. */
@@ -162,14 +169,31 @@ public final class JobMember {
         table.jobs().stream().filter(it -> it.getEvery() == 0 && JobRules.isRunning(it)).toList();
     // In a store every node sees each renewal, and needn't ask.
     contact.watch(services.stream().filter(any -> !keeper.inStore()).map(Job::getName).findFirst());
+    long epoch = member.decider().map(Leadership::epoch).orElse(0L);
+    if (epoch != heardEpoch || services.stream().anyMatch(this::isUnheard)) {
+      heardEpoch = epoch;
+      heardSince = millis();
+    }
     unconfirmed =
         services.stream()
-            .filter(
-                job ->
-                    (keeper.inStore() ? keeper.silence(job) : contact.silence())
-                        > RunKind.of(job).timeout() + TIME_TO_RECORD)
-            .map(Job::getName)
+            .filter(job -> isUnheard(job) || (isUnconfirmed(job) && awaitsNewLeader(job)))
+            .map(JobMember::latestRun)
             .collect(Collectors.toUnmodifiableSet());
+  }
+
+  private boolean isUnheard(Job job) {
+    return (keeper.inStore() ? keeper.silence(job) : contact.silence())
+        > RunKind.of(job).timeout() + TIME_TO_RECORD;
+  }
+
+  /**
+   * A leader that is heard again knows no more about the run than this node. It soon marks a run
+   * that nobody renews, and later ends it.
+   */
+  private boolean awaitsNewLeader(Job job) {
+    return !keeper.inStore()
+        && (job.getRuns(0).getSilent()
+            || millis() - heardSince < LeaseTimes.SILENT.toMillis() + TIME_TO_RECORD);
   }
 
   /**

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.job.JobEntry;
 import io.ringdaemon.job.JobMember;
+import io.ringdaemon.job.JobRules;
 import io.ringdaemon.job.JobTable;
 import io.ringdaemon.kv.FailingStore;
 import io.ringdaemon.kv.SharedStore;
@@ -244,6 +245,16 @@ class JobMemberTest {
     assertThat(here.isUnconfirmed(here.table().job("j"))).as("within its lease").isFalse();
     assertThat(stateAfter(15)).isEqualTo(State.RUNNING);
     assertThat(jobs.values()).allMatch(it -> it.isUnconfirmed(it.table().job("j")));
+
+    all.nodes.values().forEach(node -> node.loop.enter(() -> node.member.drain(false)));
+
+    for (int seconds = 0; stateAfter(1) == State.RUNNING; seconds++) {
+      assertThat(seconds).isLessThan(60);
+      Job job = here.table().job("j");
+      assertThat(!JobRules.isRunning(job) || here.isUnconfirmed(job))
+          .as("still unconfirmed after %d s with a new leader", seconds)
+          .isTrue();
+    }
   }
 
   @Test
