@@ -84,6 +84,7 @@ public final class Daemon implements Service {
   private volatile String refusedReload = "";
   private volatile List<String> awaitRestart = List.of(); // options
   private volatile Optional<Finding> unreadFile = Optional.empty();
+  private volatile Optional<Finding> publicFile = Optional.empty();
   private volatile Runnable reloader = () -> refuseReload(List.of("the daemon is still starting"));
   private volatile String hiddenRings = "";
   private volatile boolean startsAgain;
@@ -206,7 +207,12 @@ public final class Daemon implements Service {
     unreadFile = finding;
   }
 
-  private Optional<Feature.Summary> pendingChanges() {
+  /** Shows that every user can read a secret in the file, or no longer. Any thread. */
+  public void reportPublicFile(Optional<Finding> finding) {
+    publicFile = finding;
+  }
+
+  private Optional<Feature.Summary> configFindings() {
     List<Finding> findings = new ArrayList<>();
     List<String> options = awaitRestart;
     if (!options.isEmpty()) {
@@ -221,9 +227,10 @@ public final class Daemon implements Service {
               "Restart it: systemctl restart ring-daemon"));
     }
     unreadFile.ifPresent(findings::add);
+    publicFile.ifPresent(findings::add);
     return findings.isEmpty()
         ? Optional.empty()
-        : Optional.of(new Feature.Summary("Pending changes", "/config", findings));
+        : Optional.of(new Feature.Summary("Configuration file", "/config", findings));
   }
 
   /** Shows from now on why some rings are missing. Any thread. */
@@ -288,7 +295,7 @@ public final class Daemon implements Service {
         members(),
         Stream.concat(
                 features.stream().flatMap(feature -> feature.summary().stream()),
-                pendingChanges().stream())
+                configFindings().stream())
             .toList());
   }
 

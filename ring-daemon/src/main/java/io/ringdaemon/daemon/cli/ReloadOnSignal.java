@@ -4,6 +4,7 @@ import io.ringdaemon.daemon.assembly.Daemon;
 import io.ringdaemon.daemon.config.ConfigCheck;
 import io.ringdaemon.daemon.config.ConfigException;
 import io.ringdaemon.daemon.config.DaemonConfig;
+import io.ringdaemon.daemon.config.PublicWebhooks;
 import io.ringdaemon.daemon.console.Signals;
 import io.ringdaemon.web.Finding;
 import java.lang.System.Logger;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * On SIGHUP reads the configuration anew, from the same file and options as at the start, and lets
  * the daemon take up what it can. One that is refused changes nothing; each problem is logged. A
  * signal during the start takes effect when the start has ended. Also reports a file that was
- * edited but not reloaded.
+ * edited but not reloaded, or that shows a secret URL to every user.
  */
 final class ReloadOnSignal {
   private static final Logger LOG = System.getLogger(ReloadOnSignal.class.getName());
@@ -57,11 +58,28 @@ final class ReloadOnSignal {
     long seen = atStart;
     while (true) {
       LockSupport.parkNanos(FILE_CHECK.toNanos());
+      checkPermissions(file);
       long modified = file.toFile().lastModified();
       if (modified != seen && compare(file)) {
         seen = modified;
       }
     }
+  }
+
+  private synchronized void checkPermissions(Path file) {
+    if (daemon == null || read == null) {
+      return;
+    }
+    daemon.reportPublicFile(
+        PublicWebhooks.areIn(file, read)
+            ? Optional.of(
+                new Finding(
+                    Finding.Level.NOTICE,
+                    "",
+                    "Every user of this host can read the URL of a webhook in " + file + ".",
+                    "It may contain a secret.",
+                    "Give the file to the daemon's group, and chmod o-r it."))
+            : Optional.empty());
   }
 
   /** Returns false if no daemon runs that could show the result. */

@@ -1,0 +1,40 @@
+package io.ringdaemon.daemon.config;
+
+import io.ringdaemon.gossip.mesh.security.SecretFile;
+import io.ringdaemon.gossip.mesh.security.SecretFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Chat services put their secret into a webhook's URL, so its file shouldn't be public. */
+public final class PublicWebhooks {
+  private static final String WITHOUT_PATH = "[^/]*//[^/?]*/?";
+
+  private PublicWebhooks() {}
+
+  /** Whether every user of this host can read a webhook's path or query in the file. Blocks. */
+  public static boolean areIn(Path file, DaemonConfig config) {
+    List<String> urls =
+        hooks(config)
+            .map(HookConfig::webhook)
+            .filter(url -> !url.isEmpty() && !url.matches(WITHOUT_PATH))
+            .toList();
+    try {
+      // A URL that comes from an option or a variable isn't in the text.
+      return !urls.isEmpty()
+          && SecretFile.isPublic(file)
+          && urls.stream().anyMatch(SecretFile.text(file)::contains);
+    } catch (SecretFileException unreadable) {
+      return false;
+    }
+  }
+
+  private static Stream<HookConfig> hooks(DaemonConfig config) {
+    return Stream.concat(
+            JobsConfig.OPTIONS.stream().map(config.jobs()::hooks),
+            config.rings().values().stream()
+                .map(RingConfig::leaderElection)
+                .flatMap(it -> Stream.of(it.onLeaderStart(), it.onLeaderStop())))
+        .flatMap(List::stream);
+  }
+}
