@@ -199,7 +199,8 @@ public final class HttpCall {
   }
 
   private static String innermostMessage(Throwable thrown) {
-    String message = "can't connect";
+    // The system's words are lost only if the JDK may retry, which Main turns off.
+    String message = "connection refused";
     for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
       message = Objects.requireNonNullElse(cause.getMessage(), message);
     }

@@ -88,7 +88,7 @@ class JobCommandTest {
     assertThat(requests("end"))
         .singleElement()
         .asString()
-        .contains("exit_code=124&stopped=false&reason=exceeded%20--max-time%20of%201s");
+        .contains("exit_code=124&reason=exceeded%20--max-time%20of%201s");
   }
 
   @Test

@@ -24,6 +24,7 @@ class ConfigValuesTest {
           - ring.example
           - .svc.cluster.local
         allow_insecure: true
+        http_beside_https: true
         tls_cert_path: /etc/ring/http.pem
         tls_key_path: /etc/ring/http-key.pem
         tls_client_ca_path: /etc/ring/people-ca.pem

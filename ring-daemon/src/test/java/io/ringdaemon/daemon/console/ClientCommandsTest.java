@@ -55,7 +55,7 @@ class ClientCommandsTest {
     daemon.answer(
         "GET /api/v1/health",
         200,
-        "{'rings':[{'ring':'default','problems':[{'what':'Its read-only flag can not be written.'}]}]}");
+        "{'rings':[{'ring':'default','notSaved':'Its read-only flag can not be written.'}]}");
     assertThat(ask("read-only", "default", "on").err()).contains("can not be written");
     assertThat(ask("read-only", "default", "perhaps").code()).isEqualTo(2);
   }
