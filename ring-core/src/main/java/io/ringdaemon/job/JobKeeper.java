@@ -126,6 +126,11 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
     return timers.silence(job, millis());
   }
 
+  /** For how long this node has seen the run marked as not renewed; 0 without a mark. */
+  long sinceMark(Job job) {
+    return timers.sinceMark(job, millis()).orElse(0);
+  }
+
   @Override
   public String version() {
     return "";

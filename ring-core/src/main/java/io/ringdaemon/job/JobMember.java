@@ -181,9 +181,11 @@ public final class JobMember {
             .collect(Collectors.toUnmodifiableSet());
   }
 
+  /** A mark counts too: each leader that restarts waits for the rest of the lease anew. */
   private boolean isUnheard(Job job) {
-    return (keeper.inStore() ? keeper.silence(job) : contact.silence())
-        > RunKind.of(job).timeout() + TIME_TO_RECORD;
+    long silence =
+        keeper.inStore() ? keeper.silence(job) : Math.max(contact.silence(), keeper.sinceMark(job));
+    return silence > RunKind.of(job).timeout() + TIME_TO_RECORD;
   }
 
   /**

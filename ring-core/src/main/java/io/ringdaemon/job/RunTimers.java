@@ -66,7 +66,8 @@ final class RunTimers {
                 silence(job, now), sinceMark(job, now), now < olderUntil, hostGone));
   }
 
-  private OptionalLong sinceMark(Job job, long now) {
+  /** For how long this node has seen the run's mark; empty if it has none. */
+  OptionalLong sinceMark(Job job, long now) {
     if (!JobRules.hasLease(job) || !job.getRuns(0).getSilent()) {
       return OptionalLong.empty();
     }

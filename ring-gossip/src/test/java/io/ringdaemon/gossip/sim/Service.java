@@ -23,7 +23,8 @@ import java.util.function.Consumer;
 /**
  * A service with a lease. Each host has a {@code job}, which outlives its daemon, and a watchdog
  * that never fails. Commands ignore SIGTERM. <b>Invariants:</b> never two commands at once, and no
- * daemon calls the service healthy when no host has run it for a minute.
+ * daemon calls the service healthy when no host has run it for a minute, or later with a longer
+ * lease.
  */
 final class Service {
   private static final long MINUTE = Duration.ofMinutes(1).toNanos();
@@ -56,13 +57,21 @@ final class Service {
       if (node.loop().frozen()) {
         awakeSince.remove(node);
       } else if (holders.containsKey(node.name())
-          && now() - Math.max(ran, awakeSince.computeIfAbsent(node, any -> now())) > MINUTE
+          && now() - Math.max(ran, awakeSince.computeIfAbsent(node, any -> now())) > timeToFindOut()
           && !mayBeStarting(node.jobs())) {
         assertThat(status(node))
             .as("the status at %s of a service that hasn't run for a minute", node)
             .isNotEqualTo(Optional.of(JobStatus.HEALTHY));
       }
     }
+  }
+
+  /**
+   * A minute with the default lease. A longer one may pass twice: without a leader, and after the
+   * next leader's mark.
+   */
+  private long timeToFindOut() {
+    return MINUTE + 2 * Math.max(0, lease.plus(stopTime).minus(LeaseTimes.DEFAULT).toNanos());
   }
 
   /** Nobody can tell at once that a granted run hasn't started. That excuse holds only twice. */
