@@ -239,7 +239,7 @@ record Mutation(String name, String source, String text, String replacement, Str
           new Mutation(
               "leases: a service counts as running without a leader",
               CORE + "job/JobMember.java",
-              "JobRules.isRunning(job) && unconfirmed.contains(job.getName())",
+              "JobRules.isRunning(job) && unconfirmed.contains(latestRun(job))",
               "false",
               "service-without-a-leader"),
           new Mutation(
