@@ -53,6 +53,13 @@ final class Eligibility {
   /** An abstention and its arrival time. It lasts from then on, so that clocks aren't compared. */
   private record Received(Abstention abstention, long arrived) {}
 
+  /** When a probation ends, in elapsed time, and the process whose bad health began it. */
+  private record Recovery(long until, NodeLife process) {
+    Recovery extended(Recovery later) {
+      return new Recovery(later.until, process);
+    }
+  }
+
   private final String selfId;
   private final NodeLife node;
   private final int minVisible;
@@ -65,7 +72,7 @@ final class Eligibility {
    * The same for a probation that follows bad health. It doesn't keep an instance from becoming the
    * caretaker.
    */
-  private final Map<String, Long> recovering = new HashMap<>();
+  private final Map<String, Recovery> recovering = new HashMap<>();
 
   private Optional<Claim> held = Optional.empty(); // in the last view
 
@@ -118,14 +125,20 @@ final class Eligibility {
         putOnProbation(id, PROBATION, view.nanoTime());
       }
       boolean mustRecover = holder.equals(Optional.of(id)) || onProbation(id, view.nanoTime());
+      NodeLife process = instance.desc().origin().node();
       if (mustRecover && !instance.health().well()) {
-        recovering.put(id, view.nanoTime() + PROBATION.toNanos());
+        var recovery = new Recovery(view.nanoTime() + PROBATION.toNanos(), process);
+        recovering.merge(id, recovery, Recovery::extended);
+      } else if (held.isEmpty()) {
+        // A new process doesn't know of its probation, and claims a lead that is vacant. If this
+        // node passed it over, both would claim.
+        recovering.computeIfPresent(id, (any, it) -> it.process.equals(process) ? it : null);
       }
     }
     // A caretaker whose check passes again may lead at once, or jobs would be left without anybody.
     held.filter(any -> heldByCaretaker).map(Claim::instanceId).ifPresent(recovering::remove);
     probation.values().removeIf(until -> until - view.nanoTime() <= 0);
-    recovering.values().removeIf(until -> until - view.nanoTime() <= 0);
+    recovering.values().removeIf(it -> it.until - view.nanoTime() <= 0);
   }
 
   /** Must be called when the leader record has changed. */
@@ -174,7 +187,8 @@ final class Eligibility {
   }
 
   boolean onProbation(String id, long nanoTime) {
-    return isDistrusted(id, nanoTime) || recovering.getOrDefault(id, nanoTime) - nanoTime > 0;
+    Recovery recovery = recovering.get(id);
+    return isDistrusted(id, nanoTime) || (recovery != null && recovery.until - nanoTime > 0);
   }
 
   /** On probation for another reason than its health. */

@@ -2,6 +2,7 @@ package io.ringdaemon.gossip.sim;
 
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -16,5 +17,11 @@ class ScenarioTest {
   @MethodSource("scenarios")
   void holdsForEachSeed(Scenario scenario) throws Throwable {
     Seeds.all(scenario, scenario.nodes());
+  }
+
+  /** With this seed, the next leader restarts two seconds after the first has returned. */
+  @Test
+  void allNodesChooseARestartedLeaderWhenTheLeadIsVacant() {
+    Scenarios.named("real-mesh-restarts").run(2_145_487_124L, 7);
   }
 }
