@@ -47,6 +47,7 @@ class DocumentedCommandsIT {
     except("^apt-get |/etc/ring-daemon/", "changes this machine: CI installs the package");
     except("ring-daemon init ", "changes this machine: InitIT, ring-daemon/src/package/test-init");
     except("ring-daemon voters --", "needs voters: ring-daemon/src/package/test-runbooks");
+    except("ring-daemon rotate ", "needs the files of init: ring-daemon/src/package/test-secrets");
     except("^systemctl ", "needs systemd");
     except("^(docker|podman|skopeo) ", "needs a container runtime");
     except("^consul ", "needs Consul: LocksIT");
