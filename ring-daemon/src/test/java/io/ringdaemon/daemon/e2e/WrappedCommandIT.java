@@ -141,7 +141,7 @@ class WrappedCommandIT {
     assertThat(exitCode(start("\"$@\" setsid -f sh -c '" + later + "'"))).isZero();
 
     assertThat(read("err")).contains("left processes behind: ");
-    assertThat(daemon.requests()).anyMatch(it -> it.endsWith("exit_code=0&stopped=false&reason="));
+    assertThat(daemon.requests()).anyMatch(it -> it.endsWith("exit_code=0&reason="));
     Files.createFile(folder.resolve("go"));
     awaitText("err", "alive");
   }
