@@ -2,6 +2,7 @@ package io.ringdaemon.vote;
 
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.proto.VoteAnswer;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,12 @@ import java.util.function.Function;
  */
 final class ListChange {
   static final String NO_ANSWERS = "the voters haven't answered yet";
+
+  /**
+   * The least time between an election and the next step. Meanwhile a new voter gets the tables of
+   * jobs and locks. Without them it doesn't count for the tables' majority in the next list.
+   */
+  static final Duration STEP_PAUSE = Duration.ofSeconds(3);
 
   private record Report(VoteAnswer answer, long asked) {}
 

@@ -98,6 +98,7 @@ public final class Vote implements Majority {
   private @Nullable ListChange change; // while the two lists differ
   private volatile Optional<String> changeObstacle = Optional.empty();
   private volatile boolean elected; // a leader is known to have won with the list in use
+  private long listUnprovenAt; // the last tick at which no such leader was known
   private Runnable listChanged = () -> {};
   private State state = State.IDLE;
   private Ballot ballot;
@@ -145,6 +146,7 @@ public final class Vote implements Majority {
     this.list = list;
     this.hash = list.hash();
     this.configured = list;
+    this.listUnprovenAt = world.nanoTime();
     this.patience = patience;
     this.timing = VoteTiming.of(patience);
     this.nodeAt = nodeAt;
@@ -191,8 +193,13 @@ public final class Vote implements Majority {
   }
 
   private void continueChange() {
+    long now = world.nanoTime();
+    if (!elected) {
+      listUnprovenAt = now;
+    }
     if (change != null) {
-      changeObstacle = change.obstacle(elected, nodeAt, world.nanoTime());
+      boolean proven = elected && now - listUnprovenAt >= ListChange.STEP_PAUSE.toNanos();
+      changeObstacle = change.obstacle(proven, nodeAt, now);
       if (changeObstacle.isEmpty()) {
         use(configured);
       }
@@ -208,6 +215,7 @@ public final class Vote implements Majority {
     list = next;
     hash = next.hash();
     elected = false;
+    listUnprovenAt = world.nanoTime();
     ballot = new Ballot(0, next.majority(), world.nanoTime());
     contacts.keySet().retainAll(next.addresses());
     for (String address : next.addresses()) {
