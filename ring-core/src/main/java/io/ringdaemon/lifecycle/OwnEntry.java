@@ -71,19 +71,23 @@ final class OwnEntry {
 
   /**
    * Whether the instance's tokens never left the ring, so that they needn't be observed: an earlier
-   * process left its entry ACTIVE, with this address and the saved tokens, and no other entry
-   * claims one of them.
+   * process left its entry ACTIVE, and no other entry claims one of them. The entry must have this
+   * address and the saved tokens, unless it announces this node's restart: a container can return
+   * with a new address and an empty disk.
    */
   boolean canResume(RingDesc ring) {
-    return in(ring)
+    boolean announced = predecessorsRestart(ring).isPresent();
+    Tokens tokens =
+        in(ring)
             .filter(entry -> entry.state() == InstanceState.ACTIVE)
-            .filter(entry -> entry.addr().equals(config.addr()))
-            .filter(entry -> entry.tokens().equals(remembered))
-            .isPresent()
-        && remembered.size() == config.numTokens()
+            .filter(entry -> announced || entry.addr().equals(config.addr()))
+            .filter(entry -> announced || entry.tokens().equals(remembered))
+            .map(InstanceDesc::tokens)
+            .orElse(Tokens.NONE);
+    return tokens.size() == config.numTokens()
         && ring.entries().stream()
             .filter(other -> !other.id().equals(config.instanceId()))
-            .allMatch(other -> other.tokens().ints().noneMatch(remembered::contains));
+            .allMatch(other -> other.tokens().ints().noneMatch(tokens::contains));
   }
 
   /**

@@ -14,7 +14,6 @@ import io.ringdaemon.ring.Health;
 import io.ringdaemon.time.VirtualTime;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
@@ -129,13 +128,38 @@ class RestartTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"disk", "address", "state", "claim"})
-  void itsTokensAreObservedIfAnythingDiffers(String what) {
+  @ValueSource(booleans = {true, false})
+  void afterAnAnnouncementItResumesAtANewAddress(boolean withItsDisk) {
+    restart(first);
+    InstanceDesc entry = first.present();
+    change(
+        it ->
+            it.with(
+                InstanceDesc.of("a", "elsewhere:80", entry.zone())
+                    .withState(ACTIVE)
+                    .withTokens(entry.tokens())
+                    .withOrigin(entry.origin())
+                    .withTimestamp(entry.timestamp() + 1, 0)));
+    Life next = active(start("a", withItsDisk ? disk : new Life.Disk()));
+    assertThat(next.states).containsExactly(PENDING, ACTIVE);
+    assertThat(next.present().addr()).isEqualTo("a:80");
+    assertThat(next.disk.tokens).contains(entry.tokens());
+  }
+
+  @Test
+  void afterACrashItsTokensAreObservedIfTheDiskIsEmpty() {
+    first.node.kill();
+    assertThat(active(start("a", new Life.Disk())).states)
+        .containsExactly(PENDING, JOINING, ACTIVE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"address", "state", "claim"})
+  void itsTokensAreObservedIfOthersHaveChangedTheRing(String what) {
     restart(first);
     InstanceDesc entry = first.present();
     long later = entry.timestamp() + 1;
     switch (what) {
-      case "disk" -> disk.tokens = Optional.empty();
       case "address" ->
           change(
               it ->

@@ -6,6 +6,7 @@ import io.ringdaemon.daemon.local.FatalError;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -37,14 +38,21 @@ final class StopOnSignal {
    */
   private static final String SIGINT_VARIABLE = "RING_DAEMON_SIGINT";
 
+  /** The same for SIGTERM, with which Kubernetes stops a pod that it replaces. */
+  private static final String SIGTERM_VARIABLE = "RING_DAEMON_SIGTERM";
+
   private final AtomicReference<@Nullable Long> firstAt = new AtomicReference<>();
   private volatile CompletableFuture<Daemon> daemon = new CompletableFuture<>();
-  private final Set<String> restartSignals;
+  private final Set<String> restartSignals = new HashSet<>(Set.of("USR1"));
   private final boolean hasRestartGrace;
 
   StopOnSignal(Map<String, String> environment, boolean hasRestartGrace) {
-    this.restartSignals =
-        "restart".equals(environment.get(SIGINT_VARIABLE)) ? Set.of("USR1", "INT") : Set.of("USR1");
+    if ("restart".equals(environment.get(SIGINT_VARIABLE))) {
+      restartSignals.add("INT");
+    }
+    if ("restart".equals(environment.get(SIGTERM_VARIABLE))) {
+      restartSignals.add("TERM");
+    }
     this.hasRestartGrace = hasRestartGrace;
   }
 
