@@ -19,6 +19,7 @@ import io.ringdaemon.feature.lead.LeadCommand;
 import io.ringdaemon.feature.registrations.RegisterCommand;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
+import java.security.Security;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -111,8 +112,11 @@ public final class Main extends CliCommand {
               + " Install C.UTF-8, or another one.");
       System.exit(ExitCode.USAGE);
     }
-    // Loading these takes about as long as reading the command line.
     boolean runs = args.length > 0 && args[0].equals("run");
+    if (runs) {
+      shortenNameCache();
+    }
+    // Loading these takes about as long as reading the command line.
     Thread preparing = new Thread(runs ? Defaults::load : DaemonClient::prepare, "prepare");
     preparing.setDaemon(true);
     preparing.start();
@@ -122,6 +126,19 @@ public final class Main extends CliCommand {
     int code = execute(args);
     System.out.flush();
     System.exit(code);
+  }
+
+  /**
+   * Java keeps a name's addresses for 30 s and a failed lookup for 10 s, so a voter that returns at
+   * a new address would be missed that long. A time that the operator has set stays. Java reads
+   * these properties at its first lookup.
+   */
+  private static void shortenNameCache() {
+    if (Security.getProperty("networkaddress.cache.ttl") == null
+        && System.getProperty("sun.net.inetaddr.ttl") == null) {
+      Security.setProperty("networkaddress.cache.ttl", "1");
+      Security.setProperty("networkaddress.cache.negative.ttl", "1");
+    }
   }
 
   static int execute(String... args) {

@@ -126,6 +126,29 @@ class RestartIT {
     }
   }
 
+  @Test
+  void aVotersNewAddressIsNoticedSoonerThanJavasCacheOf30Seconds() throws Exception {
+    Path hosts = Files.writeString(folder.resolve("hosts"), "");
+    List<String> env = List.of("env", "JAVA_OPTS=-Djdk.net.hosts.file=" + hosts);
+    try (Cluster cluster = new Cluster(folder)) {
+      var node =
+          new DaemonProcess(
+              "a",
+              FreePorts.one(),
+              FreePorts.one(),
+              folder,
+              List.of("--set=rings.default.leader_election.voters=[voter.example]"),
+              command -> Stream.concat(env.stream(), command.stream()).toList());
+      cluster.nodes.add(node);
+      for (int round = 0; round < 2; round++) { // only the second begins with a fresh lookup
+        Files.writeString(hosts, "127.0.0.1 voter.example\n");
+        cluster.until(SOON, "it is the voter, and leads", node::saysItLeads);
+        Files.writeString(hosts, "127.0.0.2 voter.example\n");
+        cluster.until(Duration.ofSeconds(20), "it misses the voter", () -> !node.saysItLeads());
+      }
+    }
+  }
+
   private static boolean allHealthy(Cluster cluster) throws InterruptedException {
     List<String> seen = new ArrayList<>();
     for (DaemonProcess node : cluster.nodes) {
