@@ -15,7 +15,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [tests, seeds, nodes, mesh, size, daemons, lead, votes, paths, jobs, targets, routing, fuzz, interop, clients, packages]
+        part: [tests, seeds, nodes, mesh, size, daemons, lead, votes, paths, jobs, targets, routing, fuzz, interop, clients, packages, kube]
         include:
           - {part: votes, packages: faketime}
           - {part: paths, packages: faketime}
@@ -47,6 +47,9 @@ jobs:
           apt-get download systemd-resolved
           dpkg -x systemd-resolved_*.deb resolved
           cp resolved/lib/systemd/systemd-resolved /lib/systemd/
+      - if: matrix.part == 'kube'
+        uses: mamba-org/setup-micromamba@v2
+        with: {micromamba-binary-path: /usr/local/bin/micromamba, init-shell: none}
       - if: matrix.part == 'tests'
         run: scripts/test
       - if: matrix.part != 'tests'

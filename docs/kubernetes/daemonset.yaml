@@ -6,6 +6,7 @@ metadata:
   labels: {app.kubernetes.io/name: ring-daemon-node}
 data:
   ring-daemon.yaml: |
+    restart_grace: 60s # for the next pod to start
     server:
       http_listen_address: 0.0.0.0
       auth_file: /etc/ring-daemon/secret/http.auth
@@ -16,7 +17,6 @@ data:
       encryption_keys_file: /etc/ring-daemon/secret/gossip.keys
     rings:
       default:
-        unregister_on_shutdown: false
         auto_forget: {after: 90s} # nodes that an autoscaler removes, before RingMembersUnhealthy fires
         # For one leader during a partition, set this to more than half of your nodes, here for 4 or 5:
         # leader_election: {min_visible: 3}
@@ -42,6 +42,7 @@ metadata:
   labels: {app.kubernetes.io/name: ring-daemon-node}
 spec:
   internalTrafficPolicy: Local
+  publishNotReadyAddresses: true # a daemon that starts waits for its applications to register again
   selector: {app.kubernetes.io/name: ring-daemon-node}
   ports:
     - {name: http, port: 7980}
@@ -61,6 +62,7 @@ metadata:
 spec:
   selector:
     matchLabels: {app.kubernetes.io/name: ring-daemon-node}
+  minReadySeconds: 10
   updateStrategy:
     rollingUpdate: {maxUnavailable: 1}
   template:
@@ -91,6 +93,7 @@ spec:
             - name: NODE_NAME
               valueFrom:
                 fieldRef: {fieldPath: spec.nodeName}
+            - {name: RING_DAEMON_SIGTERM, value: restart} # the next pod keeps the keys
           ports:
             - {name: http, containerPort: 7980}
             - {name: gossip, containerPort: 7946}
@@ -107,9 +110,6 @@ spec:
             httpGet: {path: /ready, port: http}
             periodSeconds: 2
             timeoutSeconds: 2
-          lifecycle:
-            preStop:
-              exec: {command: [sleep, "5"]}
           resources:
             requests: {cpu: 50m, memory: 160Mi}
             limits: {memory: 320Mi}

@@ -18,7 +18,6 @@ data:
       default:
         instance_port: 8080 # "owners" returns the pod's address with this port
         checks: [{tcp: "127.0.0.1:8080", interval: 1s}]
-        unregister_on_shutdown: false
         leader_election: {min_visible: 2} # more than half of the replicas
 ---
 # The name of this service has the addresses of all pods. Pods must find each other before they are ready.
@@ -42,6 +41,7 @@ metadata:
 spec:
   serviceName: app-peers
   replicas: 3
+  minReadySeconds: 10
   podManagementPolicy: Parallel # the first pod alone doesn't lead
   selector:
     matchLabels: {app.kubernetes.io/name: app}
@@ -69,6 +69,12 @@ spec:
           image: registry.example/app:1
           ports:
             - {name: app, containerPort: 8080}
+          readinessProbe: # stops the update of a broken release: the daemon's /ready ignores its checks
+            tcpSocket: {port: app}
+            periodSeconds: 2
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities: {drop: [ALL]}
           lifecycle: # serves on while its daemon hands the keys over
             preStop:
               exec: {command: [sleep, "5"]}

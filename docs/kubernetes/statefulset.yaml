@@ -6,6 +6,7 @@ metadata:
   labels: {app.kubernetes.io/name: ring-daemon}
 data:
   ring-daemon.yaml: |
+    restart_grace: 60s # for the next pod to start
     server:
       http_listen_address: 0.0.0.0
       auth_file: /etc/ring-daemon/secret/http.auth
@@ -15,7 +16,7 @@ data:
       encryption_keys_file: /etc/ring-daemon/secret/gossip.keys
     rings:
       default:
-        unregister_on_shutdown: false
+        auto_forget: {after: 1s} # a pod that scaling removes has announced a restart, too
         leader_election: {min_visible: 2} # more than half of the replicas
 ---
 # The name of this service has the addresses of all pods. Pods must find each other before they are ready.
@@ -60,6 +61,7 @@ metadata:
 spec:
   serviceName: ring-daemon-peers
   replicas: 3
+  minReadySeconds: 10
   podManagementPolicy: Parallel # the first pod alone doesn't lead
   selector:
     matchLabels: {app.kubernetes.io/name: ring-daemon}
@@ -85,6 +87,8 @@ spec:
       containers:
         - name: ring-daemon
           image: registry.example/ring-daemon:0.1.0
+          env:
+            - {name: RING_DAEMON_SIGTERM, value: restart} # the next pod keeps the keys
           ports:
             - {name: http, containerPort: 7980}
             - {name: gossip, containerPort: 7946}
