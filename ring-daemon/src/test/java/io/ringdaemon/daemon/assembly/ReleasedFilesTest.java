@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Configurations of other programs find the names that a release gave them: systemd units with
  * their paths and variables, the Lua file's names, alerts, environment variables and headers.
- * ring-daemon/src/package/test checks where the package installs its files.
+ * ring-daemon/src/package-tests/test checks where the package installs its files.
  */
 final class ReleasedFilesTest {
   private static final Path ROOT = Path.of(System.getProperty("project.root"));

@@ -45,9 +45,13 @@ class DocumentedCommandsIT {
     except("ring-daemon (attach|forget ring) ", "needs Loki or Mimir: scripts/interop");
     except("^curl .*--oauth2-bearer", "needs the tokens of init: ExamplesIT");
     except("^apt-get |/etc/ring-daemon/", "changes this machine: CI installs the package");
-    except("ring-daemon init ", "changes this machine: InitIT, ring-daemon/src/package/test-init");
-    except("ring-daemon voters --", "needs voters: ring-daemon/src/package/test-runbooks");
-    except("ring-daemon rotate ", "needs the files of init: ring-daemon/src/package/test-secrets");
+    except(
+        "ring-daemon init ",
+        "changes this machine: InitIT, ring-daemon/src/package-tests/test-init");
+    except("ring-daemon voters --", "needs voters: ring-daemon/src/package-tests/test-runbooks");
+    except(
+        "ring-daemon rotate ",
+        "needs the files of init: ring-daemon/src/package-tests/test-secrets");
     except("^systemctl ", "needs systemd");
     except("^(docker|podman|skopeo) ", "needs a container runtime");
     except("^consul ", "needs Consul: LocksIT");

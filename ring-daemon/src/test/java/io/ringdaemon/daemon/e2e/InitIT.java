@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * From three empty directories to a protected cluster, with the commands that {@code init} prints.
- * ring-daemon/src/package/test-init does the same with the package.
+ * ring-daemon/src/package-tests/test-init does the same with the package.
  */
 @Tag("slow")
 class InitIT {

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The files of a host whose daemon is stopped. ring-daemon/src/package/test-secrets has a cluster.
+ * The files of a host whose daemon is stopped. ring-daemon/src/package-tests/test-secrets has a
+ * cluster.
  */
 class RotateCommandTest {
   @TempDir Path dir;

@@ -8,7 +8,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.node.ObjectNode;
 
-/** ring-daemon/src/package/test-runbooks runs the whole command. Each letter is an address. */
+/**
+ * ring-daemon/src/package-tests/test-runbooks runs the whole command. Each letter is an address.
+ */
 class VotersCommandTest {
   private static VoterList list(String letters) {
     return new VoterList(letters.chars().mapToObj(Character::toString).toList());
