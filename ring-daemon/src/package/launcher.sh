@@ -1,10 +1,10 @@
 # Starts Java with ring-daemon's options. Sourced by bin/ring-daemon of the packages and by scripts/ring-daemon.
-# JAVA_HOME chooses the JVM; JAVA_OPTS is added to its options and overrides them, except for "job", "lead" and "register".
+# JAVA_HOME chooses the JVM; JAVA_OPTS is added to its options and overrides them, except for "job", "lead", "register" and "work".
 # A command takes little longer than Java's own start, so the usual way through this file starts hardly any process.
 
 # For save_caller_state. This comes first, because dash unblocks all signals when it runs a command.
 case ${1:-} in
-  job | lead | register) ring_daemon_signals=$(sed -n 's/^Sig\(Blk\|Ign\):\t//p' /proc/self/status 2>/dev/null) || ring_daemon_signals= ;;
+  job | lead | register | work) ring_daemon_signals=$(sed -n 's/^Sig\(Blk\|Ign\):\t//p' /proc/self/status 2>/dev/null) || ring_daemon_signals= ;;
 esac
 
 say() {
@@ -158,7 +158,7 @@ save_caller_state() {
   fi
 }
 
-# For "job", "lead" and "register", whose environment belongs to their command. Sets ring_daemon_options: RING_DAEMON_JAVA_OPTS, and those of the
+# For "job", "lead", "register" and "work", whose environment belongs to their command. Sets ring_daemon_options: RING_DAEMON_JAVA_OPTS, and those of the
 # command's Java options that say how to reach the daemon and where to write.
 prepare_for_command() {
   # Java would raise the limit of open files, and answer SIGQUIT in the command's output.
@@ -199,7 +199,7 @@ start() {
       suffix=.jsa
       ;;
     config | init | migrate) flags="$flags -XX:TieredStopAtLevel=1" suffix=.jsa ;; # they use the daemon's classes
-    job | lead | register)
+    job | lead | register | work)
       prepare_for_command
       flags="$flags $briefly $resting -Xms2m -Xmn1m"
       ;;
