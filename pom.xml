@@ -57,7 +57,7 @@
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <googlejavaformat.version>1.28.0</googlejavaformat.version>
-    <!-- "mvn verify" runs the rules, each simulated scenario with a few seeds, and a few end-to-end tests tagged "smoke".
+    <!-- "mvn verify" runs the rules, a sample of the simulated scenarios, and a few end-to-end tests tagged "smoke".
          The profile "full" also runs tests tagged "slow" (real sockets, clocks and processes, large clusters), "mutations"
          (bugs planted in the code, which the simulation must find) and, for a short time each, "fuzz" (damaged input). -->
     <excludedGroups>slow,mutations,fuzz</excludedGroups>
@@ -65,6 +65,7 @@
     <it.groups>smoke</it.groups>
     <it.excluded>release</it.excluded>
     <seeds>1</seeds> <!-- for each scenario -->
+    <scenarios.step>4</scenarios.step> <!-- a sample has every fourth scenario -->
     <sample>0</sample> <!-- which part of long lists of cases runs; empty: all (Sample.java) -->
     <main.errorprone>-Xdiags:compact</main.errorprone> <!-- off: only the profile "full" runs ErrorProne, which doubles the time -->
     <test.errorprone>-Xdiags:compact</test.errorprone>
@@ -75,6 +76,7 @@
     <test.jit>-XX:TieredStopAtLevel=1</test.jit> <!-- short runs end sooner without the second compiler -->
     <simulation.jit>${test.jit}</simulation.jit>
     <daemon.jit>-XX:TieredStopAtLevel=4</daemon.jit>
+    <daemon.archive>no</daemon.archive> <!-- archiving classes takes longer than it saves in a few starts -->
   </properties>
 
   <dependencyManagement>
@@ -466,6 +468,7 @@
             <argLine>-Dfile.encoding=UTF-8 -Duser.language=en -Duser.timezone=UTC -Xmx${test.heap} -XX:+UseSerialGC ${test.jit}</argLine>
             <systemPropertyVariables>
               <seeds>${seeds}</seeds>
+              <scenarios.step>${scenarios.step}</scenarios.step>
               <sample>${sample}</sample>
               <io.netty.leakDetection.level>paranoid</io.netty.leakDetection.level>
               <project.root>${maven.multiModuleProjectDirectory}</project.root>
@@ -483,6 +486,7 @@
             <redirectTestOutputToFile>false</redirectTestOutputToFile>
             <environmentVariables>
               <JAVA_OPTS>${daemon.jit}</JAVA_OPTS>
+              <RING_DAEMON_ARCHIVE>${daemon.archive}</RING_DAEMON_ARCHIVE>
             </environmentVariables>
             <!-- they wait more than they work -->
             <forkCount>3</forkCount>
@@ -640,11 +644,13 @@
         <main.errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated.* -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.ringdaemon -XepOpt:NullAway:UnannotatedSubPackages=io.ringdaemon.proto -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand,picocli.CommandLine.Spec</main.errorprone>
         <test.errorprone>-Xplugin:ErrorProne -Xep:NullAway:OFF</test.errorprone>
         <simulation.jit>-XX:TieredStopAtLevel=4</simulation.jit>
-        <!-- Hundreds of short lives, in which compiling would take 40 % of the time. The smoke tests run daemons as users do. -->
+        <!-- Hundreds of short lives, in which compiling would take 40 % of the time. The smoke tests keep the launcher's compilers. -->
         <daemon.jit>${test.jit} -XX:CompileThresholdScaling=5</daemon.jit>
+        <daemon.archive>yes</daemon.archive>
         <daemon.forks>4</daemon.forks> <!-- tests with a real etcd or Consul wait for leases to end -->
         <it.groups/>
         <seeds>15</seeds>
+        <scenarios.step>1</scenarios.step>
         <sample/>
         <fuzz.seconds>3</fuzz.seconds> <!-- for each decoder -->
       </properties>

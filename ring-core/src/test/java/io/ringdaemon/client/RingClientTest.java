@@ -177,6 +177,7 @@ class RingClientTest {
 
   /** Asking it takes two seconds. A busy machine can need longer for a change, too. */
   @Test
+  @Tag("slow")
   void changesArriveWhileTheFirstDaemonHangs() throws Exception {
     follow(daemon, "v1", "a").hangUp();
     daemon.next("GET").hangUp();

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Rings at the limits of what tables can hold, and past them. */
@@ -61,6 +62,7 @@ class BoundsTest {
   }
 
   @Test
+  @Tag("slow")
   void moreInstancesThanSixteenBitsCanTellApartHaveTheSameAnswersAnotherWay() {
     SplittableRandom chance = new SplittableRandom(5);
     for (int count : new int[] {65_534, 65_535, 65_536}) {

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A {@link LeaderTable} with five voters. */
@@ -138,6 +139,7 @@ class VotedTableTest extends GossipedTables {
   }
 
   @Test
+  @Tag("slow")
   void aBlankVoterGetsTheWholeTableAndThenVouches() {
     Writer first = established();
     done(first.apply(add(9_000))); // several parts

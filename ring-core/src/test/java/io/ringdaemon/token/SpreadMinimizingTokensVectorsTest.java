@@ -3,11 +3,13 @@ package io.ringdaemon.token;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.vectors.Vectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tokens as dskit spreads them. */
 class SpreadMinimizingTokensVectorsTest {
   @Test
+  @Tag("slow")
   void tokensAreThoseOfDskit() {
     for (Vectors.Line line : Vectors.lines("spread-minimizing-tokens.txt")) {
       if (line.about().equals("spread")) {

@@ -23,6 +23,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -157,6 +158,7 @@ class LeadCommandTest {
   }
 
   @Test
+  @Tag("slow")
   void aLostRenewalIsRepeatedUnlessTheLeaseHasExpiredSinceItWasRequested() {
     var work =
         new LeasedWork(

@@ -8,6 +8,7 @@ import io.ringdaemon.daemon.console.Table;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ListCommandsTest {
@@ -35,6 +36,7 @@ class ListCommandsTest {
   }
 
   @Test
+  @Tag("slow")
   void watchingGoesOnWhileTheDaemonIsAway() {
     daemon
         .answer("GET /api/v1/rings", 200, "{'rings':[]}")

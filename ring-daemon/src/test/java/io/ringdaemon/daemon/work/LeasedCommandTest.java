@@ -22,7 +22,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real processes; deadlines are generous but for the one that is the point. */
-@Tag("slow")
 class LeasedCommandTest {
   @TempDir Path folder;
 
@@ -160,6 +159,7 @@ class LeasedCommandTest {
   }
 
   @Test
+  @Tag("slow")
   void allItStartedEndsWithIt() throws Exception {
     try (LeasedCommand command = start("(trap '' TERM; sleep 60) & echo $!; wait")) {
       long child = child();
@@ -187,6 +187,7 @@ class LeasedCommandTest {
     "setsid env -i, true",
     "setsid env -i, false"
   })
+  @Tag("slow")
   void processesInOtherGroupsAndSessionsEndToo(String starter, boolean programIsGone)
       throws Exception {
     String script = starter + " sh -c 'trap \"\" TERM; echo $$; exec sleep 600' &";
@@ -230,6 +231,7 @@ class LeasedCommandTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("slow")
   void aServiceThatIsStoppedEarlyDoesNotGetTheRestOfItsLease(boolean programIsGone)
       throws Exception {
     String script = "trap '' TERM; echo >$OUT; while :; do sleep 0.1; done";
@@ -248,6 +250,7 @@ class LeasedCommandTest {
   }
 
   @Test
+  @Tag("slow")
   void aWatchdogThatCannotLeaveItsMarkEndsTheCommandAllTheSame() throws Exception {
     String line = Moment.now().line(Duration.ZERO, LeaseTimes.KILL_AFTER_TERM);
     assertThat(endedByWatchdog(Path.of("/no/such/directory/mark"), line)).isTrue();
@@ -255,11 +258,13 @@ class LeasedCommandTest {
 
   /** On a busy host it may be given no time until long after its last deadline. */
   @Test
+  @Tag("slow")
   void aWatchdogThatComesTooLateEndsTheCommandAllTheSame(@TempDir Path folder) throws Exception {
     assertThat(endedByWatchdog(folder.resolve("mark"), "until 10 20\n")).isTrue();
   }
 
   @Test
+  @Tag("slow")
   void aWatchdogWhoseProgramIsGoneBeforeItSaidAnythingEndsTheCommand(@TempDir Path folder)
       throws Exception {
     long program = new ProcessBuilder("true").start().onExit().join().pid();
@@ -268,6 +273,7 @@ class LeasedCommandTest {
 
   /** Cron collects the exit code of a killed {@code job} only when the command has ended. */
   @Test
+  @Tag("slow")
   void aWatchdogNoticesAProgramWhoseExitCodeIsNotCollected() throws Exception {
     Process parent = new ProcessBuilder("sh", "-c", "sleep 1 & echo $!; exec sleep 600").start();
     try {
@@ -397,6 +403,7 @@ class LeasedCommandTest {
   }
 
   @Test
+  @Tag("slow")
   void withoutSetsidPerlMakesTheSession() throws Exception {
     Path bin = Files.createDirectory(folder.resolve("bin"));
     for (String name : List.of("sh", "perl", "sleep")) {

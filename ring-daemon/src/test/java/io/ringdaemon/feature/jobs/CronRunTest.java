@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import picocli.CommandLine;
@@ -53,6 +54,7 @@ class CronRunTest {
   }
 
   @Test
+  @Tag("slow")
   void anAnswerToWaitRestartsThePatience() throws IOException {
     AtomicReference<Moment> toldToWait = new AtomicReference<>();
 

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -82,6 +83,7 @@ class JobHooksTest {
   }
 
   @Test
+  @Tag("slow")
   void commandsRunOnceAndOneThatFailsIsReported(@TempDir Path folder) throws IOException {
     Path log = Files.createFile(folder.resolve("log"));
     HookConfig note = hook("echo $JOB_EVENT $JOB_NAME $JOB_HOST $JOB_EXIT_CODE >> " + log);

@@ -21,6 +21,7 @@ import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Site;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 public class JobsTest {
@@ -114,6 +115,7 @@ public class JobsTest {
   }
 
   @Test
+  @Tag("slow")
   void theNumberOfNamesIsLimited() {
     try (LoneNode node = new LoneNode()) {
       Site site = new Site(new FakeService().with(feature(node)));

@@ -1,5 +1,6 @@
 package io.ringdaemon.gossip.sim;
 
+import io.ringdaemon.Sample;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -10,7 +11,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("simulation")
 class ScenarioTest {
   static List<Scenario> scenarios() {
-    return Scenarios.all();
+    return Sample.of(Scenarios.all(), Integer.getInteger("scenarios.step", 1), 0);
   }
 
   @ParameterizedTest

@@ -14,6 +14,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class PageStreamTest {
@@ -107,6 +108,7 @@ final class PageStreamTest {
   }
 
   @Test
+  @Tag("slow")
   void beatsThoughNothingChangesOrNoRingIsKnown() throws InterruptedException {
     service.waitsTimeOut = true;
     CountDownLatch withoutRings = new CountDownLatch(2);

@@ -112,6 +112,7 @@ class MeshChurnTest {
   }
 
   @Test
+  @Tag("slow")
   void tenThousandsOfDeadRequestsLeaveNoWaiter() {
     cluster.start("n1");
     cluster.time.runFor(Duration.ofSeconds(1));

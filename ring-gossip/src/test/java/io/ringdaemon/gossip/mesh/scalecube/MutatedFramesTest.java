@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node that receives many damaged frames still pings, gossips and answers. */
@@ -22,6 +23,7 @@ class MutatedFramesTest {
   private static final int FRAMES = 100_000;
 
   @Test
+  @Tag("slow")
   void aHundredThousandMutatedFramesAreCountedAndTheNodeLivesOn() {
     try (VirtualCluster cluster = new VirtualCluster(5)) {
       Node target = cluster.start("n1");

@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The codec accepts complete messages with valid values, and nothing else. */
@@ -114,6 +115,7 @@ class SwimCodecTest {
   }
 
   @Test
+  @Tag("slow")
   void mutatedFramesAreUnderstoodOrRefusedAndNothingElse() {
     SplittableRandom chance = new SplittableRandom(11);
     List<byte[]> frames =

@@ -9,6 +9,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -123,6 +124,7 @@ class SealedSessionTest {
   }
 
   @Test
+  @Tag("slow")
   void noMutationOfASealedFrameOpens() {
     Pair pair = pair(keys, keys);
     byte[] first = pair.dialer.seal("first");
