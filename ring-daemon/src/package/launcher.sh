@@ -2,10 +2,9 @@
 # JAVA_HOME chooses the JVM; JAVA_OPTS is added to its options and overrides them, except for "job", "lead", "register" and "work".
 # A command takes little longer than Java's own start, so the usual way through this file starts hardly any process.
 
-# For save_caller_state. This comes first, because dash unblocks all signals when it runs a command.
-case ${1:-} in
-  job | lead | register | work) ring_daemon_signals=$(sed -n 's/^Sig\(Blk\|Ign\):\t//p' /proc/self/status 2>/dev/null) || ring_daemon_signals= ;;
-esac
+# The caller sets ring_daemon_lib to the folder of this file. caller-state.sh must be read before any command runs.
+. "$ring_daemon_lib/caller-state.sh"
+. "$ring_daemon_lib/archive.sh"
 
 say() {
   echo "ring-daemon: $*" >&2
@@ -74,58 +73,6 @@ set_class_path() {
   class_path=$command_path$class_path
 }
 
-# An archive has classes that the JVM has parsed, which saves up to half of a start. It fits only the JVM and the folder that it was
-# made with, which the file NAME.made names. NAME.jsa is the daemon's archive, and NAME-commands.jsa that of commands.
-# Sets archive: that NAME in folder $1, or nothing. Fails if there is none, or if the JVM or one of the jars $2... is newer.
-find_archive() {
-  archive=
-  for made in "$1"/classes-*.made; do
-    [ -r "$made" ] && { read -r made_by && read -r made_in; } <"$made" || continue
-    [ "$made_by" -ef "$java" ] && [ "$made_in" = "$1" ] || continue
-    archive=${made%.made}
-    shift
-    for jar in "${made_by%/bin/java}/lib/modules" "$@"; do
-      [ ! "$jar" -nt "$made" ] || return 1
-    done
-    return 0
-  done
-  return 1
-}
-
-# Options to use the archive. At the address that it was made for, its pages are shared by all processes and needn't be changed
-# first, which saves 20 MB in each.
-mapping="-XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0"
-
-# Makes the archives in folder $1, and sets archive. One that can't be made is left out, and isn't tried again.
-# It takes two steps, because an archive that the JVM writes at its exit lacks picocli, which is compiled for Java 5.
-make_archive() {
-  made_by=$(readlink -f "$java")
-  sum=$(printf '%s\n' "$made_by" "$1" | cksum)
-  archive=$1/classes-${sum%% *}
-  made_in=$1 lists=$1/warmup
-  set -- -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx128m -cp "$class_path"
-  mkdir -p "$lists"
-  {
-    "$java" "$@" -XX:DumpLoadedClassList="$lists/daemon" io.ringdaemon.daemon.cli.Warmup "$lists" \
-      "$java" "$@" -XX:DumpLoadedClassList="$lists/commands" io.ringdaemon.daemon.cli.CommandWarmup || true
-    dump_archive "$archive.jsa" "$lists/daemon" -XX:+UseSerialGC -Xmx256m -cp "$class_path"
-    dump_archive "$archive-commands.jsa" "$lists/commands" -XX:+UseG1GC -Xmx128m -cp "$command_path"
-  } >/dev/null 2>&1 </dev/null
-  rm -rf "$lists"
-  printf '%s\n' "$made_by" "$made_in" >"$archive.made"
-}
-
-# Writes the archive $1 of the classes in list $2, with Java's options $3...
-# A lambda that names one of picocli's classes would keep that class out.
-# Classes that the JVM generates for method handles (SPECIES) stay out: Java 17 crashes when it shows an archived one to an agent.
-dump_archive() {
-  dumped=$1 listed=$2
-  shift 2
-  grep -v -e '^@.*picocli' -e SPECIES_RESOLVE "$listed" >"$listed.kept" &&
-    "$java" "$@" -Xshare:dump -XX:SharedClassListFile="$listed.kept" -XX:SharedArchiveFile="$dumped.new" &&
-    mv -f "$dumped.new" "$dumped" || rm -f "$dumped.new" "$dumped"
-}
-
 # The optimizing compiler is for code that runs thousands of times a second. By default it would also compile, for an hour, what an
 # idle daemon does a few times a second: half of all its work.
 compiling="-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=20000 -XX:Tier4CompileThreshold=100000"
@@ -141,38 +88,6 @@ briefly="-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=10"
 # The virtual machine looks for unused locks every 10 s, not four times a second, and doesn't stop all threads every second to tidy
 # up (newer ones don't either).
 resting="-XX:+UnlockDiagnosticVMOptions -XX:AsyncDeflationInterval=10000 -XX:GuaranteedSafepointInterval=0"
-
-save_variable() {
-  ring_daemon_saved=$((ring_daemon_saved + 1))
-  export "RING_DAEMON_ENV_$ring_daemon_saved=$1"
-}
-
-# Shells drop and change variables, and Java changes how signals are handled. This saves both as they were when this script started,
-# for CallerState. Fails without /proc or the GNU tools.
-save_caller_state() {
-  { [ -r "/proc/$$/environ" ] && env -S 'sh -c :' && sed -z '' /dev/null; } 2>/dev/null || return 1
-  ring_daemon_saved=0
-  eval "$(LC_ALL=C sed -z "s/'/'\\\\''/g; s/.*/save_variable '&';/" "/proc/$$/environ" | tr -d '\0')"
-  if env --default-signal sh -c : 2>/dev/null; then
-    export RING_DAEMON_SIGNALS="$ring_daemon_signals"
-  fi
-}
-
-# For "job", "lead", "register" and "work", whose environment belongs to their command. Sets ring_daemon_options: RING_DAEMON_JAVA_OPTS, and those of the
-# command's Java options that say how to reach the daemon and where to write.
-prepare_for_command() {
-  # Java would raise the limit of open files, and answer SIGQUIT in the command's output.
-  ring_daemon_options="-XX:-MaxFDLimit -XX:+DisplayVMOutputToStderr"
-  for ring_daemon_option in ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${JAVA_OPTS:-} ${_JAVA_OPTIONS:-}; do
-    case $ring_daemon_option in
-      -Djavax.net.ssl.* | -Djava.net.prefer* | -Djava.io.tmpdir=*) ring_daemon_options="$ring_daemon_options $ring_daemon_option" ;;
-    esac
-  done
-  ring_daemon_options="$ring_daemon_options ${RING_DAEMON_JAVA_OPTS:-}"
-  if save_caller_state; then
-    unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
-  fi
-}
 
 # Adds the daemon's options to flags.
 add_daemon_flags() {

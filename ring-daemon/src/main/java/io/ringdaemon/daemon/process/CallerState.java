@@ -15,9 +15,10 @@ import java.util.stream.IntStream;
  * Gives the command of {@code job} or {@code lead} the environment, signal handling and argument
  * bytes that its caller gave to ring-daemon. Shells and Java change all three.
  *
- * <p>launcher.sh saves each variable as {@code RING_DAEMON_ENV_n=NAME=VALUE}, and the blocked and
- * ignored signals in {@code RING_DAEMON_SIGNALS}. GNU {@code env} restores them as the last step
- * before the command. It expands the variables itself, because any user can read its arguments.
+ * <p>caller-state.sh saves each variable as {@code RING_DAEMON_ENV_n=NAME=VALUE}, and the blocked
+ * and ignored signals in {@code RING_DAEMON_SIGNALS}. GNU {@code env} restores them as the last
+ * step before the command. It expands the variables itself, because any user can read its
+ * arguments.
  */
 public final class CallerState {
   private static final String BYTES = ProcessGroup.script(CallerState.class, "bytes.sh");

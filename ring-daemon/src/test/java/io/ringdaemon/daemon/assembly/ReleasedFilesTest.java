@@ -36,7 +36,9 @@ final class ReleasedFilesTest {
     add("haproxy.lua action", lua, "register_action\\(\"([\\w-]+)\"");
     add("haproxy.lua variable", lua, "_var\\(\"([\\w.]+)\"");
     add("haproxy.lua environment", lua, "getenv\\(\"(\\w+)\"");
-    add("environment", PACKAGE.resolve("launcher.sh"), "(RING_DAEMON_(?!LC_)[A-Z_]+)");
+    for (String part : new String[] {"launcher.sh", "caller-state.sh"}) {
+      add("environment", PACKAGE.resolve(part), "(RING_DAEMON_(?!LC_)[A-Z_]+)");
+    }
     add("alert", ROOT.resolve("docs/monitoring/alerts.yml"), "- alert: (\\w+)");
     for (String module : new String[] {"ring-core", "ring-web", "ring-daemon"}) {
       try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src/main/java"))) {

@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** launcher.sh with another program in place of Java, which prints its environment. */
 class LauncherTest {
+  private static final String SOURCE = "ring_daemon_lib=src/package; . src/package/launcher.sh; ";
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
   @TempDir Path home;
@@ -29,8 +30,7 @@ class LauncherTest {
   }
 
   private BoundedRun.Outcome start(String locale, String folder) {
-    String script =
-        ". src/package/launcher.sh; find_java ''; set_class_path '' \"$0\"; archive=; start";
+    String script = SOURCE + "find_java ''; set_class_path '' \"$0\"; archive=; start";
     return BoundedRun.run(
         List.of("env", "LC_ALL=" + locale, "sh", "-euc", script, folder),
         Map.of("JAVA_HOME", home.toString()),
@@ -62,7 +62,7 @@ class LauncherTest {
 
     BoundedRun.Outcome found =
         BoundedRun.run(
-            List.of("sh", "-euc", ". src/package/launcher.sh; find_java ''; echo $java"),
+            List.of("sh", "-euc", SOURCE + "find_java ''; echo $java"),
             Map.of("JAVA_HOME", home.toString()),
             LIMIT);
 
@@ -71,7 +71,7 @@ class LauncherTest {
 
   /** Runs {@code script} with the launcher's functions, and echo in place of Java. */
   private BoundedRun.Outcome run(String script, Map<String, String> variables) {
-    String before = ". src/package/launcher.sh; cd \"$0\"; java=echo; set_class_path '' .; ";
+    String before = SOURCE + "cd \"$0\"; java=echo; set_class_path '' .; ";
     return BoundedRun.run(
         List.of("sh", "-euc", before + script, home.toString()), variables, LIMIT);
   }
