@@ -6,7 +6,8 @@
         me.ready()
         print(me.is_mine("user-17"), me.ring.owner("user-17").address)
 
-RingClient follows a ring without joining it. FakeRing replaces the daemons in unit tests. Problems go to the logger "ringdaemon".
+RingClient follows a ring without joining it. work() takes items of a pool, each of which has exactly one worker.
+FakeRing and FakePool replace the daemons in unit tests. Problems go to the logger "ringdaemon".
 
 One file, standard library only, Python 3.8 or newer. Install it with pip, or copy it into your project.
 docs/clients.md describes the protocol and the rules.
@@ -18,12 +19,14 @@ import contextlib
 import http.client
 import inspect
 import ipaddress
+import itertools
 import json
 import logging
 import math
 import os
 import random
 import re
+import signal
 import socket
 import ssl
 import sys
@@ -45,6 +48,9 @@ _MAX_SILENCE = 10  # seconds between a daemon's signs of life
 _MAX_NUMBERED_IDS = 256  # as many registrations as a daemon takes
 _FIRST_HANDOVER_DELAY = 1.0  # seconds in which the peers learn of a newcomer, and begin to send it their writes
 _TOKENS_PER_WEIGHT = 512
+_MAX_RELEASED = 256  # items in one request of a worker
+_MAX_POOL_ANSWER = 1 << 20  # bytes
+_POOL_TIMEOUT = 8  # seconds; without a leader, a daemon answers after about 4
 _STATES = ("JOINING", "ACTIVE", "LEAVING")  # of a registration, which only moves forward
 _DEFAULT_URL = "http://127.0.0.1:7980"
 _DEFAULT_TOKEN_FILES = ("/etc/ring-daemon/worker.token", "/etc/ring-daemon/operator.token")
@@ -607,6 +613,7 @@ class _RequestError(Exception):
     def __init__(self, message: str, status: int = 0, problem_type: str = ""):
         super().__init__(message)
         self.status = status
+        self.problem_type = problem_type
         self.id_taken = status == 409 and problem_type == "/problems/id-taken"
         self.temporary = (status in (0, 408, 429) or status >= 500) and problem_type != "/problems/too-many-registrations"
 
@@ -1650,6 +1657,550 @@ class _FakeRegistrar:
 
     def stop_renewing(self) -> None:
         pass
+
+
+class PoolError(Exception):
+    """The daemon has refused a worker or a lookup, or a lookup can't reach it."""
+
+
+def _lease_clock() -> float:
+    """Seconds on a monotonic clock. On Linux it goes on while the host is suspended, as the leader's clock does."""
+    return time.clock_gettime(time.CLOCK_BOOTTIME) if sys.platform == "linux" else time.monotonic()
+
+
+class _Task:
+    """An item that a worker has got and not yet released."""
+
+    def __init__(self, epoch: int, now: float):
+        self.epoch = epoch
+        self.due = now  # when it is started, or released if it is ending
+        self.ending = False  # it is never started again
+        self.started: float | None = None  # of the call that is running
+        self.failures = 0
+        self.given_up = ""  # the reason of the last failure, once there have been too many
+
+
+class _PoolRequest(NamedTuple):
+    sent: float
+    waits: bool  # whether the daemon may delay its answer
+    fields: dict[str, Any]
+
+
+class _WorkerRules:
+    """The loop of docs/pool-protocol.md, without threads, sockets or a clock. After each event, advance() says what to do."""
+
+    def __init__(self, random_name: str, stop_time: float):
+        self.incarnation = random_name
+        self.lease_end = -math.inf  # until the incarnation's first answer
+        self.leaving = False
+        self.has_news = False  # the daemon should hear something at once, so a request that is waiting there is ended
+        self._random_name = random_name
+        self._stop_time = stop_time
+        self._restarts = 0
+        self._previous: str | None = None
+        self._ended = False  # the incarnation is over, and its work is stopping
+        self._seen = 0
+        self._hold: Mapping[str, int] = {}
+        self._tasks: dict[str, _Task] = {}
+        self._released: dict[str, tuple[int, str]] = {}  # the epoch, and the reason if it was given up
+        self._overdue: set[str] = set()  # released items whose call hasn't returned; no second call is started beside it
+        self._ask_at = -math.inf  # unless there is news
+        self._retry_at = -math.inf  # even if there is news
+
+    def advance(self, now: float) -> list[tuple[str, str, int]]:
+        """Returns actions, each with item and epoch: "start", "stop", or "overdue" if a call has outlasted the stop time."""
+        self._check_lease(now)
+        actions = []
+        for name, task in list(self._tasks.items()):
+            if self._ended or self.leaving or self._hold.get(name) != task.epoch:
+                if task.started is None:
+                    task.due = now
+                elif not task.ending:
+                    task.due = now + self._stop_time
+                    actions.append(("stop", name, task.epoch))
+                task.ending = True
+            if now < task.due:
+                continue
+            if task.ending:
+                if task.started is not None:
+                    self._overdue.add(name)
+                    actions.append(("overdue", name, task.epoch))
+                del self._tasks[name]
+                self._released[name], self.has_news = (task.epoch, task.given_up), True
+            elif name in self._overdue:
+                self._fail(task, "an earlier call for this item hasn't returned", now)
+            else:
+                task.started, task.due = now, math.inf
+                actions.append(("start", name, task.epoch))
+        if self._ended and not self._tasks and not self.leaving:
+            self._restarts += 1
+            self._previous, self.incarnation = self.incarnation, f"{self._random_name}-{self._restarts}"
+            self._ended, self.lease_end, self._seen, self._hold, self._released = False, -math.inf, 0, {}, {}
+        return actions
+
+    def advance_at(self) -> float:
+        """When advance() has something to do, unless an event comes first."""
+        lease_end = self.lease_end if self._has_lease() and not self._ended else math.inf
+        return min([lease_end, *(task.due for task in self._tasks.values())])
+
+    def returned(self, name: str, failure: str, now: float) -> None:
+        """The call for an item has ended. The failure is empty if it didn't raise."""
+        if name in self._overdue:
+            self._overdue.remove(name)
+            return
+        task = self._tasks[name]
+        assert task.started is not None
+        started, task.started = task.started, None
+        if task.ending:
+            task.due = now
+        elif failure:
+            if now - started >= 60:
+                task.failures = 0
+            self._fail(task, failure, now)
+        else:
+            task.ending, task.due = True, max(now, started + 1)  # a function that returns at once mustn't keep the leader busy
+
+    def _fail(self, task: _Task, reason: str, now: float) -> None:
+        task.due = now + 2**task.failures
+        task.failures += 1
+        if task.failures == 3:
+            task.ending, task.given_up = True, reason[:100]
+
+    def leave(self) -> None:
+        self.has_news |= not self.leaving
+        self.leaving = True
+
+    def has_left(self) -> bool:
+        """Whether only the DELETE remains."""
+        return self.leaving and not self._tasks
+
+    def request_at(self) -> float:
+        return math.inf if self._ended else max(self._retry_at, -math.inf if self.has_news else self._ask_at)
+
+    def request(self, now: float) -> _PoolRequest:
+        """The next request. Read the time before it is sent."""
+        released = list(self._released.items())[:_MAX_RELEASED]
+        fields: dict[str, Any] = {"incarnation": self.incarnation, "seen": self._seen}
+        if self._previous:
+            fields["previous"] = self._previous
+        if released:
+            fields["released"] = {name: epoch for name, (epoch, _) in released}
+        failed = {name: reason for name, (_, reason) in released if reason}
+        if failed:
+            fields["failed"] = failed
+        if self.leaving:
+            fields["max"] = 0
+        stopping = any(task.ending and task.started is not None for task in self._tasks.values())
+        waits = not (self.has_news or stopping or len(self._released) > _MAX_RELEASED)
+        self.has_news, self._ask_at = False, now + 0.2
+        return _PoolRequest(now, waits, fields)
+
+    def answered(self, request: _PoolRequest, version: int, lease: float, hold: Mapping[str, int], release: Mapping[str, int], now: float) -> None:
+        self._check_lease(now)
+        if self._ended or request.fields["incarnation"] != self.incarnation or version < self._seen or request.sent + lease <= now:
+            return
+        if version > self._seen:
+            self._ask_at = now  # the leader waits for the version to be repeated
+        self._seen, self._hold, self.lease_end = version, hold, max(self.lease_end, request.sent + lease)
+        self._released = {name: one for name, one in self._released.items() if one[0] in (hold.get(name), release.get(name))}
+        for name, epoch in {**release, **hold}.items():
+            if name not in self._tasks and name not in self._released:
+                self._tasks[name] = _Task(epoch, now)  # advance() starts it, or releases it if it isn't to be held
+
+    def failed(self, request: _PoolRequest, worker_ended: bool, now: float) -> None:
+        self._ended |= worker_ended and request.fields["incarnation"] == self.incarnation
+        self._retry_at = now + 0.25
+
+    def _has_lease(self) -> bool:
+        return self.lease_end > -math.inf
+
+    def _check_lease(self, now: float) -> None:
+        self._ended |= self._has_lease() and now >= self.lease_end
+
+
+class Item:
+    """An item of a pool, as one call of the worker's function gets it. Any thread may use it."""
+
+    def __init__(self, name: str, epoch: int, lease_end: Callable[[], float]):
+        self.name = name
+        self.epoch = epoch  # higher with each grant; give it to your storage, so that it can refuse a former worker
+        self._lease_end = lease_end
+        self._stopped = threading.Event()
+        self._process = os.getpid()
+
+    def __repr__(self) -> str:
+        return f"Item({self.name!r}, epoch={self.epoch})"
+
+    def held(self) -> bool:
+        """Whether the work may go on. Once it is false, it stays false. It is false in a forked child."""
+        if os.getpid() != self._process:
+            return False
+        if _lease_clock() >= self._lease_end():  # after a freeze, the worker's threads may not have run yet
+            self._stopped.set()
+        return not self._stopped.is_set()
+
+    def wait(self, seconds: float) -> bool:
+        """Sleeps, but only while the item is held. Returns held()."""
+        if self.held():
+            self._stopped.wait(min(seconds, threading.TIMEOUT_MAX))
+        return self.held()
+
+
+def _check_work(function: object) -> None:
+    if not callable(function) or inspect.iscoroutinefunction(function):
+        raise TypeError("the work must be a function that takes an item and returns when its work has stopped, so it can't be async")
+
+
+def _pool_path(pool: str, kind: str, name: str) -> str:
+    return f"/api/v1/pools/{urllib.parse.quote(pool, safe='')}/{kind}/{urllib.parse.quote(name, safe='')}"
+
+
+def _pool_problem(error: _RequestError) -> str:
+    too_old = error.status in (404, 405) and error.problem_type not in ("/problems/unknown-pool", "/problems/unknown-item")
+    return f"{error} (the daemon is too old for pools: upgrade it)" if too_old else str(error)
+
+
+class Worker:
+    """This process as a worker of a pool, in the background. It takes the arguments of work(); `with` calls leave() at the end."""
+
+    def __init__(
+        self,
+        pool: str,
+        function: Callable[[Item], object],
+        *,
+        id: str | None = None,
+        max: int | None = None,
+        port: int | None = None,
+        address: str | None = None,
+        lease: float = 15.0,
+        stop_time: float = 2.0,
+        url: str | None = None,
+        token: str = "",
+        ca_file: str | None = None,
+    ):
+        self.id = f"{socket.gethostname()}-{os.getpid()}" if id is None else id
+        _check_name("pool", pool)
+        _check_name("id", self.id)
+        _check_work(function)
+        if max is not None:
+            _check_number("max", max, 2**31 - 1)
+        if port is not None:
+            _check_number("port", port, 65535)
+        for name, seconds in ("lease", lease), ("stop_time", stop_time):
+            if not isinstance(seconds, (int, float)) or not 0 <= seconds < math.inf:
+                raise ValueError(f"{name} must be a number of seconds, not {seconds!r}")
+        fields = {"max": max, "port": port, "address": address, "lease": f"{round(lease * 1000)}ms", "stopTime": f"{round(stop_time * 1000)}ms"}
+        self.problem = "no daemon has answered yet"  # or why the last request has failed; otherwise empty
+        self._pool = pool
+        self._function = function
+        self._fields = {name: value for name, value in fields.items() if value is not None}
+        self._path = _pool_path(pool, "workers", self.id)
+        self._daemon = _Daemon(url, token, ca_file)
+        self._process = os.getpid()
+        self._changed = threading.Condition()  # the lock of the fields below; notified after each event
+        self._rules = _WorkerRules(os.urandom(12).hex(), stop_time)
+        self._calls: dict[str, tuple[Item, threading.Thread]] = {}
+        self._connection = _Connection(self._daemon)
+        self._request: _PoolRequest | None = None  # the one that is under way
+        self._failures = 0  # of requests, in a row
+        self._accepted = False  # whether a request has ever succeeded
+        self._refusal = ""  # why the worker can't go on
+        self._done = threading.Event()
+        threading.Thread(target=self._keep_time, name="pool-timer-" + pool, daemon=True).start()
+        threading.Thread(target=self._keep_asking, name="pool-requests-" + pool, daemon=True).start()
+
+    def __enter__(self) -> Worker:  # noqa: PYI034 - typing.Self needs Python 3.11
+        return self
+
+    def __exit__(self, *exception: object) -> None:
+        if os.getpid() == self._process:
+            self.leave()
+
+    def leave(self) -> None:
+        """Stops all items, releases each when its call has returned or after stop_time, and leaves the pool. Raises like wait().
+
+        If the worker's own function calls it, it doesn't wait.
+        """
+        self._check_not_forked()
+        with self._changed:
+            self._rules.leave()
+            self._changed.notify_all()
+            inside = any(thread is threading.current_thread() for _, thread in self._calls.values())
+        if not inside:
+            self.wait()
+
+    def wait(self, timeout: float | None = None) -> bool:
+        """Waits until the worker has left, and returns whether it has. Raises PoolError if the daemon has refused it."""
+        self._check_not_forked()
+        done = self._done.wait(timeout)
+        if done and self._refusal:
+            raise PoolError(f"{self.id} can't work in pool {self._pool}: {self._refusal}")
+        return done
+
+    def _check_not_forked(self) -> None:
+        if os.getpid() != self._process:
+            raise PoolError(f"{self.id} is the worker of the parent process: start a worker after the fork")
+
+    def _keep_time(self) -> None:
+        """Stops the items in time, however long a request takes."""
+        with self._changed:
+            while True:
+                self._advance()
+                if self._rules.has_left():
+                    return
+                self._changed.wait(min(0.5, self._rules.advance_at() - _lease_clock()))  # wait() doesn't count a suspension
+
+    def _advance(self) -> None:
+        """Does what the rules say. The caller has the lock."""
+        rules = self._rules
+        incarnation = rules.incarnation
+        for action, name, epoch in rules.advance(_lease_clock()):
+            if action == "start":
+                self._start(Item(name, epoch, lambda: rules.lease_end))
+            elif action == "stop":
+                self._calls[name][0]._stopped.set()
+            else:
+                _logger.error("Pool %s: the work on %s is released, but still runs. Check held() more often, or raise stop_time", self._pool, name)
+        if rules.incarnation != incarnation:
+            _logger.warning("%s has lost its lease in pool %s. It has stopped all items, and joins again", self.id, self._pool)
+        if self._request and (rules.has_left() or (rules.has_news and self._request.waits)):
+            self._request = None
+            self._connection.abort()
+        self._changed.notify_all()
+
+    def _start(self, item: Item) -> None:
+        thread = threading.Thread(target=self._call, args=(item,), name=f"pool-{self._pool}-{item.name}", daemon=True)
+        try:
+            thread.start()
+            self._calls[item.name] = item, thread
+        except RuntimeError as error:
+            _logger.error("Pool %s: can't start a thread for %s, so set max: %s", self._pool, item.name, error)
+            self._rules.returned(item.name, _describe(error), _lease_clock())
+
+    def _call(self, item: Item) -> None:
+        failure = ""
+        try:
+            self._function(item)
+        except BaseException as error:  # also sys.exit(), which would end only this thread
+            if os.getpid() != self._process:
+                raise
+            failure = _describe(error)
+            _logger.exception("Pool %s: the work on %s has failed", self._pool, item.name)
+        if os.getpid() == self._process:
+            item._stopped.set()
+            with self._changed:
+                del self._calls[item.name]
+                self._rules.returned(item.name, failure, _lease_clock())
+                self._changed.notify_all()
+
+    def _keep_asking(self) -> None:
+        try:
+            while request := self._next_request():
+                self._ask(request)
+            if not self._refusal:
+                with contextlib.closing(_Connection(self._daemon)) as connection:
+                    connection.request("DELETE", f"{self._path}?incarnation={self._rules.incarnation}", _POOL_TIMEOUT)
+        except _RequestError as error:
+            if self._accepted and error.status != 410:
+                _logger.warning("%s couldn't leave pool %s, so its items move when its lease ends: %s", self.id, self._pool, error)
+        finally:
+            self._connection.close()
+            self._done.set()
+
+    def _next_request(self) -> _PoolRequest | None:
+        """Waits until a request is due. Returns None once all work has stopped for good."""
+        with self._changed:
+            while not self._rules.has_left():
+                pause = math.inf if self._refusal else self._rules.request_at() - _lease_clock()
+                if pause <= 0:
+                    if self._connection._aborted:
+                        self._connection.close()
+                        self._connection = _Connection(self._daemon)
+                    self._request = self._rules.request(_lease_clock())
+                    return self._request
+                self._changed.wait(min(0.5, pause))
+        return None
+
+    def _ask(self, request: _PoolRequest) -> None:
+        body = json.dumps({**self._fields, **request.fields}).encode()
+        try:
+            response = self._connection.request("POST", f"{self._path}?wait={3 if request.waits else 0}s", _POOL_TIMEOUT, body)
+            with self._connection.failing_as_request():
+                answer = json.loads(response.read(_MAX_POOL_ANSWER))
+                version, lease = int(answer["version"]), answer["leaseMillis"] / 1000
+                hold, release = dict(answer.get("hold") or {}), dict(answer.get("release") or {})
+        except _RequestError as error:
+            self._note_failure(request, error)
+            return
+        if self._failures > 1:
+            _logger.info("%s reaches pool %s again", self.id, self._pool)
+        with self._changed:
+            self._request, self._failures, self._accepted, self.problem = None, 0, True, ""
+            self._rules.answered(request, version, lease, hold, release, _lease_clock())
+            self._advance()
+
+    def _note_failure(self, request: _PoolRequest, error: _RequestError) -> None:
+        if error.status == 403:  # the connection does this only after a 401
+            with contextlib.suppress(OSError, ValueError):  # the 403 is reported
+                self._daemon.token = self._daemon.read_token()
+        final = error.status in (400, 422) or error.problem_type in ("/problems/unknown-pool", "/problems/worker-id-taken")
+        with self._changed:
+            if self._request is None and not error.status:  # _advance() has aborted it
+                return
+            self._request, self._failures, self.problem = None, self._failures + 1, _pool_problem(error)
+            self._rules.failed(request, error.status == 410, _lease_clock())
+            if final or not (self._accepted or error.temporary or error.status == 410):
+                self._refusal = self.problem
+                self._rules.leave()
+            self._advance()
+        if not self._refusal and self._failures == 2:  # the first failure may be only a closed connection
+            _logger.warning("%s keeps trying to work in pool %s: %s", self.id, self._pool, self.problem)
+
+
+def work(
+    pool: str,
+    function: Callable[[Item], object],
+    *,
+    id: str | None = None,
+    max: int | None = None,
+    port: int | None = None,
+    address: str | None = None,
+    lease: float = 15.0,
+    stop_time: float = 2.0,
+    url: str | None = None,
+    token: str = "",
+    ca_file: str | None = None,
+) -> None:
+    """Works in a pool: calls function(item) in a thread for each item that this process gets.
+
+    The function works while item.held(). If it returns earlier, the item is released. If it raises, it is called again after 1 s and
+    2 s, and then another worker gets the item. In the main thread, SIGTERM and Ctrl-C make work() leave the pool and return.
+
+    id             by default HOSTNAME-PID
+    max            the most items that it takes; by default any number
+    port, address  where other processes reach this one; see find_worker
+    lease          the seconds for which the work goes on without an answer of the leader
+    stop_time      the seconds that the function may take to return once held() is false
+    url, token, ca_file  of this host's daemon; by default they are found as the commands find them
+
+    It keeps trying while the daemon is away, and raises PoolError if the daemon refuses the worker.
+    """
+    in_main_thread = threading.current_thread() is threading.main_thread()
+    handlers: dict[int, Any] = {number: signal.getsignal(number) for number in (signal.SIGTERM, signal.SIGINT) if in_main_thread}
+    process, signalled = os.getpid(), False
+
+    def restore_handlers() -> None:
+        for number, handler in handlers.items():
+            signal.signal(number, signal.SIG_DFL if handler is None else handler)
+
+    def on_signal(number: int, frame: object) -> None:
+        nonlocal signalled
+        signalled = True
+        restore_handlers()  # a second signal acts as usual
+        if os.getpid() != process:  # a forked child has inherited this handler
+            signal.raise_signal(number)
+
+    try:
+        for number in handlers:
+            signal.signal(number, on_signal)
+        with Worker(
+            pool, function, id=id, max=max, port=port, address=address, lease=lease, stop_time=stop_time, url=url, token=token, ca_file=ca_file
+        ) as worker:
+            while not signalled and not worker._done.wait(0.1):
+                pass
+    finally:
+        restore_handlers()
+
+
+class Assignment(NamedTuple):
+    """The worker that holds an item."""
+
+    worker: str
+    host: str
+    address: str  # empty if the worker has none
+    epoch: int
+
+
+def find_worker(pool: str, item: str, *, url: str | None = None, token: str = "", ca_file: str | None = None) -> Assignment | None:
+    """Asks the daemon who holds an item. Returns None while nobody does. Raises PoolError, also for an unknown pool or item."""
+    _check_name("pool", pool)
+    _check_name("item", item)
+    try:
+        with contextlib.closing(_Connection(_Daemon(url, token, ca_file))) as connection:
+            response = connection.request("GET", _pool_path(pool, "items", item), _POOL_TIMEOUT)
+            with connection.failing_as_request():
+                answer = json.loads(response.read(100_000))
+                return Assignment(answer["worker"], answer["host"] or "", answer["address"] or "", answer["epoch"]) if answer["worker"] else None
+    except _RequestError as error:
+        raise PoolError(f"can't find the worker of {item} in pool {pool}: {_pool_problem(error)}") from None
+
+
+class FakePool:
+    """Runs a worker's function in unit tests, without a daemon. The test decides which items it holds. Nothing is tried again.
+
+        with FakePool(record) as pool:
+            pool.grant("door")     # record runs in a thread
+            pool.revoke("door")    # waits until it has returned, and raises what it has raised
+    """
+
+    def __init__(self, function: Callable[[Item], object]):
+        _check_work(function)
+        self._function = function
+        self._epochs = itertools.count(1)
+        self._calls: dict[str, tuple[Item, threading.Thread, list[BaseException]]] = {}
+
+    def __enter__(self) -> FakePool:  # noqa: PYI034 - typing.Self needs Python 3.11
+        return self
+
+    def __exit__(self, *exception: object) -> None:
+        self.close()
+
+    def grant(self, name: str) -> Item:
+        """Starts the function for an item. Each grant has a higher epoch."""
+        _check_name("name", name)
+        if name in self._calls:
+            raise ValueError(f"{name!r} is granted already: revoke it first")
+        item = Item(name, next(self._epochs), lambda: math.inf)
+        errors: list[BaseException] = []
+
+        def call() -> None:
+            try:
+                self._function(item)
+            except BaseException as error:  # noqa: BLE001 - wait() raises it
+                errors.append(error)
+            item._stopped.set()
+
+        thread = threading.Thread(target=call, name="pool-fake-" + name, daemon=True)
+        self._calls[name] = item, thread, errors
+        thread.start()
+        return item
+
+    def revoke(self, name: str, timeout: float = 60.0) -> None:
+        """Makes held() false, and then does what wait() does."""
+        self._find(name)[0]._stopped.set()
+        self.wait(name, timeout)
+
+    def wait(self, name: str, timeout: float = 60.0) -> None:
+        """Waits until the function has returned, and raises what it has raised. Raises TimeoutError if it still runs."""
+        _, thread, errors = self._find(name)
+        thread.join(timeout)
+        if thread.is_alive():
+            raise TimeoutError(f"the work on {name} still runs after {timeout:g} s: it must return once held() is false")
+        del self._calls[name]
+        if errors:
+            raise errors[0]
+
+    def close(self) -> None:
+        """Revokes all items."""
+        with contextlib.ExitStack() as waits:
+            for name, (item, _, _) in list(self._calls.items()):
+                item._stopped.set()
+                waits.callback(self.wait, name)
+
+    def _find(self, name: str) -> tuple[Item, threading.Thread, list[BaseException]]:
+        if name not in self._calls:
+            raise ValueError(f"{name!r} isn't granted: call grant() first")
+        return self._calls[name]
 
 
 _clients: weakref.WeakSet[RingClient] = weakref.WeakSet()

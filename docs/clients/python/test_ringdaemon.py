@@ -29,15 +29,19 @@ from unittest import mock
 
 import ringdaemon
 from ringdaemon import (
+    FakePool,
     FakeRing,
     Handover,
     Instance,
+    Item,
     NoOwnersError,
+    PoolError,
     Ranges,
     Registration,
     RegistrationError,
     Ring,
     RingClient,
+    Worker,
 )
 
 HERE = Path(__file__).resolve().parent
@@ -509,6 +513,7 @@ class ScriptedDaemon(socketserver.ThreadingTCPServer):
         self.url = f"http://127.0.0.1:{self.server_address[1]}"
         self.refuse: Callable[[Request], Refusal | None] = lambda _: None
         self.valid_millis = 600_000
+        self.hold: dict[str, int] = {}  # what a pool's worker gets
         self.tls: ssl.SSLContext | None = None
         self.requests: list[Request] = []
         self.instances: list[dict[str, Any]] = []
@@ -541,6 +546,8 @@ class ScriptedHandler(BaseHTTPRequestHandler):
             self.reply(400, {"type": "about:blank", "detail": "This port uses TLS."}, "Upgrade: TLS/1.2\r\n")
         elif refusal:
             self.reply(refusal.status, {"type": refusal.type, "detail": f"Detail of {refusal.status}."})
+        elif self.command == "POST":
+            self.reply(200, {"version": 1, "leaseMillis": daemon.valid_millis, "hold": daemon.hold, "release": {}})
         elif self.command == "GET":
             self.stream()
         elif self.command == "DELETE":
@@ -551,7 +558,7 @@ class ScriptedHandler(BaseHTTPRequestHandler):
                 daemon.instances = [instance(self.path.split("/")[-1], [1], body["state"], incarnation=body["incarnation"])]
             self.reply(200, {"state": body["state"], "registeredAt": "then", "validMillis": daemon.valid_millis})
 
-    do_GET = do_PUT = do_DELETE = serve
+    do_GET = do_POST = do_PUT = do_DELETE = serve
 
     def reply(self, status: int, data: object, headers: str = "") -> None:
         text = json.dumps(data)
@@ -897,6 +904,186 @@ class Forking(HttpCase):
             self.assertEqual(output.readline(), "following\n")
             self.refuse_first()
             self.assertEqual(output.read(), "None")
+
+
+class WorkerRules(unittest.TestCase):
+    def test_the_cases_of_all_clients(self) -> None:
+        cases = VECTORS.with_name("worker.txt").read_text(encoding="utf-8").split("\ncase ")[1:]
+        self.assertGreater(len(cases), 10)
+        for case in cases:
+            title, *lines = case.strip().splitlines()
+            self.rules = ringdaemon._WorkerRules("w", 2)
+            with self.subTest(title):
+                for line in lines:
+                    question, _, expected = line.partition(" =")
+                    now, kind, *words = question.split()
+                    self.assertEqual(self.ask(float(now)) if kind == "ask" else self.apply(float(now), kind, words), expected.strip(), line)
+
+    def ask(self, now: float) -> str:
+        if now < self.rules.request_at():
+            return "later"
+        self.request = self.rules.request(now)
+        fields = self.request.fields
+        words = [fields["incarnation"]]
+        for name in filter(fields.__contains__, ("previous", "seen", "released", "failed", "max")):
+            value = fields[name]
+            words.append(f"{name}=" + (",".join(f"{key}:{value[key]}" for key in sorted(value)) if isinstance(value, dict) else str(value)))
+        return " ".join(words + ["wait"] * self.request.waits)
+
+    def apply(self, now: float, kind: str, words: list[str]) -> str:
+        if kind == "answer":
+            hold, release = ({one[0]: int(one[2:]) for one in word.split(",") if one != "-"} for word in words[2:])
+            self.rules.answered(self.request, int(words[0]), int(words[1]), hold, release, now)
+        elif kind == "refuse":
+            self.rules.failed(self.request, words == ["410"], now)
+        elif kind in ("return", "fail"):
+            self.rules.returned(words[0], "broken" if kind == "fail" else "", now)
+        elif kind == "leave":
+            self.rules.leave()
+        due = self.rules.advance_at() <= now
+        actions = sorted(f"{action} {name}:{epoch}" for action, name, epoch in self.rules.advance(now))
+        self.assertTrue(due or kind != "tick" or not actions, "the timer would have slept")
+        return ", ".join(actions + ["left"] * self.rules.has_left())
+
+    def test_releases_are_sent_in_parts(self) -> None:
+        rules = ringdaemon._WorkerRules("w", 2)
+        recalled = {str(number): 1 for number in range(300)}
+        request = rules.request(0)
+        for version, count in (1, 256), (2, 44):
+            rules.answered(request, version, 15, {}, recalled, 0)
+            rules.advance(0)
+            request = rules.request(0)
+            self.assertEqual(len(request.fields["released"]), count)
+            recalled = {name: 1 for name in recalled if name not in request.fields["released"]}
+
+
+def work_while_held(item: Item) -> None:
+    while item.wait(PATIENCE):
+        pass
+
+
+WORKING = """
+import os, signal, time, ringdaemon
+
+def record(item):
+    reader, writer = os.pipe()
+    child = os.fork()
+    if not child:
+        print("child", item.held(), flush=True)
+        os.write(writer, b"x")
+        time.sleep(60)
+        os._exit(0)
+    os.read(reader, 1)
+    os.kill(child, signal.SIGTERM)
+    print("parent", item.held(), os.WTERMSIG(os.waitpid(child, 0)[1]), flush=True)
+    os.kill(os.getpid(), signal.%s)
+    print("stopped", item.wait(60), flush=True)
+
+ringdaemon.work("cameras", record, stop_time=60)
+print("returned", signal.getsignal(signal.SIGTERM) == signal.SIG_DFL)
+"""
+
+
+class Working(HttpCase):
+    def setUp(self) -> None:
+        super().setUp()
+        self.daemon.hold = {"door": 7}
+        self.items: queue.Queue[Item] = queue.Queue()
+
+    def record(self, item: Item) -> None:
+        self.items.put(item)
+        work_while_held(item)
+
+    def test_it_sends_its_settings_and_leaves_after_its_work_has_stopped(self) -> None:
+        with Worker("cameras", self.record, max=3, port=80, stop_time=60) as worker:
+            item = self.items.get(timeout=PATIENCE)
+            self.assertEqual((item.name, item.epoch, item.held(), worker.wait(0), worker.problem), ("door", 7, True, False, ""))
+        self.assertFalse(item.held())
+        first, path = self.daemon.requests[0], f"/api/v1/pools/cameras/workers/{socket.gethostname()}-{os.getpid()}"
+        incarnation = first.body.pop("incarnation")
+        self.assertEqual((first.path, first.body), (path + "?wait=3s", {"seen": 0, "max": 3, "port": 80, "lease": "15000ms", "stopTime": "60000ms"}))
+        self.assertEqual([one.path for one in self.daemon.sent("DELETE")], [f"{path}?incarnation={incarnation}"])
+
+    def test_a_release_does_not_wait_for_the_request_that_is_under_way(self) -> None:
+        waiting, answer = threading.Event(), threading.Event()
+        self.addCleanup(answer.set)
+
+        def delay(request: Request) -> None:
+            if request.body.get("seen") and request.path.endswith("wait=3s"):
+                waiting.set()
+                answer.wait(PATIENCE)
+
+        self.daemon.refuse = delay
+        with mock.patch("ringdaemon._POOL_TIMEOUT", 2 * PATIENCE), Worker("cameras", lambda _: waiting.wait(PATIENCE)):
+            until(lambda: any(one.body.get("released") == {"door": 7} for one in self.daemon.requests))
+
+    def test_held_reads_the_clock_itself_and_stays_false(self) -> None:
+        with Worker("cameras", self.record) as worker:
+            item = self.items.get(timeout=PATIENCE)
+            with worker._changed:  # its threads stand still
+                with mock.patch("ringdaemon._lease_clock", return_value=worker._rules.lease_end):
+                    self.assertFalse(item.held())
+                self.assertFalse(item.held())
+
+    def test_the_work_stops_with_the_lease_and_resumes_in_a_new_incarnation(self) -> None:
+        self.daemon.valid_millis = 1000
+        with Worker("cameras", self.record):
+            item = self.items.get(timeout=PATIENCE)
+            self.daemon.refuse = lambda _: Refusal(403)
+            self.assertTrue(item._stopped.wait(PATIENCE))
+            self.refuse_first(Refusal(410, "/problems/worker-ended"))
+            self.assertIsNot(self.items.get(timeout=PATIENCE), item)
+            self.assertIn("previous", self.daemon.requests[-1].body)
+
+    def test_a_failure_is_logged_and_tried_again(self) -> None:
+        def fail(item: Item) -> None:
+            self.items.put(item)
+            sys.exit("broken")
+
+        with self.assertLogs("ringdaemon", "ERROR") as logs, Worker("cameras", fail):
+            self.assertEqual([self.items.get(timeout=PATIENCE).epoch for _ in range(2)], [7, 7])
+        self.assertIn("SystemExit: broken", logs.output[0])
+
+    def test_refusals(self) -> None:
+        for refusal, text in (Refusal(401), "Pass a token"), (Refusal(403), "Detail of 403"), (Refusal(404), "too old for pools"):
+            self.refuse_first(STARTING, refusal)
+            with self.assertRaisesRegex(PoolError, text):
+                ringdaemon.work("cameras", self.record)
+        for refusal in Refusal(404, "/problems/unknown-pool"), Refusal(409, "/problems/worker-id-taken"), Refusal(422):
+            worker = Worker("cameras", self.record)
+            item = self.items.get(timeout=PATIENCE)
+            self.refuse_first(refusal)
+            with self.assertRaisesRegex(PoolError, f"Detail of {refusal.status}.$"):
+                worker.wait(PATIENCE)
+            self.assertFalse(item.held())
+
+    @unittest.skipUnless(hasattr(os, "fork"), "needs fork")
+    def test_a_signal_ends_work_and_a_forked_child_holds_nothing(self) -> None:
+        for count, name in enumerate(["SIGTERM", "SIGINT"], 1):
+            command = [sys.executable, "-B", "-W", "ignore::DeprecationWarning", "-c", WORKING % name]
+            output = subprocess.check_output(command, cwd=HERE, stderr=subprocess.STDOUT, text=True, timeout=PATIENCE)
+            self.assertEqual(output, "child False\nparent True 15\nstopped False\nreturned True\n")
+            self.assertEqual(len(self.daemon.sent("DELETE")), count)
+
+
+class FakePools(unittest.TestCase):
+    def test_it_grants_and_revokes(self) -> None:
+        with FakePool(work_while_held) as pool:
+            first, other = pool.grant("door"), pool.grant("yard")
+            self.assertRaisesRegex(ValueError, "granted already", pool.grant, "door")
+            self.assertRaisesRegex(TimeoutError, "still runs", pool.wait, "door", 0.01)
+            pool.revoke("door")
+            self.assertEqual((first.held(), other.held()), (False, True))
+            self.assertRaisesRegex(ValueError, "isn't granted", pool.revoke, "door")
+            self.assertGreater(pool.grant("door").epoch, first.epoch)
+        self.assertFalse(other.held())
+
+    def test_the_test_sees_what_the_function_has_raised(self) -> None:
+        pool = FakePool(lambda item: int(item.name))
+        pool.grant("door")
+        self.assertRaisesRegex(ValueError, "door", pool.revoke, "door")
+        pool.grant("yard")
+        self.assertRaisesRegex(ValueError, "yard", pool.close)
 
 
 if __name__ == "__main__":
