@@ -1,3 +1,4 @@
+# shellcheck shell=sh disable=SC2154,SC2034,SC3013 # variables are shared with launcher.sh; dash, bash and busybox have -ef and -nt
 # Finds and makes the archives of classes that speed up a start. Part of launcher.sh.
 
 # An archive has classes that the JVM has parsed, which saves up to half of a start. It fits only the JVM and the folder that it was
@@ -6,8 +7,10 @@
 find_archive() {
   archive=
   for made in "$1"/classes-*.made; do
-    [ -r "$made" ] && { read -r made_by && read -r made_in; } <"$made" || continue
-    [ "$made_by" -ef "$java" ] && [ "$made_in" = "$1" ] || continue
+    [ -r "$made" ] || continue
+    { read -r made_by && read -r made_in; } <"$made" || continue
+    [ "$made_by" -ef "$java" ] || continue
+    [ "$made_in" = "$1" ] || continue
     archive=${made%.made}
     shift
     for jar in "${made_by%/bin/java}/lib/modules" "$@"; do
@@ -47,7 +50,9 @@ make_archive() {
 dump_archive() {
   dumped=$1 listed=$2
   shift 2
-  grep -v -e '^@.*picocli' -e SPECIES_RESOLVE "$listed" >"$listed.kept" &&
-    "$java" "$@" -Xshare:dump -XX:SharedClassListFile="$listed.kept" -XX:SharedArchiveFile="$dumped.new" &&
-    mv -f "$dumped.new" "$dumped" || rm -f "$dumped.new" "$dumped"
+  {
+    grep -v -e '^@.*picocli' -e SPECIES_RESOLVE "$listed" >"$listed.kept" &&
+      "$java" "$@" -Xshare:dump -XX:SharedClassListFile="$listed.kept" -XX:SharedArchiveFile="$dumped.new" &&
+      mv -f "$dumped.new" "$dumped"
+  } || rm -f "$dumped.new" "$dumped"
 }

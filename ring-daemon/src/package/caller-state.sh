@@ -1,3 +1,4 @@
+# shellcheck shell=sh
 # Saves the caller's environment and signals for the command that ring-daemon runs. Part of launcher.sh.
 
 # For save_caller_state. This comes first, because dash unblocks all signals when it runs a command.
