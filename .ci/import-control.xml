@@ -145,6 +145,10 @@
   <subpackage name="job">
     <allow pkg="io.ringdaemon.(job|lease|text|metrics|time|node|kv|ring|election|command|member|table|proto)" regex="true"/>
   </subpackage>
+  <subpackage name="pool">
+    <allow pkg="io.ringdaemon.(pool|lease|text|time|node|kv|ring|command|member|table|proto)" regex="true"/>
+    <allow class="com.google.protobuf.ByteString"/>
+  </subpackage>
   <subpackage name="registration">
     <allow pkg="io.ringdaemon.(registration|time|node|kv|model|ring|member)" regex="true"/>
   </subpackage>
@@ -326,7 +330,7 @@
       disk, local, process
   -->
   <subpackage name="feature">
-    <disallow pkg="io.ringdaemon.(feature|lock|job|hatracker|proto|daemon.cli|daemon.assembly)" regex="true"/>
+    <disallow pkg="io.ringdaemon.(feature|lock|job|pool|hatracker|proto|daemon.cli|daemon.assembly)" regex="true"/>
     <allow pkg="(java|io.ringdaemon|io.prometheus|tools.jackson|picocli)" regex="true"/>
     <subpackage name="locks">
       <allow pkg="io.ringdaemon.lock"/>
@@ -334,6 +338,9 @@
     </subpackage>
     <subpackage name="jobs">
       <allow pkg="io.ringdaemon.(feature.jobs|job|proto)" regex="true"/>
+    </subpackage>
+    <subpackage name="pools">
+      <allow pkg="io.ringdaemon.(feature.pools|pool|proto)" regex="true"/>
     </subpackage>
     <subpackage name="targets">
       <allow pkg="org.snakeyaml"/>
@@ -349,7 +356,7 @@
   </subpackage>
 
   <subpackage name="daemon">
-    <disallow pkg="io.ringdaemon.(daemon|feature|lock|job|hatracker|proto)" regex="true"/>
+    <disallow pkg="io.ringdaemon.(daemon|feature|lock|job|pool|hatracker|proto)" regex="true"/>
     <allow pkg="io.ringdaemon"/>
     <allow pkg="java"/>
     <subpackage name="cli">
@@ -371,7 +378,7 @@
       <allow pkg="io.netty.channel"/>
       <allow class="io.netty.handler.ssl.SslContext"/>
       <file name="Startup">
-        <allow pkg="io.ringdaemon.(feature|lock|job|hatracker)" regex="true"/>
+        <allow pkg="io.ringdaemon.(feature|lock|job|pool|hatracker)" regex="true"/>
       </file>
     </subpackage>
     <subpackage name="runtime">

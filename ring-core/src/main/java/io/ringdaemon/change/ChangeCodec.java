@@ -45,6 +45,7 @@ public final class ChangeCodec extends CommandCodec<Change, Effect> {
           REMOVE_OWNER,
           LOCK,
           JOB,
+          POOL,
           CHANGE_NOT_SET ->
           throw new MalformedValueException("a change of a kind this version does not know");
     };

@@ -66,6 +66,15 @@ final class Json {
       return texts;
     }
 
+    /** All fields, which must be whole numbers. */
+    Map<String, Long> numbers() throws IOException {
+      Map<String, Long> numbers = new LinkedHashMap<>();
+      for (Object name : values.keySet()) {
+        numbers.put(name.toString(), number(name.toString()));
+      }
+      return numbers;
+    }
+
     boolean flag(String name) throws IOException {
       return expected(name, Boolean.class, values.get(name));
     }

@@ -21,6 +21,10 @@ final class RefusedException extends IOException {
     return status;
   }
 
+  String type() {
+    return type;
+  }
+
   /** Whether another process has the id of a registration. */
   boolean isIdTaken() {
     return type.equals(ID_TAKEN);

@@ -506,7 +506,7 @@ public final class Registration implements AutoCloseable {
     }
 
     /** Java's own way looks the name up in DNS, which can be slow or fail. */
-    private static String hostName() throws IOException {
+    static String hostName() throws IOException {
       Path linux = Path.of("/proc/sys/kernel/hostname");
       try {
         return Files.isReadable(linux)

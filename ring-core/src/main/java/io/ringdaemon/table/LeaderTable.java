@@ -201,6 +201,11 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
   }
 
   @Override
+  public Set<String> silentNodes() {
+    return protocol.nodesAwaited();
+  }
+
+  @Override
   public Optional<String> obstacle() {
     return obstacle;
   }

@@ -128,6 +128,13 @@ public interface SharedTable<V> {
    */
   Optional<Set<String>> limitedTo();
 
+  /**
+   * The names of reachable nodes that haven't sent this leader their table. They may not know it.
+   */
+  default Set<String> silentNodes() {
+    return Set.of();
+  }
+
   /** Must be called several times a second while the table is in use. */
   void tick();
 

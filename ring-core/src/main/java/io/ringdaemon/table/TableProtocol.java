@@ -226,6 +226,13 @@ final class TableProtocol {
         : term.heard.stream().map(NodeLife::name).collect(Collectors.toSet());
   }
 
+  /** The names of the other reachable nodes. */
+  Set<String> nodesAwaited() {
+    return term == null
+        ? Set.of()
+        : term.awaited.keySet().stream().map(NodeLife::name).collect(Collectors.toSet());
+  }
+
   /** Why a leader by vote has made no progress for a while; empty if it has. */
   Optional<String> obstacle(long now) {
     Term current = term;

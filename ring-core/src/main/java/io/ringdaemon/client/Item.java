@@ -1,0 +1,62 @@
+package io.ringdaemon.client;
+
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/** An item of a pool, as one call of a worker's {@link ItemTask} gets it. Any thread can use it. */
+public final class Item {
+  private final String name;
+  private final long epoch;
+  private final LongSupplier leaseLeft;
+  private final CountDownLatch stopped = new CountDownLatch(1);
+
+  /** {@code leaseLeft} returns milliseconds. */
+  Item(String name, long epoch, LongSupplier leaseLeft) {
+    this.name = name;
+    this.epoch = epoch;
+    this.leaseLeft = leaseLeft;
+  }
+
+  public String name() {
+    return name;
+  }
+
+  /** Higher with each grant. Give it to your storage, so that it can refuse a former worker. */
+  public long epoch() {
+    return epoch;
+  }
+
+  /**
+   * Whether the work may go on. Once it is false, it stays false. It reads the clock, so it is
+   * false right after a long freeze.
+   */
+  public boolean held() {
+    if (leaseLeft.getAsLong() <= 0) {
+      stop();
+    }
+    return stopped.getCount() > 0;
+  }
+
+  /** Sleeps, but only while the item is held. Returns {@link #held}. */
+  public boolean await(Duration duration) throws InterruptedException {
+    return held()
+        && !stopped.await(TimeUnit.NANOSECONDS.convert(duration), TimeUnit.NANOSECONDS)
+        && held();
+  }
+
+  /** How long the worker's lease lasts unless it is renewed. An item can be recalled earlier. */
+  public Duration leaseLeft() {
+    return Duration.ofMillis(Math.max(0, leaseLeft.getAsLong()));
+  }
+
+  void stop() {
+    stopped.countDown();
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+}

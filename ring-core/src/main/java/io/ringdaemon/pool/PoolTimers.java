@@ -1,0 +1,145 @@
+package io.ringdaemon.pool;
+
+import io.ringdaemon.collect.BoundedMap;
+import io.ringdaemon.lease.Lease;
+import io.ringdaemon.lease.LeaseTimers;
+import io.ringdaemon.proto.PoolWorker;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.OptionalLong;
+
+/**
+ * Measures on one node how long the workers of a pool have been silent, marked or paused. Each
+ * worker has timers of its own, so that other changes of the pool don't delay a failover.
+ *
+ * <p>Pure; times are elapsed milliseconds. <b>Bounds:</b> a few timers for each worker and item.
+ */
+final class PoolTimers {
+  /** The first assignment waits this long for more workers, so that items don't move right away. */
+  private static final long GATHERING = 3_000;
+
+  /** A failing item has recovered once a worker has kept it this long. */
+  private static final long RECOVERY = 60_000;
+
+  /**
+   * Longer than a daemon delays a renewal, so that one of a dead process isn't taken for a sign of
+   * life.
+   */
+  private static final long PROOF_OF_LIFE = 3_000;
+
+  private static final int MAX_TIMERS = 4 * PoolLimits.MAX_WORKERS;
+
+  private record Incarnation(String id, String name) {
+    static Incarnation of(PoolWorker worker) {
+      return new Incarnation(worker.getId(), worker.getIncarnation());
+    }
+  }
+
+  /**
+   * A mark names its version. Otherwise a node that misses a mark's removal would take the next
+   * mark for the same.
+   */
+  private record Mark(long term, long version) {
+    static final Mark NONE = new Mark(0, 0);
+  }
+
+  private final LeaseTimers<Incarnation, Mark> leases = new LeaseTimers<>(MAX_TIMERS);
+  private final LeaseTimers<String, Long> pauses = new LeaseTimers<>(MAX_TIMERS);
+  private final LeaseTimers<String, Long> recoveries = new LeaseTimers<>(PoolLimits.MAX_ITEMS);
+
+  /** When each process first asked for an ID that was taken. */
+  private final Map<Incarnation, Long> rivals = BoundedMap.lru(MAX_TIMERS);
+
+  private OptionalLong gatheringSince = OptionalLong.empty();
+
+  /** Another leader may have just renewed any lease that has no mark. */
+  void countAnew() {
+    leases.countAnew();
+    rivals.clear();
+  }
+
+  void renewed(PoolWorker worker, long now) {
+    leases.renewed(Incarnation.of(worker), Mark.NONE, now);
+  }
+
+  /** Every node must call this regularly, because any of them may lead later. */
+  void see(Pool pool, long now) {
+    pool.workers().forEach(worker -> sinceMark(worker, now));
+  }
+
+  /** Whether {@link #expire} or {@link #mayAssign} has something new to do. */
+  boolean isDue(Pool pool, long now) {
+    boolean due = gatheringSince.isPresent() && now - gatheringSince.getAsLong() >= GATHERING;
+    for (PoolWorker worker : pool.workers()) { // no short cuts: the first question starts a timer
+      due |= isOver(worker, now) || needsMark(worker, now);
+      due |= hasSatOutPause(worker, now);
+    }
+    return !recovered(pool, now).isEmpty() || due;
+  }
+
+  /** Applies the timers that have run out to a draft of {@code pool}. */
+  void expire(Pool pool, PoolDraft draft, long now) {
+    for (PoolWorker worker : draft.workers()) {
+      if (isOver(worker, now)) {
+        draft.drop(worker.getId());
+      } else if (needsMark(worker, now)) {
+        draft.mark(worker.getId());
+      } else if (hasSatOutPause(worker, now)) {
+        draft.endPause(worker.getId());
+      }
+    }
+    recovered(pool, now).forEach(draft::recover);
+  }
+
+  boolean mayAssign(PoolDraft draft, long now) {
+    long since = gatheringSince.orElse(now);
+    boolean gathering = draft.isBeforeFirstAssignment() && now - since < GATHERING;
+    gatheringSince = gathering ? OptionalLong.of(since) : OptionalLong.empty();
+    return !gathering;
+  }
+
+  /**
+   * Whether the holder of an ID has renewed its lease well after {@code rival} first asked for it.
+   */
+  boolean outlives(PoolWorker holder, PoolWorker rival, long now) {
+    long firstAsked = rivals.computeIfAbsent(Incarnation.of(rival), any -> now);
+    return now - sinceRenewal(holder, now) > firstAsked + PROOF_OF_LIFE;
+  }
+
+  private boolean isOver(PoolWorker worker, long now) {
+    return new Lease(worker.getLease(), worker.getStopTime())
+        .isOver(sinceRenewal(worker, now), sinceMark(worker, now));
+  }
+
+  private boolean needsMark(PoolWorker worker, long now) {
+    return worker.getMark() == 0 && Lease.needsMark(sinceRenewal(worker, now));
+  }
+
+  private long sinceRenewal(PoolWorker worker, long now) {
+    return leases.sinceRenewal(Incarnation.of(worker), Mark.NONE, now);
+  }
+
+  private OptionalLong sinceMark(PoolWorker worker, long now) {
+    return worker.getMark() == 0
+        ? OptionalLong.empty()
+        : OptionalLong.of(
+            leases.sinceMark(
+                Incarnation.of(worker), new Mark(worker.getMarkTerm(), worker.getMark()), now));
+  }
+
+  private boolean hasSatOutPause(PoolWorker worker, long now) {
+    return worker.getPaused() != 0
+        && pauses.sinceMark(worker.getId(), worker.getPaused(), now) > worker.getPause();
+  }
+
+  private Map<String, Grant> recovered(Pool pool, long now) {
+    Map<String, Grant> recovered = new HashMap<>();
+    for (String item : pool.failing()) {
+      Grant grant = pool.grants().get(item);
+      if (grant != null && recoveries.sinceMark(item, grant.epoch(), now) > RECOVERY) {
+        recovered.put(item, grant);
+      }
+    }
+    return recovered;
+  }
+}

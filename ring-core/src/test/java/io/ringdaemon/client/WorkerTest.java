@@ -1,0 +1,133 @@
+package io.ringdaemon.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ringdaemon.client.WorkerSession.Request;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The parts of a worker that need no daemon. */
+class WorkerTest {
+  /** The cases that the Python and Go clients pass too. */
+  static Stream<String> cases() throws IOException {
+    try (InputStream in = WorkerTest.class.getResourceAsStream("/client/worker.txt")) {
+      return Stream.of(new String(in.readAllBytes(), StandardCharsets.UTF_8).split("\ncase "))
+          .skip(1);
+    }
+  }
+
+  private final WorkerSession session = new WorkerSession("w", 2_000);
+  private Request last;
+
+  @ParameterizedTest
+  @MethodSource("cases")
+  void followsTheProtocol(String text) {
+    for (String line : text.strip().lines().skip(1).toList()) {
+      String[] sides = line.split(" =", 2);
+      String[] words = sides[0].split(" ", -1);
+      long now = Math.round(Double.parseDouble(words[0]) * 1_000);
+      assertThat(words[1].equals("ask") ? ask(now) : react(words, now))
+          .as(line)
+          .isEqualTo(sides[1].strip());
+    }
+  }
+
+  private String ask(long now) {
+    if (session.requestAt() > now) {
+      return "later";
+    }
+    last = session.request(now);
+    return last.incarnation()
+        + (last.previous().isEmpty() ? "" : " previous=" + last.previous())
+        + (" seen=" + last.seen())
+        + shown(" released=", last.released())
+        + shown(" failed=", last.failed())
+        + (last.leaving() ? " max=0" : "")
+        + (last.waits() ? " wait" : "");
+  }
+
+  private static String shown(String label, Map<String, ?> items) {
+    return items.isEmpty()
+        ? ""
+        : items.entrySet().stream()
+            .map(it -> it.getKey() + ":" + it.getValue())
+            .collect(Collectors.joining(",", label, ""));
+  }
+
+  private String react(String[] words, long now) {
+    switch (words[1]) {
+      case "answer" ->
+          session.onAnswer(
+              last,
+              new WorkerSession.Answer(
+                  Long.parseLong(words[2]),
+                  Long.parseLong(words[3]) * 1_000,
+                  items(words[4]),
+                  items(words[5])),
+              now);
+      case "refuse" -> session.onFailure(last, words[2].equals("410"), now);
+      case "return" -> session.onReturned(words[2], "", now);
+      case "fail" -> session.onReturned(words[2], "broken", now);
+      case "leave" -> session.leave();
+      default -> assertThat(words[1]).isEqualTo("tick");
+    }
+    Stream<String> actions =
+        session.advance(now).stream()
+            .map(
+                it ->
+                    it.kind().name().toLowerCase(Locale.ROOT) + " " + it.item() + ":" + it.epoch());
+    return Stream.concat(actions, session.hasLeft() ? Stream.of("left") : Stream.empty())
+        .collect(Collectors.joining(", "));
+  }
+
+  private static Map<String, Long> items(String text) {
+    return Stream.of(text.split(","))
+        .filter(it -> !it.equals("-"))
+        .collect(
+            Collectors.toMap(
+                it -> it.substring(0, it.indexOf(':')),
+                it -> Long.parseLong(it.substring(it.indexOf(':') + 1))));
+  }
+
+  @Test
+  void theClockCountsASuspensionAndNeverGoesBack() {
+    AtomicLong nanos = new AtomicLong();
+    AtomicLong wall = new AtomicLong(1_000_000);
+    LeaseClock clock = new LeaseClock(nanos::get, wall::get);
+    wall.addAndGet(-60_000);
+    nanos.addAndGet(5_000_000);
+    assertThat(clock.millis()).isEqualTo(5);
+    wall.addAndGet(20_000);
+    assertThat(clock.millis()).isEqualTo(20_005);
+  }
+
+  @Test
+  void aFakePoolRunsATaskUntilItsItemIsRevoked() throws Exception {
+    ItemTask task =
+        item -> {
+          assertThat(item.await(Duration.ofMinutes(1))).isFalse();
+          if (item.epoch() == 2) {
+            throw new IOException("broken");
+          }
+        };
+    try (FakePool pool = new FakePool(task)) {
+      Item door = pool.grant("door");
+      assertThat(door.held()).isTrue();
+      pool.revoke("door");
+      assertThat(door.held()).isFalse();
+      pool.grant("door");
+      assertThatThrownBy(() -> pool.revoke("door")).hasRootCauseMessage("broken");
+    }
+  }
+}

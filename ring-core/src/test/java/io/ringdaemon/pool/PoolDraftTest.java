@@ -1,0 +1,118 @@
+package io.ringdaemon.pool;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ringdaemon.kv.MalformedValueException;
+import io.ringdaemon.proto.PoolEdit;
+import io.ringdaemon.proto.PoolList;
+import io.ringdaemon.proto.PoolRecord;
+import io.ringdaemon.proto.PoolRenewal;
+import io.ringdaemon.proto.PoolRequest;
+import io.ringdaemon.proto.PoolResult;
+import io.ringdaemon.proto.PoolResult.Decision;
+import io.ringdaemon.proto.PoolWorker;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The limits and the stored form. The cluster simulation tests the rules. */
+class PoolDraftTest {
+  private Pool pool = PoolTable.EMPTY.pool("p");
+  private long version = 1_800_000_000_000L;
+  private int room = PoolLimits.MAX_TABLE_BYTES;
+
+  private PoolResult apply(PoolRequest.Builder request) {
+    PoolDraft draft = new PoolDraft(pool, 1_800_000_000, ++version, room);
+    PoolResult result = draft.apply(request.build());
+    draft.assign();
+    pool = draft.build(1_800_000_000);
+    return result;
+  }
+
+  private PoolResult list(List<String> items) {
+    return apply(PoolRequest.newBuilder().setEdit(PoolEdit.newBuilder().addAllItems(items)));
+  }
+
+  private PoolResult renew(int number, long seen, Map<String, Long> released) {
+    PoolWorker.Builder worker =
+        PoolWorker.newBuilder()
+            .setId("worker-%013d".formatted(number))
+            .setIncarnation("%024d".formatted(number))
+            .setNode("host-1234")
+            .setAddress("192.168.100.100:9000")
+            .setLease(15_000)
+            .setStopTime(3_000)
+            .setMax(100);
+    PoolRenewal.Builder renewal =
+        PoolRenewal.newBuilder().setWorker(worker).setSeen(seen).putAllReleased(released);
+    released.keySet().forEach(item -> renewal.putFailed(item, "ü".repeat(PoolLimits.MAX_REASON)));
+    return apply(PoolRequest.newBuilder().setRenewal(renewal));
+  }
+
+  private void hire(int workers) {
+    for (int i = 0; i < workers; i++) {
+      assertThat(renew(i, 0, Map.of()).getDecision()).isEqualTo(Decision.DONE);
+      renew(i, 1, Map.of());
+    }
+  }
+
+  private static List<String> names(String prefix) {
+    return IntStream.range(0, 1_000).mapToObj(i -> prefix + "%031d".formatted(i)).toList();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theLargestPoolsFitAndAreReadBack(boolean counted) {
+    list(counted ? Pool.numbers(PoolLimits.MAX_ITEMS) : names("a"));
+    hire(PoolLimits.MAX_WORKERS);
+    Map<String, Long> all = new HashMap<>();
+    pool.grantsOf(pool.workers().get(0).getId())
+        .forEach((item, grant) -> all.put(item, grant.epoch()));
+    renew(0, 1, all);
+    assertThat(pool.failing()).hasSize(100);
+    assertThat(renew(100, 0, Map.of()).getReason()).contains("100 workers");
+
+    PoolTable table = PoolTable.of(List.of(pool));
+    byte[] bytes = PoolCodec.INSTANCE.encode(table);
+    assertThat(bytes.length).isLessThanOrEqualTo(pool.bytes());
+    assertThat(pool.bytes()).isLessThanOrEqualTo(PoolLimits.MAX_POOL_BYTES);
+    assertThat(PoolCodec.INSTANCE.decode(bytes)).isEqualTo(table);
+    assertThat(list(pool.items().subList(0, 64)).getDecision())
+        .as("a shorter list")
+        .isEqualTo(Decision.DONE);
+  }
+
+  @Test
+  void whatDoesNotFitIsRefused() {
+    list(names("a"));
+    hire(1);
+    assertThat(list(names("b")).getReason()).contains("64 KiB", "remove the old items first");
+    room = pool.bytes();
+    assertThat(renew(1, 0, Map.of()).getReason()).contains("256 KiB");
+    assertThat(pool.items()).isEqualTo(names("a"));
+    assertThat(pool.workers()).hasSize(1);
+  }
+
+  @Test
+  void anInconsistentRecordIsMalformed() {
+    list(List.of("a", "b"));
+    PoolRecord good = pool.record();
+    for (PoolRecord.Builder bad :
+        List.of(
+            good.toBuilder().setHolders(0, 1),
+            good.toBuilder().setCount(Integer.MAX_VALUE),
+            good.toBuilder().setListed(3),
+            good.toBuilder().clearEpochs(),
+            good.toBuilder().setNames(1, "a"),
+            good.toBuilder().setIndex(-1))) {
+      byte[] bytes = PoolList.newBuilder().addPools(bad).build().toByteArray();
+      assertThatThrownBy(() -> PoolCodec.INSTANCE.decode(bytes))
+          .isInstanceOf(MalformedValueException.class);
+    }
+  }
+}
