@@ -5,6 +5,7 @@ import io.ringdaemon.job.JobTable;
 import io.ringdaemon.lifecycle.SavedInstance;
 import io.ringdaemon.lifecycle.TokenStore;
 import io.ringdaemon.model.InstanceDesc.ReadOnly;
+import io.ringdaemon.pool.PoolTable;
 import io.ringdaemon.table.TableDisk;
 import io.ringdaemon.time.Loop;
 import io.ringdaemon.token.Tokens;
@@ -17,6 +18,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 
 /** What a node keeps of its tokens, its epoch and its cluster, and what survives its death. */
 public final class Disk {
@@ -26,6 +28,7 @@ public final class Disk {
   private Optional<String> cluster = Optional.empty();
   private Optional<VoteStore.Saved> vote = Optional.empty();
   private Optional<TableDisk.Copy<JobTable>> jobs = Optional.empty();
+  private Optional<TableDisk.Copy<PoolTable>> pools = Optional.empty();
   private final Set<String> peers = new TreeSet<>();
   private boolean broken;
   private boolean lost;
@@ -66,6 +69,7 @@ public final class Disk {
     broken = false;
     lost = true;
     jobs = Optional.empty();
+    pools = Optional.empty();
     vote = Optional.empty();
   }
 
@@ -180,21 +184,29 @@ public final class Disk {
   }
 
   TableDisk<JobTable> jobDisk() {
-    Optional<TableDisk.Copy<JobTable>> atStart = jobs;
+    return tableDisk(jobs, copy -> jobs = Optional.of(copy));
+  }
+
+  TableDisk<PoolTable> poolDisk() {
+    return tableDisk(pools, copy -> pools = Optional.of(copy));
+  }
+
+  private <V> TableDisk<V> tableDisk(
+      Optional<TableDisk.Copy<V>> atStart, Consumer<TableDisk.Copy<V>> replace) {
     return new TableDisk<>() {
       @Override
-      public Optional<Copy<JobTable>> atStart() {
+      public Optional<Copy<V>> atStart() {
         return atStart;
       }
 
       @Override
-      public void save(Copy<JobTable> copy) {
+      public void save(Copy<V> copy) {
         var unused = flush(copy);
       }
 
       @Override
-      public CompletionStage<Void> flush(Copy<JobTable> copy) {
-        return write(() -> jobs = Optional.of(copy));
+      public CompletionStage<Void> flush(Copy<V> copy) {
+        return write(() -> replace.accept(copy));
       }
     };
   }

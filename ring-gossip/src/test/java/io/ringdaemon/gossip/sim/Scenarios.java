@@ -61,6 +61,7 @@ public final class Scenarios {
             RestartStories.ALL,
             RealMeshStories.ALL,
             LeaseStories.ALL,
+            PoolStories.ALL,
             RegistrationStories.ALL)
         .flatMap(List::stream)
         .toList();

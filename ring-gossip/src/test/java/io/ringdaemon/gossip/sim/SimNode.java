@@ -28,6 +28,8 @@ import io.ringdaemon.model.RingCodec;
 import io.ringdaemon.model.RingDesc;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.partition.PartitionRingCodec;
+import io.ringdaemon.pool.PoolCodec;
+import io.ringdaemon.pool.PoolMember;
 import io.ringdaemon.registration.Registrar;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
@@ -87,6 +89,7 @@ public final class SimNode {
   private Registrar registrar;
   private final Map<String, ApplicationRing> applications = new HashMap<>();
   private JobMember jobs;
+  private PoolMember pools;
   private RingDesc seen = RingDesc.EMPTY;
   private boolean left;
   private boolean leaving;
@@ -114,6 +117,7 @@ public final class SimNode {
                     PartitionRingCodec.INSTANCE,
                     LockTableCodec.INSTANCE,
                     JobCodec.INSTANCE,
+                    PoolCodec.INSTANCE,
                     ApplicationRingCodec.INSTANCE)
                 .filter(codec -> codec.quota() == Quota.CLUSTER || !sim.older.contains(name))
                 .toList(),
@@ -251,6 +255,23 @@ public final class SimNode {
                       disk.jobDisk()));
     }
     return jobs;
+  }
+
+  /** Takes part in the ring's pools. */
+  PoolMember pools() {
+    if (pools == null) {
+      loop.enter(
+          () ->
+              pools =
+                  new PoolMember(
+                      store.world(),
+                      store,
+                      mesh.self().id(),
+                      member,
+                      store.courier(),
+                      disk.poolDisk()));
+    }
+    return pools;
   }
 
   Registrar registrar() {

@@ -1,0 +1,306 @@
+package io.ringdaemon.gossip.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringdaemon.gossip.sim.SimPool.SimWorker;
+import io.ringdaemon.pool.Pool;
+import io.ringdaemon.proto.PoolRequest;
+import io.ringdaemon.proto.PoolResult.Decision;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+
+/**
+ * The items of a {@link SimPool} never have two workers, end up evenly spread, and move no more
+ * than needed.
+ */
+final class PoolStories {
+  static final List<Scenario> ALL =
+      List.of(
+          new Scenario("pool-storm-with-voters", 3, (sim, count) -> storm(sim, count, true)),
+          new Scenario("pool-storm-without-voters", 3, (sim, count) -> storm(sim, count, false)),
+          new Scenario("pool-moves-little", 3, PoolStories::movesLittle),
+          new Scenario("pool-outlasts-its-daemons", 3, PoolStories::outlastsItsDaemons),
+          new Scenario("pool-fails-over-while-busy", 3, PoolStories::failsOverWhileBusy),
+          new Scenario("pool-with-bad-workers", 3, PoolStories::badWorkers));
+
+  private static final Duration MINUTE = Duration.ofMinutes(1);
+
+  private PoolStories() {}
+
+  private static SimPool created(Simulation sim, int count, boolean voters, int items) {
+    sim.voters = voters ? Simulation.names(3) : List.of();
+    sim.restartGrace = Duration.ofSeconds(30);
+    SimPool pool = new SimPool(sim);
+    Simulation.names(count).forEach(pool::startDaemon);
+    sim.runUntil(MINUTE, "somebody leads", () -> !sim.leading().isEmpty());
+    sim.runFor(Duration.ofSeconds(5));
+    list(sim, pool, items);
+    return pool;
+  }
+
+  private static void list(Simulation sim, SimPool pool, int items) {
+    var answer = pool.list(Simulation.names(1).get(0), Pool.numbers(items));
+    sim.runUntil(MINUTE, "the list is answered", answer::isDone);
+    assertThat(answer.join().getDecision()).as(answer.join().getReason()).isEqualTo(Decision.DONE);
+  }
+
+  /** Workers that start within two seconds, spread over the hosts. Returns once they work. */
+  private static List<SimWorker> team(
+      Simulation sim, SimPool pool, int hosts, int size, int items) {
+    List<SimWorker> team = new ArrayList<>();
+    for (int i = 0; i < size; i++) {
+      team.add(pool.hire("w" + i, Simulation.names(hosts).get(i % hosts)));
+      sim.runFor(Duration.ofMillis(2_000 / size));
+    }
+    sim.runFor(Duration.ofSeconds(6));
+    assertThat(pool.starts()).isEqualTo(items);
+    return team;
+  }
+
+  private static List<Integer> counts(List<SimWorker> team) {
+    return team.stream().map(worker -> worker.items().size()).toList();
+  }
+
+  /**
+   * All faults at once. Without voters each side of a partition takes all items, so there only the
+   * end is checked: one worker for each item, evenly.
+   */
+  private static void storm(Simulation sim, int count, boolean voters) {
+    SimPool pool = created(sim, count, voters, 8);
+    pool.exclusive = voters;
+    List<String> names = Simulation.names(count);
+    double lateness = List.of(0.0, 0.05, 0.2).get(sim.chance().nextInt(3));
+    IntFunction<SimWorker> hire =
+        i -> {
+          SimWorker worker =
+              pool.hire(
+                  "w" + i,
+                  names.get(i % count),
+                  sim.chance().nextInt(3) * 2_500L,
+                  List.of(1, 3, 99, 99).get(sim.chance().nextInt(4)));
+          worker.lateness = lateness;
+          return worker;
+        };
+    List<SimWorker> team = new ArrayList<>(IntStream.range(0, 4).mapToObj(hire).toList());
+    Set<String> down = new HashSet<>();
+    boolean diskLost = false;
+    long end = sim.time().nanoTime() + MINUTE.multipliedBy(3).toNanos();
+    while (sim.time().nanoTime() < end) {
+      sim.runFor(Duration.ofMillis(sim.chance().nextInt(5_000)));
+      int i = sim.chance().nextInt(team.size());
+      String host = names.get(sim.chance().nextInt(count));
+      Duration lasts =
+          Duration.ofMillis(
+              sim.chance().nextInt(2_000, sim.chance().nextBoolean() ? 9_000 : 30_000));
+      int fault = sim.chance().nextInt(15);
+      if (down.contains(host)
+          || sim.node(host).loop().frozen()
+          || (fault <= 2 && !down.isEmpty())) {
+        continue;
+      }
+      SimNode daemon = sim.node(host);
+      sim.tell("fault %d at %s or w%d for %s".formatted(fault, host, i, lasts));
+      switch (fault) {
+        case 0 -> daemon.announceRestart();
+        case 1, 2 -> daemon.kill();
+        case 3 -> daemon.freeze(lasts);
+        case 4 -> resign(sim);
+        case 5 -> {
+          sim.mesh()
+              .cutBetween(List.of(host), names.stream().filter(it -> !it.equals(host)).toList());
+          sim.at(lasts, sim.mesh()::heal);
+        }
+        case 6 -> {
+          sim.mesh().conditions(Conditions.CALM.loss(0.1).doubling(0.1).straying(0.1));
+          sim.at(lasts, () -> sim.mesh().conditions(Conditions.CALM));
+        }
+        case 7 -> {
+          sim.disk(host).slow(Duration.ofMillis(sim.chance().nextInt(1_500)));
+          sim.at(lasts, () -> sim.disk(host).slow(Duration.ZERO));
+        }
+        case 8, 9 -> team.get(i).freeze(lasts);
+        case 10 -> team.get(i).deafen(lasts);
+        case 11 -> {
+          if (sim.chance().nextBoolean()) {
+            team.get(i).kill();
+          } else {
+            team.get(i).leave();
+          }
+          team.set(i, hire.apply(i));
+        }
+        case 12, 13 -> pool.tryList(host, Scenarios.shuffled(sim, Pool.numbers(10)).subList(0, 7));
+        default -> {
+          var unused = pool.submit(host, PoolRequest.newBuilder().setRemove(true));
+          sim.at(
+              Duration.ofMillis(sim.chance().nextInt(3_000)),
+              () -> pool.tryList(host, Pool.numbers(8)));
+        }
+      }
+      if (fault <= 2) {
+        boolean loses = fault == 2 && !diskLost; // voters survive the loss of one disk
+        diskLost |= loses;
+        down.add(host);
+        sim.at(lasts, daemon::kill);
+        sim.at(
+            lasts.plusMillis(50),
+            () -> {
+              if (loses) {
+                sim.disk(host).lose();
+              }
+              sim.disk(host).peers().addAll(names);
+              pool.startDaemon(host);
+              down.remove(host);
+            });
+      }
+      replaceDead(team, hire);
+    }
+    sim.runFor(MINUTE.plusSeconds(30));
+    list(sim, pool, 8);
+    for (int round = 0; round < 2; round++) {
+      replaceDead(team, hire);
+      team.forEach(worker -> worker.lateness = 0);
+      sim.runFor(Duration.ofSeconds(40));
+    }
+    int starts = pool.starts();
+    sim.runFor(Duration.ofSeconds(10));
+    assertThat(pool.starts()).as("starts at rest").isEqualTo(starts);
+    assertAtRest(pool, team, 8);
+  }
+
+  /**
+   * A supervisor starts workers again that have exited, for example because the pool was removed.
+   */
+  private static void replaceDead(List<SimWorker> team, IntFunction<SimWorker> hire) {
+    IntStream.range(0, team.size())
+        .filter(i -> team.get(i).isDead())
+        .forEach(i -> team.set(i, hire.apply(i)));
+  }
+
+  private static void assertAtRest(SimPool pool, List<SimWorker> team, int items) {
+    int held = Math.min(items, team.stream().mapToInt(worker -> worker.max).sum());
+    assertThat(pool.working()).hasSize(held);
+    assertThat(team.stream().flatMap(worker -> worker.items().stream())).hasSize(held);
+    int most = Collections.max(counts(team));
+    assertThat(team)
+        .allMatch(
+            it -> it.items().size() == it.max || it.items().size() >= most - 1,
+            "even: " + counts(team));
+  }
+
+  private static void resign(Simulation sim) {
+    sim.leading().stream()
+        .map(sim::node)
+        .forEach(
+            node -> node.loop().execute(() -> node.member().election().orElseThrow().resign()));
+  }
+
+  /** A join, a rolling deploy, a drain and a kill. */
+  private static void movesLittle(Simulation sim, int count) {
+    SimPool pool = created(sim, count, sim.chance().nextBoolean(), 60);
+    List<SimWorker> team = team(sim, pool, count, 5, 60);
+    assertThat(counts(team)).containsOnly(12);
+
+    team.add(pool.hire("w5", team.get(0).host));
+    sim.runFor(Duration.ofSeconds(6));
+    assertThat(counts(team)).containsOnly(10);
+    assertThat(pool.starts()).isEqualTo(70);
+
+    pool.fastStops = true;
+    pool.longestRest = 0;
+    for (int i = 0; i < 3; i++) {
+      team.get(i).leave();
+      sim.runFor(Duration.ofSeconds(2));
+      team.set(i, pool.hire("w" + i, team.get(i).host));
+      sim.runFor(Duration.ofSeconds(3));
+    }
+    assertThat(pool.starts()).isEqualTo(70 + 3 * 20);
+    assertThat(pool.longestRest).isLessThan(1_000);
+
+    SimNode drained = sim.node(team.get(1).host);
+    drained.loop().execute(() -> drained.member().drain(true));
+    sim.runFor(Duration.ofSeconds(6));
+    assertThat(team).allMatch(it -> it.items().isEmpty() == it.host.equals(drained.name()));
+    assertThat(pool.working()).hasSize(60);
+
+    team.remove(0).kill();
+    sim.runUntil(Duration.ofSeconds(19), "the items are taken", () -> pool.working().size() == 60);
+  }
+
+  /** A stall, a crash or a restart of any daemon stops nothing, and neither do slow disks. */
+  private static void outlastsItsDaemons(Simulation sim, int count) {
+    SimPool pool = created(sim, count, sim.chance().nextBoolean(), 12);
+    List<SimWorker> team = team(sim, pool, count, 4, 12);
+    for (int fault = 0; fault < 3; fault++) {
+      for (String name : Simulation.names(count)) {
+        sim.tell("fault " + fault + " at " + name);
+        switch (fault) {
+          case 0 -> sim.node(name).freeze(Duration.ofSeconds(5));
+          case 1 -> sim.node(name).kill();
+          default -> sim.node(name).announceRestart();
+        }
+        sim.runFor(Duration.ofSeconds(5));
+        if (fault > 0) {
+          pool.startDaemon(name);
+        }
+        sim.runFor(Duration.ofSeconds(15));
+      }
+    }
+    Simulation.names(count).forEach(name -> sim.disk(name).slow(Duration.ofSeconds(20)));
+    pool.tryList(team.get(0).host, Pool.numbers(13));
+    sim.runFor(Duration.ofSeconds(30));
+    assertThat(pool.working()).containsAll(Pool.numbers(12));
+    assertThat(pool.starts()).isLessThanOrEqualTo(13);
+  }
+
+  /** Neither changes of the pool nor elections postpone the end of a dead worker's lease. */
+  private static void failsOverWhileBusy(Simulation sim, int count) {
+    SimPool pool = created(sim, count, sim.chance().nextBoolean(), 12);
+    List<SimWorker> team = team(sim, pool, count, 4, 12);
+    team.get(0).kill();
+    for (int seconds = 3; seconds < 60; seconds += 3) {
+      List<String> items = Pool.numbers(12 + seconds % 2);
+      sim.at(Duration.ofSeconds(seconds), () -> pool.tryList(team.get(1).host, items));
+      if (seconds % 9 == 0) {
+        sim.at(Duration.ofSeconds(seconds), () -> resign(sim));
+      }
+    }
+    sim.runUntil(
+        Duration.ofSeconds(28),
+        "the items are taken",
+        () -> pool.working().containsAll(Pool.numbers(12)));
+  }
+
+  /**
+   * A second process with one ID, a worker that hears no answers, and one on which everything
+   * fails.
+   */
+  private static void badWorkers(Simulation sim, int count) {
+    SimPool pool = created(sim, count, true, 12);
+    List<SimWorker> team = team(sim, pool, count, 4, 12);
+    SimWorker twin = pool.hire("w0", team.get(1).host);
+    sim.runFor(Duration.ofSeconds(10));
+    assertThat(twin.refusal).contains(Decision.ID_TAKEN);
+    assertThat(pool.starts()).isEqualTo(12);
+
+    team.remove(3).deafen(Duration.ofDays(1));
+    sim.runFor(Duration.ofSeconds(30));
+    assertAtRest(pool, team, 12);
+    int starts = pool.starts();
+    sim.runFor(MINUTE);
+    assertThat(pool.starts()).isEqualTo(starts);
+
+    pool.fails = (worker, item) -> worker.equals("broken");
+    pool.hire("broken", team.get(0).host);
+    // It takes three items at once, and again after a minute. The second time the items that it has
+    // given up go to others, so up to three more move.
+    sim.runFor(MINUTE.multipliedBy(3));
+    assertThat(pool.starts()).isBetween(starts + 6, starts + 9);
+    assertAtRest(pool, team, 12);
+  }
+}

@@ -1,0 +1,347 @@
+package io.ringdaemon.gossip.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringdaemon.client.WorkerSession;
+import io.ringdaemon.client.WorkerSession.Action;
+import io.ringdaemon.pool.PoolMember;
+import io.ringdaemon.proto.PoolEdit;
+import io.ringdaemon.proto.PoolRenewal;
+import io.ringdaemon.proto.PoolRequest;
+import io.ringdaemon.proto.PoolResult;
+import io.ringdaemon.proto.PoolResult.Decision;
+import io.ringdaemon.proto.PoolWorker;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
+
+/**
+ * The workers of one pool, each with the real {@link WorkerSession}. A watchdog that never fails
+ * ends their work at the end of the lease plus the stop time, also if they are frozen or killed.
+ *
+ * <p><b>Invariants:</b> no item is worked on twice at once, and each start of an item has a higher
+ * epoch than the last, except for another try after a failure.
+ */
+final class SimPool {
+  static final String POOL = "cameras";
+
+  private final Simulation sim;
+  private final List<SimWorker> processes = new ArrayList<>();
+  private final Map<String, Work> latest = new HashMap<>();
+  private int starts;
+
+  /** Whether the invariants are checked. Without voters they don't hold in a partition. */
+  boolean exclusive = true;
+
+  /** The longest time between the end of an item's work and its next start, in milliseconds. */
+  long longestRest;
+
+  /** Whether work stops at once, instead of sometimes taking its stop time. */
+  boolean fastStops;
+
+  /** Whether the work of a worker on an item fails. */
+  BiPredicate<String, String> fails = (worker, item) -> false;
+
+  /** One call for an item. */
+  private static final class Work {
+    private final SimWorker process;
+    private final long epoch;
+    private long until; // it has ended by then
+    private boolean stopping;
+
+    Work(SimWorker process, long epoch, long until) {
+      this.process = process;
+      this.epoch = epoch;
+      this.until = until;
+    }
+  }
+
+  SimPool(Simulation sim) {
+    this.sim = sim;
+  }
+
+  /** Starts a host's daemon with the pools on its disk. */
+  SimNode startDaemon(String host) {
+    SimNode node = sim.start(host);
+    node.pools();
+    return node;
+  }
+
+  SimWorker hire(String id, String host, long stopTime, int max) {
+    SimWorker process = new SimWorker(id, host, stopTime, max);
+    processes.add(process);
+    process.step();
+    return process;
+  }
+
+  SimWorker hire(String id, String host) {
+    return hire(id, host, 2_000, 99);
+  }
+
+  /** Sets the list, unless a fault prevents that. */
+  void tryList(String host, List<String> items) {
+    var unused = list(host, items);
+  }
+
+  CompletableFuture<PoolResult> list(String host, List<String> items) {
+    return submit(host, PoolRequest.newBuilder().setEdit(PoolEdit.newBuilder().addAllItems(items)));
+  }
+
+  CompletableFuture<PoolResult> submit(String host, PoolRequest.Builder request) {
+    CompletableFuture<PoolResult> answer = new CompletableFuture<>();
+    SimNode daemon = sim.node(host);
+    if (daemon.running()) {
+      PoolMember pools = daemon.pools();
+      daemon.loop().execute(() -> pools.submit(request.setPool(POOL).build(), answer));
+    }
+    return answer;
+  }
+
+  /** How often work has been started that doesn't fail. */
+  int starts() {
+    return starts;
+  }
+
+  /** The items that living workers work on. */
+  Set<String> working() {
+    return processes.stream()
+        .flatMap(process -> process.items().stream())
+        .collect(Collectors.toSet());
+  }
+
+  private long now() {
+    return sim.time().nanoTime() / 1_000_000;
+  }
+
+  /** A worker's process: what {@code WorkerLoop} does. */
+  final class SimWorker {
+    final String id;
+    final String host;
+    final int max;
+    private final long stopTime;
+    private final WorkerSession session;
+    private final Map<String, Work> running = new TreeMap<>();
+    private final List<WorkerSession.Request> underWay = new ArrayList<>();
+    private long wakeAt = -1;
+    private long frozenUntil;
+    private boolean dead;
+
+    private long deafUntil; // it gets no answers until then
+
+    /** The share of its requests and answers that are late by seconds. */
+    double lateness;
+
+    /** Why the leader has refused it for good. */
+    Optional<Decision> refusal = Optional.empty();
+
+    SimWorker(String id, String host, long stopTime, int max) {
+      this.id = id;
+      this.host = host;
+      this.stopTime = stopTime;
+      this.max = max;
+      this.session = new WorkerSession("p" + processes.size(), stopTime);
+    }
+
+    boolean isDead() {
+      return dead;
+    }
+
+    List<String> items() {
+      return running.keySet().stream()
+          .filter(item -> !dead && !running.get(item).stopping && !fails.test(id, item))
+          .toList();
+    }
+
+    void kill() {
+      dead = true;
+      running.values().forEach(work -> work.until = Math.min(work.until, now() + stopTime));
+    }
+
+    void leave() {
+      event(session::leave);
+    }
+
+    void freeze(Duration duration) {
+      frozenUntil = now() + duration.toMillis();
+    }
+
+    void deafen(Duration duration) {
+      deafUntil = now() + duration.toMillis();
+    }
+
+    private void later(long millis, Runnable event) {
+      sim.at(Duration.ofMillis(millis), () -> event(event));
+    }
+
+    private void event(Runnable event) {
+      if (frozenUntil > now()) {
+        later(frozenUntil - now(), event);
+      } else if (!dead) {
+        event.run();
+        step();
+      }
+    }
+
+    private void step() {
+      session.advance(now()).forEach(this::execute);
+      running.values().stream()
+          .filter(work -> !work.stopping)
+          .forEach(work -> work.until = session.leaseEnd() + stopTime);
+      if (session.hasLeft()) {
+        dead = true;
+        var unused = submit(host, PoolRequest.newBuilder().setLeave(worker(session.incarnation())));
+        return;
+      }
+      long wake = session.advanceAt();
+      if (underWay.isEmpty()
+          || (session.hasNews() && underWay.size() == 1 && underWay.get(0).waits())) {
+        if (session.requestAt() <= now()) {
+          ask(session.request(now()));
+        } else {
+          wake = Math.min(wake, session.requestAt());
+        }
+      }
+      if (wake != WorkerSession.NEVER && (wakeAt <= now() || wake < wakeAt)) {
+        wakeAt = wake;
+        later(Math.max(0, wake - now()), () -> {});
+      }
+    }
+
+    private void execute(Action action) {
+      switch (action.kind()) {
+        case START -> start(action.item(), action.epoch());
+        case STOP -> {
+          Work work = running.get(action.item());
+          work.stopping = true;
+          long takes = sim.chance().nextBoolean() ? 0 : stopTime * 99 / 100;
+          work.until = Math.min(work.until, now() + (fastStops ? 0 : takes));
+          later(Math.max(0, work.until - now()), () -> end(action.item(), work, ""));
+        }
+        case OVERDUE -> {}
+      }
+    }
+
+    private void start(String item, long epoch) {
+      Work last = latest.get(item);
+      if (last != null && exclusive) {
+        assertThat(last.until)
+            .as("two workers for %s: %s and %s", item, last.process.id, id)
+            .isLessThanOrEqualTo(now());
+        boolean again = last.process == this && fails.test(id, item);
+        assertThat(epoch)
+            .as("the epoch of %s", item)
+            .isGreaterThan(again ? last.epoch - 1 : last.epoch);
+        longestRest = Math.max(longestRest, now() - last.until);
+      }
+      Work work = new Work(this, epoch, session.leaseEnd() + stopTime);
+      latest.put(item, work);
+      running.put(item, work);
+      if (fails.test(id, item)) {
+        later(10, () -> end(item, work, "broken"));
+      } else {
+        starts++;
+      }
+    }
+
+    private void end(String item, Work work, String failure) {
+      if (running.remove(item, work)) {
+        work.until = Math.min(work.until, now());
+        session.onReturned(item, failure, now());
+      }
+    }
+
+    private PoolWorker.Builder worker(String incarnation) {
+      return PoolWorker.newBuilder()
+          .setId(id)
+          .setIncarnation(incarnation)
+          .setLease(15_000)
+          .setStopTime(stopTime);
+    }
+
+    private long delay() {
+      return sim.chance().nextDouble() < lateness ? sim.chance().nextInt(7_000) : 1;
+    }
+
+    private void ask(WorkerSession.Request request) {
+      PoolRequest renewal =
+          PoolRequest.newBuilder()
+              .setPool(POOL)
+              .setRenewal(
+                  PoolRenewal.newBuilder()
+                      .setWorker(worker(request.incarnation()).setMax(request.leaving() ? 0 : max))
+                      .setPrevious(request.previous())
+                      .setSeen(request.seen())
+                      .putAllReleased(request.released())
+                      .putAllFailed(request.failed()))
+              .build();
+      underWay.add(request);
+      CompletableFuture<PoolResult> answer = new CompletableFuture<>();
+      var unused =
+          answer.thenAccept(
+              result ->
+                  sim.at(Duration.ZERO, () -> later(delay(), () -> onResult(request, result))));
+      sim.at(Duration.ofMillis(delay()), () -> deliver(request, renewal, answer));
+      if (sim.chance().nextDouble() < lateness) { // a proxy repeats it
+        sim.at(
+            Duration.ofMillis(sim.chance().nextInt(12_000)),
+            () -> deliver(request, renewal, new CompletableFuture<>()));
+      }
+      later(8_000, () -> onResult(request, PoolResult.getDefaultInstance()));
+    }
+
+    private void deliver(
+        WorkerSession.Request request, PoolRequest renewal, CompletableFuture<PoolResult> answer) {
+      SimNode daemon = sim.node(host);
+      if (!daemon.running()) {
+        answer.complete(PoolResult.getDefaultInstance());
+        return;
+      }
+      PoolMember pools = daemon.pools();
+      daemon
+          .loop()
+          .execute(() -> pools.renew(renewal, Duration.ofSeconds(request.waits() ? 3 : 0), answer));
+      watchConnection(daemon, answer);
+    }
+
+    /** The connection breaks when either end is killed. */
+    private void watchConnection(SimNode daemon, CompletableFuture<PoolResult> answer) {
+      if (dead || !daemon.running()) {
+        answer.complete(PoolResult.getDefaultInstance());
+      } else if (!answer.isDone()) {
+        sim.at(Duration.ofMillis(300), () -> watchConnection(daemon, answer));
+      }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // two requests can be equal
+    private void onResult(WorkerSession.Request request, PoolResult result) {
+      if (!underWay.removeIf(it -> it == request)) {
+        return;
+      }
+      Decision decision = deafUntil > now() ? Decision.WAIT : result.getDecision();
+      if (decision == Decision.DONE) {
+        session.onAnswer(
+            request,
+            new WorkerSession.Answer(
+                result.getVersion(),
+                result.getLease(),
+                result.getHoldMap(),
+                result.getReleaseMap()),
+            now());
+        return;
+      }
+      session.onFailure(request, decision == Decision.ENDED, now());
+      if (decision != Decision.WAIT && decision != Decision.ENDED) {
+        refusal = Optional.of(decision);
+        session.leave();
+      }
+    }
+  }
+}
