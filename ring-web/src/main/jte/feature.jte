@@ -1,3 +1,4 @@
+@import io.ringdaemon.web.page.Timeline
 @import io.ringdaemon.web.page.FeaturePage
 @import io.ringdaemon.web.health.Wording
 @param FeaturePage.View view
@@ -28,8 +29,10 @@
 @if(!output.text().isEmpty())<pre class="text" tabindex="0" role="region" aria-label="${output.title()}">${Wording.lines(output.text())}</pre>@endif
 @endif
 </div>
+@if(!item.timeline().equals(Timeline.NONE))
 <h2>Time line</h2>
 <div data-live="timeline">@template.timeline(timeline = item.timeline())</div>
+@endif
 @endif
 @if(view.search().isPresent())
 <form method="get" action="${view.address()}" class="filter" role="search">

@@ -24,6 +24,7 @@ import io.ringdaemon.feature.jobs.Jobs;
 import io.ringdaemon.feature.jobs.RefusedJobs;
 import io.ringdaemon.feature.locks.Locks;
 import io.ringdaemon.feature.pairs.Pairs;
+import io.ringdaemon.feature.pools.Pools;
 import io.ringdaemon.feature.registrations.Registrations;
 import io.ringdaemon.feature.targets.Targets;
 import io.ringdaemon.gossip.mesh.Peer;
@@ -34,6 +35,7 @@ import io.ringdaemon.member.RingMember;
 import io.ringdaemon.model.ApplicationRingCodec;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.partition.PartitionRingCodec;
+import io.ringdaemon.pool.PoolCodec;
 import io.ringdaemon.registration.Registrar;
 import io.ringdaemon.time.World;
 import io.ringdaemon.web.Feature;
@@ -89,6 +91,7 @@ public final class Startup {
               RingValue.ALL.stream().map(RingValue::codec),
               Stream.of(
                   ApplicationRingCodec.INSTANCE,
+                  PoolCodec.INSTANCE,
                   PartitionRingCodec.INSTANCE,
                   ElectedReplicasCodec.INSTANCE))
           .toList();
@@ -212,6 +215,7 @@ public final class Startup {
     Locks.start(node, rings).ifPresent(run);
     RefusedJobs refusedJobs = new RefusedJobs(loop::nanoTime, server.httpListenAddress());
     run.accept(Jobs.start(node, rings, refusedJobs));
+    run.accept(Pools.start(node, rings));
     run.accept(Targets.start(node, rings));
     run.accept(Registrations.start(node, applications));
     CompletableFuture<Daemon> started = new CompletableFuture<>();

@@ -16,6 +16,8 @@ import io.ringdaemon.feature.hosts.VotersCommand;
 import io.ringdaemon.feature.jobs.JobCommand;
 import io.ringdaemon.feature.jobs.JobsCommand;
 import io.ringdaemon.feature.lead.LeadCommand;
+import io.ringdaemon.feature.pools.PoolCommand;
+import io.ringdaemon.feature.pools.WorkCommand;
 import io.ringdaemon.feature.registrations.RegisterCommand;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
@@ -60,6 +62,7 @@ public final class Main extends CliCommand {
           LeaveCommand.class,
           DrainCommand.class,
           JobCommand.class,
+          WorkCommand.class,
           RegisterCommand.class,
           StatusCommand.class,
           RingsCommand.class,
@@ -71,6 +74,7 @@ public final class Main extends CliCommand {
           JobsCommand.class,
           EventsCommand.class,
           ForgetCommand.class,
+          PoolCommand.class,
           VotersCommand.class,
           ResignCommand.class,
           ReadOnlyCommand.class,

@@ -18,7 +18,7 @@ public final class JsonTree {
   private JsonTree() {}
 
   /** A missing node if there is no value. Fails with a {@code JacksonException}. */
-  static JsonNode read(byte[] json) {
+  public static JsonNode read(byte[] json) {
     try (JsonParser in = PARSERS.createParser(ObjectReadContext.empty(), json)) {
       JsonNode tree = in.nextToken() == null ? NODES.missingNode() : value(in);
       if (in.nextToken() != null) {

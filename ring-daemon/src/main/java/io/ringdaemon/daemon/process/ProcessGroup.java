@@ -5,8 +5,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryIteratorException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,14 +31,11 @@ public final class ProcessGroup {
   /** Runs its arguments in a session of their own. */
   public static final String SESSION = script(ProcessGroup.class, "session.sh");
 
-  private static final Path PROC = Path.of("/proc");
+  private static final Path PROC = LivingProcess.PROC;
   private static final Duration STEP = Duration.ofMillis(20);
 
   private final Process process;
   private final String tag;
-
-  /** A living process of the command. */
-  private record Member(String pid, String name, boolean inGroup) {}
 
   private ProcessGroup(Process process, String tag) {
     this.process = process;
@@ -116,7 +111,10 @@ public final class ProcessGroup {
   public boolean signal(String name) {
     // Found first, so that what the command starts in answer to the signal doesn't get it.
     List<String> strays =
-        members().orElse(List.of()).stream().filter(it -> !it.inGroup).map(Member::pid).toList();
+        members().orElse(List.of()).stream()
+            .filter(it -> numberReused() || !it.group().equals("" + process.pid()))
+            .map(LivingProcess::pid)
+            .toList();
     boolean sent = !numberReused() && send(name, List.of("-" + process.pid()));
     if (!strays.isEmpty()) {
       send(name, strays);
@@ -172,46 +170,21 @@ public final class ProcessGroup {
 
   /** The names of its living processes, each once. */
   public List<String> names() {
-    return members().orElse(List.of()).stream().map(Member::name).distinct().toList();
+    return members().orElse(List.of()).stream().map(LivingProcess::name).distinct().toList();
   }
 
   /** Empty if there is no {@code /proc}. */
-  private Optional<List<Member>> members() {
+  private Optional<List<LivingProcess>> members() {
     String session = numberReused() ? "" : "" + process.pid();
-    List<Member> members = new ArrayList<>();
-    try (DirectoryStream<Path> processes = Files.newDirectoryStream(PROC, "[0-9]*")) {
-      processes.forEach(folder -> member(folder, session).ifPresent(members::add));
-      return Optional.of(members);
-    } catch (IOException | DirectoryIteratorException noProc) {
-      return Optional.empty();
-    }
+    return LivingProcess.all()
+        .map(
+            all ->
+                all.stream().filter(it -> it.session().equals(session) || it.hasTag(tag)).toList());
   }
 
   /** The kernel gives the command's number to another process once its session is empty. */
   private boolean numberReused() {
     return !process.isAlive() && Files.exists(PROC.resolve("" + process.pid()));
-  }
-
-  /** Reads "pid (name) state parent group session …"; the name may hold anything. */
-  private Optional<Member> member(Path folder, String session) {
-    try {
-      String text = Files.readString(folder.resolve("stat"), StandardCharsets.ISO_8859_1);
-      int nameEnd = text.lastIndexOf(')');
-      String[] fields = text.substring(nameEnd + 2).split(" ", 5);
-      if (fields[0].equals("Z") || !(fields[3].equals(session) || hasTag(folder))) {
-        return Optional.empty();
-      }
-      String name = text.substring(text.indexOf('(') + 1, nameEnd);
-      return Optional.of(new Member("" + folder.getFileName(), name, fields[2].equals(session)));
-    } catch (IOException | IndexOutOfBoundsException endedMeanwhile) {
-      return Optional.empty();
-    }
-  }
-
-  private boolean hasTag(Path folder) throws IOException {
-    return !tag.isEmpty()
-        && Files.readAllLines(folder.resolve("limits")).stream()
-            .anyMatch(line -> line.startsWith("Max file locks") && line.contains(" " + tag + " "));
   }
 
   /**
@@ -222,7 +195,10 @@ public final class ProcessGroup {
     // A command that has only just started has no group yet. A slow signal also counts as failed.
     long began = System.nanoTime();
     String id = "" + process.pid();
-    if (!signal("TERM") && member(PROC.resolve(id), id).isEmpty()) {
+    if (!signal("TERM")
+        && LivingProcess.read(PROC.resolve(id))
+            .filter(it -> it.session().equals(id) || it.hasTag(tag))
+            .isEmpty()) {
       signalCommand("TERM");
     }
     boolean empty = awaitEmpty(grace.minusNanos(System.nanoTime() - began));

@@ -59,7 +59,8 @@ public final class LeasedCommand implements AutoCloseable {
     LEADER(Duration.ofSeconds(2)),
     SERVICE(Duration.ofSeconds(2)),
     CRON(Duration.ofMinutes(1)),
-    REGISTERED(Duration.ofMinutes(1));
+    REGISTERED(Duration.ofMinutes(1)),
+    ITEM(Duration.ofMinutes(1));
 
     /** The time to start the command. */
     private final Duration starting;

@@ -1,5 +1,6 @@
 package io.ringdaemon.feature.jobs;
 
+import io.ringdaemon.daemon.disk.TableFile;
 import io.ringdaemon.job.JobMember;
 import io.ringdaemon.job.JobStatus;
 import io.ringdaemon.web.Finding;
@@ -117,7 +118,7 @@ final class JobProblems {
   static List<Finding> ofRing(JobRing ring) {
     List<Finding> problems = new ArrayList<>();
     ring.file()
-        .flatMap(JobFile::failure)
+        .flatMap(TableFile::failure)
         .ifPresent(
             why ->
                 problems.add(

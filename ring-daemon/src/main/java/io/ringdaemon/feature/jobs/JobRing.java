@@ -1,12 +1,14 @@
 package io.ringdaemon.feature.jobs;
 
 import io.ringdaemon.daemon.config.KvStoreConfig;
+import io.ringdaemon.daemon.disk.TableFile;
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.daemon.runtime.RingStore;
 import io.ringdaemon.daemon.runtime.RingValue;
 import io.ringdaemon.election.Leadership;
 import io.ringdaemon.gossip.store.GossipKvStore;
+import io.ringdaemon.job.JobCodec;
 import io.ringdaemon.job.JobMember;
 import io.ringdaemon.job.JobTable;
 import io.ringdaemon.kv.Key;
@@ -28,7 +30,7 @@ record JobRing(
     RingMember ring,
     KvStore store,
     Optional<JobMember> member,
-    Optional<JobFile> file,
+    Optional<TableFile<JobTable>> file,
     Optional<SavedTable<JobTable>> moving,
     String refusal) {
   static final String NO_RING =
@@ -45,8 +47,7 @@ record JobRing(
           ring, place.store(), Optional.empty(), Optional.empty(), Optional.empty(), NO_RING);
     }
     String name = RingValue.JOBS.file(place.ring());
-    Optional<JobFile> file =
-        place.gossip().map(any -> new JobFile(node.world(), node.dataDir(), name, votes));
+    Optional<TableFile<JobTable>> file = place.gossip().map(any -> openFile(node, name, votes));
     TableDisk<JobTable> disk = file.isPresent() ? file.get() : TableDisk.none(JobTable.EMPTY);
     if (place.kvstore().store() == KvStoreConfig.Store.MULTI) {
       // Other hosts may still use the old store alone, or the new one already.
@@ -64,6 +65,12 @@ record JobRing(
             () -> new JobMember(place.world(), place.store(), node.self(), ring, courier, disk));
     return new JobRing(
         ring, place.store(), Optional.of(member), file, Optional.empty(), runs ? "" : NO_RING);
+  }
+
+  /** Reads the file, so it blocks. {@code awaited}: whether jobs will wait for this disk. */
+  static TableFile<JobTable> openFile(NodeContext node, String name, boolean awaited) {
+    return new TableFile<>(
+        node.world(), node.dataDir(), name, JobCodec::encodeCopy, JobCodec::decodeCopy, awaited);
   }
 
   /** Whether this node runs a ring's jobs, or keeps them as a witness. */
@@ -98,6 +105,6 @@ record JobRing(
   void stop() {
     member.ifPresent(JobMember::stop);
     moving.ifPresent(SavedTable::stop);
-    file.ifPresent(JobFile::stop);
+    file.ifPresent(TableFile::stop);
   }
 }

@@ -56,7 +56,7 @@ record JobRings(World world, List<JobRing> rings, List<LeftJobs> left) {
     for (String name : saved) {
       if (rings.stream().noneMatch(it -> it.name().equals(name) && it.file().isPresent())) {
         String file = RingValue.JOBS.file(name);
-        new JobFile(node.world(), node.dataDir(), file, false)
+        JobRing.openFile(node, file, false)
             .atStart()
             .ifPresent(
                 it -> left.add(new LeftJobs(name, node.dataDir().resolve(file), it.table())));

@@ -12,6 +12,7 @@ import io.ringdaemon.feature.drain.DrainTest;
 import io.ringdaemon.feature.hosts.HostChangesTest;
 import io.ringdaemon.feature.jobs.JobsTest;
 import io.ringdaemon.feature.pairs.FakePairs;
+import io.ringdaemon.feature.pools.PoolsTest;
 import io.ringdaemon.feature.registrations.RegistrationsTest;
 import io.ringdaemon.feature.targets.TargetsTest;
 import io.ringdaemon.model.InstanceDesc;
@@ -77,6 +78,7 @@ final class OpenApiTest {
   private static final LoneNode NODE = new LoneNode();
 
   private static Feature targets;
+  private static Feature pools;
 
   private final FakePairs pairs = new FakePairs();
   private final FakeService service =
@@ -86,6 +88,7 @@ final class OpenApiTest {
           .with(DrainTest.feature(NODE))
           .with(HostChangesTest.feature(NODE))
           .with(RegistrationsTest.feature(NODE))
+          .with(pools)
           .with(targets);
   private final Site site = new Site(service);
   private final JsonNode document = JSON.readTree(site.get("/api/v1/openapi.json").body());
@@ -93,6 +96,7 @@ final class OpenApiTest {
   @BeforeAll
   static void start(@TempDir Path folder) throws IOException {
     targets = TargetsTest.feature(folder);
+    pools = PoolsTest.feature(NODE, folder);
   }
 
   @AfterAll
@@ -362,6 +366,7 @@ final class OpenApiTest {
     String stderr = "/api/v1/jobs/{job}/runs/{epoch}/stderr";
     calls.add(new Call("GET " + stderr, "/api/v1/jobs/k/runs/" + epoch + "/stderr"));
     calls.add(new Call("GET " + stderr, "/api/v1/jobs/k/runs/1/stderr"));
+    calls.addAll(poolCalls());
     calls.add(new Call("POST /jobs", "/jobs", FORM, "job=j&action=pause"));
     for (String call :
         List.of(
@@ -524,5 +529,35 @@ final class OpenApiTest {
     calls.add(new Call("GET /assets/{file}", "/assets/style.css"));
     calls.add(new Call("GET /assets/{file}", "/assets/none"));
     return calls;
+  }
+
+  private static List<Call> poolCalls() {
+    String pool = "/api/v1/pools/{pool}";
+    String worker = pool + "/workers/{id}";
+    Map<String, String> json = Map.of("content-type", "application/json");
+    return List.of(
+        new Call("PUT " + pool, "/api/v1/pools/p", json, "{\"count\": 2}"),
+        new Call("PUT " + pool, "/api/v1/pools/p", json, "{}"),
+        new Call("PUT " + pool, "/api/v1/pools/p", json, "{\"items\": []}"),
+        new Call("PATCH " + pool, "/api/v1/pools/p", json, "{\"add\": [\"a\"]}"),
+        new Call("PATCH " + pool, "/api/v1/pools/q", json, "{\"add\": [\"a\"]}"),
+        new Call("POST " + worker, "/api/v1/pools/p/workers/w", json, "{\"incarnation\": \"i\"}"),
+        new Call("POST " + worker, "/api/v1/pools/q/workers/w", json, "{\"incarnation\": \"i\"}"),
+        new Call(
+            "POST " + worker,
+            "/api/v1/pools/p/workers/v",
+            json,
+            "{\"incarnation\": \"i\", \"seen\": 1}"),
+        new Call("POST " + worker, "/api/v1/pools/p/workers/w", json, "{}"),
+        new Call("GET /api/v1/pools", "/api/v1/pools"),
+        new Call("GET " + pool, "/api/v1/pools/p"),
+        new Call("GET " + pool, "/api/v1/pools/q"),
+        new Call("GET " + pool + "/items/{item}", "/api/v1/pools/p/items/a"),
+        new Call("GET " + pool + "/items/{item}", "/api/v1/pools/p/items/b"),
+        new Call("GET /pools", "/pools"),
+        new Call("GET /pools/{pool}", "/pools/p"),
+        new Call("DELETE " + worker, "/api/v1/pools/p/workers/w?incarnation=i"),
+        new Call("DELETE " + pool, "/api/v1/pools/p"),
+        new Call("DELETE " + pool, "/api/v1/pools/q"));
   }
 }

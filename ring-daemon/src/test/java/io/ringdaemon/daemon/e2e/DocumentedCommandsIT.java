@@ -59,6 +59,9 @@ class DocumentedCommandsIT {
     except(
         "ring-daemon jobs? ",
         "needs celery, and jobs that have run: JobsIT, scripts/hosts/jobs.py");
+    except(
+        "ring-daemon (pool|work) |poll-devices ",
+        "needs cameras and their list: PoolsIT, PoolClientsIT");
     except("nginx -s reload", "would signal this machine's nginx: RoutingIT");
     except("^who=", "a line of the log");
   }

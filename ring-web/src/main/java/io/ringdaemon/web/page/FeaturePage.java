@@ -30,7 +30,7 @@ public record FeaturePage(
   /**
    * What the page of one item has besides.
    *
-   * @param address of its page, with a query
+   * @param address of its page; one with a query has no search
    * @param actions only operators see them
    */
   public record Item(
@@ -79,8 +79,9 @@ public record FeaturePage(
     String alarm = findings.isEmpty() ? "" : findings.get(0).tag();
     String heading = item.map(Item::name).orElse(feature.title());
     Frame frame = Frame.of(data, feature.path(), heading, alarm);
+    // The search form would replace a query in the page's address.
     boolean searchable =
-        item.isEmpty()
+        item.filter(it -> it.address.contains("?")).isEmpty()
             && (!search.isEmpty() || tables.stream().anyMatch(it -> it.size() >= SEARCH_FROM));
     View view =
         new View(

@@ -13,6 +13,9 @@ import java.util.TreeMap;
 
 /** Spans of time as bars, in a lane for each name, from the earliest until now. */
 public record Timeline(List<Lane> lanes, List<String> axis) {
+  /** For an item without a history. */
+  public static final Timeline NONE = new Timeline(List.of(), List.of());
+
   private static final double MIN_WIDTH = 1; // percent, so that a short span can be seen
   private static final Duration MIN_LENGTH = Duration.ofSeconds(10);
 

@@ -1,9 +1,9 @@
-package io.ringdaemon.feature.jobs;
+package io.ringdaemon.daemon.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringdaemon.daemon.disk.DataDir;
 import io.ringdaemon.daemon.local.NettyLoop;
+import io.ringdaemon.job.JobCodec;
 import io.ringdaemon.job.JobTable;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.table.TableDisk.Copy;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class JobFileTest {
+class TableFileTest {
   @TempDir Path folder;
   private final NettyLoop loop = new NettyLoop(Metrics.noop());
   private DataDir dir;
@@ -34,12 +34,17 @@ class JobFileTest {
     dir.close();
   }
 
-  private JobFile file() {
-    return new JobFile(
-        new World(Clock.systemUTC(), loop, new SplittableRandom(1)), dir, "ring.jobs", true);
+  private TableFile<JobTable> file() {
+    return new TableFile<>(
+        new World(Clock.systemUTC(), loop, new SplittableRandom(1)),
+        dir,
+        "ring.jobs",
+        JobCodec::encodeCopy,
+        JobCodec::decodeCopy,
+        true);
   }
 
-  private boolean flush(JobFile file, boolean complete) {
+  private boolean flush(TableFile<JobTable> file, boolean complete) {
     return CompletableFuture.supplyAsync(
             () -> file.flush(new Copy<>(JobTable.EMPTY, complete)), loop)
         .thenCompose(written -> written)
@@ -60,7 +65,7 @@ class JobFileTest {
   void theReserveIsFreedBeforeTheWriteThatFollowsAFailure() throws Exception {
     Path reserve = folder.resolve("ring.jobs.reserve");
     Path obstacle = Files.createDirectory(folder.resolve("ring.jobs"));
-    JobFile file = file();
+    TableFile<JobTable> file = file();
     assertThat(reserve).hasSize(256 << 10);
     assertThat(flush(file, true)).isFalse();
     Files.delete(obstacle);

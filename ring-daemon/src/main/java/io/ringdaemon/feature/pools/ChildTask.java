@@ -1,0 +1,101 @@
+package io.ringdaemon.feature.pools;
+
+import io.ringdaemon.client.Item;
+import io.ringdaemon.client.ItemTask;
+import io.ringdaemon.daemon.work.LeasedCommand;
+import io.ringdaemon.daemon.work.LeasedWork;
+import io.ringdaemon.daemon.work.Moment;
+import io.ringdaemon.daemon.work.Renewal;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * Runs the command of {@code ring-daemon work} for one item, while that is held. A watchdog ends it
+ * before the worker's lease does, even if this process is killed or frozen. Any thread.
+ */
+final class ChildTask implements ItemTask {
+  /** How soon a child's own end is noticed. A recall is noticed at once. */
+  private static final Duration STEP = Duration.ofMillis(250);
+
+  /** The watchdog gets a new deadline once the lease has grown by this much. */
+  private static final Duration MIN_RENEWAL = Duration.ofMillis(500);
+
+  private final String pool;
+  private final List<String> command;
+  private final LeasedCommand.Grace grace;
+  private final Consumer<String> say;
+
+  ChildTask(String pool, List<String> command, Duration stopTime, Consumer<String> say) {
+    this.pool = pool;
+    this.command = command;
+    this.grace = LeasedCommand.Grace.ofService(stopTime);
+    this.say = say;
+  }
+
+  @Override
+  public void run(Item item) throws IOException, InterruptedException {
+    Renewal.Granted lease = lease(item);
+    if (lease.overdue() || !item.held()) {
+      return;
+    }
+    say.accept("Starting %s with epoch %d.".formatted(item.name(), item.epoch()));
+    try (LeasedCommand child =
+        LeasedCommand.start(
+            LeasedCommand.Kind.ITEM,
+            command.stream().map(word -> word.replace("{}", item.name())).toList(),
+            Map.of(
+                "POOL", pool, "POOL_ITEM", item.name(), "POOL_EPOCH", Long.toString(item.epoch())),
+            grace,
+            lease)) {
+      try {
+        keep(child, item, lease);
+      } finally {
+        child.end(); // also what it has left behind
+        child
+            .process()
+            .waitFor(); // so no second child starts here beside one that can't be stopped
+      }
+    }
+  }
+
+  /** Returns when the child must stop, or has ended without a failure. */
+  private void keep(LeasedCommand child, Item item, Renewal.Granted first)
+      throws IOException, InterruptedException {
+    Renewal.Granted told = first;
+    while (item.await(STEP) && child.process().isAlive() && !child.overdue()) {
+      Renewal.Granted next = lease(item);
+      if (next.left().plus(told.asked().age()).minus(told.left()).compareTo(MIN_RENEWAL) >= 0) {
+        told = next;
+        renew(child, next);
+      }
+    }
+    if (child.lapsed()) {
+      say.accept("Stopping %s: the lease wasn't renewed in time.".formatted(item.name()));
+    } else if (!item.held()) {
+      say.accept("Stopping %s.".formatted(item.name()));
+    } else if (child.process().exitValue() != 0) {
+      throw new IOException("exit code " + child.process().exitValue());
+    } else {
+      say.accept(
+          "The command for %s has ended, so the item is assigned anew.".formatted(item.name()));
+    }
+  }
+
+  private static void renew(LeasedCommand child, Renewal.Granted lease) throws IOException {
+    try {
+      child.renewed(lease);
+    } catch (IOException watchdogGone) {
+      if (!LeasedWork.ends(child.process(), STEP)) {
+        throw new IOException("its watchdog has exited", watchdogGone);
+      }
+    }
+  }
+
+  /** The moment is read first, so that the watchdog's deadline is never too late. */
+  private static Renewal.Granted lease(Item item) {
+    return new Renewal.Granted(Moment.now(), item.leaseLeft());
+  }
+}

@@ -1,0 +1,182 @@
+package io.ringdaemon.feature.pools;
+
+import io.ringdaemon.daemon.console.Answer;
+import io.ringdaemon.daemon.console.ClientCommand;
+import io.ringdaemon.daemon.console.CommandFailure;
+import io.ringdaemon.daemon.console.DaemonClient;
+import io.ringdaemon.daemon.console.ExitCode;
+import io.ringdaemon.daemon.console.JsonTree;
+import io.ringdaemon.daemon.console.Table;
+import io.ringdaemon.text.PercentEncoding;
+import io.ringdaemon.web.health.Wording;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** {@code pool [NAME]}: lists pools, shows one, or changes its list. */
+@Command(
+    name = "pool",
+    aliases = "pools",
+    description = {
+      "Show pools, or set the items of one",
+      "",
+      "A pool is a list whose items are spread evenly over its workers, each with exactly one: see"
+          + " \"ring-daemon work\". Without an option it lists the pools, or the workers and items of"
+          + " one. The cluster keeps the list, so set it once, on any host."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  ring-daemon pool cameras --items=cameras.txt",
+      "  ring-daemon pool partitions --count=64",
+      "  ring-daemon pool cameras --add=door --add=yard",
+      "  ring-daemon pool cameras",
+      "",
+      "Exit codes: 0 success, 1 no such pool or refused, 2 wrong usage, 3 can't reach the daemon"
+    })
+public final class PoolCommand extends ClientCommand {
+  @Parameters(paramLabel = "NAME", arity = "0..1", description = "The pool. Default: all.")
+  private Optional<String> name = Optional.empty();
+
+  @Option(
+      names = "--items",
+      paramLabel = "FILE",
+      description =
+          "Set the list, and create the pool. One item on each line; - is standard input.")
+  private Optional<String> items = Optional.empty();
+
+  @Option(names = "--count", paramLabel = "N", description = "The same with the items 0 to N-1.")
+  private Optional<Integer> count = Optional.empty();
+
+  @Option(names = "--add", paramLabel = "ITEM", description = "Add an item. Can be repeated.")
+  private List<String> add = new ArrayList<>();
+
+  @Option(names = "--remove", paramLabel = "ITEM", description = "Remove an item. Can be repeated.")
+  private List<String> remove = new ArrayList<>();
+
+  @Option(names = "--delete", description = "Stop all work, and remove the pool. Its workers exit.")
+  private boolean delete;
+
+  @Option(names = "--force", description = "Allow an empty list.")
+  private boolean force;
+
+  @Override
+  protected int ask(DaemonClient daemon) {
+    long changes =
+        Stream.of(items.isPresent(), count.isPresent(), !add.isEmpty(), !remove.isEmpty(), delete)
+            .filter(set -> set)
+            .count();
+    if (changes > name.stream().count() || name.filter(String::isEmpty).isPresent()) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "Name a pool, and use only one of --items, --count, --add, --remove and --delete.");
+    }
+    String path = "/api/v1/pools" + name.map(it -> "/" + PercentEncoding.encode(it)).orElse("");
+    if (delete) {
+      body(daemon.change("DELETE", path, null));
+      err()
+          .println(
+              "The pool "
+                  + name.orElseThrow()
+                  + " is removed as soon as its workers have stopped.");
+    } else if (changes > 0) {
+      change(daemon, path);
+    } else if (name.isPresent()) {
+      showOne(body(daemon.get(path)));
+    } else {
+      showAll(body(daemon.get(path)));
+    }
+    return ExitCode.OK;
+  }
+
+  private static JsonNode body(Answer answer) {
+    if (answer.absent() && !answer.isProblem("unknown-pool")) {
+      throw new CommandFailure(ExitCode.NO, "This daemon knows no pools. Upgrade it.");
+    }
+    return answer.orFail().body();
+  }
+
+  private void change(DaemonClient daemon, String path) {
+    ObjectNode request = JsonTree.NODES.objectNode();
+    count.ifPresent(number -> request.put("count", number));
+    items.ifPresent(file -> ItemFile.read(file).forEach(request.putArray("items")::add));
+    String method = request.isEmpty() ? "PATCH" : "PUT";
+    add.forEach(item -> request.withArrayProperty("add").add(item));
+    remove.forEach(item -> request.withArrayProperty("remove").add(item));
+    JsonNode changed = body(daemon.change(method, path + (force ? "?force=true" : ""), request));
+    if (json()) {
+      printJson(changed);
+      return;
+    }
+    String pool = Table.field(changed, "pool");
+    out()
+        .printf(
+            "The pool %s has %s: %s added, %s removed.%n",
+            pool,
+            Wording.count(changed.path("items").asLong(), "item", "items"),
+            Table.field(changed, "added"),
+            Table.field(changed, "removed"));
+    out().flush();
+    if (changed.path("removed").asLong() < remove.stream().distinct().count()) {
+      err()
+          .println(
+              "Not all of these were on the list. See it with \"ring-daemon pool " + pool + "\".");
+    }
+    if (changed.path("workers").asLong() == 0) {
+      err()
+          .println(
+              "It has no workers yet. Start them with \"ring-daemon work "
+                  + pool
+                  + " -- COMMAND {}\".");
+    }
+    if (Table.field(changed, "strength").equals("advisory")) {
+      err().println("It is advisory: without voters, each side of a partition works on all items.");
+    }
+    err().flush();
+  }
+
+  private void showAll(JsonNode body) {
+    print(
+        body,
+        table(
+            body.path("pools"),
+            "pool",
+            "status",
+            "strength",
+            "items",
+            "workers",
+            "unassigned",
+            "failing"));
+  }
+
+  private void showOne(JsonNode pool) {
+    if (json()) {
+      printJson(pool);
+      return;
+    }
+    out()
+        .printf(
+            "The pool %s is %s (%s).%n%n",
+            Table.field(pool, "pool"), Table.field(pool, "status"), Table.field(pool, "strength"));
+    out()
+        .println(
+            text(table(pool.path("workers"), "id", "status", "host", "address", "items", "max")));
+    out().print(text(table(pool.path("items"), "item", "status", "worker", "epoch", "reason")));
+  }
+
+  /** A column for each field. */
+  private static Table table(JsonNode rows, String... fields) {
+    Table table =
+        new Table(Stream.of(fields).map(it -> it.toUpperCase(Locale.ROOT)).toArray(String[]::new));
+    rows.forEach(
+        row -> table.row(Stream.of(fields).map(it -> Table.field(row, it)).toArray(String[]::new)));
+    return table;
+  }
+}

@@ -1,0 +1,127 @@
+package io.ringdaemon.feature.pools;
+import java.util.IntSummaryStatistics;
+
+import io.ringdaemon.feature.pools.PoolView.ItemView;
+import io.ringdaemon.feature.pools.PoolView.Status;
+import io.ringdaemon.pool.Pool;
+import io.ringdaemon.proto.PoolWorker;
+import io.ringdaemon.text.PercentEncoding;
+import io.ringdaemon.web.Feature;
+import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.health.Wording;
+import io.ringdaemon.web.page.FeaturePage;
+import io.ringdaemon.web.page.Table;
+import io.ringdaemon.web.page.Tile;
+import io.ringdaemon.web.page.Timeline;
+import java.util.List;
+import java.util.Optional;
+
+/** The page that lists all pools, and the page of one pool. */
+final class PoolPages {
+  private PoolPages() {}
+
+  static FeaturePage all(Feature.Summary summary, List<PoolView> pools) {
+    Table<PoolView> table =
+        new Table<>("All pools", "Create one with \"ring-daemon pool NAME --items=FILE\".", pools)
+            .link("Pool", PoolView::name, any -> "", PoolPages::address)
+            .status(
+                "Status",
+                it -> it.warns() ? Finding.Level.WARNING : Finding.Level.WELL,
+                PoolView::status,
+                any -> "")
+            .number("Items", it -> it.pool().items().size())
+            .number("Workers", it -> it.pool().workers().size())
+            .number("Unassigned", it -> it.with(Status.UNASSIGNED).size())
+            .number("Failing", it -> it.with(Status.FAILING).size())
+            .warnIf(PoolView::warns);
+    return new FeaturePage(
+        summary,
+        "Lists whose items are spread over workers, each with exactly one.",
+        FeaturePage.problemsOr(
+            summary, pools.isEmpty() ? "There is no pool yet." : "Every item has a worker."),
+        List.of(),
+        List.of(table));
+  }
+
+  static FeaturePage one(Feature.Summary summary, PoolRing ring, PoolView pool) {
+    List<Finding> problems = PoolProblems.of(ring, List.of(pool));
+    return new FeaturePage(
+        summary,
+        ring.strength().equals("strong")
+            ? "No two workers hold an item at once. The voters of the ring %s see to that."
+                .formatted(ring.name())
+            : "This pool is advisory: the ring %s has no voters, so each side of a partition works on all items."
+                .formatted(ring.name()),
+        FeaturePage.problemsOr(
+            new Feature.Summary(summary.title(), summary.path(), problems),
+            "Every item has a worker."),
+        tiles(pool),
+        List.of(workers(pool), items(pool)),
+        Optional.of(
+            new FeaturePage.Item(
+                pool.name(), address(pool), List.of(), Optional.empty(), Timeline.NONE)));
+  }
+
+  private static List<Tile> tiles(PoolView pool) {
+    IntSummaryStatistics counts =
+        pool.pool().workers().stream().mapToInt(pool::count).summaryStatistics();
+    String each =
+        counts.getMin() == counts.getMax() ? "" : Wording.number(counts.getMin()) + " to ";
+    return List.of(
+        new Tile(
+            "Items held",
+            Wording.number(pool.with(Status.HELD).size())
+                + " of "
+                + Wording.number(pool.pool().items().size()),
+            Wording.number(pool.with(Status.MOVING).size()) + " moving"),
+        new Tile(
+            "Workers",
+            Wording.number(counts.getCount()),
+            counts.getCount() == 0
+                ? "none is running"
+                : each + Wording.count(counts.getMax(), "item", "items") + " each"),
+        alarming("Unassigned", pool.with(Status.UNASSIGNED), "without a worker"),
+        alarming("Failing", pool.with(Status.FAILING), "given up by a worker"));
+  }
+
+  private static Tile alarming(String name, List<String> items, String note) {
+    return new Tile(name, Wording.number(items.size()), note, items.isEmpty() ? "" : "alarm");
+  }
+
+  private static Table<PoolWorker> workers(PoolView pool) {
+    return new Table<>(
+            "Workers",
+            "Start one with \"ring-daemon work %s -- COMMAND\".".formatted(pool.name()),
+            pool.pool().workers())
+        .text("Worker", PoolWorker::getId, PoolWorker::getAddress)
+        .status(
+            "Status",
+            PoolPages::level,
+            PoolView::status,
+            it -> it.hasMax() && it.getMax() > 0 ? "at most " + Wording.number(it.getMax()) : "")
+        .text("Host", PoolWorker::getNode)
+        .number("Items", pool::count)
+        .warnIf(it -> level(it) == Finding.Level.WARNING);
+  }
+
+  private static Finding.Level level(PoolWorker worker) {
+    if (worker.getMark() != 0 || worker.getPaused() != 0) {
+      return Finding.Level.WARNING;
+    }
+    return worker.getReady() && Pool.capacity(worker) > 0
+        ? Finding.Level.WELL
+        : Finding.Level.NOTICE;
+  }
+
+  private static Table<ItemView> items(PoolView pool) {
+    return new Table<>("Items", "The list is empty.", pool.items())
+        .text("Item", ItemView::name)
+        .status("Status", it -> it.status().level(), it -> it.status().word(), ItemView::reason)
+        .text("Worker", it -> it.worker().map(PoolWorker::getId).orElse(""))
+        .warnIf(it -> it.status().level() == Finding.Level.WARNING);
+  }
+
+  private static String address(PoolView pool) {
+    return "/pools/" + PercentEncoding.encode(pool.name());
+  }
+}

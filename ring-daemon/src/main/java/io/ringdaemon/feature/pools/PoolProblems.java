@@ -1,0 +1,94 @@
+package io.ringdaemon.feature.pools;
+
+import io.ringdaemon.feature.pools.PoolView.Status;
+import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.health.Wording;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** What is wrong with pools, in the words of {@code status} and the health page. */
+final class PoolProblems {
+  private PoolProblems() {}
+
+  static List<Finding> of(PoolRing ring, List<PoolView> pools) {
+    List<Finding> problems = new ArrayList<>(ofRing(ring));
+    pools.forEach(pool -> problems.addAll(of(pool)));
+    return problems;
+  }
+
+  private static List<Finding> of(PoolView pool) {
+    List<Finding> problems = new ArrayList<>();
+    List<String> unassigned = pool.with(Status.UNASSIGNED);
+    if (!unassigned.isEmpty()) {
+      problems.add(
+          warning(
+              unassigned.size() + " unassigned",
+              "Items of the pool %s without a worker: %s."
+                  .formatted(pool.name(), Wording.names(unassigned)),
+              "Nobody works on them.",
+              pool.hasRoom()
+                  ? "They get one within seconds, or when the lease of a silent worker has ended."
+                  : "Start more workers, or raise their --max: ring-daemon work %s -- COMMAND"
+                      .formatted(pool.name())));
+    }
+    List<String> failing = pool.with(Status.FAILING);
+    if (!failing.isEmpty()) {
+      problems.add(
+          warning(
+              failing.size() + " failing",
+              "Items of the pool %s that are failing: %s."
+                  .formatted(pool.name(), Wording.names(failing)),
+              "The workers try them in turn, until one has kept them for a minute.",
+              "See where and why: ring-daemon pool " + pool.name()));
+    }
+    return problems;
+  }
+
+  private static List<Finding> ofRing(PoolRing ring) {
+    List<Finding> problems = new ArrayList<>();
+    if (!ring.hasLeader()) {
+      problems.add(
+          warning(
+              "no leader",
+              "This node sees no leader for pools, so what it shows of them may be out of date.",
+              "Its workers stop when their leases end.",
+              "Check the ring's leader and its voters, and this host's network."));
+    }
+    List<String> older = ring.member().olderDaemons();
+    if (!older.isEmpty()) {
+      problems.add(
+          warning(
+              "older release",
+              "These daemons run a release without pools: %s.".formatted(Wording.names(older)),
+              "Their hosts have no workers, and if one of them leads, all workers stop.",
+              "Upgrade them."));
+    }
+    Optional<String> unsaved = ring.file().failure();
+    if (unsaved.isPresent() || ring.file().usesReserve()) {
+      problems.add(
+          warning(
+              "not saved",
+              unsaved
+                  .map("Pools can't be saved: %s."::formatted)
+                  .orElse("Pools couldn't be saved, so the space reserved for them is used up."),
+              "No item moves unless most voters can save it.",
+              "Fix data_dir, and restart the daemon."));
+    }
+    ring.member()
+        .obstacle()
+        .ifPresent(
+            why ->
+                problems.add(
+                    warning(
+                        "waiting",
+                        "Pools wait, because " + why + ".",
+                        "No item moves until then, and workers may stop.",
+                        "Start the missing voters, and check their data_dir: see docs/voters.md.")));
+    return problems;
+  }
+
+  private static Finding warning(String label, String what, String effect, String action) {
+    return new Finding(Finding.Level.WARNING, label, what, effect, action);
+  }
+}

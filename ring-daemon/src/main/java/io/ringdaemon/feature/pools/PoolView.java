@@ -1,0 +1,142 @@
+package io.ringdaemon.feature.pools;
+
+import io.ringdaemon.pool.Grant;
+import io.ringdaemon.pool.Pool;
+import io.ringdaemon.proto.PoolFailure;
+import io.ringdaemon.proto.PoolWorker;
+import io.ringdaemon.web.Finding;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** A pool as people see it: the status of each item and worker. Immutable. */
+final class PoolView {
+  /** The status of an item. */
+  enum Status {
+    HELD("held", Finding.Level.WELL),
+    /** Its worker has been told to release it. */
+    MOVING("moving", Finding.Level.NOTICE),
+    /** It has no worker, or one that doesn't renew its lease. */
+    UNASSIGNED("unassigned", Finding.Level.WARNING),
+    FAILING("failing", Finding.Level.WARNING);
+
+    private final String word;
+    private final Finding.Level level;
+
+    Status(String word, Finding.Level level) {
+      this.word = word;
+      this.level = level;
+    }
+
+    String word() {
+      return word;
+    }
+
+    Finding.Level level() {
+      return level;
+    }
+  }
+
+  /** {@code worker} and {@code epoch} are those of its grant, if it has one. */
+  record ItemView(
+      String name,
+      Status status,
+      Optional<PoolWorker> worker,
+      long epoch,
+      Optional<PoolFailure> failure) {
+    /** Empty unless the item is failing. */
+    String reason() {
+      return failure.map(it -> it.getWorker() + ": " + it.getReason()).orElse("");
+    }
+  }
+
+  private final Pool pool;
+  private final Map<String, ItemView> items = new LinkedHashMap<>();
+  private final Map<Status, List<String>> byStatus = new EnumMap<>(Status.class);
+
+  PoolView(Pool pool) {
+    this.pool = pool;
+    for (String name : pool.items()) {
+      ItemView item = view(name);
+      items.put(name, item);
+      byStatus.computeIfAbsent(item.status, any -> new ArrayList<>()).add(name);
+    }
+  }
+
+  private ItemView view(String name) {
+    Optional<Grant> grant = Optional.ofNullable(pool.grants().get(name));
+    Optional<PoolWorker> worker = grant.flatMap(it -> pool.worker(it.worker()));
+    Status status;
+    if (pool.failing().contains(name)) {
+      status = Status.FAILING;
+    } else if (worker.filter(Pool::isResponsive).isEmpty()) {
+      status = Status.UNASSIGNED;
+    } else {
+      status = grant.orElseThrow().recalled() ? Status.MOVING : Status.HELD;
+    }
+    Optional<PoolFailure> failure =
+        pool.failures().stream().filter(it -> it.getItem().equals(name)).findFirst();
+    return new ItemView(name, status, worker, grant.map(Grant::epoch).orElse(0L), failure);
+  }
+
+  Pool pool() {
+    return pool;
+  }
+
+  String name() {
+    return pool.name();
+  }
+
+  List<ItemView> items() {
+    return List.copyOf(items.values());
+  }
+
+  Optional<ItemView> item(String name) {
+    return Optional.ofNullable(items.get(name));
+  }
+
+  /** The names of the items with a status. */
+  List<String> with(Status status) {
+    return byStatus.getOrDefault(status, List.of());
+  }
+
+  boolean warns() {
+    return !with(Status.FAILING).isEmpty() || !with(Status.UNASSIGNED).isEmpty();
+  }
+
+  String status() {
+    if (pool.isClosing()) {
+      return "closing";
+    }
+    if (!with(Status.FAILING).isEmpty()) {
+      return "failing";
+    }
+    return warns() ? "incomplete" : "healthy";
+  }
+
+  int count(PoolWorker worker) {
+    return pool.grantsOf(worker.getId()).size();
+  }
+
+  static String status(PoolWorker worker) {
+    if (worker.getMark() != 0) {
+      return "silent";
+    }
+    if (!worker.getReady()) {
+      return "joining";
+    }
+    if (Pool.capacity(worker) == 0) {
+      return worker.getDrained() ? "drained" : "leaving";
+    }
+    return worker.getPaused() == 0 ? "active" : "failed";
+  }
+
+  /** Whether the responsive workers have room for all items. */
+  boolean hasRoom() {
+    return pool.workers().stream().filter(Pool::isResponsive).mapToLong(Pool::capacity).sum()
+        >= items.size();
+  }
+}

@@ -1,0 +1,170 @@
+package io.ringdaemon.feature.pools;
+
+import io.prometheus.metrics.model.registry.MultiCollector;
+import io.prometheus.metrics.model.snapshots.Labels;
+import io.ringdaemon.daemon.runtime.NodeContext;
+import io.ringdaemon.daemon.runtime.RingRuntime;
+import io.ringdaemon.feature.pools.PoolView.Status;
+import io.ringdaemon.proto.PoolWorker;
+import io.ringdaemon.web.DaemonState;
+import io.ringdaemon.web.Feature;
+import io.ringdaemon.web.api.Gauges;
+import io.ringdaemon.web.health.Wording;
+import io.ringdaemon.web.http.Access;
+import io.ringdaemon.web.http.HttpHandler;
+import io.ringdaemon.web.http.HttpProblem;
+import io.ringdaemon.web.http.Request;
+import io.ringdaemon.web.http.Router;
+import io.ringdaemon.web.page.FeaturePage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Pools, whose items each have one worker (docs/pools.md). */
+public final class Pools implements Feature {
+  private final Optional<PoolRing> ring;
+  private final String refusal;
+  private final String self;
+  private final PoolApi api;
+
+  /** {@code refusal}: why there is no {@code ring}. */
+  Pools(
+      Optional<PoolRing> ring,
+      String refusal,
+      String self,
+      Supplier<String> host,
+      Executor answers) {
+    this.ring = ring;
+    this.refusal = refusal;
+    this.self = self;
+    this.api = new PoolApi(this::ring, host, answers);
+  }
+
+  /** Reads the saved pools, so it blocks. */
+  public static Feature start(NodeContext node, Map<String, RingRuntime> rings) {
+    Optional<RingRuntime> runtime = node.config().jobRing().map(rings::get);
+    Optional<String> obstacle = PoolRing.obstacle(runtime);
+    return new Pools(
+        runtime.filter(any -> obstacle.isEmpty()).map(it -> PoolRing.start(node, it)),
+        obstacle.orElse(""),
+        node.self().name(),
+        node::host,
+        node.answers());
+  }
+
+  private PoolRing ring() {
+    return ring.orElseThrow(() -> new HttpProblem(422, refusal).ofType("pool-refused"));
+  }
+
+  private List<PoolView> pools() {
+    return ring.map(PoolRing::pools).orElse(List.of());
+  }
+
+  @Override
+  public Optional<Summary> summary() {
+    return Optional.of(pools()).filter(pools -> !pools.isEmpty()).map(this::summary);
+  }
+
+  private Summary summary(List<PoolView> pools) {
+    return new Summary(
+        "Pools", "/pools", pools.isEmpty() ? List.of() : PoolProblems.of(ring(), pools));
+  }
+
+  @Override
+  public void routes(Router router, DaemonState state) {
+    String pool = "/api/v1/pools/{pool}";
+    router
+        .get(
+            "/pools",
+            HttpHandler.now(
+                request -> PoolPages.all(summary(pools()), pools()).render(state, request)))
+        .get("/pools/{pool}", HttpHandler.now(request -> page(request).render(state, request)))
+        .get("/api/v1/pools", HttpHandler.now(request -> api.list(pools())))
+        .get(pool, HttpHandler.now(api::one))
+        .get(pool + "/items/{item}", HttpHandler.now(api::item))
+        .on("PUT", pool, api::put)
+        .on("PATCH", pool, api::patch)
+        .on("DELETE", pool, api::remove)
+        .on("POST", pool + "/workers/{id}", Access.WORK, api::renew)
+        .on("DELETE", pool + "/workers/{id}", Access.WORK, api::leave);
+  }
+
+  private FeaturePage page(Request request) {
+    return PoolPages.one(summary(pools()), ring(), ring().named(request.pathParam("pool")));
+  }
+
+  @Override
+  public Optional<MultiCollector> metrics() {
+    return Optional.of(
+        () ->
+            new Gauges<>(pools(), pool -> Labels.of("name", pool.name()))
+                .add(
+                    "ring_daemon_pool_items",
+                    "Items on the pool's list.",
+                    pool -> pool.pool().items().size())
+                .add(
+                    "ring_daemon_pool_workers",
+                    "Workers of the pool.",
+                    pool -> pool.pool().workers().size())
+                .add(
+                    "ring_daemon_pool_unassigned_items",
+                    "Items without a worker that renews its lease; all of them while this node sees no leader.",
+                    pool ->
+                        ring().hasLeader()
+                            ? pool.with(Status.UNASSIGNED).size()
+                            : pool.pool().items().size())
+                .add(
+                    "ring_daemon_pool_failing_items",
+                    "Items that a worker has given up, and that none has kept for a minute since.",
+                    pool -> pool.with(Status.FAILING).size())
+                .build());
+  }
+
+  @Override
+  public List<String> work() {
+    List<String> work = new ArrayList<>();
+    for (PoolView pool : pools()) {
+      int here = ownWorkers(pool).mapToInt(pool::count).sum();
+      if (here > 0) {
+        work.add(
+            "Workers of this host still hold %s of the pool %s."
+                .formatted(Wording.count(here, "item", "items"), pool.name()));
+      } else if (isHandingOver(pool) && pool.hasRoom()) {
+        work.add("Items of the pool %s have no other worker yet.".formatted(pool.name()));
+      }
+    }
+    return work;
+  }
+
+  @Override
+  public List<String> strandedWork() {
+    return pools().stream()
+        .filter(pool -> isHandingOver(pool) && !pool.hasRoom())
+        .map(
+            pool ->
+                "No other worker has room for the items of the pool %s. Start one on another host."
+                    .formatted(pool.name()))
+        .toList();
+  }
+
+  private boolean isHandingOver(PoolView pool) {
+    return ownWorkers(pool).anyMatch(PoolWorker::getDrained)
+        && !pool.pool().grants().keySet().containsAll(pool.pool().items());
+  }
+
+  private Stream<PoolWorker> ownWorkers(PoolView pool) {
+    return pool.pool().workers().stream().filter(worker -> worker.getNode().equals(self));
+  }
+
+  @Override
+  public CompletionStage<Void> stop() {
+    return ring.map(it -> CompletableFuture.runAsync(it::stop, it.world().loop()))
+        .orElseGet(() -> CompletableFuture.completedFuture(null));
+  }
+}

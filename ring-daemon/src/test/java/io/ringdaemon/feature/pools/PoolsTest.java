@@ -1,0 +1,187 @@
+package io.ringdaemon.feature.pools;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.ringdaemon.LoneMember;
+import io.ringdaemon.LoneNode;
+import io.ringdaemon.client.ItemTask;
+import io.ringdaemon.client.PoolTransport;
+import io.ringdaemon.client.Worker;
+import io.ringdaemon.daemon.disk.DataDir;
+import io.ringdaemon.daemon.disk.TableFile;
+import io.ringdaemon.node.Courier;
+import io.ringdaemon.node.NodeLife;
+import io.ringdaemon.pool.PoolCodec;
+import io.ringdaemon.pool.PoolMember;
+import io.ringdaemon.pool.PoolTable;
+import io.ringdaemon.table.TableDisk;
+import io.ringdaemon.web.FakeService;
+import io.ringdaemon.web.Feature;
+import io.ringdaemon.web.Site;
+import io.ringdaemon.web.TextResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Routes, pages and the Java worker, with the real rules on one node. */
+public class PoolsTest {
+  private static final String POOL = "/api/v1/pools/cameras";
+  private static final Map<String, String> JSON = Map.of("content-type", "application/json");
+
+  @TempDir Path folder;
+
+  public static Feature feature(LoneNode node, Path folder) {
+    Courier alone =
+        new Courier() {
+          @Override
+          public void send(NodeLife to, String topic, byte[] body) {}
+
+          @Override
+          public void receive(String topic, Receiver receiver) {}
+
+          @Override
+          public void stopReceiving(String topic) {}
+        };
+    TableFile<PoolTable> file =
+        new TableFile<>(
+            node.world,
+            DataDir.open(folder.resolve("data"), node.world.loop()),
+            "ring.pools",
+            PoolCodec::encodeCopy,
+            PoolCodec::decodeCopy,
+            false);
+    PoolMember member =
+        node.create(
+            () ->
+                new PoolMember(
+                    node.world,
+                    node.store,
+                    LoneMember.NODE,
+                    node.member,
+                    alone,
+                    TableDisk.none(PoolTable.EMPTY)));
+    return new Pools(
+        Optional.of(new PoolRing(node.world, node.member, member, file)),
+        "",
+        LoneMember.NODE.name(),
+        () -> "192.0.2.1",
+        Runnable::run);
+  }
+
+  private static Worker.Builder worker(Site site, String pool) {
+    return Worker.of(pool)
+        .log((level, text) -> {})
+        .transport(
+            (method, path, json, timeout) -> {
+              TextResponse response = site.ask(method, path, JSON, json);
+              return new PoolTransport.Response(response.status(), response.body());
+            });
+  }
+
+  @Test
+  void aWorkerGetsItemsAndIsFoundAndShown() throws Exception {
+    try (LoneNode node = new LoneNode()) {
+      Site site = new Site(new FakeService().with(feature(node, folder)));
+      site.ask("PUT", POOL, JSON, "{\"items\": [\"door\", \"<b>/a b\", \"door\", \"yard\"]}");
+      assertThat(site.get("/api/v1/health").body())
+          .contains("pool cameras without a worker", "Start more workers");
+      Set<String> running = ConcurrentHashMap.newKeySet();
+      ItemTask task =
+          item -> {
+            running.add(item.name());
+            item.await(Duration.ofMinutes(1));
+            running.remove(item.name());
+          };
+      try (Worker worker = worker(site, "cameras").id("w").max(2).port(9000).start(task)) {
+        await().atMost(Duration.ofMinutes(1)).until(() -> running.size() == 2);
+        assertThat(worker(site, "cameras").find("<b>/a b").orElseThrow().address())
+            .endsWith(":9000");
+        assertThat(worker(site, "cameras").find("yard")).isEmpty();
+        assertThat(site.page("/pools/cameras").body())
+            .contains("&lt;b&gt;/a b", "2 of 3", "advisory")
+            .doesNotContain("<b>/a", "Time line");
+        assertThat(site.get("/metrics").body())
+            .contains("ring_daemon_pool_unassigned_items{name=\"cameras\"} 1");
+
+        assertThat(site.delete(POOL).status()).isEqualTo(204);
+        assertThatThrownBy(worker::await).hasMessageContaining("There is no pool cameras");
+      }
+      assertThat(running).isEmpty();
+      assertThat(site.get(POOL).status()).isEqualTo(404);
+    }
+  }
+
+  @Test
+  void badInputNamesItsCauseAndChangesNothing() {
+    try (LoneNode node = new LoneNode()) {
+      Site site = new Site(new FakeService().with(feature(node, folder)));
+      site.ask("PUT", POOL, JSON, "{\"count\": 1}");
+      String before = site.get(POOL).body();
+      String many =
+          IntStream.range(0, 1_200)
+              .mapToObj("\"%032d\""::formatted)
+              .collect(Collectors.joining(","));
+      Map.of(
+              "{\"items\": [" + many + "]}",
+              "1200 such items is too long",
+              "{\"count\": 4097}",
+              "from 0 to 4096",
+              "{\"items\": [\"a\\n\"]}",
+              "Invalid item",
+              "{\"items\": [\"..\"]}",
+              "Invalid item",
+              "{\"items\": \"a\"}",
+              "a list of texts",
+              "{\"item\": []}",
+              "Unknown field",
+              "{\"items\": []}",
+              "--force")
+          .forEach(
+              (json, cause) ->
+                  assertThat(site.ask("PUT", POOL, JSON, json).body()).contains(cause));
+      assertThat(site.ask("PATCH", POOL, JSON, "{\"remove\": [\"0\"]}").body()).contains("--force");
+      assertThat(site.ask("PUT", POOL + "%20", JSON, "{\"count\": 1}").body())
+          .contains("Invalid name");
+      assertThat(
+              site.postJson(POOL + "/workers/w", "{\"incarnation\": \"i\", \"lease\": \"1s\"}")
+                  .body())
+          .contains("from 5s to 10m");
+      assertThat(site.get(POOL).body()).isEqualTo(before);
+    }
+  }
+
+  @Test
+  void aListIsReadAsPeopleSaveIt() {
+    String text = "\uFEFF# cameras\r\ndoor \r\n\r\n\tback yard # the old one\rgate#2\ndoor\ntür";
+    for (byte[] saved : List.of(text.getBytes(UTF_8), text.getBytes(UTF_16))) {
+      assertThat(ItemFile.parse("list", saved))
+          .containsExactly("door", "back yard", "gate#2", "tür");
+    }
+    assertThatThrownBy(() -> ItemFile.parse("list", "tür".getBytes(ISO_8859_1)))
+        .hasMessageContaining("UTF-8");
+    assertThatThrownBy(() -> ItemFile.parse("list", "a\nb\tc".getBytes(UTF_8)))
+        .hasMessageContaining("list, line 2");
+  }
+
+  @Test
+  void anItemIsNeverPartOfAShellsScript() {
+    assertThat(WorkCommand.hasItemInScript(List.of("nice", "/bin/bash", "-ec", "record {}")))
+        .isTrue();
+    assertThat(WorkCommand.hasItemInScript(List.of("sh", "-c", "record \"$1\"", "sh", "{}")))
+        .isFalse();
+    assertThat(WorkCommand.hasItemInScript(List.of("ping", "-c", "{}"))).isFalse();
+  }
+}
