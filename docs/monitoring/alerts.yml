@@ -209,6 +209,26 @@ groups:
           description: "The page /jobs of any daemon shows why."
           runbook: "docs/runbooks.md#ringjobincomplete"
 
+      - alert: RingPoolUnassigned
+        expr: min by (job, name) (ring_daemon_pool_unassigned_items) > 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "pool {{ $labels.name }} has items without a worker: {{ $value }}"
+          description: "The page /pools of any daemon shows which."
+          runbook: "docs/runbooks.md#ringpoolunassigned"
+
+      - alert: RingPoolFailing
+        expr: min by (job, name) (ring_daemon_pool_failing_items) > 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "pool {{ $labels.name }} has failing items: {{ $value }}"
+          description: "The page /pools of any daemon shows where and why."
+          runbook: "docs/runbooks.md#ringpoolfailing"
+
       - alert: RingTargetsUnscraped
         expr: ring_daemon_targets_unscraped > 0
         for: 2m

@@ -334,6 +334,40 @@ tests:
               description: "Without most of them nobody leads. ring-daemon status names them."
               runbook: "docs/runbooks.md#ringvotermissing"
 
+  - name: pool cameras has unassigned items
+    interval: 1m
+    input_series:
+      - series: 'ring_daemon_pool_unassigned_items{job="r", name="cameras"}'
+        values: 0x4 2x20
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: RingPoolUnassigned
+      - eval_time: 20m
+        alertname: RingPoolUnassigned
+        exp_alerts:
+          - exp_labels: {severity: warning, job: r, name: cameras}
+            exp_annotations:
+              summary: "pool cameras has items without a worker: 2"
+              description: "The page /pools of any daemon shows which."
+              runbook: "docs/runbooks.md#ringpoolunassigned"
+
+  - name: pool cameras has failing items
+    interval: 1m
+    input_series:
+      - series: 'ring_daemon_pool_failing_items{job="r", name="cameras"}'
+        values: 0x4 2x20
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: RingPoolFailing
+      - eval_time: 20m
+        alertname: RingPoolFailing
+        exp_alerts:
+          - exp_labels: {severity: warning, job: r, name: cameras}
+            exp_annotations:
+              summary: "pool cameras has failing items: 2"
+              description: "The page /pools of any daemon shows where and why."
+              runbook: "docs/runbooks.md#ringpoolfailing"
+
   - name: job backup is overdue
     interval: 1m
     input_series:
