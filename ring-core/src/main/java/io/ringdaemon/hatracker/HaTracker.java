@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 import org.jspecify.annotations.Nullable;
 
@@ -17,9 +18,18 @@ import org.jspecify.annotations.Nullable;
  * Decides whose samples are kept: those of the elected replica of each cluster. Remembers when each
  * elected replica was last seen. Pure: it takes events and the time.
  *
- * <p><b>Threading:</b> {@link #check}, {@link #clusters} and {@link #countDuplicates} can be called
- * from anywhere; everything else is confined to the loop. <b>Bounds:</b> {@link Settings}; further
- * clusters are refused.
+ * <p>Two rules keep an outage of the receiver from losing samples:
+ *
+ * <ul>
+ *   <li>The elected replica isn't silent while it waits for the receiver's answer, or pauses before
+ *       it repeats a failed request. Otherwise the standby would be elected, and the samples that
+ *       wait in the former replica would be dropped.
+ *   <li>The standby {@linkplain #mustKeep keeps} the samples of the outage. They are the only copy
+ *       if the elected replica dies before the receiver returns.
+ * </ul>
+ *
+ * <p><b>Threading:</b> public methods can be called from anywhere; everything else is confined to
+ * the loop. <b>Bounds:</b> {@link Settings}; further clusters are refused.
  */
 public final class HaTracker {
   /** What happens with samples. */
@@ -73,7 +83,13 @@ public final class HaTracker {
     private volatile String replica;
 
     private volatile long seen;
+
+    /**
+     * Up to when the elected replica has supplied samples, in Unix milliseconds: their latest
+     * timestamp if {@link Settings#bySampleTime}, otherwise when the receiver last confirmed some.
+     */
     private volatile long newestSample;
+
     private volatile String standby = "";
     private volatile long standbySeen;
     private volatile long duplicates;
@@ -84,12 +100,33 @@ public final class HaTracker {
     /** Whether the receiver refuses the samples of the elected replica. */
     private volatile boolean refused;
 
+    /** Requests that this node has forwarded, and that wait for the receiver's answer. */
+    private final AtomicInteger unanswered = new AtomicInteger();
+
+    /** By when the elected replica should have repeated a failed request. A success resets it. */
+    private volatile long backoffEnds;
+
+    /** When the receiver's Retry-After ends. It outlasts the success of a parallel request. */
+    private volatile long retryAfterEnds;
+
     private Cluster(ReplicaDesc elected, String replica, long nanos, long millis) {
       this.elected = elected;
       this.replica = replica;
       this.seen = nanos;
       this.standbySeen = nanos;
       this.newestSample = millis;
+      this.backoffEnds = nanos;
+      this.retryAfterEnds = nanos;
+    }
+
+    /** Since when the elected replica is silent, at {@code nanos}. Waiting isn't silence. */
+    private long silentSince(long nanos) {
+      if (refused) {
+        return seen;
+      }
+      long pauseEnds = later(backoffEnds, retryAfterEnds);
+      boolean waits = unanswered.get() > 0 || pauseEnds - nanos > 0;
+      return later(seen, waits ? nanos : pauseEnds);
     }
 
     /** Another replica gets the full timeout, too: nobody knows yet when it was last seen. */
@@ -100,6 +137,8 @@ public final class HaTracker {
         seen = nanos;
         seenElsewhere = true;
         refused = false;
+        backoffEnds = nanos;
+        retryAfterEnds = nanos;
         replica = name;
       }
       elected = next;
@@ -116,6 +155,11 @@ public final class HaTracker {
   }
 
   private static final int MAX_NAMES = 10_000;
+
+  /** The longest pauses of a sender that are waited for. A dead one is replaced that much later. */
+  private static final Duration MAX_BACKOFF = Duration.ofMinutes(5);
+
+  private static final Duration MAX_RETRY_AFTER = Duration.ofMinutes(15);
 
   private final Settings settings;
   private final long timeoutNanos;
@@ -141,7 +185,7 @@ public final class HaTracker {
     }
     if (known.replica.equals(replica)) {
       if (!known.refused) {
-        known.seen(arrival.nanos(), arrival.newest());
+        known.seen(arrival.nanos(), settings.bySampleTime() ? arrival.newest() : 0);
         if (known.seenElsewhere) {
           known.seenElsewhere = false;
         }
@@ -154,6 +198,62 @@ public final class HaTracker {
   }
 
   /**
+   * Whether a standby must keep these samples, because the receiver may have nothing from their
+   * time. If it still must after {@link Elections#settle}, it is told to try again.
+   */
+  public boolean mustKeep(String tenant, String cluster, Arrival arrival) {
+    Cluster known = clusters.get(ClusterId.key(tenant, cluster));
+    return known != null && isAhead(known, arrival);
+  }
+
+  /** Accepted samples are on their way to the receiver, until {@link #delivered} is called. */
+  public void forwarding(String tenant, String cluster) {
+    Cluster known = clusters.get(ClusterId.key(tenant, cluster));
+    if (known != null) {
+      known.unanswered.incrementAndGet();
+    }
+  }
+
+  /** The receiver has stored or discarded samples for good, at the Unix time {@code millis}. */
+  public void confirmed(String tenant, String cluster, long nanos, long millis) {
+    Cluster known = clusters.get(ClusterId.key(tenant, cluster));
+    if (known != null) {
+      known.backoffEnds = nanos;
+      known.seen(nanos, settings.bySampleTime() ? 0 : millis);
+    }
+  }
+
+  /**
+   * A request has failed, and the replica will repeat it. Senders double their pause with each
+   * attempt, so the next pause is at most about as long as the samples have waited so far.
+   *
+   * @param age of the newest sample of the request
+   * @param retryAfter the pause that the receiver asks for; zero if it names none
+   */
+  public void failed(
+      String tenant,
+      String cluster,
+      String replica,
+      Duration age,
+      Duration retryAfter,
+      long nanos) {
+    Cluster known = clusters.get(ClusterId.key(tenant, cluster));
+    if (known != null && known.replica.equals(replica)) {
+      known.backoffEnds = later(known.backoffEnds, nanos + atMost(MAX_BACKOFF, age));
+      known.retryAfterEnds =
+          later(known.retryAfterEnds, nanos + atMost(MAX_RETRY_AFTER, retryAfter));
+    }
+  }
+
+  private static long atMost(Duration limit, Duration pause) {
+    return Math.max(0, Math.min(limit.toNanos(), TimeUnit.NANOSECONDS.convert(pause)));
+  }
+
+  private static long later(long nanos, long other) {
+    return nanos - other > 0 ? nanos : other;
+  }
+
+  /**
    * A request with samples of the elected replica has ended, at {@code nanos}. If the receiver
    * finally {@code refused} it, the replica counts as silent from then on, so that one with better
    * credentials can be elected. Otherwise it counts as seen: it sends nothing while it waits.
@@ -161,7 +261,12 @@ public final class HaTracker {
   public void delivered(
       String tenant, String cluster, String replica, boolean refused, long nanos) {
     Cluster known = clusters.get(ClusterId.key(tenant, cluster));
-    if (known != null && known.replica.equals(replica)) {
+    if (known == null) {
+      return;
+    }
+    // Not below 0: the cluster may have been removed and added again since the request began.
+    known.unanswered.updateAndGet(count -> Math.max(0, count - 1));
+    if (known.replica.equals(replica)) {
       if (known.refused != refused) {
         known.refused = refused;
       }
@@ -173,8 +278,16 @@ public final class HaTracker {
 
   private boolean isSilent(Cluster cluster, Arrival arrival) {
     return settings.bySampleTime()
-        ? arrival.earliest() - cluster.newestSample >= timeoutMillis
-        : arrival.nanos() - cluster.seen >= timeoutNanos;
+        ? isAhead(cluster, arrival)
+        : sendsNothing(cluster, arrival.nanos());
+  }
+
+  private boolean isAhead(Cluster cluster, Arrival arrival) {
+    return arrival.earliest() - cluster.newestSample >= timeoutMillis;
+  }
+
+  private boolean sendsNothing(Cluster cluster, long nanos) {
+    return nanos - cluster.silentSince(nanos) >= timeoutNanos;
   }
 
   /** Whether this many new clusters of the tenant are accepted. */
@@ -279,17 +392,18 @@ public final class HaTracker {
    */
   boolean isVacant(String key, Arrival arrival) {
     Cluster known = clusters.get(key);
-    return known == null
-        || (isSilent(known, arrival) && arrival.nanos() - known.seen >= timeoutNanos);
+    return known == null || (isSilent(known, arrival) && sendsNothing(known, arrival.nanos()));
   }
 
-  /** When samples of the elected replica were last seen; null if the cluster is unknown. */
-  @Nullable Sighting sighting(String key) {
+  /** What other nodes are told about the elected replica; null if the cluster is unknown. */
+  @Nullable Sighting sighting(String key, long nanos) {
     Cluster known = clusters.get(key);
-    return known == null ? null : new Sighting(known.replica, known.seen, known.newestSample);
+    return known == null
+        ? null
+        : new Sighting(known.replica, known.silentSince(nanos), known.newestSample);
   }
 
-  /** When samples of an elected replica arrived last, and their latest timestamp. */
+  /** Since when an elected replica is silent, and up to when it has supplied samples. */
   record Sighting(String replica, long nanos, long newestSample) {}
 
   /** Clusters of which nobody has seen samples for {@code duration}. */

@@ -394,12 +394,12 @@ public final class ReplicaElections implements Elections {
   /** Counts new clusters that are written together, by tenant. */
   private boolean hasRoomFor(String key, Map<String, Integer> added) {
     String tenant = ClusterId.parse(key).tenant();
-    return tracker.sighting(key) != null
+    return tracker.election(key).isPresent()
         || tracker.hasRoomFor(tenant, added.merge(tenant, 1, Integer::sum));
   }
 
   private boolean isIdle(Candidacy candidacy) {
-    HaTracker.Sighting last = tracker.sighting(candidacy.key);
+    HaTracker.Sighting last = tracker.sighting(candidacy.key, world.nanoTime());
     return last != null && world.nanoTime() - last.nanos() >= IDLE.toNanos();
   }
 
@@ -453,7 +453,7 @@ public final class ReplicaElections implements Elections {
 
   private CompletionStage<Boolean> change(String key, String replica) {
     assert world.loop().inside() : "outside the loop";
-    return tracker.sighting(key) == null
+    return tracker.election(key).isEmpty()
         ? CompletableFuture.completedFuture(false)
         : write(index(key), Map.of(key, replica)).thenApply(done -> true);
   }
@@ -504,7 +504,7 @@ public final class ReplicaElections implements Elections {
     Candidacy own = pending.get(key);
     HaSighting.Builder seen =
         HaSighting.newBuilder().setCluster(key).setRival(own == null ? "" : own.replica);
-    HaTracker.Sighting last = tracker.sighting(key);
+    HaTracker.Sighting last = tracker.sighting(key, world.nanoTime());
     if (last != null) {
       seen.setReplica(last.replica())
           .setAgeMillis(Math.max(0, TimeUnit.NANOSECONDS.toMillis(world.nanoTime() - last.nanos())))

@@ -155,7 +155,7 @@ public final class StoredElections implements Elections {
     if (known != null) {
       return known;
     }
-    boolean added = tracker.sighting(key) == null;
+    boolean added = tracker.election(key).isEmpty();
     CompletableFuture<Void> decided = new CompletableFuture<>();
     if (pending.size() >= MAX_PENDING
         || (added && !tracker.hasRoomFor(tenant, adding.getOrDefault(tenant, 0) + 1))) {
@@ -246,7 +246,7 @@ public final class StoredElections implements Elections {
   }
 
   private Optional<ReplicaDesc> updated(String key, ReplicaDesc desc) {
-    HaTracker.Sighting last = tracker.sighting(key);
+    HaTracker.Sighting last = tracker.sighting(key, world.nanoTime());
     long now = world.now().toEpochMilli();
     if (last == null
         || desc.deletedAt() != 0

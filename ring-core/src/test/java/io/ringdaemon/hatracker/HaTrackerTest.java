@@ -6,6 +6,8 @@ import io.ringdaemon.hatracker.HaTracker.Verdict;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Since when the elected replica is silent. The timeout is 30 s, and times are in seconds. */
 class HaTrackerTest {
@@ -48,6 +50,60 @@ class HaTrackerTest {
     delivered("a", false, 40);
     assertThat(samples("b", 69)).isEqualTo(Verdict.DROP);
     assertThat(samples("b", 70)).isEqualTo(Verdict.UNDECIDED);
+  }
+
+  @Test
+  void aReplicaIsNotSilentWhileTheReceiverHangs() {
+    elected("a", 0);
+    tracker.forwarding("t", "c");
+    tracker.forwarding("t", "c");
+    delivered("a", false, 1);
+    assertThat(samples("b", 100)).isEqualTo(Verdict.DROP);
+    delivered("a", false, 100);
+    assertThat(samples("b", 130)).isEqualTo(Verdict.UNDECIDED);
+  }
+
+  private void failed(long age, long retryAfter, long second) {
+    tracker.failed(
+        "t", "c", "a", Duration.ofSeconds(age), Duration.ofSeconds(retryAfter), nanos(second));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"62, 0, 62", "1, 120, 120", "9999999999, 0, 300", "0, 999999999, 900", "-5, -5, 0"})
+  void silenceBeginsAfterThePauseOfAFailedRequest(long age, long retryAfter, long pause) {
+    elected("a", 0);
+    failed(age, retryAfter, 100);
+    assertThat(samples("b", 100 + pause + 29)).isEqualTo(Verdict.DROP);
+    assertThat(samples("b", 100 + pause + 30)).isEqualTo(Verdict.UNDECIDED);
+  }
+
+  @Test
+  void aSuccessEndsTheBackoffButNotRetryAfter() {
+    elected("a", 0);
+    failed(200, 50, 0);
+    tracker.confirmed("t", "c", nanos(1), 1_000);
+    assertThat(samples("b", 79)).isEqualTo(Verdict.DROP);
+    assertThat(samples("b", 80)).isEqualTo(Verdict.UNDECIDED);
+  }
+
+  @Test
+  void thePausesOfOneReplicaDontCountForTheNext() {
+    elected("a", 0);
+    failed(200, 200, 0);
+    elected("b", 10);
+    failed(200, 200, 11);
+    assertThat(samples("a", 40)).isEqualTo(Verdict.UNDECIDED);
+  }
+
+  @Test
+  void aStandbyKeepsItsSamplesUntilTheReceiverConfirmsOthers() {
+    elected("a", 0);
+    Arrival late = new Arrival(nanos(30), 30_000, 30_000);
+    tracker.check("t", "c", "a", late);
+    assertThat(tracker.mustKeep("t", "c", new Arrival(nanos(30), 29_999, 30_000))).isFalse();
+    assertThat(tracker.mustKeep("t", "c", late)).isTrue();
+    tracker.confirmed("t", "c", nanos(31), 31_000);
+    assertThat(tracker.mustKeep("t", "c", late)).isFalse();
   }
 
   @Test

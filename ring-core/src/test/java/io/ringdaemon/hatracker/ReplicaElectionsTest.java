@@ -129,6 +129,26 @@ class ReplicaElectionsTest {
     assertThat(left.changes).extracting(HaTracker.Change::after).containsExactly("b");
   }
 
+  @Test
+  void anotherNodeWaitsForThePauseOfTheElectedReplica() {
+    TestNodes all = two();
+    Node here = all.nodes.get(0);
+    Node there = all.nodes.get(1);
+    there.samples("c", "a", verdict -> {});
+    all.time.runFor(ROUND);
+    there.tracker.failed(
+        "t", "c", "a", Duration.ofSeconds(62), Duration.ZERO, there.loop.nanoTime());
+    for (int second = 0; second < 100; second += 10) {
+      here.samples("c", "b", verdict -> assertThat(verdict).isEqualTo(Verdict.DROP));
+      all.time.runFor(Duration.ofSeconds(10));
+    }
+    assertThat(here.elected("c")).isEqualTo("a");
+    assertThat(here.tracker.mustKeep("t", "c", here.arrival())).isTrue();
+    here.samples("c", "b", verdict -> {});
+    all.time.runFor(ROUND);
+    assertThat(here.elected("c")).isEqualTo("b");
+  }
+
   /** Else each restart of a daemon could elect another replica. */
   @Test
   void aReplicaWhoseNodeIsGoneGetsTheWholeTimeout() {

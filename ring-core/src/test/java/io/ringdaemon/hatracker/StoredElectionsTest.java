@@ -157,6 +157,21 @@ class StoredElectionsTest {
     return verdicts.get(0);
   }
 
+  @Test
+  void anotherNodeWaitsForThePauseOfTheElectedReplica() {
+    Node here = new Node();
+    Node there = new Node();
+    samples(there, "a");
+    there.tracker.failed(
+        "t", "c", "a", Duration.ofMinutes(2), Duration.ZERO, there.loop.nanoTime());
+    for (int second = 0; second < 120; second += 10) {
+      time.runFor(Duration.ofSeconds(10));
+      assertThat(samples(here, "b")).isEqualTo(Verdict.DROP);
+    }
+    time.runFor(TIMEOUT);
+    assertThat(samples(here, "b")).isEqualTo(Verdict.ACCEPT);
+  }
+
   static LongStream seeds() {
     return LongStream.range(0, 30);
   }

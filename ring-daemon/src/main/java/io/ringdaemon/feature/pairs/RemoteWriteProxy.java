@@ -18,10 +18,13 @@ import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Response;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
-import java.util.ArrayList;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -31,6 +34,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Handles remote write requests: forwards samples of elected replicas and drops duplicates. A
@@ -44,6 +48,9 @@ import java.util.concurrent.atomic.LongAdder;
 final class RemoteWriteProxy implements HttpHandler {
   /** Statuses that mean wrong credentials or a wrong URL, not unacceptable samples. */
   private static final Set<Integer> REFUSED = Set.of(401, 403, 404, 405);
+
+  /** Statuses that reject samples for good. After any other error some senders try again. */
+  private static final Set<Integer> DISCARDED = Set.of(400, 409);
 
   private static final String WRITTEN = "x-prometheus-remote-write-%s-written";
   private static final System.Logger LOG = System.getLogger("io.ringdaemon.ha");
@@ -127,7 +134,7 @@ final class RemoteWriteProxy implements HttpHandler {
   @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Outgoing(
       Optional<Source> duplicate,
-      List<Source> accepted,
+      Map<Source, Arrival> accepted,
       byte[] body,
       Content kept,
       Content dropped,
@@ -218,7 +225,9 @@ final class RemoteWriteProxy implements HttpHandler {
                   undecided.clear();
                   Outgoing decided = unpack(incoming, undecided);
                   if (!undecided.isEmpty()) {
-                    throw new HttpProblem(503, "No replica could be elected yet.")
+                    throw new HttpProblem(
+                            503,
+                            "No elected replica delivers samples yet. Keep these and try again.")
                         .withHeader("Retry-After", "1");
                   }
                   return send(incoming, decided);
@@ -260,6 +269,7 @@ final class RemoteWriteProxy implements HttpHandler {
     long nanos = world.nanoTime();
     long now = world.now().toEpochMilli();
     Map<Source, Verdict> verdicts = new LinkedHashMap<>();
+    Map<Source, Arrival> arrivals = new HashMap<>();
     String refusal = "";
     long refusedValues = 0;
     for (Source source : request.sources()) {
@@ -276,21 +286,28 @@ final class RemoteWriteProxy implements HttpHandler {
         continue;
       }
       verdicts.put(source, verdict);
-      if (verdict == Verdict.UNDECIDED) {
-        undecided.put(source, arrival);
-      }
+      arrivals.put(source, arrival);
     }
+    boolean keepsAny = verdicts.containsValue(Verdict.ACCEPT);
+    arrivals.forEach(
+        (source, arrival) -> {
+          // If a request has samples of both replicas, holding it back would prolong the outage.
+          if (verdicts.get(source) == Verdict.UNDECIDED
+              || (!keepsAny && tracker.mustKeep(incoming.tenant, source.cluster(), arrival))) {
+            undecided.put(source, arrival);
+          }
+        });
     Content kept = new Content();
     Content dropped = new Content();
     Optional<Source> duplicate = Optional.empty();
-    List<Source> accepted = new ArrayList<>();
+    Map<Source, Arrival> accepted = new HashMap<>();
     if (undecided.isEmpty()) {
       for (Map.Entry<Source, Verdict> entry : verdicts.entrySet()) {
         Source source = entry.getKey();
         Content content = request.content(source);
         if (entry.getValue() == Verdict.ACCEPT) {
           kept.add(content);
-          accepted.add(source);
+          accepted.put(source, arrivals.get(source));
         } else {
           dropped.add(content);
           duplicate = Optional.of(source);
@@ -300,7 +317,6 @@ final class RemoteWriteProxy implements HttpHandler {
       duplicates.add(dropped.values());
       refused.add(refusedValues);
     }
-    boolean keepsAny = verdicts.containsValue(Verdict.ACCEPT);
     return new Outgoing(
         keepsAny ? Optional.empty() : duplicate,
         accepted,
@@ -342,16 +358,10 @@ final class RemoteWriteProxy implements HttpHandler {
     }
     Map<String, String> headers = new HashMap<>(incoming.request.headers());
     headers.keySet().removeAll(Receiver.OF_CONNECTION);
+    outgoing.accepted.keySet().forEach(one -> tracker.forwarding(incoming.tenant, one.cluster()));
     return receivers
         .post(headers, outgoing.body)
-        .whenComplete(
-            (response, failure) -> {
-              boolean refused = failure == null && REFUSED.contains(response.status());
-              for (Source source : outgoing.accepted) {
-                tracker.delivered(
-                    incoming.tenant, source.cluster(), source.replica(), refused, world.nanoTime());
-              }
-            })
+        .whenComplete((response, failure) -> ended(incoming.tenant, outgoing.accepted, response))
         .thenApply(
             response -> {
               if (response.status() / 100 == 3) {
@@ -363,6 +373,38 @@ final class RemoteWriteProxy implements HttpHandler {
               return withRefusal(
                   response.with(written(response.headers(), outgoing.dropped)), outgoing.refusal);
             });
+  }
+
+  /** Tells the tracker how a request ended. {@code response} is null if none came. */
+  private void ended(String tenant, Map<Source, Arrival> accepted, @Nullable Response response) {
+    long nanos = world.nanoTime();
+    Instant now = world.now();
+    int status = response == null ? 503 : response.status();
+    accepted.forEach(
+        (source, arrival) -> {
+          if (status / 100 == 2 || DISCARDED.contains(status)) {
+            tracker.confirmed(tenant, source.cluster(), nanos, now.toEpochMilli());
+          } else {
+            Duration age =
+                Duration.between(Instant.ofEpochMilli(Math.max(0, arrival.newest())), now);
+            Duration pause = response == null ? Duration.ZERO : retryAfter(response, now);
+            tracker.failed(tenant, source.cluster(), source.replica(), age, pause, nanos);
+          }
+          tracker.delivered(
+              tenant, source.cluster(), source.replica(), REFUSED.contains(status), nanos);
+        });
+  }
+
+  /** The header has seconds or a date. Zero if it is missing or invalid. */
+  static Duration retryAfter(Response response, Instant now) {
+    String text = response.headers().getOrDefault("retry-after", "0");
+    try {
+      return text.matches("[0-9]{1,9}")
+          ? Duration.ofSeconds(Long.parseLong(text))
+          : Duration.between(now, ZonedDateTime.parse(text, DateTimeFormatter.RFC_1123_DATE_TIME));
+    } catch (DateTimeParseException invalid) {
+      return Duration.ZERO;
+    }
   }
 
   /** A success that also tells why the rest of the request was refused. */
