@@ -169,6 +169,15 @@ groups:
           description: "Each change can leave a gap in the data. The page /ha of any daemon shows the replicas."
           runbook: "docs/runbooks.md#prometheusreplicaflaps"
 
+      - alert: PrometheusSamplesUndelivered
+        expr: ring_daemon_ha_undelivered_seconds > 120
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} has delivered no samples for {{ $value | humanizeDuration }}"
+          description: "Every remote write request fails. The page /ha of this daemon names the cause."
+          runbook: "docs/runbooks.md#prometheussamplesundelivered"
+
       - alert: RingVoterMissing
         expr: max by (job, name) (ring_daemon_voters_missing) > 0
         for: 5m

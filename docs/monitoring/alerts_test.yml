@@ -298,6 +298,23 @@ tests:
               description: "Each change can leave a gap in the data. The page /ha of any daemon shows the replicas."
               runbook: "docs/runbooks.md#prometheusreplicaflaps"
 
+  - name: a daemon that delivers no samples, and one with a short outage
+    interval: 1m
+    input_series:
+      - series: 'ring_daemon_ha_undelivered_seconds{instance="a"}'
+        values: 0+60x3
+      - series: 'ring_daemon_ha_undelivered_seconds{instance="b"}'
+        values: 0 0 0 60
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: PrometheusSamplesUndelivered
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a}
+            exp_annotations:
+              summary: "a has delivered no samples for 3m 0s"
+              description: "Every remote write request fails. The page /ha of this daemon names the cause."
+              runbook: "docs/runbooks.md#prometheussamplesundelivered"
+
   - name: a certificate that ends in ten days, one in a year, and none
     interval: 1m
     input_series:

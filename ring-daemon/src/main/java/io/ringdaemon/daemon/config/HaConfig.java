@@ -1,6 +1,8 @@
 package io.ringdaemon.daemon.config;
 
 import io.ringdaemon.daemon.config.KvStoreConfig.Store;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +28,9 @@ public record HaConfig(
     boolean useSampleTime,
     int maxClusters,
     Duration requestTimeout,
+    String tlsCaPath,
+    String tlsCertPath,
+    String tlsKeyPath,
     KvStoreConfig kvstore)
     implements FeatureConfig {
   public HaConfig {
@@ -72,6 +77,14 @@ public record HaConfig(
     String host = HostPort.parse(listenAddress).orElseThrow().host();
     if (forwardTo.isEmpty()) {
       problems.add("ha.forward_to: name the remote write URL of the receiver");
+    }
+    if (tlsCertPath.isEmpty() != tlsKeyPath.isEmpty()) {
+      problems.add("ha.tls_cert_path and ha.tls_key_path: set both, or neither");
+    }
+    for (String file : List.of(tlsCaPath, tlsCertPath, tlsKeyPath)) {
+      if (!file.isEmpty() && !Files.isReadable(Path.of(file))) {
+        problems.add("ha: " + file + ": no such file, or it may not be read");
+      }
     }
     ConfigCheck.addStore("ha.kvstore.", kvstore, kvstore.prefix(), problems);
     if (!List.of(Store.MEMBERLIST, Store.ETCD, Store.CONSUL).contains(kvstore.store())) {

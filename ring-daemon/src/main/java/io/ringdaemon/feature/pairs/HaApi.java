@@ -1,6 +1,7 @@
 package io.ringdaemon.feature.pairs;
 
 import io.ringdaemon.hatracker.HaTracker.ClusterStatus;
+import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.api.Json;
 import io.ringdaemon.web.http.Response;
 import java.util.List;
@@ -33,7 +34,8 @@ final class HaApi {
     }
   }
 
-  private record Clusters(List<Cluster> clusters, @Nullable String alert) {}
+  private record Clusters(
+      List<Cluster> clusters, @Nullable String alert, @Nullable String deliveryAlert) {}
 
   private HaApi() {}
 
@@ -42,6 +44,7 @@ final class HaApi {
         200,
         new Clusters(
             status.clusters().stream().map(one -> Cluster.of(one, status)).toList(),
-            status.trouble().map(trouble -> trouble.sentence(status.now())).orElse(null)));
+            status.trouble().map(trouble -> trouble.sentence(status.now())).orElse(null),
+            status.undelivered().map(Finding::what).orElse(null)));
   }
 }

@@ -16,7 +16,6 @@ import io.ringdaemon.web.http.HttpProblem;
 import io.ringdaemon.web.http.HttpServer;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
-import java.net.URI;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -59,6 +58,7 @@ final class HaRuntime implements PairSource {
   private final HaTracker tracker;
   private final Elections elections;
   private final Receivers receivers;
+  private final RemoteWriteProxy proxy;
   private final HttpServer server;
   private final Executor executor;
 
@@ -66,10 +66,16 @@ final class HaRuntime implements PairSource {
    * Starts to follow elections.
    *
    * @param world the world of the store
+   * @param receivers closed when this stops
    * @param executor continues requests that waited for an election
    */
-  public HaRuntime(
-      HaConfig config, World world, ElectionsStart start, Executor executor, Metrics metrics) {
+  HaRuntime(
+      HaConfig config,
+      World world,
+      ElectionsStart start,
+      Receivers receivers,
+      Executor executor,
+      Metrics metrics) {
     long heap = Runtime.getRuntime().maxMemory();
     long forClusters = heap / 8; // half of what gossip keeps, so that rings have room
     this.world = world;
@@ -83,10 +89,8 @@ final class HaRuntime implements PairSource {
                 config.maxClusters(),
                 forClusters));
     this.elections = start.start(tracker, HaRuntime::log, forClusters);
-    this.receivers =
-        new Receivers(
-            config.forwardTo().stream().map(URI::create).toList(), config.requestTimeout());
-    RemoteWriteProxy proxy =
+    this.receivers = receivers;
+    this.proxy =
         new RemoteWriteProxy(
             world,
             new RemoteWriteProxy.Settings(
@@ -177,13 +181,14 @@ final class HaRuntime implements PairSource {
             tracker.clusters(world.nanoTime()).stream().sorted(BY_NAME).toList(),
             config.failoverTimeout(),
             elections.trouble(),
+            proxy.problem(),
             false,
             world.now()));
   }
 
   @Override
   public Optional<List<Finding>> problems() {
-    return Optional.of(PairsPage.problems(elections.trouble(), world.now()));
+    return Optional.of(PairsPage.problems(elections.trouble(), proxy.problem(), world.now()));
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.ringdaemon.feature.pairs;
 
 import io.ringdaemon.hatracker.HaTracker.ClusterStatus;
 import io.ringdaemon.kv.StoreTrouble;
+import io.ringdaemon.web.Finding;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -13,12 +14,14 @@ import java.util.Optional;
  * @param clusters in the order of their names
  * @param failoverTimeout how long an elected replica must be silent before another is elected
  * @param trouble why elections may be out of date
+ * @param undelivered why no samples reach the receiver
  * @param elsewhere whether another program elects replicas, so that they can't be changed here
  */
 public record HaStatus(
     List<ClusterStatus> clusters,
     Duration failoverTimeout,
     Optional<StoreTrouble> trouble,
+    Optional<Finding> undelivered,
     boolean elsewhere,
     Instant now) {
   /**

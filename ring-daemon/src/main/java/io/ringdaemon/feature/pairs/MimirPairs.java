@@ -31,7 +31,9 @@ final class MimirPairs {
             .toList();
     return clusters.isEmpty()
         ? Optional.empty()
-        : Optional.of(new HaStatus(clusters, FAILOVER_TIMEOUT, Optional.empty(), true, now));
+        : Optional.of(
+            new HaStatus(
+                clusters, FAILOVER_TIMEOUT, Optional.empty(), Optional.empty(), true, now));
   }
 
   /** Which samples were dropped is known only to Mimir. */

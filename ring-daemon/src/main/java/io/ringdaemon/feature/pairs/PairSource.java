@@ -13,9 +13,11 @@ interface PairSource {
   /** Empty if nobody does. */
   Optional<HaStatus> status();
 
-  /** The problems of the elections; empty if {@link #status} is. Can be cheaper than that. */
+  /**
+   * The problems of elections and delivery; empty if {@link #status} is. Can be cheaper than that.
+   */
   default Optional<List<Finding>> problems() {
-    return status().map(it -> PairsPage.problems(it.trouble(), it.now()));
+    return status().map(it -> PairsPage.problems(it.trouble(), it.undelivered(), it.now()));
   }
 
   /**

@@ -60,8 +60,11 @@ public final class Pairs implements Feature {
                     tracker,
                     listener,
                     node.metrics());
+    Receivers receivers = Receivers.of(config);
     HaRuntime runtime =
-        node.create(() -> new HaRuntime(config, world, elections, node.answers(), node.metrics()));
+        node.create(
+            () ->
+                new HaRuntime(config, world, elections, receivers, node.answers(), node.metrics()));
     try {
       runtime.listen().toCompletableFuture().join();
     } catch (RuntimeException portTaken) {

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /** Shows the pairs and their elected replicas, and lets operators change them. */
 record PairsPage(DaemonState state, PairSource source) {
@@ -28,17 +29,18 @@ record PairsPage(DaemonState state, PairSource source) {
     return new Feature.Summary("Prometheus pairs", "/ha", problems);
   }
 
-  static List<Finding> problems(Optional<StoreTrouble> trouble, Instant now) {
-    return trouble.stream()
-        .map(
+  static List<Finding> problems(
+      Optional<StoreTrouble> trouble, Optional<Finding> undelivered, Instant now) {
+    Optional<Finding> store =
+        trouble.map(
             it ->
                 new Finding(
                     Level.WARNING,
                     "store",
                     it.sentence(now),
                     "The last known elections stay in use, but no other replica can be elected.",
-                    "Check the store and the network."))
-        .toList();
+                    "Check the store and the network."));
+    return Stream.concat(undelivered.stream(), store.stream()).toList();
   }
 
   private HaStatus status() {
@@ -70,7 +72,7 @@ record PairsPage(DaemonState state, PairSource source) {
         status.elsewhere()
             ? "Mimir stores the samples of one replica. If it is silent, another is elected."
             : "The samples of one replica are forwarded. If it is silent, another is elected.";
-    List<Finding> problems = problems(status.trouble(), status.now());
+    List<Finding> problems = problems(status.trouble(), status.undelivered(), status.now());
     List<Finding> findings = problems.isEmpty() ? List.of(arrivals(status)) : problems;
     return new FeaturePage(summary(problems), subject, findings, List.of(), List.of(table))
         .render(state, request);

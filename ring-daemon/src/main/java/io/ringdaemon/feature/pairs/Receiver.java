@@ -24,6 +24,7 @@ import io.netty.handler.codec.http.HttpStatusClass;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.resolver.AddressResolver;
 import io.netty.resolver.AddressResolverGroup;
 import io.netty.resolver.DefaultNameResolver;
@@ -32,6 +33,7 @@ import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.ringdaemon.text.Failures;
+import io.ringdaemon.text.Printable;
 import io.ringdaemon.web.http.Body;
 import io.ringdaemon.web.http.Response;
 import java.io.IOException;
@@ -39,15 +41,18 @@ import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,6 +95,10 @@ final class Receiver {
   /** The connection had been idle and was closed before an answer came. */
   private static final class StaleConnectionException extends IOException {
     private static final long serialVersionUID = 1;
+
+    StaleConnectionException(String receiver) {
+      super(receiver + " closed the connection");
+    }
   }
 
   private final URI url;
@@ -121,16 +130,18 @@ final class Receiver {
             new AbstractChannelPoolHandler() {
               @Override
               public void channelCreated(Channel channel) {
+                Future<Channel> handshake = channel.eventLoop().newSucceededFuture(channel);
                 if (secure) {
-                  channel
-                      .pipeline()
-                      .addLast(tls.orElseThrow().newHandler(channel.alloc(), url.getHost(), port));
+                  SslHandler handler =
+                      tls.orElseThrow().newHandler(channel.alloc(), url.getHost(), port);
+                  channel.pipeline().addLast(handler);
+                  handshake = handler.handshakeFuture();
                 }
                 channel
                     .pipeline()
                     .addLast(new HttpClientCodec())
                     .addLast(new HttpObjectAggregator(MAX_RESPONSE))
-                    .addLast(new Exchanges());
+                    .addLast(new Exchanges(handshake));
               }
             },
             ChannelHealthChecker.ACTIVE,
@@ -198,14 +209,14 @@ final class Receiver {
                 Exchanges exchanges = channel.pipeline().get(Exchanges.class);
                 if (exchanges == null) { // it was closed just now
                   var unused = pool.release(channel);
-                  answer.completeExceptionally(new StaleConnectionException());
+                  answer.completeExceptionally(new StaleConnectionException(name()));
                 } else {
                   exchanges.begin(channel, request(headers, body), answer);
                 }
               } else {
                 answer.completeExceptionally(
                     new UnreachableException(
-                        "can't connect to " + name() + ": " + acquired.cause().getMessage(),
+                        "can't connect to " + name() + ": " + Failures.message(acquired.cause()),
                         acquired.cause()));
               }
             });
@@ -230,9 +241,14 @@ final class Receiver {
 
   /** The requests of one connection, one after the other. Confined to its event loop. */
   private final class Exchanges extends SimpleChannelInboundHandler<FullHttpResponse> {
+    private final Future<Channel> handshake;
     private @Nullable CompletableFuture<Response> waiting;
     private @Nullable ScheduledFuture<?> timer;
     private int requests;
+
+    private Exchanges(Future<Channel> handshake) {
+      this.handshake = handshake;
+    }
 
     private void begin(
         Channel channel, FullHttpRequest request, CompletableFuture<Response> answer) {
@@ -262,7 +278,7 @@ final class Receiver {
 
     private IOException closed(@Nullable Throwable cause) {
       return requests > 1
-          ? new StaleConnectionException()
+          ? new StaleConnectionException(name())
           : new IOException(name() + " closed the connection", cause);
     }
 
@@ -271,13 +287,18 @@ final class Receiver {
       if (response.status().codeClass() == HttpStatusClass.INFORMATIONAL) {
         return;
       }
+      if (response.decoderResult().isFailure()) {
+        fail(ctx.channel(), new IOException(name() + " sent no valid HTTP response"));
+        return;
+      }
+      Response converted = Receiver.response(response);
       CompletableFuture<Response> answer = end();
       if (!HttpUtil.isKeepAlive(response)) {
         ctx.close();
       }
       pool.release(ctx.channel());
       if (answer != null) {
-        answer.complete(Receiver.response(response));
+        answer.complete(converted);
       }
     }
 
@@ -288,15 +309,21 @@ final class Receiver {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-      fail(ctx.channel(), new IOException(name() + ": " + cause.getMessage(), cause));
+      fail(ctx.channel(), new IOException(name() + ": " + Failures.message(cause), cause));
     }
 
     private void fail(Channel channel, IOException why) {
       CompletableFuture<Response> answer = end();
+      // In TLS 1.3 a receiver rejects our certificate after our side of the handshake has
+      // succeeded.
+      boolean connected =
+          handshake.isSuccess() && !Failures.hasCause(why, SSLHandshakeException.class);
+      IOException failure =
+          connected ? why : noTls(Objects.requireNonNullElse(handshake.cause(), why));
       channel.close();
       if (answer != null) {
         pool.release(channel);
-        answer.completeExceptionally(why);
+        answer.completeExceptionally(failure);
       }
     }
 
@@ -310,6 +337,20 @@ final class Receiver {
       }
       return answer;
     }
+  }
+
+  private UnreachableException noTls(Throwable failure) {
+    Throwable root = failure;
+    while (root.getCause() != null) {
+      root = root.getCause();
+    }
+    String advice =
+        Failures.hasCause(failure, CertificateException.class)
+            ? "its certificate must be valid, name this host, and be signed by a CA of ha.tls_ca_path"
+            : "check that it serves HTTPS, and whether it wants a client certificate (ha.tls_cert_path)";
+    String reason = Printable.text(Failures.message(root), 100, ' ');
+    return new UnreachableException(
+        "TLS with %s failed (%s): %s".formatted(name(), reason, advice), failure);
   }
 
   private static Response response(FullHttpResponse from) {

@@ -12,12 +12,15 @@ import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.text.Printable;
 import io.ringdaemon.time.World;
+import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.http.Body;
 import io.ringdaemon.web.http.HttpHandler;
 import io.ringdaemon.web.http.HttpProblem;
 import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Response;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZonedDateTime;
@@ -75,6 +78,7 @@ final class RemoteWriteProxy implements HttpHandler {
   private final Elections elections;
 
   private final Receivers receivers;
+  private final DeliveryHealth health = new DeliveryHealth();
   private final Executor executor;
   private final int mostKib;
   private final Semaphore memory;
@@ -110,6 +114,15 @@ final class RemoteWriteProxy implements HttpHandler {
     this.forwarded = samples("forwarded");
     this.duplicates = samples("duplicate");
     this.refused = samples("refused");
+    metrics.gauge(
+        "ring_daemon_ha_undelivered_seconds",
+        "For how long every request with samples for the receiver has failed; 0 after a success.",
+        () -> (double) health.failingFor(world.nanoTime()).toSeconds());
+  }
+
+  /** Why no samples reach the receiver; empty if they do, or if this daemon has none for it. */
+  Optional<Finding> problem() {
+    return health.problem(world.nanoTime());
   }
 
   private LongAdder samples(String outcome) {
@@ -332,7 +345,7 @@ final class RemoteWriteProxy implements HttpHandler {
   private String invalid(Source source) {
     WriteRequest.Labels labels = settings.labels();
     if (source.cluster().isEmpty() || source.replica().isEmpty()) {
-      return "A series has no label \"%s\": set it in external_labels of Prometheus."
+      return "A series has no label \"%s\": set it in external_labels of the sender. vmagent drops labels that begin with __: use another name, also in ha.replica_label."
           .formatted(source.cluster().isEmpty() ? labels.cluster() : labels.replica());
     }
     return ClusterId.isName(source.cluster()) && ClusterId.isName(source.replica())
@@ -354,6 +367,7 @@ final class RemoteWriteProxy implements HttpHandler {
           .now();
     }
     if (outgoing.accepted.isEmpty() && !outgoing.refusal.isEmpty()) {
+      health.failed(outgoing.refusal, world.nanoTime());
       throw HttpProblem.badRequest(outgoing.refusal);
     }
     Map<String, String> headers = new HashMap<>(incoming.request.headers());
@@ -361,7 +375,13 @@ final class RemoteWriteProxy implements HttpHandler {
     outgoing.accepted.keySet().forEach(one -> tracker.forwarding(incoming.tenant, one.cluster()));
     return receivers
         .post(headers, outgoing.body)
-        .whenComplete((response, failure) -> ended(incoming.tenant, outgoing.accepted, response))
+        .whenComplete(
+            (response, failure) -> {
+              ended(incoming.tenant, outgoing.accepted, response);
+              if (!outgoing.accepted.isEmpty()) { // metadata can succeed while all samples fail
+                report(response, failure);
+              }
+            })
         .thenApply(
             response -> {
               if (response.status() / 100 == 3) {
@@ -393,6 +413,22 @@ final class RemoteWriteProxy implements HttpHandler {
           tracker.delivered(
               tenant, source.cluster(), source.replica(), REFUSED.contains(status), nanos);
         });
+  }
+
+  private void report(Response response, @Nullable Throwable failure) {
+    if (failure != null) {
+      health.failed(Failures.message(failure), world.nanoTime());
+    } else if (response.status() / 100 == 2) {
+      health.succeeded();
+    } else {
+      String text =
+          response.body() instanceof Body.Bytes bytes
+              ? new String(bytes.array(), StandardCharsets.UTF_8)
+              : "";
+      health.failed(
+          "%s answered %d %s".formatted(receivers.name(), response.status(), text).strip(),
+          world.nanoTime());
+    }
   }
 
   /** The header has seconds or a date. Zero if it is missing or invalid. */

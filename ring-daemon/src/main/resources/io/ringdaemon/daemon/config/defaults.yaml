@@ -428,6 +428,15 @@ ha:
   # How long the receiver may take to answer, 1s to 5m.
   request_timeout: 30s
 
+  # PEM file with the CAs that sign the certificate of an https receiver. Empty: the CAs that Java trusts.
+  tls_ca_path: ""
+
+  # PEM file with a client certificate, for a receiver that requires one.
+  tls_cert_path: ""
+
+  # PEM file with its private key (PKCS #8).
+  tls_key_path: ""
+
   # Where elections are stored, with the options of a ring's kvstore; store can be memberlist, etcd or consul. The default
   # prefix is ha-tracker/, as in Mimir.
   kvstore: {}

@@ -38,6 +38,7 @@ public final class FakePairs implements PairSource {
         List.of(pair("prod", "b", Duration.ofSeconds(3)), pair("test", "", Duration.ofHours(1))),
         Duration.ofSeconds(30),
         Optional.empty(),
+        Optional.empty(),
         false,
         Views.NOW);
   }

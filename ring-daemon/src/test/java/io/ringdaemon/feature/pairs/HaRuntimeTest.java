@@ -17,6 +17,7 @@ import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.time.World;
+import io.ringdaemon.web.http.Response;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -26,6 +27,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -83,6 +85,14 @@ class HaRuntimeTest {
     receiver = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
     receiver.createContext("/api/v1/write", this::receive);
     receiver.start();
+    startProxy(Duration.ofMinutes(1), Duration.ofSeconds(30));
+  }
+
+  /** Replaces the proxy if one runs. */
+  private void startProxy(Duration requestTimeout, Duration failoverTimeout) {
+    if (proxy != null) {
+      proxy.stop().toCompletableFuture().join();
+    }
     World world = new World(Clock.systemUTC(), loop, new SplittableRandom(1));
     HaConfig config =
         new HaConfig(
@@ -95,10 +105,13 @@ class HaRuntimeTest {
             "pair",
             "server",
             "X-Tenant",
-            Duration.ofSeconds(30),
+            failoverTimeout,
             false,
             2,
-            Duration.ofSeconds(5),
+            Duration.ofMinutes(1),
+            "",
+            "",
+            "",
             Defaults.CONFIG.ha().kvstore());
     proxy =
         CompletableFuture.supplyAsync(
@@ -112,9 +125,13 @@ class HaRuntimeTest {
                                 new InMemoryKvStore(world),
                                 "ha-tracker/",
                                 tracker,
-                                new Peers(NOBODY, List::of, Duration.ofSeconds(2)),
+                                new Peers(NOBODY, List::of, Duration.ZERO),
                                 listener,
                                 Metrics.noop()),
+                        new Receivers(
+                            config.forwardTo().stream().map(URI::create).toList(),
+                            requestTimeout,
+                            ReceiverTest.tls("", "", "")),
                         ForkJoinPool.commonPool(),
                         Metrics.noop()),
                 loop)
@@ -218,11 +235,40 @@ class HaRuntimeTest {
 
   @Test
   void aReceiverThatDoesNotAnswerIsNotWaitedForTooLong() throws Exception {
+    startProxy(Duration.ofMillis(200), Duration.ofSeconds(30));
     held = new CountDownLatch(1);
     HttpResponse<String> response = post(WriteFormat.V1, series("prod", "a"));
     held.countDown();
     assertThat(response.statusCode()).isEqualTo(503);
     assertThat(response.body()).contains("didn't answer in time");
+  }
+
+  /** The sample of the elected replica is old, so a pause of minutes is expected. */
+  @ParameterizedTest
+  @CsvSource({"429", "503"})
+  void theStandbyKeepsItsSamplesDuringAnOutage(int answer) throws Exception {
+    startProxy(Duration.ofMinutes(1), Duration.ofSeconds(1));
+    status = answer;
+    assertThat(post(WriteFormat.V1, series("prod", "a")).statusCode()).isEqualTo(answer);
+    Series standby = Series.of(System.currentTimeMillis() + 1_100, "pair", "prod", "server", "b");
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> post(WriteFormat.V1, standby).statusCode() != 202);
+    check(post(WriteFormat.V1, standby), 503, "Keep these");
+    assertThat(received).hasSize(1);
+
+    status = 204;
+    assertThat(post(WriteFormat.V1, series("prod", "a"), standby).statusCode()).isEqualTo(204);
+    check(post(WriteFormat.V1, standby), 202, "replica \"a\" is elected");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {"120 | 120", "Thu, 01 Jan 1970 00:01:00 GMT | 60", "soon | 0"})
+  void retryAfterHasSecondsOrADate(String header, long seconds) {
+    Response response = Response.empty(429).with("retry-after", header);
+    assertThat(RemoteWriteProxy.retryAfter(response, Instant.EPOCH)).hasSeconds(seconds);
   }
 
   private Duration silence() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.kv.StoreTrouble;
 import io.ringdaemon.web.FakeService;
+import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.Site;
 import io.ringdaemon.web.Views;
 import java.util.Optional;
@@ -30,12 +31,20 @@ class PairsPageTest {
     assertThat(site.form("/ha", "cluster", "prod", "forget", "true").status()).isEqualTo(404);
     assertThat(source.changes).containsExactly("elect b t/prod", "forget t/test");
     StoreTrouble down = new StoreTrouble("etcd is down", Views.NOW, Optional.of(Views.NOW));
+    Finding undelivered = new Finding(Finding.Level.WARNING, "tag", "Nothing arrives.", "", "");
     HaStatus pairs = FakePairs.pairs();
     source.status =
         Optional.of(
             new HaStatus(
-                pairs.clusters(), pairs.failoverTimeout(), Optional.of(down), false, pairs.now()));
-    assertThat(site.page("/ha").body()).contains("etcd is down", "The last known elections");
+                pairs.clusters(),
+                pairs.failoverTimeout(),
+                Optional.of(down),
+                Optional.of(undelivered),
+                false,
+                pairs.now()));
+    assertThat(site.page("/ha").body())
+        .contains("etcd is down", "The last known elections", "Nothing arrives.");
+    assertThat(site.page("/health").body()).contains("Nothing arrives.");
     assertThat(site.get("/metrics").body())
         .contains("ha_tracker_elected_replica_changes_total{cluster=\"prod\",user=\"t\"} 2.0")
         .contains("distributor_deduped_samples_total{cluster=\"prod\",user=\"t\"} 7000.0");
@@ -48,7 +57,12 @@ class PairsPageTest {
     source.status =
         Optional.of(
             new HaStatus(
-                pairs.clusters(), pairs.failoverTimeout(), Optional.empty(), true, pairs.now()));
+                pairs.clusters(),
+                pairs.failoverTimeout(),
+                Optional.empty(),
+                Optional.empty(),
+                true,
+                pairs.now()));
     assertThat(site.page("/ha").body())
         .contains("Mimir stores the samples", "<bdi>prod</bdi>")
         .doesNotContain("Forget", "Elect <bdi>");

@@ -2,8 +2,14 @@ package io.ringdaemon.feature.pairs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import io.ringdaemon.FreePorts;
 import io.ringdaemon.daemon.TwoAddresses;
+import io.ringdaemon.store.TestCertificate;
+import io.ringdaemon.store.Tls;
+import io.ringdaemon.text.Failures;
 import io.ringdaemon.web.http.Response;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -22,6 +28,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import javax.net.ssl.SSLServerSocket;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -44,6 +51,11 @@ class ReceiverTest {
 
   private final List<Server> servers = new ArrayList<>();
   private final List<Receivers> clients = new ArrayList<>();
+  private Tls tls = tls("", "", "");
+
+  static Tls tls(String cert, String key, String ca) {
+    return new Tls(cert, key, ca, "", false, List.of(), "");
+  }
 
   /** Answers requests without a body as it is told; at first, and after that, with success. */
   private static final class Server implements AutoCloseable {
@@ -53,7 +65,11 @@ class ReceiverTest {
     private final AtomicInteger requests = new AtomicInteger();
 
     private Server(int port) throws IOException {
-      listening = new ServerSocket(port, 100, InetAddress.getLoopbackAddress());
+      this(new ServerSocket(port, 100, InetAddress.getLoopbackAddress()));
+    }
+
+    private Server(ServerSocket listening) {
+      this.listening = listening;
       start(this::accept);
     }
 
@@ -123,7 +139,7 @@ class ReceiverTest {
   }
 
   private Receivers client(Duration timeout, URI... urls) {
-    Receivers client = new Receivers(List.of(urls), timeout);
+    Receivers client = new Receivers(List.of(urls), timeout, tls);
     clients.add(client);
     return client;
   }
@@ -154,9 +170,55 @@ class ReceiverTest {
   /** Posts to {@code args[0]} in a process of its own. */
   public static void main(String[] args) {
     TwoAddresses.begin();
-    boolean delivered = delivered(new Receivers(List.of(URI.create(args[0])), LONG));
+    boolean delivered =
+        delivered(new Receivers(List.of(URI.create(args[0])), LONG, tls("", "", "")));
     System.out.println("delivered: " + delivered);
     System.exit(0);
+  }
+
+  private static String failure(Receivers client) {
+    return post(client).handle((response, failure) -> Failures.message(failure)).join();
+  }
+
+  @Test
+  void aReceiverCanHaveAPrivateCaAndRequireACertificate(@TempDir Path folder) throws Exception {
+    TestCertificate both = TestCertificate.make(folder, "receiver");
+    String cert = both.cert().toString();
+    JdkSslContext context =
+        (JdkSslContext)
+            SslContextBuilder.forServer(both.cert().toFile(), both.key().toFile())
+                .sslProvider(SslProvider.JDK)
+                .trustManager(both.cert().toFile())
+                .build();
+    SSLServerSocket socket =
+        (SSLServerSocket)
+            context
+                .context()
+                .getServerSocketFactory()
+                .createServerSocket(0, 100, InetAddress.getLoopbackAddress());
+    socket.setNeedClientAuth(true);
+    servers.add(new Server(socket));
+    URI url = URI.create("https://127.0.0.1:" + socket.getLocalPort());
+
+    assertThat(failure(client(LONG, url))).contains("TLS with " + url, "ha.tls_ca_path");
+    assertThat(delivered(client(LONG, url, server(0).url()))).as("the next is tried").isTrue();
+    tls = tls("", "", cert);
+    assertThat(failure(client(LONG, url))).contains(url.toString()).doesNotContain("tls_ca_path");
+    tls = tls(cert, both.key().toString(), cert);
+    assertThat(delivered(client(LONG, url))).isTrue();
+  }
+
+  @Test
+  void afterAReceiverGaveNoAnswerTheNextIsUsed() throws Exception {
+    Server first = server(0);
+    first.replies.addAll(List.of(Reply.OK, Reply.CLOSE, Reply.CLOSE));
+    Server second = server(0);
+    Receivers client = client(LONG, first.url(), second.url());
+    assertThat(delivered(client)).isTrue();
+
+    assertThat(failure(client)).endsWith(first.url().getPort() + " closed the connection");
+    assertThat(delivered(client)).isTrue();
+    assertThat(second.requests).hasValue(1);
   }
 
   @Test

@@ -89,6 +89,9 @@ final class RemoteWriteBench {
             false,
             usual.maxClusters(),
             usual.requestTimeout(),
+            "",
+            "",
+            "",
             usual.kvstore());
     World world = new World(Clock.systemUTC(), loop, new SplittableRandom(1));
     return CompletableFuture.supplyAsync(
@@ -105,6 +108,7 @@ final class RemoteWriteBench {
                             new Peers(HaRuntimeTest.NOBODY, List::of, Duration.ofSeconds(2)),
                             listener,
                             Metrics.noop()),
+                    Receivers.of(config),
                     ForkJoinPool.commonPool(),
                     Metrics.noop()),
             loop)
