@@ -7,7 +7,7 @@
   <version>0.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>ring-daemon (all)</name>
-  <description>Gossip-based hash-ring coordination: rings, owners and a leader without a quorum</description>
+  <description>Keeps a consistent hash ring by gossip and elects a leader</description>
   <licenses>
     <license>
       <name>Apache-2.0</name>

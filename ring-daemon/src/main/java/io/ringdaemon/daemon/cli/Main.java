@@ -42,8 +42,8 @@ import picocli.CommandLine.ParameterException;
     customSynopsis = "ring-daemon COMMAND [OPTIONS]",
     commandListHeading = "",
     description = {
-      "Runs cron jobs and services on one of several hosts, elects a leader, and tells which host"
-          + " handles a key.",
+      "Keeps a consistent hash ring by gossip and elects a leader. It tells which process handles a"
+          + " key, gives each item of a list one worker, and runs a job on one host.",
       "",
       "One small daemon on each host is all it needs: no etcd, Consul or ZooKeeper."
     },
