@@ -164,7 +164,7 @@ class ExamplesIT {
 
   @Test
   void theCronLineRunsOnOneHostAndPrintsOnlyErrors() throws Exception {
-    String page = Files.readString(Programs.ROOT.resolve("docs/jobs.md"));
+    String page = Files.readString(Programs.ROOT.resolve("docs/jobs-reference.md"));
     String line =
         matches("\n0 3 \\* \\* \\* +(.*curl .*)", page)
             .get(0)
