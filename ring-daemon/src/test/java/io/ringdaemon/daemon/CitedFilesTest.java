@@ -127,8 +127,13 @@ class CitedFilesTest {
     int hash = link.indexOf('#');
     String path = hash < 0 ? link : link.substring(0, hash);
     Path target = path.isEmpty() ? from : from.resolveSibling(path).normalize();
-    return Files.exists(target)
-        && (hash < 0 || headings(target).containsValue(link.substring(hash + 1)));
+    return Files.exists(target) && (hash < 0 || hasAnchor(target, link.substring(hash + 1)));
+  }
+
+  /** A section that has moved to another page leaves an explicit anchor behind. */
+  private static boolean hasAnchor(Path document, String anchor) {
+    return headings(document).containsValue(anchor)
+        || FILES.getOrDefault(document, "").contains("<a id=\"" + anchor + "\">");
   }
 
   /** Headings of a document with their anchors, made as GitHub makes them. */
