@@ -22,6 +22,7 @@ final class EpochKeeper {
   private final EpochStore store;
   private long known;
   private long saved;
+  private long lastSent; // to the store, which may not have finished it
   private boolean loaded;
   private boolean foundNothing;
   private Optional<Obstacle> problem = Optional.empty();
@@ -124,7 +125,10 @@ final class EpochKeeper {
     return tooHigh(known) ? 0 : known;
   }
 
-  private CompletionStage<Void> save(long epoch) {
+  /** Writes finish in order. So on a slow disk, a later one must not carry a lower epoch. */
+  private CompletionStage<Void> save(long atLeast) {
+    long epoch = tooHigh(lastSent) ? atLeast : Math.max(atLeast, lastSent);
+    lastSent = epoch;
     return withTimeout(store.save(epoch))
         .whenComplete(
             (done, failure) -> {

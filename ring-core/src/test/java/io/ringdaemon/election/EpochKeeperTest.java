@@ -16,7 +16,7 @@ class EpochKeeperTest {
   private static final class Disk implements EpochStore {
     private OptionalLong epoch = OptionalLong.empty();
 
-    /** Reading ends with this. */
+    /** Reading and writing end with this. */
     private CompletableFuture<Void> answer = CompletableFuture.completedFuture(null);
 
     private boolean full;
@@ -32,7 +32,7 @@ class EpochKeeperTest {
         return CompletableFuture.failedFuture(new IllegalStateException("disk full"));
       }
       epoch = OptionalLong.of(saved);
-      return CompletableFuture.completedFuture(null);
+      return answer;
     }
   }
 
@@ -66,6 +66,16 @@ class EpochKeeperTest {
     long heard = time.now().plus(Duration.ofHours(1)).getEpochSecond();
     start().onEpoch(heard);
     assertThat(start().known()).isEqualTo(heard);
+  }
+
+  @Test
+  void nothingOverwritesAClaimThatASlowDiskHasNotConfirmedYet() {
+    EpochKeeper keeper = start();
+    disk.answer = new CompletableFuture<>();
+    keeper.claim(9);
+    keeper.recheck();
+    keeper.onEpoch(7);
+    assertThat(disk.epoch).hasValue(10);
   }
 
   @Test
