@@ -18,7 +18,8 @@ import java.util.Set;
  *
  * <p><b>Guarantees:</b> once all recalled items are released and granted again, the counts differ
  * by at most one among the responsive workers that have room and aren't paused. No more items move
- * than that needs. Items of unresponsive workers stay where they are.
+ * than that needs. Items of unresponsive workers stay where they are. No item is recalled for the
+ * worker that has given it up, so a failing item can delay the balance until it recovers.
  */
 final class Balancer {
   /** {@code grants}: from free items to the IDs of workers. */
@@ -73,7 +74,7 @@ final class Balancer {
     for (int i = 0; i < balancer.underWay; i++) {
       balancer.place("");
     }
-    balancer.level();
+    balancer.level(gaveUp);
     return balancer.moves;
   }
 
@@ -87,7 +88,7 @@ final class Balancer {
       moves.recalls.add(item);
       underWay++;
     } else if (share != null) {
-      share.kept.add(item);
+      share.kept.addFirst(item);
       share.load++;
     }
   }
@@ -108,7 +109,7 @@ final class Balancer {
                 .thenComparingInt(share -> share.load));
   }
 
-  private void level() {
+  private void level(Map<String, String> gaveUp) {
     while (true) {
       Optional<Share> poor = poorest("").filter(share -> !share.isPaused());
       Optional<Share> rich =
@@ -118,7 +119,15 @@ final class Balancer {
       if (poor.isEmpty() || rich.isEmpty() || rich.get().load - poor.get().load < 2) {
         return;
       }
-      moves.recalls.add(rich.get().kept.removeLast());
+      // An item that the poor worker has given up would go to a third one, and be recalled again.
+      String receiver = poor.get().worker.getId();
+      Optional<String> item =
+          rich.get().kept.stream().filter(it -> !receiver.equals(gaveUp.get(it))).findFirst();
+      if (item.isEmpty()) {
+        return;
+      }
+      rich.get().kept.remove(item.get());
+      moves.recalls.add(item.get());
       rich.get().load--;
       poor.get().load++;
     }
