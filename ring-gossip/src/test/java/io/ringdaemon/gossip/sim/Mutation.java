@@ -345,6 +345,36 @@ record Mutation(String name, String source, String text, String replacement, Str
               "now + answer.lease",
               "pool-storm-with-voters"),
           new Mutation(
+              "pools: a worker is told a version that isn't stored",
+              CORE + "pool/PoolWriter.java",
+              "PoolDraft.answer(stored, worker)",
+              "PoolDraft.answer(latest, worker)",
+              "pool-loses-a-version"),
+          new Mutation(
+              "pools: a new leader answers before it has written",
+              CORE + "pool/PoolWriter.java",
+              "restart();\n    }",
+              "restart(); } if (confirmed == null && !writing && !latest.isRemoved()) { confirmed = latest; }",
+              "pool-loses-a-version"),
+          new Mutation(
+              "pools: a mark has no name",
+              CORE + "pool/PoolTimers.java",
+              "new Mark(worker.getMarkTerm(), worker.getMark())",
+              "Mark.NONE",
+              "pool-storm-with-voters"),
+          new Mutation(
+              "pools: each version restarts the timers",
+              CORE + "pool/PoolWriter.java",
+              "proposed = after;",
+              "proposed = after; timers.countAnew();",
+              "pool-fails-over-while-busy"),
+          new Mutation(
+              "pools: an incarnation outlives its lease",
+              CORE + "client/WorkerSession.java",
+              "incarnation = randomName + \"-\" + ++restarts;",
+              "",
+              "pool-storm-with-voters"),
+          new Mutation(
               "pools: renewals wait for writes",
               CORE + "pool/PoolWriter.java",
               "stored != null && isUnmarked(stored, worker)",

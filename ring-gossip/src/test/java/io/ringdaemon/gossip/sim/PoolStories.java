@@ -27,6 +27,7 @@ final class PoolStories {
           new Scenario("pool-moves-little", 3, PoolStories::movesLittle),
           new Scenario("pool-outlasts-its-daemons", 3, PoolStories::outlastsItsDaemons),
           new Scenario("pool-fails-over-while-busy", 3, PoolStories::failsOverWhileBusy),
+          new Scenario("pool-loses-a-version", 3, PoolStories::losesAVersion),
           new Scenario("pool-with-bad-workers", 3, PoolStories::badWorkers));
 
   private static final Duration MINUTE = Duration.ofMinutes(1);
@@ -158,6 +159,7 @@ final class PoolStories {
               down.remove(host);
             });
       }
+      team.get(sim.chance().nextInt(team.size())).finishAnItem();
       replaceDead(team, hire);
     }
     sim.runFor(MINUTE.plusSeconds(30));
@@ -277,6 +279,42 @@ final class PoolStories {
   }
 
   /**
+   * A leader that is cut off writes a version with new items. It restarts after an election, and
+   * all hosts lose power before that version is on another disk. Then the other two add the same
+   * items, and give them to other workers.
+   */
+  private static void losesAVersion(Simulation sim, int count) {
+    SimPool pool = created(sim, count, true, 6);
+    String first = sim.leading().iterator().next();
+    List<String> others = Simulation.names(count).stream().filter(it -> !it.equals(first)).toList();
+    // Without a worker on the first leader's host, the next leader has nothing to change.
+    List<String> hosts = sim.chance().nextBoolean() ? others : Simulation.names(count);
+    List<SimWorker> team = hosts.stream().map(host -> pool.hire("at-" + host, host)).toList();
+    sim.runFor(Duration.ofSeconds(8));
+
+    sim.mesh().cutBetween(List.of(first), others);
+    pool.tryList(first, Pool.numbers(12));
+    sim.runFor(Duration.ofSeconds(5));
+    others.forEach(name -> sim.disk(name).slow(MINUTE));
+    sim.node(first).kill();
+    sim.mesh().heal();
+    pool.startDaemon(first);
+    sim.runFor(Duration.ofMillis(sim.chance().nextInt(6_000)));
+
+    Simulation.names(count).forEach(name -> sim.node(name).kill());
+    others.forEach(name -> sim.disk(name).slow(Duration.ZERO));
+    others.forEach(pool::startDaemon);
+    List<String> items = Scenarios.shuffled(sim, Pool.numbers(12));
+    for (int second = 0; second < 20; second++) {
+      pool.tryList(others.get(0), items);
+      sim.runFor(Duration.ofSeconds(1));
+    }
+    pool.startDaemon(first);
+    sim.runFor(Duration.ofSeconds(30));
+    assertAtRest(pool, team, 12);
+  }
+
+  /**
    * A second process with one ID, a worker that hears no answers, and one on which everything
    * fails.
    */
@@ -297,10 +335,9 @@ final class PoolStories {
 
     pool.fails = (worker, item) -> worker.equals("broken");
     pool.hire("broken", team.get(0).host);
-    // It takes three items at once, and again after a minute. The second time the items that it has
-    // given up go to others, so up to three more move.
+    // It takes three items at once, and again after a minute.
     sim.runFor(MINUTE.multipliedBy(3));
-    assertThat(pool.starts()).isBetween(starts + 6, starts + 9);
+    assertThat(pool.starts()).isEqualTo(starts + 6);
     assertAtRest(pool, team, 12);
   }
 }

@@ -169,6 +169,11 @@ final class SimPool {
       event(session::leave);
     }
 
+    /** The work on one of its items, if it has any, ends with success. */
+    void finishAnItem() {
+      event(() -> items().stream().findFirst().ifPresent(item -> end(item, running.get(item), "")));
+    }
+
     void freeze(Duration duration) {
       frozenUntil = now() + duration.toMillis();
     }
