@@ -144,7 +144,7 @@ def at_rest(pids: list[int]) -> None:
     used = [(processor_seconds(pid) - seconds) / 60 for pid, seconds in zip(pids, before, strict=True)]
     written = ask_once("GET", "/pools/large")["version"] != version
     print(f"4,096 items on 100 workers, for a minute {'with' if written else 'without'} writes")
-    print("leader: " + json.dumps(ask_once("GET", "/rings/default/leader")["leader"]))
+    print("leader: " + ask_once("GET", "/rings/default/leader")["leaderId"])
     for number, share in enumerate(used, 1):
         print(f"ring-{number}: {share:.1%} of a core")
     done.set()

@@ -114,9 +114,13 @@ start() {
       suffix=.jsa
       ;;
     config | init | migrate) flags="$flags -XX:TieredStopAtLevel=1" suffix=.jsa ;; # they use the daemon's classes
-    job | lead | register | work)
+    job | lead | register)
       prepare_for_command
       flags="$flags $briefly $resting -Xms2m -Xmn1m"
+      ;;
+    work) # it starts and stops many commands, so compiling pays
+      prepare_for_command
+      flags="$flags -XX:TieredStopAtLevel=1 $resting -Xms8m -Xmn4m"
       ;;
     *) flags="$flags $briefly" collector=-XX:+UseG1GC ;; # only with G1 does Java 17 take objects from the archive, too
   esac

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -75,7 +76,8 @@ public final class Worker implements AutoCloseable {
     try {
       ended.get();
     } catch (ExecutionException e) {
-      throw new IOException(Failures.message(e), e.getCause());
+      Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+      throw new IOException(Failures.message(cause), cause);
     }
   }
 

@@ -18,6 +18,7 @@ public final class CommandWarmup {
           "forget default nobody",
           "job warmup --every=1h -- sh -c :",
           "jobs",
+          "work missing -- sh -c :",
           "lead default --timeout=2s -- sh -c :",
           "job --help");
 

@@ -1,32 +1,41 @@
 package io.ringdaemon.daemon.process;
 
+import java.io.File;
+import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryIteratorException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A process of this host, as {@code /proc} showed it. Any thread. */
+/**
+ * A process of this host, as {@code /proc} showed it. Any thread.
+ *
+ * <p>A search delays each stop of a command, and Java hasn't compiled it by then. So it uses {@code
+ * java.io} and plain loops, which are several times faster than {@code Files} in the interpreter.
+ */
 final class LivingProcess {
-  static final Path PROC = Path.of("/proc");
+  static final String PROC = "/proc/";
+
+  /** Enough for all of "limits", and for the fields of "stat" that are read. */
+  private static final int MAX_BYTES = 2_048;
+
+  private static final String LOCKS = "Max file locks";
 
   // The last search, and when it began. Guarded by the class.
   private static Optional<List<LivingProcess>> found = Optional.empty();
   private static long searchBegan = System.nanoTime();
 
-  private final Path folder;
+  private final String pid;
   private final String name;
   private final String group;
   private final String session;
-  private volatile @Nullable String lockLimit; // read when it is first needed
+  private @Nullable String lockLimit; // read when it is first needed
 
-  private LivingProcess(Path folder, String name, String group, String session) {
-    this.folder = folder;
+  private LivingProcess(String pid, String name, String group, String session) {
+    this.pid = pid;
     this.name = name;
     this.group = group;
     this.session = session;
@@ -41,39 +50,46 @@ final class LivingProcess {
     synchronized (LivingProcess.class) {
       if (searchBegan - called <= 0) {
         searchBegan = System.nanoTime();
-        found = search();
+        found = Optional.ofNullable(new File(PROC).list()).map(LivingProcess::search);
       }
       return found;
     }
   }
 
-  private static Optional<List<LivingProcess>> search() {
+  private static List<LivingProcess> search(String[] folders) {
     List<LivingProcess> all = new ArrayList<>();
-    try (DirectoryStream<Path> folders = Files.newDirectoryStream(PROC, "[0-9]*")) {
-      folders.forEach(folder -> read(folder).ifPresent(all::add));
-      return Optional.of(all);
-    } catch (IOException | DirectoryIteratorException noProc) {
-      return Optional.empty();
+    for (String folder : folders) {
+      if (Character.isDigit(folder.charAt(0))) {
+        read(folder).ifPresent(all::add);
+      }
     }
+    return all;
   }
 
   /** Reads "pid (name) state parent group session …"; the name may hold anything. */
-  static Optional<LivingProcess> read(Path folder) {
-    try {
-      String text = Files.readString(folder.resolve("stat"), StandardCharsets.ISO_8859_1);
-      int nameEnd = text.lastIndexOf(')');
-      String[] fields = text.substring(nameEnd + 2).split(" ", 5);
-      String name = text.substring(text.indexOf('(') + 1, nameEnd);
-      return fields[0].equals("Z")
-          ? Optional.empty()
-          : Optional.of(new LivingProcess(folder, name, fields[2], fields[3]));
-    } catch (IOException | IndexOutOfBoundsException endedMeanwhile) {
+  static Optional<LivingProcess> read(String pid) {
+    String text = text(pid, "/stat");
+    int nameEnd = text.lastIndexOf(')');
+    String[] fields = text.substring(nameEnd + 1).split(" ", 6);
+    if (nameEnd < 0 || fields.length < 6 || fields[1].equals("Z")) {
       return Optional.empty();
+    }
+    String name = text.substring(text.indexOf('(') + 1, nameEnd);
+    return Optional.of(new LivingProcess(pid, name, fields[3], fields[4]));
+  }
+
+  /** Empty if the process has ended meanwhile. */
+  private static String text(String pid, String file) {
+    byte[] bytes = new byte[MAX_BYTES];
+    try (InputStream in = new FileInputStream(PROC.concat(pid).concat(file))) {
+      return new String(bytes, 0, Math.max(0, in.read(bytes)), StandardCharsets.ISO_8859_1);
+    } catch (IOException endedMeanwhile) {
+      return "";
     }
   }
 
   String pid() {
-    return "" + folder.getFileName();
+    return pid;
   }
 
   String name() {
@@ -90,23 +106,17 @@ final class LivingProcess {
 
   /** See {@link ProcessGroup}. No process has the empty tag. */
   boolean hasTag(String tag) {
-    return !tag.isEmpty() && lockLimit().contains(" " + tag + " ");
+    return !tag.isEmpty() && lockLimit().equals(tag);
   }
 
-  private String lockLimit() {
-    String line = lockLimit;
-    if (line == null) {
-      try {
-        line =
-            Files.readAllLines(folder.resolve("limits")).stream()
-                .filter(it -> it.startsWith("Max file locks"))
-                .findFirst()
-                .orElse("");
-      } catch (IOException endedMeanwhile) {
-        line = "";
-      }
-      lockLimit = line;
+  /** The soft limit. */
+  private synchronized String lockLimit() {
+    if (lockLimit == null) {
+      String limits = text(pid, "/limits");
+      int line = limits.lastIndexOf(LOCKS);
+      lockLimit =
+          line < 0 ? "" : limits.substring(line + LOCKS.length()).stripLeading().split(" ", 2)[0];
     }
-    return line;
+    return lockLimit;
   }
 }

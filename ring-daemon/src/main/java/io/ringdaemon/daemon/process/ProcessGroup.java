@@ -31,7 +31,6 @@ public final class ProcessGroup {
   /** Runs its arguments in a session of their own. */
   public static final String SESSION = script(ProcessGroup.class, "session.sh");
 
-  private static final Path PROC = LivingProcess.PROC;
   private static final Duration STEP = Duration.ofMillis(20);
 
   private final Process process;
@@ -184,7 +183,7 @@ public final class ProcessGroup {
 
   /** The kernel gives the command's number to another process once its session is empty. */
   private boolean numberReused() {
-    return !process.isAlive() && Files.exists(PROC.resolve("" + process.pid()));
+    return !process.isAlive() && new File(LivingProcess.PROC + process.pid()).exists();
   }
 
   /**
@@ -196,7 +195,7 @@ public final class ProcessGroup {
     long began = System.nanoTime();
     String id = "" + process.pid();
     if (!signal("TERM")
-        && LivingProcess.read(PROC.resolve(id))
+        && LivingProcess.read(id)
             .filter(it -> it.session().equals(id) || it.hasTag(tag))
             .isEmpty()) {
       signalCommand("TERM");

@@ -41,7 +41,7 @@ final class ChildTask implements ItemTask {
     if (lease.overdue() || !item.held()) {
       return;
     }
-    say.accept("Starting %s with epoch %d.".formatted(item.name(), item.epoch()));
+    say.accept("Starting %s with epoch %s.".formatted(item.name(), item.epoch()));
     try (LeasedCommand child =
         LeasedCommand.start(
             LeasedCommand.Kind.ITEM,

@@ -41,8 +41,8 @@ final class ItemFile {
       bytes = in.readNBytes(MAX_BYTES + 1);
     } catch (Exception e) {
       throw usage(
-          "Can't read %s: %s. --items takes a file, or - for standard input. For names, use --add."
-              .formatted(name, DataDir.text(e)));
+          "Can't read the list: %s. --items takes a file, or - for standard input. For names, use --add."
+              .formatted(DataDir.text(e)));
     }
     if (bytes.length > MAX_BYTES) {
       throw usage(name + " has more than 1 MiB. A pool has room for about 1,000 names.");

@@ -134,9 +134,11 @@ public final class WorkCommand extends CliCommand {
   }
 
   private void checkUsage() {
-    if (command.isEmpty() || pool.isEmpty() || id.filter(String::isEmpty).isPresent()) {
-      throw usage(
-          "Give a pool and a command, as in \"ring-daemon work cameras -- record {}\". --id can't be empty.");
+    if (command.isEmpty() || pool.isEmpty()) {
+      throw usage("Give a pool and a command, as in \"ring-daemon work cameras -- record {}\".");
+    }
+    if (id.filter(String::isEmpty).isPresent()) {
+      throw usage("--id is empty. Give a name, or leave the option out.");
     }
     if (max < 1 || port.filter(number -> number < 1 || number > 65_535).isPresent()) {
       throw usage("--max must be at least 1, and --port from 1 to 65535.");

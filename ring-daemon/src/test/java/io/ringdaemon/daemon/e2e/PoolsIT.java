@@ -55,7 +55,8 @@ class PoolsIT {
       Files.writeString(folder.resolve("child"), CHILD);
       assertThat(programs.run(one, "ring-daemon work cameras -- true"))
           .startsWith("1 ")
-          .contains("There is no pool cameras");
+          .contains("There is no pool cameras")
+          .doesNotContain("Exception");
       String list = "(seq 11; echo '$(touch faults); *') | ring-daemon pool cameras --items=-";
       cluster.until(SOON, "the pool exists", () -> programs.run(one, list).startsWith("0 "));
 
