@@ -26,7 +26,7 @@ import java.util.concurrent.CompletionStage;
 /**
  * One node's part in the pools of a ring. It passes requests to the leader's {@link PoolKeeper}.
  *
- * <p>A worker's request without news waits here for a second or two before it is passed on. If
+ * <p>A worker's request without news waits here for up to two seconds before it is passed on. If
  * gossip shows a change for that worker meanwhile, it is passed on at once. So workers ask seldom,
  * and still hear of a change quickly.
  *
@@ -47,6 +47,11 @@ public final class PoolMember {
   private static final Duration CATCH_UP_PAUSE = Duration.ofMillis(40);
 
   private static final long CATCH_UP_TIME = 200;
+
+  /** Renewals without news are passed on together, because waking up costs more than a renewal. */
+  private static final long BATCH_INTERVAL = 1_000;
+
+  private static final int MANY_WORKERS = 20;
 
   private final World world;
   private final NodeLife self;
@@ -212,8 +217,9 @@ public final class PoolMember {
       ask(renewal);
       return;
     }
-    // The more workers there are, the more seldom each asks. A mark needs four seconds of silence.
-    long hold = 1_000 + 10L * table.pool(request.getPool()).workers().size();
+    // In a large pool each worker asks more seldom. A mark needs four seconds of silence.
+    int intervals = table.pool(request.getPool()).workers().size() > MANY_WORKERS ? 2 : 1;
+    long hold = intervals * BATCH_INTERVAL - Math.floorMod(millis(), BATCH_INTERVAL);
     long limit = Math.min(wait.toMillis(), request.getRenewal().getWorker().getLease() / 5);
     held.add(renewal);
     world.loop().after(Duration.ofMillis(Math.min(hold, limit)), () -> passOn(renewal));

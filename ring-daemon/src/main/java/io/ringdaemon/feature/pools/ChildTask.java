@@ -6,6 +6,7 @@ import io.ringdaemon.daemon.work.LeasedCommand;
 import io.ringdaemon.daemon.work.LeasedWork;
 import io.ringdaemon.daemon.work.Moment;
 import io.ringdaemon.daemon.work.Renewal;
+import io.ringdaemon.text.Failures;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -33,6 +34,21 @@ final class ChildTask implements ItemTask {
     this.command = command;
     this.grace = LeasedCommand.Grace.ofService(stopTime);
     this.say = say;
+  }
+
+  /**
+   * Starts and stops a command that does nothing. A host that can't do that should take no items.
+   * It also loads this code, which would otherwise delay the first hand-over.
+   */
+  void rehearse() throws IOException {
+    var lease = new Renewal.Granted(Moment.now(), Duration.ofMinutes(1));
+    try (LeasedCommand child =
+        LeasedCommand.start(
+            LeasedCommand.Kind.ITEM, List.of("/bin/sh", "-c", ":"), Map.of(), grace, lease)) {
+      child.end();
+    } catch (IOException e) {
+      throw new IOException("Can't start commands on this host: " + Failures.message(e), e);
+    }
   }
 
   @Override

@@ -124,7 +124,9 @@ public final class WorkCommand extends CliCommand {
     address.ifPresent(options::address);
     LeasedWork.requireProgram(command.get(0));
     try {
-      Worker worker = options.start(new ChildTask(pool, command, extra, this::say));
+      ChildTask task = new ChildTask(pool, command, extra, this::say);
+      task.rehearse();
+      Worker worker = options.start(task);
       Signals.handle(signal -> worker.leave(), "TERM", "INT", "HUP");
       worker.await();
       return ExitCode.OK;
