@@ -104,6 +104,7 @@ def hand_overs(events: pathlib.Path) -> None:
         for _ in range(5):
             cameras.hire()
         cameras.settle(5)
+        time.sleep(WARM_UP / 2)
         print(f"{'60 items, 5 workers':24}{'moved':>6}{'median s':>10}{'max s':>10}")
         for worker in cameras.workers[:3]:
             cameras.measure("a sixth joins", cameras.hire, 6)

@@ -189,8 +189,10 @@ public final class ProcessGroup {
   /**
    * Ends all of it: TERM, after {@code grace} KILL. Returns when nobody is left, or half a second
    * after KILL (what hangs in the kernel can't be waited for).
+   *
+   * @return whether nobody is left
    */
-  public void end(Duration grace) {
+  public boolean end(Duration grace) {
     // A command that has only just started has no group yet. A slow signal also counts as failed.
     long began = System.nanoTime();
     String id = "" + process.pid();
@@ -206,6 +208,7 @@ public final class ProcessGroup {
       signal("KILL");
       empty = awaitEmpty(Duration.ofMillis(250));
     }
+    return empty;
   }
 
   private static void pause(Duration step) {

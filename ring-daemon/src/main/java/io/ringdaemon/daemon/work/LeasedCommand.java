@@ -90,6 +90,7 @@ public final class LeasedCommand implements AutoCloseable {
   private final Path mark;
   private final Grace grace;
   private Renewal.Granted lease;
+  private boolean emptied; // no process is left
 
   private LeasedCommand(
       ProcessGroup group,
@@ -298,7 +299,8 @@ public final class LeasedCommand implements AutoCloseable {
   /** Ends all its processes, at the latest when its lease says so. Returns when none is left. */
   public void end() {
     Duration left = lease.untilTerm().plus(grace.usual).minus(lease.asked().age());
-    group.end(left.isNegative() ? Duration.ZERO : Collections.min(List.of(left, grace.early)));
+    emptied =
+        group.end(left.isNegative() ? Duration.ZERO : Collections.min(List.of(left, grace.early)));
   }
 
   /** Tells the watchdog to leave the remaining processes running. */
@@ -317,7 +319,7 @@ public final class LeasedCommand implements AutoCloseable {
   /** Lets the watchdog go; to be called when the command has ended. */
   @Override
   public void close() throws IOException {
-    tell(watchdog, "gone");
+    tell(watchdog, emptied ? "leave" : "gone"); // "gone" makes it search all processes
     watchdog.close();
     Files.deleteIfExists(mark);
     try {
