@@ -64,7 +64,8 @@ final class Balancer {
         .forEach(it -> balancer.shares.put(it.getId(), new Share(it)));
     Set<String> wanted = new HashSet<>(listed);
     grants.forEach((item, grant) -> balancer.count(item, grant, wanted.contains(item)));
-    for (String item : listed) {
+    // If there isn't room for all items, those that have failed must not take that of others.
+    for (String item : listed.stream().sorted(Comparator.comparing(gaveUp::containsKey)).toList()) {
       if (!grants.containsKey(item)) {
         balancer
             .place(gaveUp.getOrDefault(item, ""))

@@ -99,6 +99,15 @@ class PoolDraftTest {
   }
 
   @Test
+  void anItemThatHasFailedMakesRoomForOneThatWaits() {
+    list(Pool.numbers(101));
+    hire(1);
+    assertThat(pool.grants()).containsKey("0").doesNotContainKey("100");
+    renew(0, 1, Map.of("0", pool.grants().get("0").epoch()));
+    assertThat(pool.grants()).containsKey("100").doesNotContainKey("0");
+  }
+
+  @Test
   void anInconsistentRecordIsMalformed() {
     list(List.of("a", "b"));
     PoolRecord good = pool.record();
