@@ -132,7 +132,8 @@
         <executions>
           <execution>
             <id>templates</id>
-            <phase>process-classes</phase>
+            <!-- Any earlier, and the new classes would make each build compile the tests again. -->
+            <phase>process-test-classes</phase>
             <goals>
               <goal>precompile</goal>
             </goals>
