@@ -181,7 +181,11 @@ final class Source {
     return Files.newInputStream(Path.of(name));
   }
 
-  /** Java itself doesn't follow 308, nor any redirect from http to https. */
+  /**
+   * Doesn't use {@code java.net.http}, which refuses host names with an underscore, as Docker
+   * Compose makes them. This client doesn't follow 308 by itself, nor any redirect from http to
+   * https.
+   */
   private static InputStream get(URL first) throws IOException {
     URL url = first;
     for (int redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
