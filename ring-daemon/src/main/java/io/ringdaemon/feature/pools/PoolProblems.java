@@ -24,9 +24,9 @@ final class PoolProblems {
       problems.add(
           warning(
               unassigned.size() + " unassigned",
-              "Items of the pool %s without a worker: %s."
-                  .formatted(pool.name(), Wording.names(unassigned)),
-              "Nobody works on them.",
+              "The pool %s has %s without a worker."
+                  .formatted(pool.name(), Wording.count(unassigned.size(), "item", "items")),
+              "Nobody works on %s.".formatted(Wording.names(unassigned)),
               pool.hasRoom()
                   ? "They get one within seconds, or when the lease of a silent worker has ended."
                   : "Start more workers, or raise their --max: ring-daemon work %s -- COMMAND"
@@ -37,9 +37,11 @@ final class PoolProblems {
       problems.add(
           warning(
               failing.size() + " failing",
-              "Items of the pool %s that are failing: %s."
-                  .formatted(pool.name(), Wording.names(failing)),
-              "The workers try them in turn, until one has kept them for a minute.",
+              "The pool %s has %s."
+                  .formatted(
+                      pool.name(), Wording.count(failing.size(), "failing item", "failing items")),
+              "The workers take turns at %s. An item has recovered once it has run for a minute."
+                  .formatted(Wording.names(failing)),
               "See where and why: ring-daemon pool " + pool.name()));
     }
     return problems;

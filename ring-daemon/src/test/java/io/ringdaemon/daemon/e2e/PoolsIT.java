@@ -108,7 +108,7 @@ class PoolsIT {
           SOON,
           "it is failing",
           () -> programs.run(one, "ring-daemon pool cameras").contains("exit code 3"));
-      assertThat(programs.run(one, "ring-daemon status")).contains("that are failing: poison");
+      assertThat(programs.run(one, "ring-daemon status")).contains("has 1 failing item", "poison");
 
       assertThat(programs.run(one, "ring-daemon pool cameras --delete")).startsWith("0 ");
       assertThat(programs.result(workers.get(1)))

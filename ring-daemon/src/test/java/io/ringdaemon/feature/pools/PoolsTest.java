@@ -97,7 +97,7 @@ public class PoolsTest {
       Site site = new Site(new FakeService().with(feature(node, folder)));
       site.ask("PUT", POOL, JSON, "{\"items\": [\"door\", \"<b>/a b\", \"door\", \"yard\"]}");
       assertThat(site.get("/api/v1/health").body())
-          .contains("pool cameras without a worker", "Start more workers");
+          .contains("pool cameras has", "without a worker", "Start more workers");
       Set<String> running = ConcurrentHashMap.newKeySet();
       ItemTask task =
           item -> {
