@@ -6,6 +6,7 @@ import json
 import os
 import pathlib
 import re
+import shutil
 import statistics
 import subprocess
 import tempfile
@@ -48,6 +49,7 @@ def until(what: str, condition: Callable[[], object]) -> None:
 @contextlib.contextmanager
 def cluster(log: pathlib.Path) -> Iterator[list[int]]:
     """Yields the process IDs of the daemons."""
+    shutil.rmtree(f"target/local-cluster-{BASE}", ignore_errors=True)  # the pools of an earlier run
     voters = ",".join(f"127.0.0.1:{port + 100}" for port in PORTS)
     command = ["scripts/local-cluster", "3", f"--port-base={BASE}", "--", f"--set=rings.default.leader_election.voters=[{voters}]"]
     with log.open("w") as output, subprocess.Popen(command, stdout=output, stderr=output) as process:
