@@ -128,6 +128,7 @@ public record DaemonConfig(
     names.add(server.tlsKeyPath());
     names.add(memberlist.encryptionKeysFile());
     names.add(memberlist.tlsKeyPath());
+    names.add(ha.tlsKeyPath());
     for (KvStoreConfig store : stores()) {
       names.add(store.etcd().passwordFile());
       names.add(store.etcd().tlsKeyPath());

@@ -181,6 +181,9 @@ class ConfigValuesTest {
         use_sample_time: true
         max_clusters: 0
         request_timeout: 20s
+        tls_ca_path: /etc/store/ca.pem
+        tls_cert_path: /etc/store/client.pem
+        tls_key_path: /etc/store/client.key
         kvstore: {store: etcd, prefix: pairs/, etcd: {endpoints: [10.0.0.8:2379]}}
       """;
 
@@ -224,6 +227,7 @@ class ConfigValuesTest {
             """
             server: {auth_file: /1, tls_cert_path: /public, tls_key_path: /2}
             memberlist: {tls_enabled: true, tls_cert_path: /public, tls_key_path: /3}
+            ha: {tls_cert_path: /public, tls_key_path: /8}
             rings:
               a:
                 kvstore:
@@ -232,7 +236,7 @@ class ConfigValuesTest {
             """);
     assertThat(config.secretFiles())
         .extracting(Path::toString)
-        .containsExactlyInAnyOrder("/1", "/2", "/3", "/4", "/5", "/6", "/7");
+        .containsExactlyInAnyOrder("/1", "/2", "/3", "/4", "/5", "/6", "/7", "/8");
   }
 
   private static void collectEqual(
