@@ -1,7 +1,5 @@
 package io.ringdaemon.daemon.console;
 
-import io.ringdaemon.daemon.console.DaemonTransport.Call;
-import io.ringdaemon.daemon.console.DaemonTransport.Response;
 import java.net.ConnectException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -54,7 +52,8 @@ public final class DaemonClient {
   }
 
   public Answer get(String path) {
-    return acrossRestart(() -> answer(new Call("GET", path, null, false), patience.read()));
+    return acrossRestart(
+        () -> answer(new DaemonTransport.Call("GET", path, null, false), patience.read()));
   }
 
   /**
@@ -62,13 +61,13 @@ public final class DaemonClient {
    * restart, so that the caller learns at once that what it knows is no longer current.
    */
   public Answer get(String path, Duration wait) {
-    return answer(new Call("GET", path, null, false), wait.plus(patience.read()));
+    return answer(new DaemonTransport.Call("GET", path, null, false), wait.plus(patience.read()));
   }
 
   /** Whatever the daemon answers there, as it is; larger than 64 MiB is cut. */
   public RawAnswer raw(String path) {
-    var call = new Call("GET", path, null, false);
-    Response response = transport.send(call, patience.change(), "*/*");
+    var call = new DaemonTransport.Call("GET", path, null, false);
+    DaemonTransport.Response response = transport.send(call, patience.change(), "*/*");
     return new RawAnswer(response.head().status(), response.body());
   }
 
@@ -83,17 +82,18 @@ public final class DaemonClient {
         return version;
       }
     }
-    return acrossRestart(() -> answer(new Call(method, path, body, true), patience.change()));
+    return acrossRestart(
+        () -> answer(new DaemonTransport.Call(method, path, body, true), patience.change()));
   }
 
   /** Changes something that the daemon does at once, or fails within {@code limit}. */
   public Answer changeWithin(String method, String path, Duration limit) {
-    return answer(new Call(method, path, null, false), limit);
+    return answer(new DaemonTransport.Call(method, path, null, false), limit);
   }
 
   /** The same with a body. The request may be sent twice, so it must be idempotent. */
   public Answer changeWithin(String method, String path, JsonNode body, Duration limit) {
-    return answer(new Call(method, path, body, false), limit);
+    return answer(new DaemonTransport.Call(method, path, body, false), limit);
   }
 
   /** The address asked. */
@@ -120,8 +120,8 @@ public final class DaemonClient {
     }
   }
 
-  private Answer answer(Call call, Duration limit) {
-    Response response = transport.send(call, limit, "application/json");
+  private Answer answer(DaemonTransport.Call call, Duration limit) {
+    DaemonTransport.Response response = transport.send(call, limit, "application/json");
     DaemonConnection.Head head = response.head();
     return new Answer(
         head.status(),
@@ -130,7 +130,7 @@ public final class DaemonClient {
         credential.advice(head.status()));
   }
 
-  private JsonNode json(Response response) {
+  private JsonNode json(DaemonTransport.Response response) {
     byte[] bytes = response.body();
     if (bytes.length == 0) {
       return MissingNode.getInstance();

@@ -23,7 +23,6 @@ import tools.jackson.databind.node.ObjectNode;
 /** {@code pool [NAME]}: lists pools, shows one, or changes its list. */
 @Command(
     name = "pool",
-    aliases = "pools",
     description = {
       "Show pools, or set the items of one",
       "",

@@ -1,5 +1,4 @@
 package io.ringdaemon.feature.pools;
-import java.util.IntSummaryStatistics;
 
 import io.ringdaemon.feature.pools.PoolView.ItemView;
 import io.ringdaemon.feature.pools.PoolView.Status;
@@ -13,6 +12,7 @@ import io.ringdaemon.web.page.FeaturePage;
 import io.ringdaemon.web.page.Table;
 import io.ringdaemon.web.page.Tile;
 import io.ringdaemon.web.page.Timeline;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Optional;
 
