@@ -13,12 +13,16 @@ import java.util.Map;
 public final class TwoAddresses {
   public static final String HOST = "two.example";
 
+  /** A name of 127.0.0.1 as Docker Compose makes them. */
+  public static final String UNDERSCORED = "shop_catalog_1";
+
   private TwoAddresses() {}
 
   /** Runs the main method of {@code program}, which may call {@link #begin} first; its output. */
   public static String run(Class<?> program, Path folder, String argument) throws IOException {
     Path hosts = folder.resolve("hosts");
-    Files.writeString(hosts, "127.0.0.2 %s\n127.0.0.1 %s localhost\n".formatted(HOST, HOST));
+    Files.writeString(
+        hosts, "127.0.0.2 %s\n127.0.0.1 %s %s localhost\n".formatted(HOST, HOST, UNDERSCORED));
     List<String> command =
         List.of(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),

@@ -4,15 +4,16 @@ import io.ringdaemon.daemon.assembly.Daemon;
 import io.ringdaemon.daemon.assembly.Startup;
 import io.ringdaemon.daemon.config.ConfigSources;
 import io.ringdaemon.daemon.config.DaemonConfig;
+import io.ringdaemon.daemon.config.HostPort;
 import io.ringdaemon.daemon.config.ShorthandFlags;
+import io.ringdaemon.daemon.console.CommandFailure;
+import io.ringdaemon.daemon.console.DaemonOptions;
 import io.ringdaemon.daemon.local.LogFormat;
 import io.ringdaemon.daemon.local.LogLevel;
 import io.ringdaemon.daemon.local.LogSetup;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
-import java.net.HttpURLConnection;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -114,16 +115,9 @@ public final class Warmup {
 
   private static int status(Daemon daemon, String path) {
     try {
-      var connection =
-          (HttpURLConnection)
-              URI.create("http://" + daemon.httpAddress() + path).toURL().openConnection();
-      int status = connection.getResponseCode();
-      if (status == 200) {
-        connection.getInputStream().readAllBytes();
-      }
-      connection.disconnect();
-      return status;
-    } catch (IOException failed) {
+      int port = HostPort.parse(daemon.httpAddress()).orElseThrow().port();
+      return DaemonOptions.local(port, "any").raw(path).status();
+    } catch (CommandFailure failed) {
       return 0;
     }
   }

@@ -11,6 +11,7 @@ import java.net.UnknownHostException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
 import java.security.cert.CertificateException;
 import java.time.Clock;
@@ -170,19 +171,25 @@ public final class HttpCall {
   /** The same request for the same host, at {@code address}. */
   private static HttpRequest at(InetAddress address, HttpRequest request) {
     URI uri = request.uri();
-    String literal = address.getHostAddress();
-    String host = address instanceof Inet6Address ? "[" + literal + "]" : literal;
-    String port = uri.getPort() < 0 ? "" : ":" + uri.getPort();
-    String query = uri.getRawQuery() == null ? "" : "?" + uri.getRawQuery();
     return HttpRequest.newBuilder(request, (name, value) -> true)
-        .uri(URI.create("http://" + host + port + uri.getRawPath() + query))
+        .uri(at(address, uri.getPort(), uri))
         .header("Host", uri.getRawAuthority())
         .build();
   }
 
+  /** The path and query of {@code uri} at {@code address}, with http. A negative port is 80. */
+  public static URI at(InetAddress address, int port, URI uri) {
+    String literal = address.getHostAddress();
+    String host = address instanceof Inet6Address ? "[" + literal + "]" : literal;
+    String query = uri.getRawQuery() == null ? "" : "?" + uri.getRawQuery();
+    return URI.create("http://" + host + (port < 0 ? "" : ":" + port) + uri.getRawPath() + query);
+  }
+
   /** Describes why a connection or a request failed. */
   public static String describe(Throwable cause, Duration limit) {
-    if (cause instanceof TimeoutException || cause instanceof SocketTimeoutException) {
+    if (cause instanceof TimeoutException
+        || cause instanceof SocketTimeoutException
+        || cause instanceof HttpTimeoutException) {
       return "no answer within %d ms".formatted(limit.toMillis());
     }
     if (Failures.hasCause(cause, UnknownHostException.class)

@@ -7,17 +7,12 @@ import io.ringdaemon.text.Printable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Reader;
-import java.net.HttpURLConnection;
-import java.net.Proxy;
-import java.net.URI;
-import java.net.URL;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -37,8 +32,6 @@ final class Source {
   /** What Prometheus gives a URL by default. */
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-  private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
-  private static final int MAX_REDIRECTS = 10;
   private static final int MAX_PROBLEM = 300;
 
   /**
@@ -166,8 +159,12 @@ final class Source {
 
   /** Returns whether all of the content is used. */
   private boolean parse(Groups groups) throws IOException {
-    try (InputStream in = isUrl ? get(URI.create(name).toURL()) : open()) {
-      if (isUrl || !name.matches("(?is).*\\.ya?ml")) {
+    if (isUrl) {
+      Download.read(name, TIMEOUT, content -> TargetFormat.readJson(content, groups));
+      return true;
+    }
+    try (InputStream in = open()) {
+      if (!name.matches("(?is).*\\.ya?ml")) {
         TargetFormat.readJson(in, groups);
         return true;
       }
@@ -179,37 +176,6 @@ final class Source {
 
   private InputStream open() throws IOException {
     return Files.newInputStream(Path.of(name));
-  }
-
-  /**
-   * Doesn't use {@code java.net.http}, which refuses host names with an underscore, as Docker
-   * Compose makes them. This client doesn't follow 308 by itself, nor any redirect from http to
-   * https.
-   */
-  private static InputStream get(URL first) throws IOException {
-    URL url = first;
-    for (int redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
-      var connection = (HttpURLConnection) url.openConnection(Proxy.NO_PROXY);
-      connection.setInstanceFollowRedirects(false);
-      connection.setConnectTimeout((int) TIMEOUT.toMillis());
-      connection.setReadTimeout((int) TIMEOUT.toMillis());
-      connection.setRequestProperty("Accept", "application/json");
-      int status = connection.getResponseCode();
-      if (status == 200) {
-        return connection.getInputStream();
-      }
-      String location = connection.getHeaderField("Location");
-      connection.disconnect();
-      if (!REDIRECTS.contains(status) || location == null) {
-        throw new IOException("status " + status);
-      }
-      URL next = new URL(url, location);
-      if (!next.getProtocol().equals("https") && !next.getProtocol().equals(url.getProtocol())) {
-        throw new IOException("a redirect from " + url.getProtocol() + " to " + next.getProtocol());
-      }
-      url = next;
-    }
-    throw new IOException("more than " + MAX_REDIRECTS + " redirects");
   }
 
   static String describe(String name, Exception failure) {

@@ -1,0 +1,148 @@
+package io.ringdaemon.feature.targets;
+
+import io.ringdaemon.daemon.process.HttpCall;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.net.InetAddress;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.net.URL;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodySubscriber;
+import java.net.http.HttpResponse.BodySubscribers;
+import java.net.http.HttpTimeoutException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Reads the content of a URL as a stream, so that a long list of targets is never in memory twice.
+ * One time limit covers the connection, all redirects and the whole content.
+ */
+final class Download {
+  private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
+
+  /** As many as Prometheus follows. The client itself would stop sooner. */
+  private static final int MAX_REDIRECTS = 10;
+
+  private static final HttpClient CLIENT =
+      HttpClient.newBuilder()
+          .version(HttpClient.Version.HTTP_1_1)
+          .proxy(HttpClient.Builder.NO_PROXY)
+          .build();
+
+  /** Reads the content. */
+  interface Parser {
+    void parse(InputStream content) throws IOException;
+  }
+
+  private Download() {}
+
+  /** Fails unless the last response has the status 200. */
+  static void read(String address, Duration limit, Parser parser) throws IOException {
+    long end = System.nanoTime() + limit.toNanos();
+    URL url = URI.create(address).toURL();
+    for (int redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
+      BodySubscriber<InputStream> body = BodySubscribers.ofInputStream();
+      HttpResponse<InputStream> response = send(request(url).timeout(left(end)).build(), body);
+      if (response.statusCode() == 200) {
+        parseWithin(left(end), response.body(), body, parser);
+        return;
+      }
+      response.body().close();
+      url = redirect(url, response);
+    }
+    throw new IOException("more than " + MAX_REDIRECTS + " redirects");
+  }
+
+  /** A request's own timeout ends with the headers, so a timer closes content that is too slow. */
+  private static void parseWithin(
+      Duration left, InputStream content, BodySubscriber<InputStream> body, Parser parser)
+      throws IOException {
+    var parsed = new CompletableFuture<String>();
+    var unused =
+        parsed
+            .orTimeout(left.toNanos(), TimeUnit.NANOSECONDS)
+            .exceptionally(
+                timeout -> {
+                  closeQuietly(content);
+                  body.onError(timeout); // in JDK 17, closing doesn't wake a waiting reader
+                  return "";
+                });
+    try (content) {
+      parser.parse(content);
+    } catch (IOException | RuntimeException failure) {
+      if (parsed.isCompletedExceptionally()) {
+        throw new HttpTimeoutException("the content is too slow");
+      }
+      throw failure;
+    } finally {
+      parsed.complete("");
+    }
+  }
+
+  /** A request's timeout must be positive. */
+  private static Duration left(long end) {
+    return Duration.ofNanos(Math.max(1, end - System.nanoTime()));
+  }
+
+  /**
+   * The client refuses a host name with an underscore, as Docker Compose makes them, so the request
+   * goes to that host's address. With https that can't work: Java accepts no certificate for such a
+   * name.
+   */
+  private static HttpRequest.Builder request(URL url) throws IOException {
+    URI uri;
+    try {
+      uri = url.toURI();
+    } catch (URISyntaxException malformed) {
+      throw new IOException("a redirect to an invalid URL: " + malformed.getReason(), malformed);
+    }
+    HttpRequest.Builder request = HttpRequest.newBuilder().header("Accept", "application/json");
+    if (uri.getHost() != null) {
+      return request.uri(uri);
+    }
+    if (url.getProtocol().equals("https")) {
+      throw new IOException("https needs a host name of letters, digits, dots and dashes");
+    }
+    InetAddress address = InetAddress.getByName(url.getHost());
+    return request
+        .uri(HttpCall.at(address, url.getPort(), uri))
+        .header("Host", uri.getRawAuthority());
+  }
+
+  private static HttpResponse<InputStream> send(
+      HttpRequest request, BodySubscriber<InputStream> body) throws IOException {
+    try {
+      return CLIENT.send(request, head -> body);
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("the daemon is stopping");
+    }
+  }
+
+  private static URL redirect(URL from, HttpResponse<?> response) throws IOException {
+    Optional<String> location = response.headers().firstValue("Location");
+    if (!REDIRECTS.contains(response.statusCode()) || location.isEmpty()) {
+      throw new IOException("status " + response.statusCode());
+    }
+    URL next = new URL(from, location.get());
+    if (!next.getProtocol().equals("https") && !next.getProtocol().equals(from.getProtocol())) {
+      throw new IOException("a redirect from " + from.getProtocol() + " to " + next.getProtocol());
+    }
+    return next;
+  }
+
+  private static void closeQuietly(InputStream content) {
+    try {
+      content.close();
+    } catch (IOException ignored) {
+      // the reader is told of the timeout
+    }
+  }
+}
