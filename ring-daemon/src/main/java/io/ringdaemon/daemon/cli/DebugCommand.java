@@ -18,13 +18,13 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import picocli.CommandLine.Command;
@@ -54,7 +54,7 @@ import tools.jackson.databind.JsonNode;
       "Exit codes: 0 success, 1 can't write the file, 2 wrong usage, 3 can't reach the daemon"
     })
 final class DebugCommand extends CliCommand {
-  private static final long BETWEEN_METRICS_MILLIS = 2000;
+  private static final Duration BETWEEN_METRICS = Duration.ofSeconds(2);
 
   @Mixin(name = ClientCommand.CONNECTION)
   private ClientOptions daemon;
@@ -72,8 +72,8 @@ final class DebugCommand extends CliCommand {
   private final StringBuilder notes = new StringBuilder();
 
   @Override
-  public Integer call() throws InterruptedException {
-    DaemonClient client = daemon.client();
+  public Integer call() {
+    DaemonClient client = daemon.client(ticker());
     JsonNode version = client.get("/version").orFail().body();
     Instant now = InstantSource.system().instant().truncatedTo(ChronoUnit.SECONDS);
     Path target = file.orElseGet(() -> defaultName(version, now));
@@ -135,15 +135,14 @@ final class DebugCommand extends CliCommand {
     }
   }
 
-  private void gather(DaemonClient client, ZipOutputStream zip)
-      throws IOException, InterruptedException {
+  private void gather(DaemonClient client, ZipOutputStream zip) throws IOException {
     Progress progress = new Progress(err(), paths.size() + 1);
     for (Map.Entry<String, String> one : paths.entrySet()) {
       progress.next(one.getKey());
       ask(client, zip, one.getKey(), one.getValue());
     }
     progress.next("metrics-2.txt");
-    TimeUnit.MILLISECONDS.sleep(BETWEEN_METRICS_MILLIS);
+    ticker().pause(BETWEEN_METRICS);
     ask(client, zip, "metrics-2.txt", "/metrics");
     progress.clear();
   }

@@ -11,7 +11,6 @@ import io.ringdaemon.text.PercentEncoding;
 import io.ringdaemon.text.Printable;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -101,7 +100,7 @@ final class LeaderCommand extends ClientCommand {
           return ExitCode.OK; // the reader has gone
         }
       } else {
-        pause(UNCHANGED); // a change elsewhere in the ring, perhaps one of many
+        ticker().pause(UNCHANGED); // a change elsewhere in the ring, perhaps one of many
       }
     }
   }
@@ -137,13 +136,9 @@ final class LeaderCommand extends ClientCommand {
       if (failures == 0) {
         err().println("ring-daemon: Lost the connection, trying again. " + problem);
       }
-      pause(pause);
+      ticker().pause(pause);
       pause = pause.multipliedBy(2).compareTo(LAST_RETRY) < 0 ? pause.multipliedBy(2) : LAST_RETRY;
     }
-  }
-
-  private static void pause(Duration pause) {
-    LockSupport.parkNanos(pause.toNanos());
   }
 
   /** JSON a line, YAML a document, else a sentence. */

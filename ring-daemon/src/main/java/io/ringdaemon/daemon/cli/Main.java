@@ -7,6 +7,7 @@ import io.ringdaemon.daemon.console.ClientCommand;
 import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.DaemonClient;
 import io.ringdaemon.daemon.console.ExitCode;
+import io.ringdaemon.daemon.console.Ticker;
 import io.ringdaemon.daemon.local.Journal;
 import io.ringdaemon.daemon.local.LogLevel;
 import io.ringdaemon.daemon.setup.InitCommand;
@@ -95,6 +96,17 @@ public final class Main extends CliCommand {
   private static final Map<String, String> HEADINGS =
       Map.of("run", "Run", "status", "Look", "forget", "Change", "init", "Set up");
 
+  private final Ticker ticker;
+
+  private Main(Ticker ticker) {
+    this.ticker = ticker;
+  }
+
+  @Override
+  protected Ticker ticker() {
+    return ticker;
+  }
+
   /** Runs the command in {@code args} and ends the process with its exit code. */
   public static void main(String[] args) {
     // Other programs read our numbers, and some languages have digits of their own.
@@ -148,7 +160,7 @@ public final class Main extends CliCommand {
   static int execute(String... args) {
     Optional<ClientCommand> frequent = Shortcut.find(args);
     if (frequent.isEmpty()) {
-      return commandLineFor(args).execute(args);
+      return commandLineFor(Ticker.SYSTEM, args).execute(args);
     }
     var out = new PrintWriter(System.out, true, Charset.defaultCharset());
     var err = new PrintWriter(System.err, true, Charset.defaultCharset());
@@ -157,26 +169,27 @@ public final class Main extends CliCommand {
 
   /** The command line with all commands. */
   static CommandLine newCommandLine() {
-    return newCommandLine(COMMANDS);
+    return newCommandLine(Ticker.SYSTEM, COMMANDS);
   }
 
   /**
    * With only the command that {@code args} name, if there is such a command: reading the options
    * of all others takes longer than most commands run.
    */
-  static CommandLine commandLineFor(String... args) {
+  static CommandLine commandLineFor(Ticker ticker, String... args) {
     String name = args.length == 0 ? "" : args[0];
     for (Class<? extends CliCommand> type : COMMANDS) {
       if (type.getSimpleName().equalsIgnoreCase(name.replace("-", "") + "Command")
           && type.getAnnotation(Command.class).name().equals(name)) {
-        return newCommandLine(List.of(type));
+        return newCommandLine(ticker, List.of(type));
       }
     }
-    return newCommandLine();
+    return newCommandLine(ticker, COMMANDS);
   }
 
-  private static CommandLine newCommandLine(List<Class<? extends CliCommand>> commands) {
-    CommandLine line = new CommandLine(new Main());
+  private static CommandLine newCommandLine(
+      Ticker ticker, List<Class<? extends CliCommand>> commands) {
+    CommandLine line = new CommandLine(new Main(ticker));
     for (Class<? extends CliCommand> command : commands) {
       line.addSubcommand(
           command); // a reference to this method would keep picocli out of the archive

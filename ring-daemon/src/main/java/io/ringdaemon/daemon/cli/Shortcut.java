@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.cli;
 
 import io.ringdaemon.daemon.console.ClientCommand;
 import io.ringdaemon.daemon.console.CommandFailure;
+import io.ringdaemon.daemon.console.Ticker;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Objects;
@@ -21,7 +22,8 @@ final class Shortcut {
   private record Parser(String name) implements Supplier<CommandLine> {
     @Override
     public CommandLine get() {
-      return Objects.requireNonNull(Main.commandLineFor(name).getSubcommands().get(name));
+      return Objects.requireNonNull(
+          Main.commandLineFor(Ticker.SYSTEM, name).getSubcommands().get(name));
     }
   }
 

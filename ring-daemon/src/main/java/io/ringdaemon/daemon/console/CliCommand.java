@@ -9,7 +9,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** What every command has: {@code --help} and somewhere to print. */
+/** What every command has: {@code --help}, somewhere to print, and a clock. */
 public abstract class CliCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
@@ -45,5 +45,14 @@ public abstract class CliCommand implements Callable<Integer> {
 
   protected final PrintWriter err() {
     return direct == null ? commandLine().getErr() : direct.err();
+  }
+
+  /** The clock of the program, which the top command holds for all others. */
+  protected Ticker ticker() {
+    return direct == null
+            && spec.parent() != null
+            && spec.root().userObject() instanceof CliCommand top
+        ? top.ticker()
+        : Ticker.SYSTEM;
   }
 }

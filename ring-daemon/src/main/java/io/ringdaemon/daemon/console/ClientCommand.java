@@ -54,7 +54,7 @@ public abstract class ClientCommand extends CliCommand {
     if (!outputIsFile()) {
       form = chosenForm();
     }
-    int code = ask(daemon.client());
+    int code = ask(daemon.client(ticker()));
     out().flush();
     return code;
   }

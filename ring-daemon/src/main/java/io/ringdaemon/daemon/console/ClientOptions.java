@@ -24,12 +24,13 @@ public final class ClientOptions {
               + " $$RING_DAEMON_REQUEST_TIMEOUT, or 1.5s, 8s for a change and 5s for a restart.")
   private Optional<String> timeout = DaemonOptions.variable("RING_DAEMON_REQUEST_TIMEOUT");
 
-  public DaemonClient client() {
+  public DaemonClient client(Ticker ticker) {
     return daemon.client(
         timeout
             .filter(text -> !text.isEmpty())
             .map(text -> Patience.of(duration(text)))
-            .orElse(Patience.USUAL));
+            .orElse(Patience.USUAL),
+        ticker);
   }
 
   private static Duration duration(String text) {

@@ -5,7 +5,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
@@ -30,25 +29,32 @@ public final class DaemonClient {
   private final DaemonTransport transport;
   private final Credential credential;
   private final Patience patience;
-
-  DaemonClient(DaemonUrl url) {
-    this(url, Credential.NONE, Optional.empty(), Patience.WITHOUT_RESTART);
-  }
+  private final Ticker ticker;
 
   /**
    * @param sockets for https; empty: those of the JDK
    */
   DaemonClient(
-      DaemonUrl url, Credential credential, Optional<SSLSocketFactory> sockets, Patience patience) {
+      DaemonUrl url,
+      Credential credential,
+      Optional<SSLSocketFactory> sockets,
+      Patience patience,
+      Ticker ticker) {
     this.transport = new DaemonTransport(url, credential, sockets, patience);
     this.credential = credential;
     this.patience = patience;
+    this.ticker = ticker;
   }
 
   /** Loads what the first response needs. */
   public static void prepare() {
     JsonTree.read("{}".getBytes(StandardCharsets.UTF_8));
     Ages.NOW.of("2000-01-01T00:00:00Z");
+  }
+
+  /** The clock of the command that uses this client. */
+  public Ticker ticker() {
+    return ticker;
   }
 
   public Answer get(String path) {
@@ -103,9 +109,9 @@ public final class DaemonClient {
   }
 
   private Answer acrossRestart(Supplier<Answer> request) {
-    long end = System.nanoTime() + patience.restart().toNanos();
+    long end = ticker.nanoTime() + patience.restart().toNanos();
     while (true) {
-      boolean last = System.nanoTime() - end >= 0;
+      boolean last = ticker.nanoTime() - end >= 0;
       try {
         Answer answer = request.get();
         if (last || !answer.starting()) {
@@ -116,7 +122,7 @@ public final class DaemonClient {
           throw failure;
         }
       }
-      LockSupport.parkNanos(Math.min(PAUSE.toNanos(), end - System.nanoTime()));
+      ticker.pause(Duration.ofNanos(Math.min(PAUSE.toNanos(), end - ticker.nanoTime())));
     }
   }
 

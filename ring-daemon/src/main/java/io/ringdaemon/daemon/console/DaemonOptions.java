@@ -56,9 +56,11 @@ public final class DaemonOptions {
    * A client for {@code job} and {@code lead}: it doesn't wait for a restart, and prefers the
    * worker's token. Reads the files, and may ask for a password.
    */
-  public DaemonClient client() {
+  public DaemonClient client(Ticker ticker) {
     return client(
-        Patience.WITHOUT_RESTART, List.of(Credential.WORKER_FILE, Credential.OPERATOR_FILE));
+        Patience.WITHOUT_RESTART,
+        ticker,
+        List.of(Credential.WORKER_FILE, Credential.OPERATOR_FILE));
   }
 
   /** A client for the daemon on this port of this host. */
@@ -67,14 +69,15 @@ public final class DaemonOptions {
         new DaemonUrl("http://127.0.0.1:" + port),
         Credential.given("Bearer " + token),
         Optional.empty(),
-        Patience.USUAL);
+        Patience.USUAL,
+        Ticker.SYSTEM);
   }
 
-  DaemonClient client(Patience patience) {
-    return client(patience, List.of(Credential.OPERATOR_FILE, Credential.WORKER_FILE));
+  DaemonClient client(Patience patience, Ticker ticker) {
+    return client(patience, ticker, List.of(Credential.OPERATOR_FILE, Credential.WORKER_FILE));
   }
 
-  private DaemonClient client(Patience patience, List<String> tokenFiles) {
+  private DaemonClient client(Patience patience, Ticker ticker, List<String> tokenFiles) {
     DaemonUrl daemon = DaemonUrl.parse(url);
     if (certFile.isPresent() != keyFile.isPresent()) {
       throw new CommandFailure(ExitCode.USAGE, "Use --cert-file and --key-file together.");
@@ -87,7 +90,8 @@ public final class DaemonOptions {
         daemon,
         credential(daemon, tokenFiles),
         own ? Optional.of(ClientTls.sockets(caFile, certFile, keyFile)) : Optional.empty(),
-        patience);
+        patience,
+        ticker);
   }
 
   private Credential credential(DaemonUrl daemon, List<String> tokenFiles) {

@@ -1,7 +1,6 @@
 package io.ringdaemon.daemon.console;
 
 import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
@@ -38,7 +37,7 @@ public abstract class ListCommand extends ClientCommand {
           return ExitCode.OK; // the reader has gone
         }
       }
-      LockSupport.parkNanos(PERIOD.toNanos());
+      ticker().pause(PERIOD);
       try {
         shown = look(daemon);
         if (lost) {

@@ -1,5 +1,6 @@
 package io.ringdaemon.daemon.work;
 
+import io.ringdaemon.daemon.console.Ticker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,19 +9,24 @@ import java.time.Duration;
 /**
  * A moment in elapsed time, as this program counts it and as any process of the host can read it.
  *
- * @param nanos of {@link System#nanoTime}
+ * @param nanos of {@code ticker}
  * @param uptime hundredths of a second since the host started, including suspensions; -1 if unknown
  */
-public record Moment(long nanos, long uptime) {
+public record Moment(Ticker ticker, long nanos, long uptime) {
   private static final Path UPTIME = Path.of("/proc/uptime");
   private static final int NONE = -1;
 
   /**
    * Reads the uptime first, so that the watchdog's deadlines are never later than this program's.
    */
-  public static Moment now() {
+  public static Moment now(Ticker ticker) {
     long uptime = readUptime();
-    return new Moment(System.nanoTime(), uptime);
+    return new Moment(ticker, ticker.nanoTime(), uptime);
+  }
+
+  /** In real time, for the deadlines of a process that no daemon renews. */
+  public static Moment now() {
+    return now(Ticker.SYSTEM);
   }
 
   private static long readUptime() {
@@ -34,7 +40,7 @@ public record Moment(long nanos, long uptime) {
 
   /** How long ago that was. */
   public Duration age() {
-    return Duration.ofNanos(System.nanoTime() - nanos);
+    return ticker.since(nanos);
   }
 
   /** The watchdog's line: TERM {@code term} after this moment, KILL {@code kill} after it. */

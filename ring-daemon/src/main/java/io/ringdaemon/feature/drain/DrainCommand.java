@@ -7,7 +7,6 @@ import io.ringdaemon.text.Printable;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
@@ -44,7 +43,7 @@ public final class DrainCommand extends ClientCommand {
     JsonNode status = daemon.change(undo ? "DELETE" : "PUT", PATH, null).orFail().body();
     say("", status.path("warnings"), said);
     for (boolean waits = !undo; waits; ) {
-      LockSupport.parkNanos(POLL.toNanos());
+      ticker().pause(POLL);
       status = daemon.get(PATH).orFail().body();
       say("Waiting: ", status.path("remaining"), said);
       say("", status.path("warnings"), said);

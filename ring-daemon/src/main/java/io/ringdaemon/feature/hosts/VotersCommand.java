@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -111,7 +110,7 @@ public final class VotersCommand extends ClientCommand {
     State state = state(daemon, ring);
     if (changes) {
       change(daemon, ring, state);
-      LockSupport.parkNanos(ANSWERS.toNanos());
+      ticker().pause(ANSWERS);
       state = state(daemon, ring);
     }
     Table table = new Table("VOTER", "NODE", "PROBLEM");
@@ -141,7 +140,7 @@ public final class VotersCommand extends ClientCommand {
       write(daemon, ring, goal);
       return;
     }
-    long end = System.nanoTime() + MAX_WAIT.toNanos();
+    long began = ticker().nanoTime();
     String said = "";
     for (State state = first; !state.configured().equals(goal); state = state(daemon, ring)) {
       Optional<VoterList> next = nextStep(state, goal);
@@ -150,14 +149,14 @@ public final class VotersCommand extends ClientCommand {
         continue;
       }
       String why = state.obstacle().isEmpty() ? "no leader has been elected yet" : state.obstacle();
-      if (System.nanoTime() - end > 0) {
+      if (ticker().since(began).compareTo(MAX_WAIT) > 0) {
         throw new CommandFailure(ExitCode.NO, "Not finished: " + why + ". Run this command again.");
       }
       if (!why.equals(said)) {
         said = why;
         say("Waiting: " + why + ".");
       }
-      LockSupport.parkNanos(POLL.toNanos());
+      ticker().pause(POLL);
     }
   }
 

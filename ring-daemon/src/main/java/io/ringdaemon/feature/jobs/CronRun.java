@@ -19,11 +19,11 @@ import java.util.Map;
  *
  * @param byHand a refusal is an error; cron would mail every word
  * @param maxTime the command is stopped after this time
- * @param patience how long to keep asking while no daemon or leader answers
  */
-record CronRun(
-    JobClient job, LeasedWork work, boolean byHand, Duration maxTime, Duration patience) {
-  static final Duration PATIENCE = Duration.ofMinutes(1);
+record CronRun(JobClient job, LeasedWork work, boolean byHand, Duration maxTime) {
+  /** How long to keep asking while no daemon or leader answers. */
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+
   static final Duration UNLIMITED = Duration.ofDays(36_500);
 
   int run() {
@@ -44,11 +44,11 @@ record CronRun(
           code,
           ended.stopped(),
           code == 0 ? "" : ended.errors(),
-          patience);
+          PATIENCE);
       return code;
     } catch (IOException failed) {
       String why = "Can't run the command: " + failed.getMessage();
-      job.end(JobClient.End.BY_ITSELF, ExitCode.NO, why, "", patience);
+      job.end(JobClient.End.BY_ITSELF, ExitCode.NO, why, "", PATIENCE);
       throw new CommandFailure(ExitCode.NO, why);
     }
   }
@@ -67,19 +67,19 @@ record CronRun(
   }
 
   private Answer decision() {
-    Moment answered = Moment.now();
+    Moment answered = job.now();
     while (true) {
       try {
         Answer answer = job.begin(sinceDue());
         if (!Table.field(answer.body(), "type").endsWith("/job-waiting")) {
           return answer;
         }
-        answered = Moment.now();
+        answered = job.now();
       } catch (CommandFailure failure) {
-        if (!failure.temporary() || answered.age().compareTo(patience) >= 0) {
+        if (!failure.temporary() || answered.age().compareTo(PATIENCE) >= 0) {
           throw failure;
         }
-        JobClient.pause();
+        job.pause();
       }
     }
   }

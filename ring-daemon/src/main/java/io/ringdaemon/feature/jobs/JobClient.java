@@ -11,7 +11,6 @@ import io.ringdaemon.time.LeaseTimes;
 import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Asks the daemon of this host about one run of a job. Requests fail with a temporary {@link
@@ -48,7 +47,7 @@ final class JobClient {
    * leader doesn't know the job, the command must stop too: another host may begin it at once.
    */
   Renewal renew() {
-    Moment asked = Moment.now();
+    Moment asked = now();
     Answer answer = send("renew", terms, LeaseTimes.REQUEST_TIMEOUT);
     if (answer.status() == 404 || answer.status() == 409) {
       return new Renewal.Refused(answer.problem());
@@ -76,7 +75,7 @@ final class JobClient {
    * lost. {@code errors}: the end of its standard error, which older daemons ignore.
    */
   void end(End how, int exitCode, String reason, String errors, Duration limit) {
-    Moment began = Moment.now();
+    Moment began = now();
     while (true) {
       try {
         post("end", how.query + result(exitCode, reason, errors), TIMEOUT);
@@ -107,8 +106,13 @@ final class JobClient {
         + (errors.isEmpty() ? "" : "&stderr=" + PercentEncoding.encode(errors));
   }
 
-  static void pause() {
-    LockSupport.parkNanos(PAUSE.toNanos());
+  Moment now() {
+    return Moment.now(daemon.ticker());
+  }
+
+  /** Waits before the next request. */
+  void pause() {
+    daemon.ticker().pause(PAUSE);
   }
 
   private Answer post(String verb, String query, Duration limit) {

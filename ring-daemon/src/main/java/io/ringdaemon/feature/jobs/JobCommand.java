@@ -159,16 +159,15 @@ public final class JobCommand extends CliCommand {
             + now
             + (every.isPresent() && Prompt.errorsGoToTerminal() ? "&by_hand=true" : "");
     requireProgram(terms);
-    DaemonClient client = daemon.client();
+    DaemonClient client = daemon.client(ticker());
     if (every.isPresent()) {
       Duration limit = maxTime();
       var work = new LeasedWork(LeasedCommand.Kind.CRON, command, LeasedCommand.Grace.CRON, err());
       unit.ifPresent(it -> work.afterEachRun(it::awaitGone));
-      return new CronRun(new JobClient(client, name, terms), work, now, limit, CronRun.PATIENCE)
-          .run();
+      return new CronRun(new JobClient(client, name, terms), work, now, limit).run();
     }
     Duration start = duration("start_time", startTime.orElse("1m"));
-    Optional<ServiceCheck> checked = check.map(url -> new ServiceCheck(url, start));
+    Optional<ServiceCheck> checked = check.map(url -> new ServiceCheck(url, start, ticker()));
     String leased = terms + "&lease=" + lease().toMillis() + "ms&graceful=" + unit.isPresent();
     var grace = LeasedCommand.Grace.ofService(duration("stop_time", stopTime.orElse("0")));
     var work = new LeasedWork(LeasedCommand.Kind.SERVICE, command, grace, err());
@@ -194,7 +193,7 @@ public final class JobCommand extends CliCommand {
   private void report(CommandFailure missing, String terms) {
     String why = Failures.message(missing);
     try {
-      new JobClient(daemon.client(), name, terms)
+      new JobClient(daemon.client(ticker()), name, terms)
           .fail(
               missing.exitCode(), why, why + "\nPATH=" + System.getenv().getOrDefault("PATH", ""));
     } catch (CommandFailure unheard) {

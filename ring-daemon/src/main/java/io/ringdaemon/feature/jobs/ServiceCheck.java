@@ -2,8 +2,8 @@ package io.ringdaemon.feature.jobs;
 
 import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.ExitCode;
+import io.ringdaemon.daemon.console.Ticker;
 import io.ringdaemon.daemon.process.HttpCall;
-import io.ringdaemon.daemon.work.Moment;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.time.Duration;
@@ -21,15 +21,16 @@ final class ServiceCheck {
 
   private final HttpRequest request;
   private final Duration startTime;
-  private Moment started = Moment.now();
-  private Moment sent = started;
+  private final Ticker ticker;
+  private long started;
+  private long sent;
   private @Nullable CompletableFuture<HttpCall.Outcome> pending;
   private boolean passedOnce;
   private int failures;
   private String reason = "";
 
   /** Failures count once the check has passed, or after {@code startTime}. */
-  ServiceCheck(String url, Duration startTime) {
+  ServiceCheck(String url, Duration startTime, Ticker ticker) {
     try {
       this.request = HttpRequest.newBuilder(URI.create(url)).build();
     } catch (IllegalArgumentException invalid) {
@@ -37,10 +38,13 @@ final class ServiceCheck {
           ExitCode.USAGE, "Invalid --check: use a URL such as http://127.0.0.1:8000/ready.");
     }
     this.startTime = startTime;
+    this.ticker = ticker;
+    this.started = ticker.nanoTime();
+    this.sent = started;
   }
 
   void restart() {
-    started = Moment.now();
+    started = ticker.nanoTime();
     pending = null;
     passedOnce = false;
     failures = 0;
@@ -53,12 +57,12 @@ final class ServiceCheck {
       pending = null;
       passedOnce |= reason.isEmpty();
       failures =
-          !reason.isEmpty() && (passedOnce || started.age().compareTo(startTime) >= 0)
+          !reason.isEmpty() && (passedOnce || ticker.since(started).compareTo(startTime) >= 0)
               ? failures + 1
               : 0;
     }
-    if (pending == null && sent.age().compareTo(INTERVAL) >= 0) {
-      sent = Moment.now();
+    if (pending == null && ticker.since(sent).compareTo(INTERVAL) >= 0) {
+      sent = ticker.nanoTime();
       pending =
           CompletableFuture.completedFuture(request)
               .thenComposeAsync(it -> HttpCall.send(it, INTERVAL));

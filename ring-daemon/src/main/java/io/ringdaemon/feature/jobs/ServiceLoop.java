@@ -59,8 +59,8 @@ record ServiceLoop(Supplier<JobClient> runs, LeasedWork work, Optional<ServiceCh
         work.say(
             "The command ended with exit code %d. Asking again in %d s."
                 .formatted(ended.exitCode(), pause));
-        for (Moment began = Moment.now(); began.age().toSeconds() < pause; ) {
-          JobClient.pause();
+        for (Moment began = job.now(); began.age().toSeconds() < pause; ) {
+          job.pause();
         }
       }
     }
@@ -106,7 +106,7 @@ record ServiceLoop(Supplier<JobClient> runs, LeasedWork work, Optional<ServiceCh
           throw failure;
         }
         work.say("Waiting: " + failure.getMessage());
-        JobClient.pause();
+        job.pause();
       }
     }
   }

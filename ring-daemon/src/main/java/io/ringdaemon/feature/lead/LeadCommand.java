@@ -71,8 +71,8 @@ public final class LeadCommand extends CliCommand {
   public Integer call() {
     Optional<Duration> limit = timeout.map(LeadCommand::duration);
     LeasedWork.requireProgram(command.get(0));
-    var leases = new LeaseClient(daemon.client(), ring);
-    return new LeadLoop(leases, command, once, limit, err()).run();
+    var leases = new LeaseClient(daemon.client(ticker()), ring);
+    return new LeadLoop(leases, command, once, limit, err(), ticker()).run();
   }
 
   private static Duration duration(String text) {

@@ -3,6 +3,7 @@ package io.ringdaemon.feature.lead;
 import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.daemon.console.Table;
+import io.ringdaemon.daemon.console.Ticker;
 import io.ringdaemon.daemon.work.LeasedCommand;
 import io.ringdaemon.daemon.work.LeasedWork;
 import io.ringdaemon.daemon.work.Renewal;
@@ -14,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.locks.LockSupport;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -34,7 +34,7 @@ final class LeadLoop {
   private static final Duration LAST_RETRY = Duration.ofSeconds(2);
 
   private final LeaseClient leases;
-
+  private final Ticker ticker;
   private final LeasedWork work;
   private final boolean once;
   private final Optional<Duration> timeout;
@@ -48,8 +48,10 @@ final class LeadLoop {
       List<String> command,
       boolean once,
       Optional<Duration> timeout,
-      PrintWriter err) {
+      PrintWriter err,
+      Ticker ticker) {
     this.leases = leases;
+    this.ticker = ticker;
     this.work = new LeasedWork(LeasedCommand.Kind.LEADER, command, LeasedCommand.Grace.LEADER, err);
     this.once = once;
     this.timeout = timeout;
@@ -72,7 +74,7 @@ final class LeadLoop {
   }
 
   private LeaseClient.Lease await() {
-    long began = System.nanoTime();
+    long began = ticker.nanoTime();
     Duration retry = LeaseTimes.POLL;
     while (true) {
       CommandFailure problem;
@@ -93,7 +95,7 @@ final class LeadLoop {
         }
         problem = failure;
         work.say("Waiting for the daemon. " + failure.getMessage());
-        pause(left(began, retry));
+        ticker.pause(left(began, retry));
         retry = shorter(retry.multipliedBy(2), LAST_RETRY);
       }
       if (timeout.isPresent() && left(began, LOOK).isZero()) {
@@ -107,7 +109,7 @@ final class LeadLoop {
     JsonNode leader = leases.look(Duration.ZERO);
     if (leader.path("isLeader").asBoolean(false)) {
       work.say("Waiting to start: " + turn.reason());
-      pause(shorter(shorter(turn.pause(), LeaseTimes.POLL), limit));
+      ticker.pause(shorter(shorter(turn.pause(), LeaseTimes.POLL), limit));
       return;
     }
     String id = Printable.text(Table.field(leader, "leaderId"));
@@ -143,16 +145,12 @@ final class LeadLoop {
   }
 
   private Duration left(long began, Duration most) {
-    Duration waited = Duration.ofNanos(System.nanoTime() - began);
+    Duration waited = ticker.since(began);
     Duration left = timeout.map(limit -> limit.minus(waited)).orElse(most);
     return left.isNegative() ? Duration.ZERO : shorter(left, most);
   }
 
   private static Duration shorter(Duration one, Duration other) {
     return one.compareTo(other) < 0 ? one : other;
-  }
-
-  private static void pause(Duration pause) {
-    LockSupport.parkNanos(pause.toNanos());
   }
 }

@@ -52,7 +52,7 @@ final class LeaseClient {
 
   /** Requests or renews the lease. Fails if the daemon refuses or doesn't answer in time. */
   Lease ask(Duration limit) {
-    Moment asked = Moment.now();
+    Moment asked = Moment.now(daemon.ticker());
     JsonNode answer = answer(daemon.changeWithin("POST", lease, limit)).body();
     return new Lease(
         asked,

@@ -170,10 +170,11 @@ public final class WorkCommand extends CliCommand {
 
   private PoolTransport transport() {
     // A worker has two requests under way at most, and a client serves one thread at a time.
-    Queue<DaemonClient> idle = new ConcurrentLinkedQueue<>(List.of(daemon.client()));
+    Queue<DaemonClient> idle = new ConcurrentLinkedQueue<>(List.of(daemon.client(ticker())));
     return (method, path, json, timeout) -> {
       try {
-        DaemonClient client = Optional.ofNullable(idle.poll()).orElseGet(daemon::client);
+        DaemonClient client =
+            Optional.ofNullable(idle.poll()).orElseGet(() -> daemon.client(ticker()));
         Answer answer =
             json.isEmpty()
                 ? client.changeWithin(method, path, timeout)

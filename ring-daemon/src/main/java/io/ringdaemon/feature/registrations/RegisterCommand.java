@@ -133,7 +133,7 @@ public final class RegisterCommand extends CliCommand {
       LeasedWork.requireProgram(command.get(0));
     }
     Optional<Probe> probe = check.map(RegisterCommand::http).or(() -> port.map(this::tcp));
-    var renewals = new Renewals(daemon::client, ring, ttl(), fields(), err());
+    var renewals = new Renewals(() -> daemon.client(ticker()), ring, ttl(), fields(), err());
     return new RegisteredProgram(renewals, ids(), probe, command, err()).run();
   }
 

@@ -3,6 +3,7 @@ package io.ringdaemon.daemon.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.daemon.console.ExitCode;
+import io.ringdaemon.daemon.console.Ticker;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
@@ -37,7 +38,7 @@ class CommandStartTest {
   void theCommandGetsItsWordsOrAWarningSaysWhichNot(String line, String command, String warning) {
     String[] args = line.split(" ", -1);
     StringWriter err = new StringWriter();
-    CommandLine parser = Main.commandLineFor(args).setErr(new PrintWriter(err));
+    CommandLine parser = Main.commandLineFor(Ticker.SYSTEM, args).setErr(new PrintWriter(err));
 
     List<String> words = parser.parseArgs(args).subcommand().matchedPositionalValue(1, List.of());
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.FreePorts;
 import io.ringdaemon.daemon.console.FakeDaemon;
+import io.ringdaemon.daemon.console.ManualTicker;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -15,11 +16,9 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("slow")
 class DebugCommandTest {
   private final FakeDaemon daemon = new FakeDaemon();
   @TempDir private Path directory;
@@ -47,7 +46,7 @@ class DebugCommandTest {
   }
 
   private Outcome debug(Path file) {
-    return Outcome.of("debug", "--file=" + file, "--url=" + daemon.url());
+    return Outcome.of(new ManualTicker(), "debug", "--file=" + file, "--url=" + daemon.url());
   }
 
   private static Map<String, String> read(Path archive) throws IOException {
@@ -104,7 +103,11 @@ class DebugCommandTest {
     assertThat(nowhere.err()).startsWith("ring-daemon: Can't write ").contains("no such directory");
 
     Outcome unreachable =
-        Outcome.of("debug", "--url=http://127.0.0.1:" + FreePorts.one(), "--request-timeout=200ms");
+        Outcome.of(
+            new ManualTicker(),
+            "debug",
+            "--url=http://127.0.0.1:" + FreePorts.one(),
+            "--request-timeout=200ms");
     assertThat(unreachable.code()).isEqualTo(3);
     assertThat(unreachable.out()).isEmpty();
   }

@@ -4,12 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.daemon.console.FakeDaemon;
+import io.ringdaemon.daemon.console.ManualTicker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ class JobCommandTest {
   private static final String GRANTED = "{'epoch':7,'leaseMillis':60000}";
 
   private final FakeDaemon daemon = new FakeDaemon().answer(JOB + "begin", 503, AWAY);
+  private final ManualTicker ticker = new ManualTicker();
 
   @AfterEach
   void close() {
@@ -29,7 +31,8 @@ class JobCommandTest {
   }
 
   private Outcome job(String option, String script) {
-    return Outcome.of("job", "--url=" + daemon.url(), option, "j", "--", "sh", "-c", script);
+    return Outcome.of(
+        ticker, "job", "--url=" + daemon.url(), option, "j", "--", "sh", "-c", script);
   }
 
   private List<String> requests(String verb) {
@@ -92,7 +95,6 @@ class JobCommandTest {
   }
 
   @Test
-  @Tag("slow")
   void aCronJobRepeatsEachRequestThatFails(@TempDir Path folder) {
     Path renewed = folder.resolve("renewed");
     daemon
@@ -111,7 +113,21 @@ class JobCommandTest {
   }
 
   @Test
-  @Tag("slow")
+  void aServiceThatFailsIsRequestedAgainAfterLongerAndLongerPauses() {
+    daemon.forget(JOB + "begin").answer(JOB + "renew", 200, GRANTED).answer(JOB + "end", 204, "");
+    daemon
+        .answer(JOB + "begin", 200, GRANTED)
+        .answer(JOB + "begin", 200, GRANTED)
+        .answer(JOB + "begin", 404, "{'detail':'No jobs here.'}");
+
+    Outcome outcome = job("--stop-time=0s", "exit 5");
+
+    assertThat(outcome.err())
+        .containsSubsequence("code 5. Asking again in 10 s.", "code 5. Asking again in 20 s.");
+    assertThat(ticker.elapsed()).isGreaterThanOrEqualTo(Duration.ofSeconds(30));
+  }
+
+  @Test
   void aServiceThatIsRefusedIsGivenBackAndRequestedAgain() {
     daemon
         .answer(JOB + "begin", 200, GRANTED)

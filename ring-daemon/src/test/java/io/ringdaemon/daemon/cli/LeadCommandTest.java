@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.daemon.console.FakeDaemon;
+import io.ringdaemon.daemon.console.ManualTicker;
 import io.ringdaemon.daemon.work.LeasedCommand;
 import io.ringdaemon.daemon.work.LeasedWork;
 import io.ringdaemon.daemon.work.Moment;
@@ -23,7 +24,6 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +40,7 @@ class LeadCommandTest {
 
   private final FakeDaemon daemon = new FakeDaemon().answer(RELEASE, 204, "");
   private final StringWriter err = new StringWriter();
+  private final ManualTicker ticker = new ManualTicker();
 
   @AfterEach
   void close() {
@@ -54,7 +55,7 @@ class LeadCommandTest {
                 Stream.of("default", "--", "sh", "-c", script))
             .flatMap(words -> words)
             .toArray(String[]::new);
-    return Outcome.of(Main.commandLineFor(args), err, args);
+    return Outcome.of(Main.commandLineFor(ticker, args), err, args);
   }
 
   private static String granted(int epoch) {
@@ -96,8 +97,7 @@ class LeadCommandTest {
   void aLeaseThatIsGrantedLateIsRequestedAgainBeforeTheCommandStarts() {
     Supplier<String> late =
         () -> {
-          Moment asked = Moment.now();
-          Awaitility.await().until(() -> asked.age().compareTo(LeaseTimes.REQUEST_TIMEOUT) >= 0);
+          ticker.pause(LeaseTimes.REQUEST_TIMEOUT);
           return granted(7);
         };
     daemon.answer(ASK, 200, late).answer(ASK, 200, granted(8));
@@ -117,6 +117,14 @@ class LeadCommandTest {
     assertThat(outcome.code()).isEqualTo(3);
     assertThat(outcome.err())
         .containsSubsequence("Waiting for the daemon.", "Not yet.", "Starting the command.");
+  }
+
+  @Test
+  void theWaitForADaemonEndsAtTheTimeout() {
+    daemon.answer(ASK, 503, "{'detail':'starting'}");
+
+    assertThat(lead("true", "--timeout=15s").err()).contains("Gave up: starting");
+    assertThat(ticker.elapsed()).hasSeconds(15);
   }
 
   @ParameterizedTest(name = "{0} refusals between the two")
@@ -158,7 +166,6 @@ class LeadCommandTest {
   }
 
   @Test
-  @Tag("slow")
   void aLostRenewalIsRepeatedUnlessTheLeaseHasExpiredSinceItWasRequested() {
     var work =
         new LeasedWork(
@@ -166,22 +173,22 @@ class LeadCommandTest {
             List.of("sleep", "60"),
             LeasedCommand.Grace.LEADER,
             new PrintWriter(new StringWriter()));
+    Duration lease = Duration.ofMinutes(1); // too long for the watchdog, which keeps real time
     AtomicInteger renewals = new AtomicInteger();
     Supplier<Renewal> renewal =
         () -> {
           if (renewals.incrementAndGet() != 2) {
             throw new CommandFailure(ExitCode.UNREACHABLE, "lost");
           }
-          var granted = new Renewal.Granted(Moment.now(), LeaseTimes.LOCAL);
-          Awaitility.await().until(granted::overdue);
+          var granted = new Renewal.Granted(Moment.now(ticker), lease);
+          ticker.pause(lease);
           return granted;
         };
-    // The first lease lasts a minute, so it doesn't expire on a busy machine.
-    var first = new Renewal.Granted(Moment.now(), Duration.ofMinutes(1));
+    var first = new Renewal.Granted(Moment.now(ticker), lease);
     Optional<LeasedWork.Ended> ended = Optional.empty();
     while (ended.isEmpty()) {
       ended = work.run(Map.of(), first, renewal);
     }
-    assertThat(renewals.get()).isBetween(2, 3);
+    assertThat(renewals).hasValue(3);
   }
 }

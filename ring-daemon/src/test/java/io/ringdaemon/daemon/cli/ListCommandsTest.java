@@ -3,12 +3,12 @@ package io.ringdaemon.daemon.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.daemon.console.FakeDaemon;
+import io.ringdaemon.daemon.console.ManualTicker;
 import io.ringdaemon.daemon.console.Progress;
 import io.ringdaemon.daemon.console.Table;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ListCommandsTest {
@@ -23,7 +23,7 @@ class ListCommandsTest {
     var all = new String[args.length + 1];
     System.arraycopy(args, 0, all, 0, args.length);
     all[args.length] = "--url=" + daemon.url();
-    return Outcome.of(all);
+    return Outcome.of(new ManualTicker(), all);
   }
 
   @Test
@@ -36,7 +36,6 @@ class ListCommandsTest {
   }
 
   @Test
-  @Tag("slow")
   void watchingGoesOnWhileTheDaemonIsAway() {
     daemon
         .answer("GET /api/v1/rings", 200, "{'rings':[]}")

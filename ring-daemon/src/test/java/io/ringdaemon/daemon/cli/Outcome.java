@@ -1,5 +1,6 @@
 package io.ringdaemon.daemon.cli;
 
+import io.ringdaemon.daemon.console.Ticker;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import picocli.CommandLine;
@@ -7,7 +8,11 @@ import picocli.CommandLine;
 /** What a command printed and how it ended. */
 public record Outcome(int code, String out, String err) {
   public static Outcome of(String... args) {
-    return of(Main.commandLineFor(args), args);
+    return of(Ticker.SYSTEM, args);
+  }
+
+  public static Outcome of(Ticker ticker, String... args) {
+    return of(Main.commandLineFor(ticker, args), args);
   }
 
   public static Outcome of(CommandLine line, String... args) {

@@ -275,6 +275,7 @@ class ClientCommandsTest {
 
   private Outcome ask(String... args) {
     return Outcome.of(
+        new ManualTicker(),
         Stream.concat(Stream.of(args), Stream.of("--url=" + daemon.url())).toArray(String[]::new));
   }
 }

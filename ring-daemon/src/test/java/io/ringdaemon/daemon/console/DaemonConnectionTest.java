@@ -51,7 +51,8 @@ class DaemonConnectionTest {
         DaemonUrl.parse("127.0.0.1:" + server.getLocalPort() + "/prefix/"),
         Credential.NONE,
         Optional.empty(),
-        Patience.of(Duration.ofMinutes(1)));
+        Patience.of(Duration.ofMinutes(1)),
+        Ticker.SYSTEM);
   }
 
   private void serve(String... responses) {

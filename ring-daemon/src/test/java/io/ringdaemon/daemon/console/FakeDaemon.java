@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -85,7 +86,12 @@ public final class FakeDaemon implements AutoCloseable {
   }
 
   public DaemonClient client() {
-    return new DaemonClient(new DaemonUrl(url()));
+    return client(Ticker.SYSTEM);
+  }
+
+  public DaemonClient client(Ticker ticker) {
+    return new DaemonClient(
+        new DaemonUrl(url()), Credential.NONE, Optional.empty(), Patience.WITHOUT_RESTART, ticker);
   }
 
   public String url() {

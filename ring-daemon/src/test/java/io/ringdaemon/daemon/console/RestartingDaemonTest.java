@@ -24,6 +24,7 @@ class RestartingDaemonTest {
   private static final String LOADING = "{'type':'/problems/starting','detail':'Starting up.'}";
 
   private final FakeDaemon daemon = new FakeDaemon();
+  private final ManualTicker ticker = new ManualTicker();
 
   @AfterEach
   void stop() {
@@ -31,12 +32,16 @@ class RestartingDaemonTest {
   }
 
   private Outcome run(String command, String timeout) {
-    return Outcome.of(command, "--url=" + daemon.url(), "--request-timeout=" + timeout);
+    return Outcome.of(ticker, command, "--url=" + daemon.url(), "--request-timeout=" + timeout);
   }
 
   private static DaemonClient patient(String url) {
     return new DaemonClient(
-        new DaemonUrl(url), Credential.NONE, Optional.empty(), Patience.of(Duration.ofHours(1)));
+        new DaemonUrl(url),
+        Credential.NONE,
+        Optional.empty(),
+        Patience.of(Duration.ofHours(1)),
+        Ticker.SYSTEM);
   }
 
   @Test
@@ -56,6 +61,14 @@ class RestartingDaemonTest {
       assertThat(answer.get().status()).isEqualTo(404);
       assertThat(late.requests()).containsExactly("GET /any");
     }
+  }
+
+  @Test
+  void aCommandGivesUpOnAClosedPortAfterFiveSeconds() {
+    Outcome outcome = Outcome.of(ticker, "rings", "--url=http://127.0.0.1:" + FreePorts.one());
+
+    assertThat(outcome.err()).contains("connection refused");
+    assertThat(ticker.elapsed()).hasSeconds(5);
   }
 
   @Test

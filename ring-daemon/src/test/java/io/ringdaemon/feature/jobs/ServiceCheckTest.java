@@ -3,7 +3,7 @@ package io.ringdaemon.feature.jobs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import io.ringdaemon.daemon.work.Moment;
+import io.ringdaemon.daemon.console.ManualTicker;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -11,12 +11,11 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("slow")
 class ServiceCheckTest {
-  /** Takes ten seconds, because the check runs once a second. */
+  private final ManualTicker ticker = new ManualTicker();
+
   @Test
   void eachRunHasItsStartTimeAndAPassedCheckResetsTheFailures() throws IOException {
     AtomicInteger passes = new AtomicInteger(1);
@@ -30,21 +29,31 @@ class ServiceCheckTest {
         });
     service.start();
     try {
-      Duration startTime = Duration.ofMillis(2_600);
-      var check = new ServiceCheck("http://127.0.0.1:" + service.getAddress().getPort(), startTime);
-      var await = Awaitility.await().pollInSameThread().atMost(Duration.ofMinutes(1));
-      await.until(check::poll, Optional::isPresent);
+      Duration startTime = Duration.ofSeconds(20);
+      var check =
+          new ServiceCheck("http://127.0.0.1:" + service.getAddress().getPort(), startTime, ticker);
+      var await =
+          Awaitility.await()
+              .pollInSameThread()
+              .pollInterval(Duration.ofMillis(5))
+              .atMost(Duration.ofMinutes(1));
+      await.until(() -> pollASecondLater(check), Optional::isPresent);
 
-      Moment restarted = Moment.now();
+      long restarted = ticker.nanoTime();
       check.restart();
       assertThat(check.failure()).isEmpty();
-      await.until(check::poll, Optional::isPresent);
-      assertThat(restarted.age()).isGreaterThan(startTime.plusSeconds(1));
+      await.until(() -> pollASecondLater(check), Optional::isPresent);
+      assertThat(ticker.since(restarted)).isGreaterThan(startTime.plusSeconds(1));
 
       passes.set(Integer.MAX_VALUE);
-      await.until(check::poll, Optional::isEmpty);
+      await.until(() -> pollASecondLater(check), Optional::isEmpty);
     } finally {
       service.stop(0);
     }
+  }
+
+  private Optional<String> pollASecondLater(ServiceCheck check) {
+    ticker.pause(Duration.ofSeconds(1));
+    return check.poll();
   }
 }
