@@ -10,7 +10,7 @@ RingClient follows a ring without joining it. work() takes items of a pool, each
 FakeRing and FakePool replace the daemons in unit tests. Problems go to the logger "ringdaemon".
 
 One file, standard library only, Python 3.8 or newer. Install it with pip, or copy it into your project.
-docs/clients.md describes the protocol and the rules.
+docs/client-protocol.md describes the protocol and the rules.
 """
 
 from __future__ import annotations
