@@ -25,6 +25,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -108,6 +109,7 @@ class MonitoringIT {
     String[] features = {
       "--set=rings.voted.leader_election.voters=[127.0.0.1:1, 127.0.0.1:2, 127.0.0.1:3]",
       "--set=partition_rings.orders={ring: default}",
+      "--set=ha={enabled: true, listen_address: '127.0.0.1:0', forward_to: ['http://127.0.0.1:1/']}",
       "--set=targets.node={ring: default, files: ['" + folder + "/*.json']}"
     };
     try (Cluster cluster = Cluster.of(2, folder, features)) {
@@ -120,16 +122,24 @@ class MonitoringIT {
           START,
           "a job has begun",
           () -> node.ask(begin).isPresent() && node.status("/api/v1/jobs/nightly") == 200);
+      HttpRequest.Builder create =
+          node.to("/api/v1/pools/cameras")
+              .header("Content-Type", "application/json")
+              .PUT(HttpRequest.BodyPublishers.ofString("{\"items\": [\"door\"]}"));
+      cluster.until(
+          START,
+          "a pool exists",
+          () -> node.ask(create).isPresent() && node.status("/api/v1/pools/cameras") == 200);
       lint(node.page("/metrics"));
       int port = DaemonProcess.freePort();
       Process prometheus = prometheus(cluster, port);
       try {
         Set<String> wanted = new TreeSet<>(named());
         wanted.removeAll(OF_STORES);
-        cluster.until(
-            START,
-            "Prometheus has all of " + wanted + " but " + missing(port, wanted),
-            () -> missing(port, wanted).isEmpty());
+        Awaitility.await()
+            .atMost(START)
+            .untilAsserted(
+                () -> assertThat(missing(port, wanted)).as("not in Prometheus").isEmpty());
         cluster.until(START, "both are up", () -> value(port, "sum(up{job=\"ring-daemon\"})") == 2);
         cluster.until(
             START,
