@@ -65,7 +65,7 @@
     <it.groups>smoke</it.groups>
     <it.excluded>release</it.excluded>
     <seeds>1</seeds> <!-- for each scenario -->
-    <scenarios.step>4</scenarios.step> <!-- a sample has every fourth scenario -->
+    <scenarios.step>8</scenarios.step> <!-- a sample has every eighth scenario -->
     <sample>0</sample> <!-- which part of long lists of cases runs; empty: all (Sample.java) -->
     <main.errorprone>-Xdiags:compact</main.errorprone> <!-- off: only the profile "full" runs ErrorProne, which doubles the time -->
     <test.errorprone>-Xdiags:compact</test.errorprone>
@@ -75,7 +75,8 @@
     <test.heap>768m</test.heap>
     <test.jit>-XX:TieredStopAtLevel=1</test.jit> <!-- short runs end sooner without the second compiler -->
     <simulation.jit>${test.jit}</simulation.jit>
-    <daemon.jit>-XX:TieredStopAtLevel=4</daemon.jit>
+    <!-- The daemons of tests have short lives, in which compiling would take 40 % of the time. The tests of packages keep the launcher's compilers. -->
+    <daemon.jit>${test.jit} -XX:CompileThresholdScaling=5</daemon.jit>
     <daemon.archive>no</daemon.archive> <!-- archiving classes takes longer than it saves in a few starts -->
   </properties>
 
@@ -451,6 +452,7 @@
                   <arg>-Werror</arg>
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>-XDstringConcat=inline</arg>
                   <arg>${test.errorprone}</arg>
                 </compilerArgs>
               </configuration>
@@ -644,8 +646,6 @@
         <main.errorprone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated.* -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.ringdaemon -XepOpt:NullAway:UnannotatedSubPackages=io.ringdaemon.proto -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand,picocli.CommandLine.Spec</main.errorprone>
         <test.errorprone>-Xplugin:ErrorProne -Xep:NullAway:OFF</test.errorprone>
         <simulation.jit>-XX:TieredStopAtLevel=4</simulation.jit>
-        <!-- Hundreds of short lives, in which compiling would take 40 % of the time. The smoke tests keep the launcher's compilers. -->
-        <daemon.jit>${test.jit} -XX:CompileThresholdScaling=5</daemon.jit>
         <daemon.archive>yes</daemon.archive>
         <daemon.forks>4</daemon.forks> <!-- tests with a real etcd or Consul wait for leases to end -->
         <it.groups/>

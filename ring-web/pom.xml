@@ -121,7 +121,7 @@
         <artifactId>jte-maven-plugin</artifactId>
         <configuration>
           <sourceDirectory>${project.basedir}/src/main/jte</sourceDirectory>
-          <targetDirectory>${project.build.outputDirectory}</targetDirectory>
+          <targetDirectory>${project.build.directory}/templates</targetDirectory>
           <contentType>Html</contentType>
           <trimControlStructures>true</trimControlStructures>
           <compileArgs>
@@ -132,11 +132,32 @@
         <executions>
           <execution>
             <id>templates</id>
-            <!-- Any earlier, and the new classes would make each build compile the tests again. -->
-            <phase>process-test-classes</phase>
+            <phase>compile</phase>
             <goals>
               <goal>precompile</goal>
             </goals>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- jte writes all its classes in each build. This copy leaves unchanged ones alone, so the tests aren't compiled again. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-resources-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>templates</id>
+            <phase>process-classes</phase>
+            <goals>
+              <goal>copy-resources</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.outputDirectory}</outputDirectory>
+              <resources>
+                <resource>
+                  <directory>${project.build.directory}/templates</directory>
+                </resource>
+              </resources>
+            </configuration>
           </execution>
         </executions>
       </plugin>

@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 import io.ringdaemon.token.HashFunction;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What docs/rings.md, "Even shares" says of {@code key_hash: mixed}. */
+@Tag("slow")
 final class BalanceTest {
   @ParameterizedTest
   @ValueSource(ints = {2, 5, 10})

@@ -15,6 +15,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Joins, removals and other tokens that are merged into a view, against sorting all tokens. */
@@ -107,6 +108,7 @@ class MergedTokensTest {
   }
 
   @Test
+  @Tag("slow")
   void randomChangesGiveTheSameTablesAsSorting() {
     int steps = 0;
     int merged = 0;

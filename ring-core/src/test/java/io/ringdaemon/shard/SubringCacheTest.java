@@ -17,6 +17,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** When a shard is computed again, and what the cache forgets. */
@@ -139,6 +140,7 @@ class SubringCacheTest {
   }
 
   @Test
+  @Tag("slow")
   void readersOnManyThreadsSeeTheirOwnView() throws ExecutionException, InterruptedException {
     Ring other = with(ring, "4", entry -> entry.withReadOnly(new ReadOnly(true, 9000)));
     Ring beaten = with(ring, "5", entry -> entry.withTimestamp(6000, 0));

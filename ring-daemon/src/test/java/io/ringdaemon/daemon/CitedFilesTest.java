@@ -17,9 +17,11 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Sources and documents refer only to files, and headings in them, that are in the repository. */
+@Tag("slow")
 class CitedFilesTest {
   private static final Path ROOT = Path.of(System.getProperty("project.root", ".."));
 

@@ -21,6 +21,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -307,6 +308,7 @@ class RemoteKvStoreTest extends RemoteStoreContract {
   }
 
   @Test
+  @Tag("slow")
   void manyWhoWriteAtTheSameTimeAreNotSlowerEachTime() {
     List<Client> clients = new ArrayList<>();
     for (int i = 0; i < 6; i++) {

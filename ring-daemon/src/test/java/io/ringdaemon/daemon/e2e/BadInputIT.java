@@ -88,7 +88,6 @@ class BadInputIT {
   }
 
   @Test
-  @Tag("smoke")
   void aPortInUseIsNamedWithWhatToDo() throws Exception {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String address = "127.0.0.1:" + taken.getLocalPort();

@@ -21,11 +21,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class VotersTest {
   @Test
+  @Tag("slow")
   void aNameIsLookedUpAgainAndKeepsItsAddressesWhileItHasNone(@TempDir Path folder)
       throws IOException {
     assertThat(TwoAddresses.run(VotersTest.class, folder, folder.toString()))

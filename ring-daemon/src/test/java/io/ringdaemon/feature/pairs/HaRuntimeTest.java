@@ -40,6 +40,7 @@ import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -361,6 +362,7 @@ class HaRuntimeTest {
   }
 
   @Test
+  @Tag("slow")
   void oneHundredThousandClustersAreRefused() throws Exception {
     for (int from = 0; from < 100_000; from += 1_000) {
       Series[] some =

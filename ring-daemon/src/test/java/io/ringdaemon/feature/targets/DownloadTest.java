@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.FutureTask;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,6 +56,7 @@ class DownloadTest {
   }
 
   @Test
+  @Tag("slow")
   void aHostNameMayHaveAnUnderscore(@TempDir Path folder) throws Exception {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       FutureTask<String> request = serve(server, "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n[]");

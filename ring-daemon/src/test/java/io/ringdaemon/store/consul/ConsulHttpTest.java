@@ -11,11 +11,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ConsulHttpTest {
   @Test
+  @Tag("slow")
   void aHostThatHasMovedIsFoundAfterAFailedRequest(@TempDir Path folder) throws IOException {
     assertThat(TwoAddresses.run(ConsulHttpTest.class, folder, "")).endsWith("found");
   }

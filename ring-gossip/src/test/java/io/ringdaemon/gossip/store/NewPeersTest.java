@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class NewPeersTest {
@@ -47,6 +48,7 @@ class NewPeersTest {
   }
 
   @Test
+  @Tag("slow")
   void inALargeClusterAboutEightCallANewcomer() {
     GossipNet net = new GossipNet(1, false);
     IntStream.range(0, 100).forEach(i -> net.new Node("n" + i));

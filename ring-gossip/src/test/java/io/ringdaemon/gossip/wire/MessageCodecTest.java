@@ -35,6 +35,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class MessageCodecTest {
@@ -193,6 +194,7 @@ class MessageCodecTest {
   }
 
   @Test
+  @Tag("slow")
   void noBytesDoMoreThanAMalformedMessage() {
     SplittableRandom chance = new SplittableRandom(11);
     List<byte[]> good =

@@ -7,6 +7,7 @@ import io.ringdaemon.kv.MalformedValueException;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -58,6 +59,7 @@ class SnappyBlockTest {
   }
 
   @Test
+  @Tag("slow")
   void noBytesDoMoreThanAMalformedValue() {
     SplittableRandom chance = new SplittableRandom(5);
     byte[] good =

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What unanswered requests cost, and who goes when it is too much. */
@@ -249,6 +250,7 @@ final class RequestMemoryTest {
   }
 
   @Test
+  @Tag("slow")
   void clientsThatGoDuringTheirHandshakeTakeNoPlace() throws Exception {
     SslContext context = SslContextBuilder.forClient().build(); // needs no certificate
     EmbeddedChannel first = beginHandshake(context);

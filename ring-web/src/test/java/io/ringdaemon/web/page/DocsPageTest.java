@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The documentation that a daemon shows is complete, and its links lead somewhere. */
@@ -25,6 +26,7 @@ final class DocsPageTest {
   private final Site site = new Site(new FakeService().with(Views.ring("a:ACTIVE:1"), "a"));
 
   @Test
+  @Tag("slow")
   void everyPageIsShownAndEveryLinkLeadsSomewhere() throws IOException {
     List<String> pages = new ArrayList<>(List.of("/README.md"));
     try (Stream<Path> files = Files.walk(ROOT.resolve("docs"))) {

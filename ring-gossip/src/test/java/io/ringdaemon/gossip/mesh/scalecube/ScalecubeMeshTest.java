@@ -158,6 +158,7 @@ class ScalecubeMeshTest {
   }
 
   @Test
+  @Tag("slow")
   void aHundredRestartsLeaveNoZombie() {
     gathered(5);
     for (int i = 0; i < 100; i++) {
