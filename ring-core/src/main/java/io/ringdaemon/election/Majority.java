@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -40,7 +41,43 @@ public interface Majority extends LeaderLock {
   /** Sets the one listener that is called after {@link #list} has changed. */
   default void onListChange(Runnable listener) {}
 
-  /** Why the configured list of voters isn't in use yet; empty if it is. Any thread. */
+  /** Sets where the hosts of the ring are found. {@code ring} is called from any thread. */
+  default void follow(Supplier<Ring> ring) {}
+
+  /** A table whose changes the voters confirm. The next list of voters must store it first. */
+  interface Table {
+    /** Why this node leads but can't change the table; empty if it can. */
+    Optional<String> obstacle();
+
+    /** Whether enough nodes have all of it on disk, and get each change until the transfer ends. */
+    boolean isStored(Transfer transfer);
+  }
+
+  /** An attempt of the leader to have the tables stored for the next list of voters. */
+  interface Transfer {
+    /** The reachable voters of both lists, which may include this node. */
+    List<NodeLife> nodes();
+
+    boolean isEnough(Set<NodeLife> nodes);
+  }
+
+  /** Makes changes of the voters wait for this table. */
+  default void attach(Table table) {}
+
+  /** What this node, as the leader, needs from each table now. */
+  default Optional<Transfer> transfer() {
+    return Optional.empty();
+  }
+
+  /**
+   * While a ring gets its first voters: all nodes that may have changed a table without them.
+   * Otherwise none.
+   */
+  default List<NodeLife> formerWriters() {
+    return List.of();
+  }
+
+  /** Why an edit of the configured voters hasn't taken effect; empty if it has. Any thread. */
   default Optional<String> changeObstacle() {
     return Optional.empty();
   }

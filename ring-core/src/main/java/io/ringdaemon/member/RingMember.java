@@ -203,9 +203,11 @@ public final class RingMember {
             context.metrics());
     watcher.listen(this::onRing);
     majority.ifPresent(
-        votes ->
-            votes.onListChange(
-                () -> lifecycler().ifPresent(it -> it.publish(InstanceDesc.VOTERS, votes.list()))));
+        votes -> {
+          votes.follow(watcher::ring);
+          votes.onListChange(
+              () -> lifecycler().ifPresent(it -> it.publish(InstanceDesc.VOTERS, votes.list())));
+        });
     if (election != null) {
       election.listen(this::onLeadership);
       if (lifecycler != null) {

@@ -5,6 +5,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.ringdaemon.command.CommandProtocol;
 import io.ringdaemon.command.Result;
 import io.ringdaemon.election.Leadership;
+import io.ringdaemon.election.Majority;
 import io.ringdaemon.kv.DateLimit;
 import io.ringdaemon.kv.EntryMap;
 import io.ringdaemon.kv.Hashes;
@@ -105,6 +106,7 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
     this.saved = new SavedTable<>(store, key, disk, context.voters().isPresent());
     courier.receive(topic, this::received);
     this.watch = store.watch(key, this::onValue);
+    context.voters().ifPresent(votes -> votes.attach(new VotedTable()));
   }
 
   @Override
@@ -264,7 +266,13 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
       } else if (directive instanceof Directive.SendSnapshot snapshot) {
         sendSnapshot(snapshot);
       } else if (directive instanceof Directive.Restore restore) {
-        restore(restore.part());
+        restore(restore.leader(), restore.part());
+      } else if (directive instanceof Directive.SaveSnapshot snapshot) {
+        saveSnapshot(snapshot.id());
+      } else if (directive instanceof Directive.Confirm confirm) {
+        saved
+            .flush(key.codec().empty())
+            .thenRun(() -> send(confirm.leader(), confirm.message().toBuilder()));
       } else if (directive instanceof Directive.Complete) {
         saved.onComplete();
       } else {
@@ -357,8 +365,16 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
       for (TableState.Builder part : parts(term.table)) {
         send(
             snapshot.to(),
-            TableProtocol.message(snapshot.epoch(), snapshot.id()).setSnapshot(part));
+            TableProtocol.message(snapshot.epoch(), snapshot.id())
+                .setSnapshot(part)
+                .setOnDisk(snapshot.onDisk()));
       }
+    }
+  }
+
+  private void saveSnapshot(long id) {
+    if (term != null) {
+      saved.flush(term.table).thenRun(() -> protocol.onSnapshotStored(context.self(), id));
     }
   }
 
@@ -377,10 +393,10 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
     courier.send(to, topic, message.build().toByteArray());
   }
 
-  private void restore(TableMessage part) {
+  private void restore(NodeLife leader, TableMessage part) {
     store
         .accept(key, key.codec().decode(part.getSnapshot().getTable().toByteArray()))
-        .thenRun(() -> execute(protocol.onRestored(part)));
+        .thenRun(() -> execute(protocol.onRestored(leader, part)));
   }
 
   private void store(NodeLife leader, TableMessage replicate) {
@@ -423,6 +439,18 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
     return store.get(key).entries().stream().mapToLong(entry -> Hashes.mixed(entry.hash())).sum();
   }
 
+  private final class VotedTable implements Majority.Table {
+    @Override
+    public Optional<String> obstacle() {
+      return protocol.obstacle(world.nanoTime());
+    }
+
+    @Override
+    public boolean isStored(Majority.Transfer transfer) {
+      return protocol.isStored(transfer);
+    }
+  }
+
   private final class ClusterView implements TableProtocol.View {
     @Override
     public long epoch() {
@@ -445,7 +473,15 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
     public List<NodeLife> others() {
       return context
           .voters()
-          .map(votes -> votes.voters().stream())
+          .map(
+              votes ->
+                  Stream.concat(
+                          transfer()
+                              .map(Majority.Transfer::nodes)
+                              .orElseGet(votes::voters)
+                              .stream(),
+                          formerWriters().stream())
+                      .distinct())
           .orElseGet(
               () ->
                   context.ring().get().instances().stream()
@@ -459,10 +495,17 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
     public Optional<TableProtocol.Quorum> quorum() {
       return context
           .voters()
-          .map(
-              it ->
-                  new TableProtocol.Quorum(
-                      it.size(), it.needed(), it.voters().contains(context.self())));
+          .map(it -> new TableProtocol.Quorum(it.size(), it.needed(), it.voters()));
+    }
+
+    @Override
+    public Optional<Majority.Transfer> transfer() {
+      return context.voters().flatMap(Majority::transfer);
+    }
+
+    @Override
+    public List<NodeLife> formerWriters() {
+      return context.voters().map(Majority::formerWriters).orElse(List.of());
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.ringdaemon.table;
 
 import com.google.protobuf.ByteString;
+import io.ringdaemon.election.Majority;
 import io.ringdaemon.kv.MalformedValueException;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.proto.TableMessage;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +40,10 @@ import org.jspecify.annotations.Nullable;
  * count towards the majority. A settled leader sends it a snapshot. Blank voters suffice only if
  * all voters have answered, or in a new cluster. To be ready for the first failure, a blank voter
  * also asks the others by itself, with epoch 0: if all their tables are empty, it has lost nothing.
+ *
+ * <p>Only the voters of the list in use count. Before that list changes, the next one stores the
+ * whole table ({@link TableTransfer}). The leader of a ring's first voters waits for the tables of
+ * all nodes.
  *
  * <p><b>Time:</b> elapsed nanoseconds, passed in. <b>Bounds:</b> one batch at a time.
  */
@@ -67,10 +73,19 @@ final class TableProtocol {
     /** The highest epoch that a leader can have. */
     long maxEpoch();
 
-    /** The voters, or else the nodes of the ring, that may be alive. Without this node. */
+    /**
+     * The nodes whose tables a leader asks for, without this node: the voters, former writers and
+     * nodes of a transfer, or without voters the nodes of the ring that may be alive.
+     */
     List<NodeLife> others();
 
     Optional<Quorum> quorum();
+
+    /** See {@link Majority#transfer}. */
+    Optional<Majority.Transfer> transfer();
+
+    /** See {@link Majority#formerWriters}. */
+    List<NodeLife> formerWriters();
 
     /** Hash of the stored table. */
     long digest();
@@ -84,10 +99,10 @@ final class TableProtocol {
     boolean missesInstance(Set<NodeLife> silent);
   }
 
-  /** How many voters there are, how many are a majority, and whether this node is one. */
-  record Quorum(int size, int needed, boolean votes) {
-    int own() {
-      return votes ? 1 : 0;
+  /** How many voters there are, how many are a majority, and which are reachable. */
+  record Quorum(int size, int needed, List<NodeLife> voters) {
+    int count(Predicate<NodeLife> counts) {
+      return (int) voters.stream().filter(counts).count();
     }
   }
 
@@ -120,13 +135,19 @@ final class TableProtocol {
     record Merge(NodeLife from, TableMessage answer) implements Directive {}
 
     /**
-     * Send the leader's table to a blank voter. The snapshot includes pending batches, because this
-     * voter may have confirmed them before it lost its disk.
+     * Send the leader's table to a blank voter, or with {@code onDisk} for a transfer. The snapshot
+     * includes pending batches, because this voter may have confirmed them before it lost its disk.
      */
-    record SendSnapshot(NodeLife to, long epoch, long id) implements Directive {}
+    record SendSnapshot(NodeLife to, long epoch, long id, boolean onDisk) implements Directive {}
+
+    /** Write the same to this node's disk, then call {@link #onSnapshotStored}. */
+    record SaveSnapshot(long id) implements Directive {}
 
     /** Merge a part of a snapshot, then call {@link #onRestored}. */
-    record Restore(TableMessage part) implements Directive {}
+    record Restore(NodeLife leader, TableMessage part) implements Directive {}
+
+    /** Write the table to this node's disk, then send the message. */
+    record Confirm(NodeLife leader, TableMessage message) implements Directive {}
 
     /** This node is no longer blank. */
     record Complete() implements Directive {}
@@ -150,6 +171,7 @@ final class TableProtocol {
     private long preparedAt;
     private boolean settled;
     private @Nullable Batch batch; // sent, but not committed
+    private @Nullable TableTransfer transfer; // the latest; see transfer()
 
     private Term(long epoch, long since, long prepareId) {
       this.epoch = epoch;
@@ -182,8 +204,7 @@ final class TableProtocol {
     }
   }
 
-  /** {@code storedBy}: names, because a node that restarts must not count twice. */
-  private record Piece(TableMessage message, Set<String> storedBy) {}
+  private record Piece(TableMessage message, Set<NodeLife> storedBy) {}
 
   private final NodeLife self;
   private final View view;
@@ -240,16 +261,20 @@ final class TableProtocol {
       return Optional.empty();
     }
     if (!current.settled && now - current.since > TIMEOUT) {
-      return view.quorum()
-          .map(
-              it ->
-                  "the leader needs the tables of %d voters that have kept their data_dir, or of all %d, but has %d and %d"
-                      .formatted(it.needed, it.size, withDisk(current, it), answered(current, it)));
+      return view.quorum().map(it -> missingTables(current, it));
     }
     return current.batch != null && now - current.batch.since > STALLED
         ? view.quorum()
             .map(it -> "fewer than %d voters can write to their data_dir".formatted(it.needed))
         : Optional.empty();
+  }
+
+  private String missingTables(Term current, Quorum quorum) {
+    return view.formerWriters().isEmpty()
+        ? "the leader needs the tables of %d voters that have kept their data_dir, or of all %d, but has %d and %d"
+            .formatted(
+                quorum.needed, quorum.size, withDisk(current, quorum), answered(current, quorum))
+        : "the first leader with voters needs the tables of all hosts and voters, but some don't answer";
   }
 
   /** Begins or ends a term if the lead has changed. */
@@ -275,17 +300,58 @@ final class TableProtocol {
     if (current != null) {
       prepare(current, now, todo);
       settle(current, now, todo);
+      continueTransfer(current, now, todo);
+      if (current.batch != null) {
+        commitIfStored(current, current.batch, todo); // the voters may have changed
+      }
       if (current.batch != null && now - current.batch.sentAt >= RETRY) {
         send(current, current.batch, now, todo);
       }
     }
-    if (view.isBlank() && view.isEmpty() && view.quorum().filter(Quorum::votes).isPresent()) {
+    if (view.isBlank() && view.isEmpty() && isVoter(self)) {
       var question = message(0, 0).setClaim(view.digest()).build();
       view.others().stream()
           .filter(node -> !empty.contains(node.name()))
           .forEach(node -> todo.add(new Directive.Send(node, question)));
     }
     return todo;
+  }
+
+  private boolean isVoter(NodeLife node) {
+    return view.quorum().filter(it -> it.voters.contains(node)).isPresent();
+  }
+
+  /** The transfer that is under way. */
+  private Optional<TableTransfer> transfer(Term current) {
+    return Optional.ofNullable(current.transfer)
+        .filter(it -> view.transfer().filter(it::isFor).isPresent());
+  }
+
+  private void continueTransfer(Term current, long now, List<Directive> todo) {
+    Optional<Majority.Transfer> wanted = view.transfer();
+    if (wanted.isEmpty() || !current.settled) {
+      return;
+    }
+    TableTransfer transfer =
+        transfer(current).orElseGet(() -> new TableTransfer(wanted.get(), lastId));
+    current.transfer = transfer;
+    for (NodeLife node : transfer.due(lastId, now)) {
+      todo.add(
+          node.equals(self)
+              ? new Directive.SaveSnapshot(++lastId)
+              : new Directive.SendSnapshot(node, current.epoch, ++lastId, true));
+    }
+  }
+
+  void onSnapshotStored(NodeLife node, long id) {
+    if (term != null) {
+      transfer(term).ifPresent(transfer -> transfer.onStored(node, id));
+    }
+  }
+
+  /** See {@link Majority.Table#isStored}. */
+  boolean isStored(Majority.Transfer wanted) {
+    return term != null && transfer(term).filter(it -> it.isFor(wanted) && it.isDone()).isPresent();
   }
 
   List<Directive> stop() {
@@ -344,6 +410,10 @@ final class TableProtocol {
    */
   private boolean hasAllChanges(Term current, Quorum quorum, boolean waited) {
     int answered = answered(current, quorum);
+    List<NodeLife> writers = view.formerWriters();
+    if (!writers.isEmpty()) {
+      return answered >= quorum.size && writers.stream().allMatch(node -> hasTable(current, node));
+    }
     int withDisk = withDisk(current, quorum);
     return withDisk >= quorum.needed
         || answered >= quorum.size
@@ -354,18 +424,25 @@ final class TableProtocol {
             && !view.missesInstance(current.awaited.keySet()));
   }
 
-  private static int answered(Term current, Quorum quorum) {
-    return current.heard.size() + quorum.own();
+  private boolean hasTable(Term current, NodeLife node) {
+    return node.equals(self) || current.heard.contains(node);
+  }
+
+  private int answered(Term current, Quorum quorum) {
+    return quorum.count(node -> hasTable(current, node));
   }
 
   /** How many of the voters that have answered aren't blank. */
   private int withDisk(Term current, Quorum quorum) {
-    long others = current.heard.stream().filter(node -> !current.blank.contains(node)).count();
-    return (int) others + (view.isBlank() ? 0 : quorum.own());
+    return quorum.count(
+        node ->
+            node.equals(self)
+                ? !view.isBlank()
+                : current.heard.contains(node) && !current.blank.contains(node));
   }
 
   private void sendSnapshot(Term current, NodeLife to, List<Directive> todo) {
-    todo.add(new Directive.SendSnapshot(to, current.epoch, ++lastId));
+    todo.add(new Directive.SendSnapshot(to, current.epoch, ++lastId, false));
   }
 
   /** Sends a batch. The term must be settled, and the last batch committed. */
@@ -388,21 +465,29 @@ final class TableProtocol {
     return todo;
   }
 
-  /** Sends the batch to twice as many nodes as it needs. Each attempt begins with the next node. */
+  /**
+   * Sends the batch to twice as many nodes as it needs, or to all nodes of a transfer. Each attempt
+   * begins with the next node.
+   */
   private void send(Term current, Batch batch, long now, List<Directive> todo) {
     if (view.quorum().isEmpty() && batch.attempts % MAX_ATTEMPTS == 0) {
       // These nodes haven't answered for three seconds. If only their link to this node is cut,
-      // they
-      // never count as down, so stop waiting for them until they have sent their tables again.
+      // they never count as down, so stop waiting for them until they have sent their tables again.
       current.heard.removeAll(batch.tried);
       batch.tried.clear();
     }
-    List<NodeLife> others = view.others().stream().filter(current.heard::contains).toList();
+    List<NodeLife> nodes =
+        view.transfer()
+            .map(Majority.Transfer::nodes)
+            .or(() -> view.quorum().map(Quorum::voters))
+            .orElseGet(view::others);
+    List<NodeLife> others = nodes.stream().filter(current.heard::contains).toList();
     if (batch.pieces.isEmpty() || (others.isEmpty() && view.quorum().isEmpty())) {
       commit(current, batch, todo);
       return;
     }
-    int wanted = COPIES * view.quorum().map(it -> it.needed - it.own()).orElse(1);
+    int needed = view.quorum().map(it -> it.needed - it.count(self::equals)).orElse(1);
+    int wanted = view.transfer().isPresent() ? others.size() : COPIES * needed;
     for (int i = 0; i < Math.min(wanted, others.size()); i++) {
       NodeLife to = others.get((batch.attempts + i) % others.size());
       batch.pieces.values().forEach(piece -> todo.add(new Directive.Send(to, piece.message)));
@@ -413,7 +498,7 @@ final class TableProtocol {
     }
     batch.sentAt = now;
     batch.attempts++;
-    if (!batch.saving && view.quorum().filter(Quorum::votes).isPresent()) {
+    if (!batch.saving && nodes.contains(self)) {
       batch.saving = true;
       todo.add(new Directive.Save(batch.id));
     }
@@ -445,7 +530,7 @@ final class TableProtocol {
       case COPY -> fromLeader(from, message, new Directive.Store(from, message));
       case SNAPSHOT ->
           isValid(message.getSnapshot())
-              ? fromLeader(from, message, new Directive.Restore(message))
+              ? fromLeader(from, message, new Directive.Restore(from, message))
               : List.of();
       case STATE, STORED, REFUSED -> onAnswer(from, message, now);
       case KIND_NOT_SET -> throw new MalformedValueException("an unknown kind of message");
@@ -461,9 +546,10 @@ final class TableProtocol {
     if (message.hasClaim() && (term == null || term.batch == null)) {
       return List.of(new Directive.AnswerPrepare(from, message));
     }
-    if (message.hasState() && message.getState().getParts() == 0 && view.others().contains(from)) {
+    if (message.hasState() && message.getState().getParts() == 0 && isVoter(from)) {
       empty.add(from.name());
-      if (view.quorum().filter(it -> empty.size() + 1 >= it.size).isPresent()) {
+      Predicate<NodeLife> isEmpty = node -> node.equals(self) || empty.contains(node.name());
+      if (view.quorum().filter(it -> it.count(isEmpty) >= it.size).isPresent()) {
         return List.of(new Directive.Complete());
       }
     }
@@ -518,15 +604,21 @@ final class TableProtocol {
     return todo;
   }
 
-  List<Directive> onRestored(TableMessage part) {
+  List<Directive> onRestored(NodeLife leader, TableMessage part) {
     if (part.getId() != snapshotId) {
       snapshotId = part.getId();
       snapshotParts.clear();
     }
     snapshotParts.set(part.getSnapshot().getPart());
-    return snapshotParts.cardinality() >= part.getSnapshot().getParts()
-        ? List.of(new Directive.Complete())
-        : List.of();
+    List<Directive> todo = new ArrayList<>();
+    if (snapshotParts.cardinality() >= part.getSnapshot().getParts()) {
+      todo.add(new Directive.Complete());
+      if (part.getOnDisk()) {
+        var answer = message(part.getEpoch(), part.getId()).setStored(true).setOnDisk(true);
+        todo.add(new Directive.Confirm(leader, answer.build()));
+      }
+    }
+    return todo;
   }
 
   private List<Directive> onAnswer(NodeLife from, TableMessage answer, long now) {
@@ -544,7 +636,9 @@ final class TableProtocol {
         endTerm(todo);
       }
     } else if (answer.getEpoch() == current.epoch) {
-      if (answer.hasStored()) {
+      if (answer.hasStored() && answer.getOnDisk()) {
+        onSnapshotStored(from, answer.getId());
+      } else if (answer.hasStored()) {
         count(current, from, answer.getId(), todo);
       } else if (answer.getId() == current.prepareId && isValid(answer.getState())) {
         todo.add(new Directive.Merge(from, answer));
@@ -563,14 +657,23 @@ final class TableProtocol {
     Batch batch = current.batch;
     Piece piece = batch == null ? null : batch.pieces.get(id);
     if (batch != null && piece != null) {
-      piece.storedBy.add(from.name());
-      if (piece.storedBy.size() >= view.quorum().map(Quorum::needed).orElse(1)) {
-        batch.pieces.remove(id);
-      }
-      if (batch.pieces.isEmpty()) {
-        commit(current, batch, todo);
-      }
+      piece.storedBy.add(from);
+      commitIfStored(current, batch, todo);
     }
+  }
+
+  private void commitIfStored(Term current, Batch batch, List<Directive> todo) {
+    batch.pieces.values().removeIf(piece -> isEnough(current, piece.storedBy));
+    if (batch.pieces.isEmpty()) {
+      commit(current, batch, todo);
+    }
+  }
+
+  private boolean isEnough(Term current, Set<NodeLife> storedBy) {
+    return view.quorum()
+            .map(quorum -> quorum.count(storedBy::contains) >= quorum.needed)
+            .orElse(!storedBy.isEmpty())
+        && transfer(current).map(it -> it.allowsCommit(storedBy)).orElse(true);
   }
 
   List<Directive> onMerged(NodeLife from, TableMessage answer, long now) {

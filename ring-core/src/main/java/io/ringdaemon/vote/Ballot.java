@@ -5,6 +5,7 @@ import io.ringdaemon.proto.VoteRequest;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Counts the votes for one epoch, or with epoch 0 the voters that would grant one. A vote counts
@@ -13,19 +14,26 @@ import java.util.Map;
  */
 final class Ballot {
   private final long epoch;
-  private final int majority;
   private final long began;
   private final Map<String, Long> validUntil = new HashMap<>(); // by voter
   private final Map<String, Long> previous = new HashMap<>();
+  private VoterList voters; // only their votes count
 
-  Ballot(long epoch, int majority, long now) {
+  Ballot(long epoch, VoterList voters, long now) {
     this.epoch = epoch;
-    this.majority = majority;
+    this.voters = voters;
     this.began = now;
   }
 
   long epoch() {
     return epoch;
+  }
+
+  /** The leader has taken a step. The votes that it has for the next list stay valid. */
+  void switchTo(VoterList next) {
+    voters = next;
+    validUntil.keySet().retainAll(next.addresses());
+    previous.keySet().retainAll(next.addresses());
   }
 
   long age(long now) {
@@ -48,11 +56,16 @@ final class Ballot {
 
   /** Until when most voters' votes count. */
   long wonUntil() {
-    return validUntil.values().stream()
+    return voters.addresses().stream()
+        .flatMap(voter -> Stream.ofNullable(validUntil.get(voter)))
         .sorted(Comparator.reverseOrder())
-        .skip(majority - 1L)
+        .skip(voters.majority() - 1L)
         .findFirst()
         .orElse(began);
+  }
+
+  boolean hasVote(String voter, long now) {
+    return validUntil.getOrDefault(voter, now) - now > 0;
   }
 
   boolean isWon(long now) {
@@ -61,7 +74,8 @@ final class Ballot {
 
   /** Whether most voters granted nothing after {@code earlier}, so that nobody has led since. */
   boolean follows(long earlier) {
-    return previous.values().stream().filter(last -> last > 0 && last <= earlier).count()
-        >= majority;
+    return voters.isMajority(
+        voter ->
+            previous.getOrDefault(voter, 0L) > 0 && previous.getOrDefault(voter, 0L) <= earlier);
   }
 }

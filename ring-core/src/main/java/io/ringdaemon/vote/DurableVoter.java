@@ -8,11 +8,13 @@ import io.ringdaemon.text.Failures;
 import io.ringdaemon.time.Loop;
 import io.ringdaemon.time.World;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers for a {@link Voter}, and reports a grant only when it is on disk. It also writes
+ * Answers for a {@link Voter}, and reports a grant only when it is on disk. It refuses nodes whose
+ * list of voters is older than its own, or another one with the same stamp. It also writes
  * regularly, so that a broken disk is known before the next election. Confined to the loop.
  * <b>Bounds:</b> one write at a time.
  */
@@ -26,28 +28,28 @@ final class DurableVoter {
   private final World world;
   private final VoteStore store;
   private final long grant;
-  private VoterList voters;
+  private StampedList list;
+  private @Nullable StampedList savedList; // by this process
   private @Nullable Voter voter; // null until the disk was read
   private long savedEpoch = -1; // until this process has saved its list and its grant
   private boolean writing;
   private Runnable afterWrite = () -> {};
   private String problem = "is starting";
-  private boolean forced; // the list needn't fit the one on disk
   private boolean stopped;
 
-  DurableVoter(World world, VoterList voters, VoteStore store, long grant) {
+  DurableVoter(World world, StampedList list, VoteStore store, long grant) {
     this.world = world;
-    this.voters = voters;
+    this.list = list;
     this.store = store;
     this.grant = grant;
   }
 
   /**
-   * Reads the last vote and starts. A node that has voted goes on with the list of that vote, and
-   * passes it to {@code resumed}.
+   * Reads the last vote and starts. The node goes on with the list on its disk, which is passed to
+   * {@code resumed}, unless it has learned a newer one meanwhile.
    */
-  void load(Consumer<VoterList> resumed) {
-    Runnable again = () -> load(resumed);
+  void load(VoterList configured, Consumer<StampedList> resumed) {
+    Runnable again = () -> load(configured, resumed);
     store
         .load()
         .whenComplete(
@@ -56,37 +58,21 @@ final class DurableVoter {
                 retry("can't read its last vote: " + Failures.message(failure), again);
                 return;
               }
-              VoteStore.Saved last = found.orElse(new VoteStore.Saved(0, NodeLife.UNKNOWN, voters));
-              if (forced || voters.isOneStepFrom(last.voters())) {
-                if (!forced && last.epoch() > 0 && !voters.equals(last.voters())) {
-                  voters = last.voters();
-                  resumed.accept(voters);
-                }
-                start(new VoteStore.Saved(last.epoch(), last.holder(), voters, last.grant()));
-              } else {
-                retry(
-                    "refuses a list that differs in more than one address from its last one ("
-                        + last.voters()
-                        + ")",
-                    again);
+              VoteStore.Saved last =
+                  found.orElse(new VoteStore.Saved(0, NodeLife.UNKNOWN, configured));
+              if (found.isPresent() && !list.stamp().isAfter(last.stamp())) {
+                resumed.accept(last.list());
               }
+              start(last);
             });
   }
 
   private void start(VoteStore.Saved last) {
     Voter started = new Voter(last, grant, world.nanoTime());
     voter = started;
+    started.use(list);
     save(started);
     later(Duration.ofNanos(started.startWait(world.nanoTime())), () -> checkDisk(started));
-  }
-
-  /** Starts with its list, whatever list its disk has. */
-  void force() {
-    forced = true;
-  }
-
-  boolean hasStarted() {
-    return voter != null;
   }
 
   /** Whether it grants no new epoch yet. */
@@ -94,13 +80,30 @@ final class DurableVoter {
     return voter == null || voter.startWait(world.nanoTime()) > 0;
   }
 
-  /**
-   * Answers only nodes with this list from now on. It is on disk with the next grant at the latest.
-   */
-  void use(VoterList next) {
-    voters = next;
+  /** Answers only nodes with this list from now on, and saves it. */
+  void use(StampedList next) {
+    list = next;
+    update(current -> current.use(next));
+  }
+
+  boolean hasSavedList() {
+    return list.equals(savedList);
+  }
+
+  /** The list that was last seen in the configuration; empty until the disk was read. */
+  Optional<VoterList> lastConfigured() {
+    return Optional.ofNullable(voter).map(current -> current.state().configured());
+  }
+
+  void noteConfigured(VoterList configured) {
+    if (!lastConfigured().equals(Optional.of(configured))) {
+      update(current -> current.noteConfigured(configured));
+    }
+  }
+
+  private void update(Consumer<Voter> change) {
     if (voter != null) {
-      voter.use(next);
+      change.accept(voter);
       if (!writing) {
         save(voter);
       }
@@ -137,6 +140,7 @@ final class DurableVoter {
               } else {
                 writing = false;
                 savedEpoch = state.epoch();
+                savedList = state.list();
                 problem = "";
                 Runnable waiting = afterWrite;
                 afterWrite = () -> {};
@@ -208,8 +212,11 @@ final class DurableVoter {
     if (voter == null) {
       return problem;
     }
-    if (request.getList() != voters.hash()) {
-      return voters.refusal();
+    // Older daemons send no stamp. With the same addresses they are as good as up to date.
+    boolean outdated =
+        request.hasStamped() && list.stamp().isAfter(StampedList.stampOf(request.getStamped()));
+    if (outdated || request.getList() != list.voters().hash()) {
+      return list.voters().refusal();
     }
     if (request.getEpoch() > DateLimit.seconds(world.now())) {
       return "refuses an epoch more than a day ahead of its clock";

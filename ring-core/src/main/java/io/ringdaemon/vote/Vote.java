@@ -8,9 +8,12 @@ import io.ringdaemon.kv.DateLimit;
 import io.ringdaemon.kv.ProtobufLimit;
 import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.NodeLife;
+import io.ringdaemon.proto.StampedVoters;
 import io.ringdaemon.proto.VoteAnswer;
 import io.ringdaemon.proto.VoteMessage;
 import io.ringdaemon.proto.VoteRequest;
+import io.ringdaemon.ring.Instance;
+import io.ringdaemon.ring.Ring;
 import io.ringdaemon.text.Printable;
 import io.ringdaemon.time.Loop;
 import io.ringdaemon.time.World;
@@ -28,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,8 +49,8 @@ import org.jspecify.annotations.Nullable;
  * late release would free a vote that counts. A candidate waits for voters that are saving its
  * epoch, because a new epoch would only need another write.
  *
- * <p>The list of voters can be {@linkplain #configure changed} while it runs. As in a restart, the
- * node then gives up the lead, and its voter keeps its last grant.
+ * <p>Requests and answers carry the {@linkplain StampedList list of voters}. A node that learns a
+ * newer one takes it and ends its ballot. {@link VoterChanges} asks for new lists.
  *
  * <p><b>Guarantees:</b> {@link #heldUntil} is never in the future on two nodes, unless elapsed time
  * stood still on one of them.
@@ -56,6 +60,7 @@ import org.jspecify.annotations.Nullable;
 public final class Vote implements Majority {
   private static final long MILLI = 1_000_000;
   private static final long IDLE_INTERVAL = 5_000 * MILLI;
+  private static final long COMPARE_INTERVAL = 1_000 * MILLI;
   private static final long MIN_RETRY = 10 * MILLI;
   private static final long MAX_RETRY = 100 * MILLI;
   private static final int MAX_PROBLEM = 300;
@@ -77,6 +82,7 @@ public final class Vote implements Majority {
     private String refusal = "";
     private VoteAnswer answer = VoteAnswer.getDefaultInstance(); // the last to arrive
     private long answered; // when the request of that answer was sent
+    private String problem = ""; // why it couldn't elect a leader
   }
 
   /** {@code renews}: the voter still renews the leader's vote, but can't elect another. */
@@ -90,15 +96,17 @@ public final class Vote implements Majority {
   private final Courier courier;
   private final String topic;
   private final DurableVoter voter;
-  private final Map<String, Contact> contacts = new TreeMap<>();
+  private final ListSteps steps;
+  private final VoterChanges changes;
+  private final Map<String, Contact> contacts = new TreeMap<>(); // the voters
+  private final Map<String, Contact> newcomers = new TreeMap<>(); // asked, but not counted
   private final Timeouts timeouts = new Timeouts();
-  private volatile VoterList list; // in use
+  private volatile StampedList list;
   private volatile long hash;
-  private volatile VoterList configured;
-  private @Nullable ListChange change; // while the two lists differ
-  private volatile Optional<String> changeObstacle = Optional.empty();
-  private volatile boolean elected; // a leader is known to have won with the list in use
-  private long listUnprovenAt; // the last tick at which no such leader was known
+  private volatile boolean elected; // a leader is known to have won with these addresses
+  private volatile Supplier<KnownHosts> hosts = () -> KnownHosts.NONE;
+  private Optional<NodeLife> leader = Optional.empty(); // by the leader record
+  private long compared; // when lists were last compared with another host
   private Runnable listChanged = () -> {};
   private State state = State.IDLE;
   private Ballot ballot;
@@ -141,102 +149,78 @@ public final class Vote implements Majority {
       Function<String, Optional<NodeLife>> nodeAt,
       Courier courier,
       VoteStore store) {
+    this(world, key, self, StampedList.configured(list), list, patience, nodeAt, courier, store);
+  }
+
+  /** The same for a node that has {@linkplain FirstVoters#promisedIn promised} another list. */
+  public Vote(
+      World world,
+      String key,
+      NodeLife self,
+      StampedList list,
+      VoterList configured,
+      int patience,
+      Function<String, Optional<NodeLife>> nodeAt,
+      Courier courier,
+      VoteStore store) {
     this.world = world;
     this.self = self;
     this.list = list;
-    this.hash = list.hash();
-    this.configured = list;
-    this.listUnprovenAt = world.nanoTime();
+    this.hash = list.voters().hash();
     this.patience = patience;
     this.timing = VoteTiming.of(patience);
     this.nodeAt = nodeAt;
     this.courier = courier;
-    this.topic = Courier.topic("vote", key);
+    this.topic = topic(key);
     this.voter = new DurableVoter(world, list, store, timing.grant());
-    this.ballot = new Ballot(0, list.majority(), world.nanoTime());
-    list.addresses().forEach(address -> contacts.put(address, new Contact()));
+    this.steps = new ListSteps(world, this);
+    this.changes = new VoterChanges(world, key, this, voter, steps, courier, configured);
+    this.ballot = new Ballot(0, list.voters(), world.nanoTime());
+    this.compared = world.nanoTime();
+    list.voters().addresses().forEach(address -> contacts.put(address, new Contact()));
     this.timer = world.loop().after(Duration.ofNanos(timing.renewal()), this::tick);
     courier.receive(topic, this::received);
-    voter.load(this::use);
+    voter.load(configured, this::adopt);
   }
 
-  /** Sets the list to change to. {@link ListChange} decides when it is used. */
+  static String topic(String key) {
+    return Courier.topic("vote", key);
+  }
+
+  public VoterChanges changes() {
+    return changes;
+  }
+
+  /** The configuration has this list now. What was edited in it is passed to the leader. */
   public void configure(VoterList next) {
-    if (next.equals(configured)) {
-      return;
-    }
-    configured = next;
-    if (voter.hasStarted()) {
-      planChange();
-    } else {
-      use(next); // the voter will compare it with its disk
-    }
-    tick();
+    changes.configure(next);
   }
 
   /**
-   * Uses the configured list at once, if most voters don't vote for this node. There can be two
-   * leaders if they still run elsewhere. Returns whether the configured list is in use now.
+   * Forces the configured list after {@link VoterChanges#FORCE_DELAY}, if most voters don't vote
+   * for this node. Returns whether that list is in use, or will be.
    */
   public boolean forceChange() {
-    voter.force();
-    if (change != null && obstacle().isPresent()) {
-      use(configured);
-      tick();
-    }
-    return change == null;
-  }
-
-  private void planChange() {
-    change = configured.equals(list) ? null : new ListChange(list, configured);
-    changeObstacle = change == null ? Optional.empty() : Optional.of(ListChange.NO_ANSWERS);
-  }
-
-  private void continueChange() {
-    long now = world.nanoTime();
-    if (!elected) {
-      listUnprovenAt = now;
-    }
-    if (change != null) {
-      boolean proven = elected && now - listUnprovenAt >= ListChange.STEP_PAUSE.toNanos();
-      changeObstacle = change.obstacle(proven, nodeAt, now);
-      if (changeObstacle.isEmpty()) {
-        use(configured);
-      }
-    }
-  }
-
-  /** No vote that was given for the old list counts for the new one. */
-  private void use(VoterList next) {
-    if (state == State.HOLDING) {
-      lose();
-    }
-    begin(state == State.IDLE ? State.IDLE : State.QUESTIONING, 0);
-    list = next;
-    hash = next.hash();
-    elected = false;
-    listUnprovenAt = world.nanoTime();
-    ballot = new Ballot(0, next.majority(), world.nanoTime());
-    contacts.keySet().retainAll(next.addresses());
-    for (String address : next.addresses()) {
-      Contact contact = contacts.computeIfAbsent(address, any -> new Contact());
-      contact.node = Optional.empty(); // so that it is asked with the next tick
-      contact.refusal = "";
-    }
-    voter.use(next);
-    planChange();
-    updateProblems();
-    listChanged.run();
+    return changes.forceConfigured();
   }
 
   /** The list in the configuration. Any thread. */
   public VoterList configured() {
-    return configured;
+    return changes.configured();
   }
 
   /** The list that this node votes with. Any thread. */
   public VoterList inUse() {
+    return list.voters();
+  }
+
+  /** The same with its stamp. Any thread. */
+  public StampedList stamped() {
     return list;
+  }
+
+  Stamp stamp() {
+    return list.stamp();
   }
 
   /** Whether a leader is known to have been elected with the list in use. Any thread. */
@@ -244,9 +228,138 @@ public final class Vote implements Majority {
     return elected;
   }
 
+  /** Takes the list in a message if it is newer. */
+  void learn(StampedVoters other) {
+    StampedList.newer(other, stamp(), world.now()).ifPresent(this::adopt);
+  }
+
+  /** Takes a list that no leader has made. Its stamp outranks all that this node knows. */
+  void force(VoterList voters) {
+    highest = Math.max(highest, world.now().getEpochSecond()) + 1;
+    adopt(new StampedList(voters, new Stamp(highest, 0)));
+  }
+
+  /** Takes a list from elsewhere. No vote that was given for the old list counts for it. */
+  private void adopt(StampedList next) {
+    if (state == State.HOLDING) {
+      lose();
+    }
+    begin(state == State.IDLE ? State.IDLE : State.QUESTIONING, 0);
+    elected &= next.voters().equals(inUse());
+    use(next);
+  }
+
+  /** Takes a list that this node has made as the leader, and tells the voters at once. */
+  void switchTo(StampedList next) {
+    use(next);
+    asked().forEach(this::ask);
+  }
+
+  private void use(StampedList next) {
+    long before = hash;
+    list = next;
+    hash = next.voters().hash();
+    exceed(next.stamp().epoch());
+    ballot.switchTo(next.voters());
+    contacts.keySet().retainAll(next.voters().addresses());
+    for (String address : next.voters().addresses()) {
+      Contact contact =
+          contacts.computeIfAbsent(
+              address,
+              any -> Objects.requireNonNullElseGet(newcomers.remove(address), Contact::new));
+      contact.refusal = ""; // it may have been about the old list
+      contact.asked = world.nanoTime() - IDLE_INTERVAL;
+    }
+    voter.use(next);
+    updateProblems();
+    if (hash != before) {
+      listChanged.run();
+    }
+  }
+
+  /** Asks these addresses for their votes too, which count once they are in the list. */
+  void askAlso(VoterList addresses) {
+    newcomers.clear();
+    addresses.addresses().forEach(address -> newcomers.put(address, new Contact()));
+    newcomers.forEach(this::ask);
+  }
+
+  private Map<String, Contact> asked() {
+    if (newcomers.isEmpty()) {
+      return contacts;
+    }
+    Map<String, Contact> all = new TreeMap<>(contacts);
+    all.putAll(newcomers);
+    return all;
+  }
+
+  boolean holds() {
+    return state == State.HOLDING && ballot.isWon(world.nanoTime());
+  }
+
+  /** Whether a voter or newcomer grants its vote, and has the list in use on a working disk. */
+  boolean isReady(String address) {
+    Contact contact = asked().get(address);
+    return contact != null
+        && ballot.hasVote(address, world.nanoTime())
+        && contact.problem.isEmpty()
+        && contact.answer.getListSaved()
+        && StampedList.stampOf(contact.answer.getStamped()).equals(stamp());
+  }
+
+  String whyUnready(String address) {
+    Contact contact = asked().getOrDefault(address, new Contact());
+    String pending =
+        contact.answer.getStarting() ? "has just started" : "hasn't confirmed the list";
+    return address + " " + (contact.problem.isEmpty() ? pending : contact.problem);
+  }
+
+  /** See {@link KnownHosts#older}. A witness has no entry, but its answers show its release. */
+  Optional<String> olderDaemon() {
+    return hosts
+        .get()
+        .older()
+        .or(
+            () ->
+                asked().entrySet().stream()
+                    .filter(it -> it.getValue().heard.isPresent())
+                    .filter(it -> it.getValue().heard.equals(nodeAt(it.getKey())))
+                    .filter(it -> !it.getValue().answer.hasStamped())
+                    .map(it -> it.getValue().name)
+                    .findFirst());
+  }
+
+  Optional<NodeLife> nodeAt(String address) {
+    return nodeAt.apply(address);
+  }
+
+  Optional<NodeLife> leader() {
+    return leader;
+  }
+
+  @Override
+  public void follow(Supplier<Ring> ring) {
+    hosts = () -> KnownHosts.of(ring.get());
+  }
+
+  @Override
+  public void attach(Table table) {
+    steps.attach(table);
+  }
+
+  @Override
+  public Optional<Transfer> transfer() {
+    return steps.transfer();
+  }
+
+  @Override
+  public List<NodeLife> formerWriters() {
+    return stamp().isFirst() ? hosts.get().nodes() : List.of();
+  }
+
   @Override
   public Optional<String> changeObstacle() {
-    return changeObstacle;
+    return changes.editObstacle();
   }
 
   @Override
@@ -278,10 +391,10 @@ public final class Vote implements Majority {
       timeouts.add(now);
     }
     if (ballot.epoch() > 0) {
-      contacts.keySet().forEach(address -> send(address, VoteRequest.Kind.RELEASE));
+      asked().keySet().forEach(address -> send(address, VoteRequest.Kind.RELEASE));
     }
     state = next;
-    ballot = new Ballot(epoch, list.majority(), now);
+    ballot = new Ballot(epoch, inUse(), now);
   }
 
   /** The election must stop saying that this node leads before the votes go back. */
@@ -294,7 +407,6 @@ public final class Vote implements Majority {
   }
 
   private void tick() {
-    continueChange();
     long now = world.nanoTime();
     if (state == State.HOLDING && !ballot.isWon(now)) {
       lose();
@@ -302,24 +414,24 @@ public final class Vote implements Majority {
       begin(State.QUESTIONING, 0);
     }
     updateProblems();
-    contacts.forEach(
-        (address, contact) -> {
-          Optional<NodeLife> node = nodeAt.apply(address);
-          boolean answers =
-              node.isPresent()
-                  && node.equals(contact.node)
-                  && contact.unansweredSince == null
-                  && contact.refusal.isEmpty();
-          boolean idle = state == State.IDLE && drainedSince == null && change == null;
-          if (!idle || !answers || now - contact.asked >= IDLE_INTERVAL) {
-            contact.node = node;
-            contact.asked = now;
-            contact.unansweredSince = Objects.requireNonNullElse(contact.unansweredSince, now);
-            send(address, ballot.epoch() == 0 ? VoteRequest.Kind.QUESTION : VoteRequest.Kind.ASK);
-          }
-        });
-    if (change != null) {
-      change.added().forEach(address -> send(address, VoteRequest.Kind.QUESTION));
+    steps.tick();
+    changes.tick();
+    asked()
+        .forEach(
+            (address, contact) -> {
+              boolean answers =
+                  contact.node.isPresent()
+                      && contact.node.equals(nodeAt(address))
+                      && contact.unansweredSince == null
+                      && contact.refusal.isEmpty();
+              boolean idle = state == State.IDLE && drainedSince == null;
+              if (!idle || !answers || now - contact.asked >= IDLE_INTERVAL) {
+                ask(address, contact);
+              }
+            });
+    if (now - compared >= COMPARE_INTERVAL) {
+      compared = now;
+      compareLists();
     }
     boolean urgent =
         (state == State.QUESTIONING || state == State.ASKING)
@@ -329,7 +441,32 @@ public final class Vote implements Majority {
     timer = world.loop().after(Duration.ofNanos(pause), this::tick);
   }
 
+  private void ask(String address, Contact contact) {
+    contact.node = nodeAt(address);
+    contact.asked = world.nanoTime();
+    contact.unansweredSince = Objects.requireNonNullElse(contact.unansweredSince, contact.asked);
+    send(address, ballot.epoch() == 0 ? VoteRequest.Kind.QUESTION : VoteRequest.Kind.ASK);
+  }
+
+  /**
+   * Puts a question to a host whose entry shows another list, so that both have the newer one. That
+   * reaches hosts which know none of today's voters. Nodes that hear from most voters leave it to
+   * those.
+   */
+  private void compareLists() {
+    if (isVoter() || state == State.HOLDING || obstacle().isPresent()) {
+      List<NodeLife> others = hosts.get().toCompareWith(hash);
+      if (!others.isEmpty()) {
+        send(others.get(world.chance().nextInt(others.size())), "", VoteRequest.Kind.QUESTION);
+      }
+    }
+  }
+
   private void send(String address, VoteRequest.Kind kind) {
+    nodeAt(address).ifPresent(node -> send(node, address, kind));
+  }
+
+  private void send(NodeLife node, String address, VoteRequest.Kind kind) {
     VoteMessage.Builder message = VoteMessage.newBuilder();
     message
         .getRequestBuilder()
@@ -338,18 +475,21 @@ public final class Vote implements Majority {
         .setLife(self.life())
         .setSent(world.nanoTime())
         .setList(hash)
+        .setStamped(list.toProto(Stamp.CONFIGURED))
         .setElected(elected)
         .setVoter(address);
-    nodeAt
-        .apply(address)
-        .ifPresent(node -> courier.send(node, topic, message.build().toByteArray()));
+    courier.send(node, topic, message.build().toByteArray());
   }
 
   private void received(NodeLife from, byte[] bytes) {
     VoteMessage message = ProtobufLimit.parse(bytes, VoteMessage.getDefaultInstance());
     VoteRequest request = message.getRequest();
+    Stamp ofRequest = StampedList.stampOf(request.getStamped());
+    learn(message.hasAnswer() ? message.getAnswer().getStamped() : request.getStamped());
     if (message.hasAnswer()) {
-      if (request.getLife() == self.life() && request.getList() == hash) {
+      if (request.getLife() == self.life()
+          && request.getList() == hash
+          && ofRequest.equals(stamp())) {
         onAnswer(from, request, message.getAnswer());
       }
       return;
@@ -361,11 +501,13 @@ public final class Vote implements Majority {
               .setStarting(voter.isStarting())
               .setDrained(drainedSince != null)
               .setTimeouts(timeouts.recent(world.nanoTime()))
-              .setConfigured(configured.hash())
+              .setStamped(list.toProto(ofRequest))
+              .setListSaved(voter.hasSavedList())
+              .setConfigured(hash)
               .setElected(elected ? hash : 0);
           courier.send(from, topic, message.toBuilder().setAnswer(answer).build().toByteArray());
         };
-    if (request.getList() != hash || ownAddress().equals(request.getVoter())) {
+    if (request.getList() != hash || isOwnAddress(request.getVoter())) {
       voter.onRequest(from, request, reply);
     } else {
       reply.accept(
@@ -381,18 +523,21 @@ public final class Vote implements Majority {
 
   /** A node has one vote, even if the list names it twice. */
   private String ownAddress() {
-    return list.addresses().stream()
-        .filter(address -> nodeAt.apply(address).equals(Optional.of(self)))
-        .findFirst()
-        .orElse("");
+    return inUse().addresses().stream().filter(this::isSelf).findFirst().orElse("");
+  }
+
+  /** A newcomer is asked before the list names it. */
+  private boolean isOwnAddress(String address) {
+    return isVoter() ? ownAddress().equals(address) : !address.isEmpty() && isSelf(address);
+  }
+
+  private boolean isSelf(String address) {
+    return nodeAt(address).equals(Optional.of(self));
   }
 
   private void onAnswer(NodeLife from, VoteRequest request, VoteAnswer answer) {
     elected |= answer.getElected() == hash;
-    if (change != null && nodeAt.apply(request.getVoter()).equals(Optional.of(from))) {
-      change.onAnswer(request.getVoter(), answer, request.getSent());
-    }
-    Contact contact = contacts.get(request.getVoter());
+    Contact contact = asked().get(request.getVoter());
     if (contact != null && contact.node.equals(Optional.of(from))) {
       contact.heard = Optional.of(from);
       contact.name = from.name();
@@ -447,26 +592,31 @@ public final class Vote implements Majority {
   private void updateProblems() {
     List<Problem> found = new ArrayList<>();
     List<VoterStatus> all = new ArrayList<>();
-    contacts.forEach(
-        (address, contact) -> {
-          boolean silent =
-              contact.unansweredSince != null
-                  && world.nanoTime() - contact.unansweredSince
-                      >= VoteTiming.validityOf(contact.answer);
-          String refusal = silent ? silence(contact) : contact.refusal;
-          String problem =
-              refusal.isEmpty()
-                  ? Printable.text(contact.answer.getWarning(), MAX_PROBLEM, '?')
-                  : refusal;
-          if (!problem.isEmpty()) {
-            String who =
-                contact.name.isEmpty() || contact.name.equals(address)
-                    ? address
-                    : contact.name + " at " + address;
-            found.add(new Problem(contact.name, who + " " + problem, refusal.isEmpty()));
-          }
-          all.add(new VoterStatus(address, contact.name, problem));
-        });
+    asked()
+        .forEach(
+            (address, contact) -> {
+              boolean silent =
+                  contact.unansweredSince != null
+                      && world.nanoTime() - contact.unansweredSince
+                          >= VoteTiming.validityOf(contact.answer);
+              String refusal = silent ? silence(contact) : contact.refusal;
+              String problem =
+                  refusal.isEmpty()
+                      ? Printable.text(contact.answer.getWarning(), MAX_PROBLEM, '?')
+                      : refusal;
+              contact.problem = problem;
+              if (newcomers.containsKey(address)) {
+                return;
+              }
+              if (!problem.isEmpty()) {
+                String who =
+                    contact.name.isEmpty() || contact.name.equals(address)
+                        ? address
+                        : contact.name + " at " + address;
+                found.add(new Problem(contact.name, who + " " + problem, refusal.isEmpty()));
+              }
+              all.add(new VoterStatus(address, contact.name, problem));
+            });
     problems = List.copyOf(found);
     statuses = List.copyOf(all);
     long ofOthers =
@@ -554,6 +704,11 @@ public final class Vote implements Majority {
 
   @Override
   public void onRecord(LeaderRecord record) {
+    leader =
+        record
+            .claim()
+            .filter(claim -> !claim.released())
+            .map(claim -> new NodeLife(claim.node(), claim.life()));
     record
         .claim()
         .filter(Claim::released)
@@ -582,19 +737,29 @@ public final class Vote implements Majority {
 
   @Override
   public int size() {
-    return list.addresses().size();
+    return inUse().size();
   }
 
   @Override
   public int needed() {
-    return list.majority();
+    return inUse().majority();
   }
 
   @Override
   public List<NodeLife> voters() {
-    return list.addresses().stream()
-        .flatMap(address -> nodeAt.apply(address).stream())
-        .distinct()
+    return inUse().nodes(nodeAt);
+  }
+
+  /**
+   * Hosts that merely lag behind a stamped list are left out: they can't be elected with theirs.
+   */
+  @Override
+  public List<String> differing(Ring ring) {
+    boolean stamped = stamp().isAfter(Stamp.CONFIGURED) && !stamp().isFirst();
+    return KnownHosts.of(ring).instances().stream()
+        .filter(one -> KnownHosts.listOf(one) != hash)
+        .filter(one -> !stamped || KnownHosts.listOf(one) == 0 || !KnownHosts.knowsStamps(one))
+        .map(Instance::id)
         .toList();
   }
 
@@ -618,20 +783,30 @@ public final class Vote implements Majority {
   @Override
   public Optional<Obstacle> obstacle() {
     List<String> now = problems.stream().filter(it -> !it.renews).map(Problem::text).toList();
-    int voters = list.addresses().size();
-    return voters - now.size() >= needed()
-        ? Optional.empty()
-        : Optional.of(
-            new Obstacle(
-                Obstacle.Kind.NO_MAJORITY,
+    Optional<String> text =
+        size() - now.size() >= needed()
+            ? missingPromise()
+            : Optional.of(
                 "needs %d of %d voters, but %s"
-                    .formatted(needed(), voters, String.join("; ", now))));
+                    .formatted(needed(), size(), String.join("; ", now)));
+    return text.map(it -> new Obstacle(Obstacle.Kind.NO_MAJORITY, it));
+  }
+
+  /** See {@link FirstVoters}. */
+  private Optional<String> missingPromise() {
+    return stamp().isFirst()
+        ? hosts
+            .get()
+            .find(one -> KnownHosts.listOf(one) != hash)
+            .map("needs all hosts to take the first voters, but %s hasn't yet"::formatted)
+        : Optional.empty();
   }
 
   @Override
   public void stop() {
     timer.cancel();
     voter.stop();
+    changes.stop();
     courier.stopReceiving(topic);
   }
 }

@@ -11,13 +11,44 @@ public interface VoteStore {
   Duration STANDARD_GRANT = Duration.ofNanos(VoteTiming.STANDARD.grant());
 
   /**
-   * The last grant, with epoch 0 before the first, and the list that the voter runs with.
+   * The last grant, with epoch 0 before the first, and the newest list that the node knows.
    *
    * @param grant how long it may have promised to refuse other candidates
+   * @param configured the list that was last seen in the configuration; see {@link VoterChanges}
    */
-  record Saved(long epoch, NodeLife holder, VoterList voters, Duration grant) {
+  record Saved(
+      long epoch,
+      NodeLife holder,
+      VoterList voters,
+      Duration grant,
+      Stamp stamp,
+      VoterList configured) {
     public Saved(long epoch, NodeLife holder, VoterList voters) {
       this(epoch, holder, voters, STANDARD_GRANT);
+    }
+
+    public Saved(long epoch, NodeLife holder, VoterList voters, Duration grant) {
+      this(epoch, holder, voters, grant, Stamp.CONFIGURED, voters);
+    }
+
+    StampedList list() {
+      return new StampedList(voters, stamp);
+    }
+
+    Saved withVote(long epoch, NodeLife holder) {
+      return new Saved(epoch, holder, voters, grant, stamp, configured);
+    }
+
+    Saved withGrant(long nanos) {
+      return new Saved(epoch, holder, voters, Duration.ofNanos(nanos), stamp, configured);
+    }
+
+    Saved withList(StampedList list) {
+      return new Saved(epoch, holder, list.voters(), grant, list.stamp(), configured);
+    }
+
+    Saved withConfigured(VoterList configured) {
+      return new Saved(epoch, holder, voters, grant, stamp, configured);
     }
   }
 

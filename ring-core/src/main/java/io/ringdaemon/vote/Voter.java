@@ -1,7 +1,6 @@
 package io.ringdaemon.vote;
 
 import io.ringdaemon.node.NodeLife;
-import java.time.Duration;
 
 /**
  * Grants one epoch at a time, to one process. It grants a higher epoch only when the last grant has
@@ -21,19 +20,15 @@ final class Voter {
 
   /**
    * Renewals aren't saved, so the last grant counts as just renewed. If none is known, the disk may
-   * be new, and the grant may have been the longest possible.
+   * be new, and the grant may have been the longest possible. First voters have given none.
    */
   Voter(VoteStore.Saved saved, long grant, long now) {
     long longer = Math.max(saved.grant().toNanos(), grant);
     this.grant = grant;
-    this.state = withGrant(saved, longer);
-    this.startedUntil = now + (saved.epoch() == 0 ? VoteTiming.LONGEST.grant() : longer);
+    this.state = saved.withGrant(longer);
+    boolean unknown = saved.epoch() == 0 && !saved.stamp().isFirst();
+    this.startedUntil = now + (unknown ? VoteTiming.LONGEST.grant() : longer);
     this.keptUntil = startedUntil;
-  }
-
-  private static VoteStore.Saved withGrant(VoteStore.Saved saved, long grant) {
-    return new VoteStore.Saved(
-        saved.epoch(), saved.holder(), saved.voters(), Duration.ofNanos(grant));
   }
 
   /** How long grants from before this process may still count; 0 afterwards. */
@@ -44,7 +39,7 @@ final class Voter {
   /** A longer grant stays in {@link #state} until it has expired, in case of another restart. */
   void forgetEarlierGrant(long now) {
     if (startWait(now) == 0) {
-      state = withGrant(state, grant);
+      state = state.withGrant(grant);
     }
   }
 
@@ -53,8 +48,12 @@ final class Voter {
   }
 
   /** The last grant stays, and lasts as long as it would have. */
-  void use(VoterList voters) {
-    state = new VoteStore.Saved(state.epoch(), state.holder(), voters, state.grant());
+  void use(StampedList list) {
+    state = state.withList(list);
+  }
+
+  void noteConfigured(VoterList configured) {
+    state = state.withConfigured(configured);
   }
 
   long previous() {
@@ -70,7 +69,7 @@ final class Voter {
   boolean ask(long epoch, NodeLife candidate, long now) {
     if (epoch > state.epoch() && isFree(now)) {
       previous = state.epoch();
-      state = new VoteStore.Saved(epoch, candidate, state.voters(), state.grant());
+      state = state.withVote(epoch, candidate);
       released = false;
     } else if (released || !isGrant(epoch, candidate)) {
       return false;

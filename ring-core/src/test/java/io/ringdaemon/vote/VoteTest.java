@@ -77,7 +77,9 @@ class VoteTest {
 
     @Override
     public void receive(String topic, Receiver receiver) {
-      receivers.put(self.name(), receiver);
+      if (topic.equals(Vote.topic("ring"))) {
+        receivers.put(self.name(), receiver);
+      }
     }
 
     @Override

@@ -26,6 +26,7 @@ import io.ringdaemon.node.Courier;
 import io.ringdaemon.partition.PartitionRingDesc;
 import io.ringdaemon.registration.Registrar;
 import io.ringdaemon.ring.Ring;
+import io.ringdaemon.vote.Vote;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.GossipStatus;
@@ -48,6 +49,7 @@ import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -55,6 +57,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -66,6 +69,7 @@ import java.util.stream.Stream;
 public final class Daemon implements Service {
   private static final System.Logger LOG = System.getLogger("io.ringdaemon");
   private static final Duration CHANGE_LIMIT = Duration.ofSeconds(4);
+  private static final Duration GRACE_FOR_VOTERS = Duration.ofSeconds(30);
   private static final Duration MAX_STALL = Duration.ofSeconds(5);
 
   private final AtomicReference<DaemonConfig> config;
@@ -115,6 +119,7 @@ public final class Daemon implements Service {
         node.gossip()
             .map(it -> new ForgetCheck(node.world(), it.mesh(), it.store().courier(), this::view));
     node.gossip().ifPresent(it -> it.mesh().addressOutdated().thenAccept(this::startAgain));
+    rings.values().forEach(ring -> ring.votersPromised().thenRunAsync(this::startWithVoters, loop));
     this.rotation =
         node.gossip()
             .map(
@@ -130,7 +135,34 @@ public final class Daemon implements Service {
         (from, question) ->
             SharedOptions.of(config())
                 .filter(options -> question.length == 0)
+                .map(this::withVotersInUse)
                 .ifPresent(options -> courier.send(from, SharedOptions.TOPIC, options.encode())));
+  }
+
+  /**
+   * The configuration may be outdated. Otherwise its spelling stays, as older daemons send that.
+   */
+  private SharedOptions withVotersInUse(SharedOptions options) {
+    return Optional.ofNullable(rings.get("default"))
+        .flatMap(RingRuntime::vote)
+        .filter(vote -> !vote.inUse().equals(vote.configured()))
+        .map(Vote::inUse)
+        .map(
+            list ->
+                new SharedOptions(options.keyHash(), options.replicationFactor(), list.addresses()))
+        .orElse(options);
+  }
+
+  /**
+   * The restart is announced even without {@code restart_grace}. A host that left its ring would be
+   * missed by the first leader, which waits for the tables of all hosts.
+   */
+  private void startWithVoters() {
+    if (config().restartGrace().isZero()) {
+      rings.values().forEach(ring -> ring.restartGrace(GRACE_FOR_VOTERS));
+      applications.restartGrace(GRACE_FOR_VOTERS);
+    }
+    startAgain("a ring has got voters");
   }
 
   private void startAgain(String why) {
@@ -148,7 +180,12 @@ public final class Daemon implements Service {
    */
   public synchronized void reload(DaemonConfig next) {
     DaemonConfig running = config();
-    ConfigChange change = ConfigChange.between(running, next);
+    Set<String> voting =
+        rings.entrySet().stream()
+            .filter(ring -> ring.getValue().vote().isPresent())
+            .map(Map.Entry::getKey)
+            .collect(Collectors.toSet());
+    ConfigChange change = ConfigChange.between(running, next, voting);
     DaemonConfig now = change.effective();
     try {
       WatchedFiles.Content<HttpFiles.Loaded> http = WatchedFiles.read(now.server().files());
@@ -606,7 +643,7 @@ public final class Daemon implements Service {
 
   /**
    * Blocks until {@link #leave} has done its work. If the daemon stopped because it needs another
-   * address, returns the configuration with which to start the next one.
+   * address or has got voters, returns the configuration with which to start the next one.
    */
   public Optional<DaemonConfig> awaitStop() {
     stopped.join();

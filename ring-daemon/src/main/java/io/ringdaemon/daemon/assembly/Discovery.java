@@ -98,7 +98,8 @@ final class Discovery {
     boolean forgets = node.config().autoForgets(name);
     RingConfig options = Defaults.observedRing(key, elects, forgets);
     RingRuntime ring =
-        new RingRuntime(node, stores.open(name, key, options.kvstore()), options, true);
+        new RingRuntime(
+            node, stores.open(name, key, options.kvstore()), options, true, Optional.empty());
     gossip.listenToLiveness(ring.member()::refresh);
     gossip.listenToReturns(back -> ring.member().removedAgain(back.key(), back.id(), back.peer()));
     ring.member().start();

@@ -17,6 +17,7 @@ import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.daemon.runtime.RingStore;
 import io.ringdaemon.daemon.runtime.RingValue;
 import io.ringdaemon.daemon.runtime.Stores;
+import io.ringdaemon.daemon.runtime.Voters;
 import io.ringdaemon.feature.dns.Dns;
 import io.ringdaemon.feature.drain.Drain;
 import io.ringdaemon.feature.hosts.HostChanges;
@@ -38,6 +39,7 @@ import io.ringdaemon.partition.PartitionRingCodec;
 import io.ringdaemon.pool.PoolCodec;
 import io.ringdaemon.registration.Registrar;
 import io.ringdaemon.time.World;
+import io.ringdaemon.vote.VoteStore;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.api.PrometheusMetrics;
 import io.ringdaemon.web.api.WebRoutes;
@@ -56,6 +58,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -201,7 +204,9 @@ public final class Startup {
     run.accept(Pairs.start(node, stores));
     Dns.start(first.dns(), metrics).ifPresent(run);
 
-    Map<String, RingRuntime> rings = node.create(() -> rings(node, places));
+    Map<String, VoteStore.Saved> votes = new HashMap<>();
+    places.keySet().forEach(name -> Voters.saved(node, name).ifPresent(it -> votes.put(name, it)));
+    Map<String, RingRuntime> rings = node.create(() -> rings(node, places, votes));
     ApplicationRings applications = node.create(() -> new ApplicationRings(node));
     run.accept(
         Drain.start(
@@ -209,13 +214,14 @@ public final class Startup {
             rings,
             applications,
             features)); // first, so that a drained instance never gets keys
-    loop.execute(() -> rings.values().forEach(ring -> ring.member().start()));
     Map<String, PartitionRuntime> partitionRings =
         node.create(() -> partitionRings(node, partitionPlaces, rings));
     Locks.start(node, rings).ifPresent(run);
     RefusedJobs refusedJobs = new RefusedJobs(loop::nanoTime, server.httpListenAddress());
     run.accept(Jobs.start(node, rings, refusedJobs));
     run.accept(Pools.start(node, rings));
+    // Only now, because a leader that changed the voters any earlier would overlook their tables.
+    loop.execute(() -> rings.values().forEach(ring -> ring.member().start()));
     run.accept(Targets.start(node, rings));
     run.accept(Registrations.start(node, applications));
     CompletableFuture<Daemon> started = new CompletableFuture<>();
@@ -255,14 +261,19 @@ public final class Startup {
   }
 
   /** On the loop. */
-  private static Map<String, RingRuntime> rings(NodeContext node, Map<String, RingStore> places) {
+  private static Map<String, RingRuntime> rings(
+      NodeContext node, Map<String, RingStore> places, Map<String, VoteStore.Saved> votes) {
     Map<String, RingRuntime> rings = new LinkedHashMap<>();
     places.forEach(
         (name, place) ->
             rings.put(
                 name,
                 new RingRuntime(
-                    node, place, Objects.requireNonNull(node.config().rings().get(name)), false)));
+                    node,
+                    place,
+                    Objects.requireNonNull(node.config().rings().get(name)),
+                    false,
+                    Optional.ofNullable(votes.get(name)))));
     List<RingMember> members = rings.values().stream().map(RingRuntime::member).toList();
     node.gossip()
         .ifPresent(

@@ -46,6 +46,11 @@ public record ConfigChange(DaemonConfig effective, List<String> taken, List<Stri
 
   /** Compares; neither is changed. */
   public static ConfigChange between(DaemonConfig running, DaemonConfig next) {
+    return between(running, next, Set.of());
+  }
+
+  /** {@code voting}: rings that have voters, even if {@code running} names none. */
+  public static ConfigChange between(DaemonConfig running, DaemonConfig next, Set<String> voting) {
     Set<String> now = new HashSet<>(ANY_TIME);
     if (running
         .memberlist()
@@ -61,7 +66,7 @@ public record ConfigChange(DaemonConfig effective, List<String> taken, List<Stri
         .rings()
         .forEach(
             (name, ring) -> {
-              if (hasVoters(ring) && hasVoters(next.rings().get(name))) {
+              if ((hasVoters(ring) || voting.contains(name)) && hasVoters(next.rings().get(name))) {
                 now.add("rings." + name + ".leader_election.voters");
               }
             });

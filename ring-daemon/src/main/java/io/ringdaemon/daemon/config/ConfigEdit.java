@@ -44,7 +44,7 @@ public final class ConfigEdit {
       pointer = pointer.appendProperty(key);
     }
     ObjectNode expected = YamlSource.read(name, text).options();
-    if (!(expected.at(pointer) instanceof ArrayNode list) || list.isEmpty()) {
+    if (!(expected.at(pointer) instanceof ArrayNode list)) {
       throw new ConfigException(name + " has no list " + String.join(".", path));
     }
     list.removeAll();

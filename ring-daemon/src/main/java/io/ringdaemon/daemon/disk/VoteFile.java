@@ -1,6 +1,7 @@
 package io.ringdaemon.daemon.disk;
 
 import io.ringdaemon.node.NodeLife;
+import io.ringdaemon.vote.Stamp;
 import io.ringdaemon.vote.VoteStore;
 import io.ringdaemon.vote.VoterList;
 import java.io.IOException;
@@ -13,14 +14,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A voter's last grant, as one line of words (docs/dev/formats.md, "Votes"). A longer grant than
- * the standard one comes first, so that an older daemon refuses the file: it would end that grant
- * early.
+ * A node's last grant and its list of voters, as one line of words (docs/dev/formats.md, "Votes").
+ * A longer grant than the standard one comes first, so that an older daemon refuses the file: it
+ * would end that grant early.
  */
 public record VoteFile(DataDir dir, String name) implements VoteStore {
   private static final Pattern LINE =
       Pattern.compile(
-          "(?:grant=(\\d{1,5})ms )?epoch=(\\d{1,18}) holder=(\\S*)@(\\d{1,18}) voters=(\\S+).*");
+          "(?:grant=(\\d{1,5})ms )?epoch=(\\d{1,18}) holder=(\\S*)@(\\d{1,18}) voters=(\\S+)"
+              + "(?: stamp=(\\d{1,18})\\.(\\d{1,18}) configured=(\\S*))?.*");
 
   /** Without the directory's lock, an earlier process may still be voting. */
   @Override
@@ -35,27 +37,39 @@ public record VoteFile(DataDir dir, String name) implements VoteStore {
     if (!line.matches()) {
       throw new IllegalArgumentException(dir.resolve(name) + " is damaged; remove it");
     }
+    VoterList voters = list(line.group(5));
+    boolean stamped = line.group(6) != null;
     return new Saved(
         Long.parseLong(line.group(2)),
         new NodeLife(line.group(3), Long.parseLong(line.group(4))),
-        new VoterList(List.of(line.group(5).split(",", -1))),
-        line.group(1) == null ? STANDARD_GRANT : Duration.ofMillis(Long.parseLong(line.group(1))));
+        voters,
+        line.group(1) == null ? STANDARD_GRANT : Duration.ofMillis(Long.parseLong(line.group(1))),
+        stamped
+            ? new Stamp(Long.parseLong(line.group(6)), Long.parseLong(line.group(7)))
+            : Stamp.CONFIGURED,
+        stamped ? list(line.group(8)) : voters);
+  }
+
+  private static VoterList list(String text) {
+    return text.isEmpty() ? VoterList.EMPTY : new VoterList(List.of(text.split(",", -1)));
   }
 
   @Override
   public CompletionStage<Void> save(Saved saved) {
-    return dir.write(
-        dir.resolve(name),
-        () ->
-            (saved.grant().equals(STANDARD_GRANT)
-                    ? ""
-                    : "grant=" + saved.grant().toMillis() + "ms ")
-                + "epoch="
-                + saved.epoch()
-                + " holder="
-                + saved.holder()
-                + " voters="
-                + String.join(",", saved.voters().addresses())
-                + "\n");
+    return dir.write(dir.resolve(name), () -> line(saved));
+  }
+
+  private static String line(Saved saved) {
+    StringBuilder line = new StringBuilder();
+    if (!saved.grant().equals(STANDARD_GRANT)) {
+      line.append("grant=").append(saved.grant().toMillis()).append("ms ");
+    }
+    line.append("epoch=").append(saved.epoch()).append(" holder=").append(saved.holder());
+    line.append(" voters=").append(String.join(",", saved.voters().addresses()));
+    if (!saved.stamp().equals(Stamp.CONFIGURED) || !saved.configured().equals(saved.voters())) {
+      line.append(" stamp=").append(saved.stamp());
+      line.append(" configured=").append(String.join(",", saved.configured().addresses()));
+    }
+    return line.append('\n').toString();
   }
 }

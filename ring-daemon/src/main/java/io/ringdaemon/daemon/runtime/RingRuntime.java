@@ -22,7 +22,10 @@ import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.ring.AnnouncedHashes;
 import io.ringdaemon.ring.RingOptions;
+import io.ringdaemon.vote.FirstVoters;
+import io.ringdaemon.vote.StampedList;
 import io.ringdaemon.vote.Vote;
+import io.ringdaemon.vote.VoteStore;
 import io.ringdaemon.web.LastContact;
 import io.ringdaemon.web.RingStatus;
 import java.lang.System.Logger.Level;
@@ -62,17 +65,37 @@ public final class RingRuntime {
   private final Optional<LeaseService> leases;
   private final Optional<Hooks> hooks;
   private final LongPolls<String, RingStatus> polls;
+  private final Optional<FirstVoters> firstVoters;
+  private final CompletableFuture<Void> votersPromised = new CompletableFuture<>();
   private volatile Duration restartGrace = Duration.ZERO;
 
   /**
    * {@code found}: the ring was found in gossip, so nobody has configured how often its instances
-   * send heartbeats.
+   * send heartbeats. {@code lastVote}: see {@link Voters#saved}.
    */
-  public RingRuntime(NodeContext node, RingStore store, RingConfig options, boolean found) {
+  public RingRuntime(
+      NodeContext node,
+      RingStore store,
+      RingConfig options,
+      boolean found,
+      Optional<VoteStore.Saved> lastVote) {
     this.node = node;
     this.store = store;
     this.options = options;
-    this.member = member(node, store, options, found);
+    boolean mayGetVoters =
+        !found
+            && options.kvstore().store() == Store.MEMBERLIST
+            && options.leaderElection().enabled()
+            && options.leaderElection().voters().isEmpty();
+    Optional<StampedList> promised =
+        lastVote.filter(any -> mayGetVoters).flatMap(FirstVoters::promisedIn);
+    this.member = member(node, store, options, found, promised);
+    this.firstVoters =
+        mayGetVoters && promised.isEmpty()
+            ? Optional.of(
+                Voters.awaitFirst(
+                    node, store, member::ring, lastVote, () -> votersPromised.complete(null)))
+            : Optional.empty();
     store.mirrorTables();
     restartGrace(node.config().restartGrace());
     LongAdder unused = events(node, member.ring().name(), "conflict"); // alerts need it from 0
@@ -104,7 +127,11 @@ public final class RingRuntime {
   }
 
   private static RingMember member(
-      NodeContext node, RingStore store, RingConfig ring, boolean found) {
+      NodeContext node,
+      RingStore store,
+      RingConfig ring,
+      boolean found,
+      Optional<StampedList> promised) {
     String name = store.ring();
     boolean gossips = ring.kvstore().store() == Store.MEMBERLIST;
     String id = ring.instanceIdOr(node.self().name());
@@ -155,10 +182,14 @@ public final class RingRuntime {
             new EpochFile(node.dataDir(), node.dataDir().resolve(name + ".epoch")),
             (peer, timeout) -> probe(node, peer, timeout),
             courier,
-            ring.leaderElection().voters().isEmpty()
+            ring.leaderElection().voters().isEmpty() && promised.isEmpty()
                 ? store.lock(id)
                 : Voters.start(
-                    node, store, ring.leaderElection().voters(), ring.leaderElection().patience()),
+                    node,
+                    store,
+                    ring.leaderElection().voters(),
+                    promised,
+                    ring.leaderElection().patience()),
             node.metrics(),
             event -> log(node, name, event)));
   }
@@ -274,6 +305,16 @@ public final class RingRuntime {
   /** This node's part in the votes; empty if the ring has no voters. Any thread. */
   public Optional<Vote> vote() {
     return member.majority().map(Vote.class::cast);
+  }
+
+  /** Empty unless the ring has no voters, and can get them. Any thread. */
+  public Optional<FirstVoters> firstVoters() {
+    return firstVoters;
+  }
+
+  /** Completes on the loop when the ring must start again, because it has voters now. */
+  public CompletionStage<Void> votersPromised() {
+    return votersPromised;
   }
 
   /** Tells the other nodes whether this one has changes that wait for a restart. */

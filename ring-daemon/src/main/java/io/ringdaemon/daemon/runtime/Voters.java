@@ -7,14 +7,22 @@ import io.ringdaemon.gossip.mesh.Mesh;
 import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.gossip.mesh.wire.Address;
 import io.ringdaemon.node.NodeLife;
+import io.ringdaemon.ring.Ring;
+import io.ringdaemon.text.Printable;
 import io.ringdaemon.time.World;
+import io.ringdaemon.vote.FirstVoters;
+import io.ringdaemon.vote.StampedList;
 import io.ringdaemon.vote.Vote;
+import io.ringdaemon.vote.VoteStore;
 import io.ringdaemon.vote.VoterList;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -34,7 +42,7 @@ public final class Voters {
   private final Mesh mesh;
   private final Address own;
   private final Map<String, List<String>> resolved = new ConcurrentHashMap<>();
-  private final Map<String, Long> lastAsked = new ConcurrentHashMap<>(); // by entry of a list
+  private final Map<String, Long> lastAsked = new ConcurrentHashMap<>(); // by name
 
   private Voters(World world, Mesh mesh) {
     this.world = world;
@@ -42,22 +50,59 @@ public final class Voters {
     this.own = Address.canonical(mesh.self().address()).orElseThrow();
   }
 
-  /** Starts this node's part in the votes. On the loop. */
-  static Vote start(NodeContext node, RingStore store, List<String> configured, int patience) {
+  /** What this node has saved about a ring's voters; empty if that can't be read. Blocks. */
+  public static Optional<VoteStore.Saved> saved(NodeContext node, String ring) {
+    return NodeContext.join(file(node, ring).load().exceptionally(unreadable -> Optional.empty()));
+  }
+
+  private static VoteFile file(NodeContext node, String ring) {
+    return new VoteFile(node.dataDir(), ring + ".vote");
+  }
+
+  /** Starts to wait for a ring's first voters. On the loop. */
+  static FirstVoters awaitFirst(
+      NodeContext node,
+      RingStore store,
+      Supplier<Ring> ring,
+      Optional<VoteStore.Saved> saved,
+      Runnable promised) {
+    Gossip gossip = node.gossip().orElseThrow();
+    var context =
+        new FirstVoters.Context(
+            store.world(),
+            ring,
+            new Voters(node.world(), gossip.mesh())::nodeAt,
+            gossip.store().courier(),
+            file(node, store.ring()),
+            promised);
+    return new FirstVoters(store.key(), context, saved);
+  }
+
+  /**
+   * Starts this node's part in the votes, with the list that it has promised, if any. On the loop.
+   */
+  static Vote start(
+      NodeContext node,
+      RingStore store,
+      List<String> configured,
+      Optional<StampedList> promised,
+      int patience) {
     Gossip gossip = node.gossip().orElseThrow();
     Voters voters = new Voters(node.world(), gossip.mesh());
-    VoterList list = list(configured, gossip.mesh().self().address());
-    list.addresses().forEach(voters::follow);
+    VoterList inFile = list(configured, gossip.mesh().self().address());
+    StampedList first = promised.orElse(StampedList.configured(inFile));
+    first.voters().addresses().forEach(voters::follow);
     Vote vote =
         new Vote(
             store.world(),
             store.key(),
             node.self(),
-            list,
+            first,
+            inFile,
             patience,
             voters::nodeAt,
             gossip.store().courier(),
-            new VoteFile(node.dataDir(), store.ring() + ".vote"));
+            file(node, store.ring()));
     node.metrics()
         .gauge(
             "ring_daemon_voters_missing",
@@ -82,12 +127,26 @@ public final class Voters {
             .toList());
   }
 
+  /** The same for addresses that somebody has typed. Fails with a sentence about a wrong one. */
+  public static VoterList parse(List<String> typed, String own) {
+    List<String> addresses = new ArrayList<>();
+    for (String text : typed) {
+      String address = HostPort.address(HostPort.host(text)).toLowerCase(Locale.ROOT);
+      if (!HostPort.isHost(address) && HostPort.parse(address).isEmpty()) {
+        throw new IllegalArgumentException(
+            "\"%s\" isn't HOST or HOST:PORT.".formatted(Printable.text(text, 300, '?')));
+      }
+      addresses.add(address);
+    }
+    return list(addresses, own);
+  }
+
   /** Begins to look up a name, or goes on with it. */
   private void follow(String voter) {
-    if (lastAsked.put(voter, world.nanoTime()) == null) {
-      HostPort.parse(voter)
-          .filter(it -> Address.literal(it.host(), it.port()).isEmpty())
-          .ifPresent(this::lookUp);
+    Optional<HostPort> name =
+        HostPort.parse(voter).filter(it -> Address.literal(it.host(), it.port()).isEmpty());
+    if (name.isPresent() && lastAsked.put(voter, world.nanoTime()) == null) {
+      lookUp(name.get());
     }
   }
 

@@ -1,31 +1,48 @@
 package io.ringdaemon.feature.hosts;
 
 import io.ringdaemon.daemon.disk.DataDir;
+import io.ringdaemon.daemon.runtime.Gossip;
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.RingRuntime;
+import io.ringdaemon.daemon.runtime.Voters;
 import io.ringdaemon.election.Majority.VoterStatus;
+import io.ringdaemon.gossip.mesh.Peer;
+import io.ringdaemon.member.RingMember;
 import io.ringdaemon.text.Failures;
+import io.ringdaemon.vote.FirstVoters;
 import io.ringdaemon.vote.Vote;
+import io.ringdaemon.vote.VoterChange;
+import io.ringdaemon.vote.VoterChange.Progress;
+import io.ringdaemon.vote.VoterList;
 import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;
+import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.api.Json;
+import io.ringdaemon.web.http.HttpProblem;
 import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Response;
 import io.ringdaemon.web.http.Router;
 import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The routes behind {@code voters} and {@code leave --for-good}. The daemon never writes its
- * configuration: the command edits the file, and asks for a reload.
+ * configuration: after a change the command edits the file, and asks for a reload.
  */
 public final class HostChanges implements Feature {
   /** The unit of the Debian package knows this name, too. */
@@ -41,23 +58,34 @@ public final class HostChanges implements Feature {
       boolean majority,
       String obstacle) {}
 
+  private record ProgressJson(String status, String reason) {}
+
   private record Retired(boolean retired) {}
 
+  /** A ring that has no voters, and can get them. */
+  record Unvoted(RingMember member, FirstVoters first) {}
+
   private final Executor loop;
-  private final String self; // gossip address
+  private final Supplier<List<Peer>> members; // with this node
   private final Map<String, Vote> votes; // by ring
+  private final Map<String, Unvoted> unvoted;
   private final Supplier<String> reload;
   private final Supplier<CompletionStage<Void>> retire;
+  private final String self; // gossip address
 
   HostChanges(
       Executor loop,
       String self,
+      Supplier<List<Peer>> members,
       Map<String, Vote> votes,
+      Map<String, Unvoted> unvoted,
       Supplier<String> reload,
       Supplier<CompletionStage<Void>> retire) {
     this.loop = loop;
     this.self = self;
+    this.members = members;
     this.votes = votes;
+    this.unvoted = unvoted;
     this.reload = reload;
     this.retire = retire;
   }
@@ -66,12 +94,23 @@ public final class HostChanges implements Feature {
   public static Feature start(
       NodeContext node, Map<String, RingRuntime> rings, Supplier<String> reload) {
     Map<String, Vote> votes = new TreeMap<>();
-    rings.forEach((name, ring) -> ring.vote().ifPresent(vote -> votes.put(name, vote)));
+    Map<String, Unvoted> unvoted = new LinkedHashMap<>();
+    rings.forEach(
+        (name, ring) -> {
+          ring.vote().ifPresent(vote -> votes.put(name, vote));
+          ring.firstVoters()
+              .ifPresent(first -> unvoted.put(name, new Unvoted(ring.member(), first)));
+        });
     DataDir dir = node.dataDir();
     return new HostChanges(
         node.world().loop(),
         node.gossip().map(it -> it.mesh().self().address()).orElse(""),
+        () ->
+            node.gossip().map(Gossip::mesh).stream()
+                .flatMap(mesh -> Stream.concat(Stream.of(mesh.self()), mesh.peers().stream()))
+                .toList(),
         votes,
+        unvoted,
         reload,
         () ->
             dir.write(
@@ -89,13 +128,24 @@ public final class HostChanges implements Feature {
 
   @Override
   public Optional<Summary> summary() {
-    return Optional.empty();
+    List<Finding> notices = new ArrayList<>();
+    votes.forEach((ring, vote) -> VoterNotices.outdatedFile(ring, vote).ifPresent(notices::add));
+    // An operator who has given voters to one ring knows what they are for.
+    unvoted.values().stream()
+        .filter(any -> votes.isEmpty())
+        .findFirst()
+        .flatMap(ring -> VoterNotices.noVoters(ring.member.ring(), members.get()))
+        .ifPresent(notices::add);
+    return notices.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new Summary("Voters", "/docs/voters.md", notices));
   }
 
   @Override
   public void routes(Router router, DaemonState state) {
     router
         .get(VOTERS, request -> withVote(request, this::show))
+        .post(VOTERS, this::change)
         .post(VOTERS + "/reload", request -> withVote(request, this::reload))
         .post(VOTERS + "/force", request -> withVote(request, this::force))
         .post("/api/v1/retire", request -> onLoop(this::votingIn).thenCompose(this::retire));
@@ -107,9 +157,64 @@ public final class HostChanges implements Feature {
     return vote == null
         ? Response.problem(
                 404,
-                "This node has no ring of that name with voters. See docs/voters.md, \"Turn voters on\".")
+                unvoted.containsKey(request.pathParam("name"))
+                    ? "This ring has no voters. Name three hosts: ring-daemon voters --add=ADDRESS --add=ADDRESS --add=ADDRESS"
+                    : "This node has no ring of that name that can have voters. They need a ring in gossip with leader_election.enabled.")
             .now()
         : answer.apply(vote);
+  }
+
+  private CompletionStage<Response> change(Request request) {
+    JsonNode body = Json.read(request.body().text(), ObjectNode.class);
+    if (!Set.of("add", "remove", "force").containsAll(body.propertyNames())
+        || (body.has("force") && !body.path("force").isBoolean())) {
+      throw HttpProblem.badRequest(
+          "This request has the lists add and remove, and force: true or false.");
+    }
+    VoterChange change = new VoterChange(addresses(body, "add"), addresses(body, "remove"));
+    boolean force = body.path("force").asBoolean(false);
+    Unvoted ring = unvoted.get(request.pathParam("name"));
+    return ring != null
+        ? onLoop(() -> json(giveFirst(ring, change)))
+        : withVote(request, vote -> onLoop(() -> json(request(vote, change, force))));
+  }
+
+  private VoterList addresses(JsonNode body, String field) {
+    JsonNode list = body.path(field);
+    boolean valid =
+        list.isArray()
+            && list.size() <= VoterList.MAX_SIZE
+            && list.valueStream().allMatch(JsonNode::isString);
+    if (!valid && !list.isMissingNode()) {
+      throw HttpProblem.invalidParameter(
+          field, field + " must be a list of at most five addresses.");
+    }
+    try {
+      return list.isEmpty()
+          ? VoterList.EMPTY
+          : Voters.parse(list.valueStream().map(JsonNode::asString).toList(), self);
+    } catch (IllegalArgumentException wrong) {
+      throw HttpProblem.invalidParameter(field, String.valueOf(wrong.getMessage()));
+    }
+  }
+
+  /** Until then, the ring may lack hosts that must take the list. */
+  private static Progress giveFirst(Unvoted ring, VoterChange change) {
+    return ring.member.loaded() && ring.member.clusterFound()
+        ? ring.first.request(change)
+        : Progress.waiting("this host hasn't found its cluster yet");
+  }
+
+  /** Force alone applies to an edit of the configuration. */
+  private static Progress request(Vote vote, VoterChange change, boolean force) {
+    boolean alone = force && change.add().size() + change.remove().size() == 0;
+    return vote.changes().request(alone ? vote.changes().edit().orElse(change) : change, force);
+  }
+
+  private static Response json(Progress progress) {
+    return Json.response(
+        200,
+        new ProgressJson(progress.status().name().toLowerCase(Locale.ROOT), progress.reason()));
   }
 
   private <T> CompletionStage<T> onLoop(Supplier<T> task) {
@@ -161,7 +266,7 @@ public final class HostChanges implements Feature {
     if (!votingIn.isEmpty()) {
       return Response.problem(
               409,
-              "This host is a voter of the ring %s. First replace it with \"ring-daemon voters\" on each host."
+              "This host is a voter of the ring %s. First replace it with \"ring-daemon voters\"."
                   .formatted(votingIn.get(0)))
           .now();
     }

@@ -2,37 +2,40 @@ package io.ringdaemon.feature.hosts;
 
 import io.ringdaemon.daemon.config.ConfigEdit;
 import io.ringdaemon.daemon.config.ConfigException;
-import io.ringdaemon.daemon.config.HostPort;
+import io.ringdaemon.daemon.console.Answer;
 import io.ringdaemon.daemon.console.ClientCommand;
 import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.DaemonClient;
 import io.ringdaemon.daemon.console.ExitCode;
+import io.ringdaemon.daemon.console.JsonTree;
 import io.ringdaemon.daemon.console.Table;
 import io.ringdaemon.daemon.disk.DataDir;
 import io.ringdaemon.daemon.runtime.Voters;
 import io.ringdaemon.text.Printable;
+import io.ringdaemon.vote.VoterChange;
+import io.ringdaemon.vote.VoterChange.Progress;
+import io.ringdaemon.vote.VoterChange.Status;
 import io.ringdaemon.vote.VoterList;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
-/** {@code voters}: shows the voters, or changes them in this host's file one step at a time. */
+/** {@code voters}: shows the voters, or has the leader change them and updates this host's file. */
 @Command(
     name = "voters",
     description = {
       "Show, add, remove or replace voters",
       "",
-      "Edits this host's configuration and reloads it. Run the same command on every host: the voters"
-          + " change together when all have the new list, and services keep running. With several"
-          + " changes it waits for the other hosts between the steps. It can be repeated."
+      "Run it once, on any host. A new voter must have joined the cluster. Services keep running."
+          + " It also gives a cluster its first voters. Repeated on another host, it only updates"
+          + " the list in that host's configuration."
     },
     sortOptions = false,
     footer = {
@@ -40,15 +43,20 @@ import tools.jackson.databind.JsonNode;
       "Examples:",
       "  ring-daemon voters",
       "  ring-daemon voters --remove=10.0.0.5 --add=10.0.0.8",
+      "  ring-daemon voters --add=10.0.0.5 --add=10.0.0.6 --add=10.0.0.7",
       "",
       "Exit codes: 0 success, 1 refused or not finished, 2 wrong usage, 3 can't reach the daemon"
     })
 public final class VotersCommand extends ClientCommand {
   private static final Duration POLL = Duration.ofMillis(500);
-  private static final Duration MAX_WAIT = Duration.ofMinutes(10);
+  private static final Duration MAX_WAIT = Duration.ofMinutes(2);
+  private static final Path DEFAULT_FILE = Path.of("/etc/ring-daemon/ring-daemon.yaml");
 
-  /** The voters answer within this time, so that the result can be printed. */
-  private static final Duration ANSWERS = Duration.ofMillis(1_500);
+  /** A reason to wait is printed once it has lasted this long. */
+  private static final Duration NOTABLE = Duration.ofSeconds(1);
+
+  /** A refusal is final after this time. Until then a name may still be looked up. */
+  private static final Duration FINAL = Duration.ofSeconds(3);
 
   @Parameters(arity = "0..1", paramLabel = "RING", description = "Name of the ring.")
   private Optional<String> name = Optional.empty();
@@ -65,17 +73,17 @@ public final class VotersCommand extends ClientCommand {
   @Option(
       names = "--force",
       description =
-          "Most voters are gone for good: change the list at once. If they still run, there can be two leaders.")
+          "Most voters are gone for good: change the list after 10 s without them. If they still run, there can be two leaders.")
   private boolean force;
 
   @Option(
       names = "--config.file",
       paramLabel = "FILE",
       description = "The daemon's configuration. Default: /etc/ring-daemon/ring-daemon.yaml.")
-  private Path file = Path.of("/etc/ring-daemon/ring-daemon.yaml");
+  private Optional<Path> file = Optional.empty();
 
   /** The daemon's answer. */
-  record State(JsonNode json) {
+  private record State(JsonNode json) {
     VoterList inUse() {
       return new VoterList(
           json.path("voters").valueStream().map(it -> Table.field(it, "address")).toList());
@@ -83,19 +91,6 @@ public final class VotersCommand extends ClientCommand {
 
     VoterList configured() {
       return new VoterList(json.path("configured").valueStream().map(JsonNode::asString).toList());
-    }
-
-    boolean is(String field) {
-      return json.path(field).asBoolean(false);
-    }
-
-    /** Whether this host has missed the steps to {@code list}. */
-    boolean mostUse(VoterList list) {
-      return json.path("voters")
-              .valueStream()
-              .filter(it -> Table.field(it, "problem").equals(list.refusal()))
-              .count()
-          >= inUse().majority();
     }
 
     String obstacle() {
@@ -107,12 +102,12 @@ public final class VotersCommand extends ClientCommand {
   protected int ask(DaemonClient daemon) {
     boolean changes = force || !remove.isEmpty() || !add.isEmpty();
     String ring = changes ? ringToChange(daemon, name) : ring(daemon, name);
-    State state = state(daemon, ring);
     if (changes) {
-      change(daemon, ring, state);
-      ticker().pause(ANSWERS);
-      state = state(daemon, ring);
+      check(daemon, ring);
+      change(daemon, ring);
     }
+    boolean finished = !changes || updateFile(daemon, ring);
+    State state = state(daemon, ring);
     Table table = new Table("VOTER", "NODE", "PROBLEM");
     for (JsonNode voter : state.json.path("voters")) {
       table.row(
@@ -124,112 +119,137 @@ public final class VotersCommand extends ClientCommand {
     } else if (state.inUse().addresses().size() < 3) {
       say("With fewer than three voters, nobody leads if one of them fails. Add another.");
     }
-    return ExitCode.OK;
+    return finished ? ExitCode.OK : ExitCode.NO;
   }
 
   private static State state(DaemonClient daemon, String ring) {
     return new State(daemon.get(ringPath(ring) + "/voters").orFail().body());
   }
 
-  private void change(DaemonClient daemon, String ring, State first) {
-    VoterList goal = goal(first);
-    if (force) {
-      if (first.is("majority") && !first.inUse().equals(goal)) {
-        throw new CommandFailure(ExitCode.NO, "Most voters answer. Leave --force out.");
+  /** Refuses what is probably a mistake, although the leader could do it. */
+  private void check(DaemonClient daemon, String ring) {
+    Answer answer = daemon.get(ringPath(ring) + "/voters");
+    if (answer.absent()) {
+      if (!remove.isEmpty() || add.size() < 2) {
+        answer.orFail();
       }
-      write(daemon, ring, goal);
       return;
     }
-    long began = ticker().nanoTime();
-    String said = "";
-    for (State state = first; !state.configured().equals(goal); state = state(daemon, ring)) {
-      Optional<VoterList> next = nextStep(state, goal);
-      if (next.isPresent()) {
-        write(daemon, ring, next.get());
-        continue;
-      }
-      String why = state.obstacle().isEmpty() ? "no leader has been elected yet" : state.obstacle();
-      if (ticker().since(began).compareTo(MAX_WAIT) > 0) {
-        throw new CommandFailure(ExitCode.NO, "Not finished: " + why + ". Run this command again.");
-      }
-      if (!why.equals(said)) {
-        said = why;
-        say("Waiting: " + why + ".");
-      }
-      ticker().pause(POLL);
-    }
-  }
-
-  private VoterList goal(State state) {
-    List<String> voters = new ArrayList<>(state.configured().addresses());
-    List<String> added = addresses(add, state);
-    boolean midway = voters.size() % 2 == 0 || voters.containsAll(added);
-    for (String old : addresses(remove, state)) {
-      if (!voters.remove(old) && !state.inUse().addresses().contains(old)) {
-        String text = "%s isn't one of the voters (%s).".formatted(old, state.configured());
-        if (!midway) {
+    State state = new State(answer.orFail().body());
+    VoterChange change = new VoterChange(parse(add, state), parse(remove, state));
+    List<String> voters = state.inUse().addresses();
+    boolean repeated = voters.size() % 2 == 0 || voters.containsAll(change.add().addresses());
+    for (String old : change.remove().addresses()) {
+      if (!voters.contains(old) && !state.configured().addresses().contains(old)) {
+        String text = "%s isn't one of the voters (%s).".formatted(old, state.inUse());
+        if (!repeated) {
           throw new CommandFailure(ExitCode.NO, text);
         }
         say(text);
       }
     }
-    voters.addAll(added);
-    VoterList goal = new VoterList(voters);
-    int size = goal.addresses().size();
-    if (!goal.equals(state.configured()) && (size < (force ? 1 : 2) || size > 5)) {
+    VoterList goal = change.applyTo(state.inUse());
+    if (!goal.equals(state.inUse())
+        && (goal.size() < (force ? 1 : 2) || goal.size() > VoterList.MAX_SIZE)) {
       throw new CommandFailure(
           ExitCode.NO,
           "That would leave %d voters, but there must be two to five. Only --force leaves one, if the others are gone for good."
-              .formatted(size));
+              .formatted(goal.size()));
     }
-    if (!force && !state.is("majority") && !state.mostUse(goal)) {
-      say("Most voters don't vote for this node. If they are gone for good, use --force.");
-    }
-    return goal;
   }
 
-  private static List<String> addresses(List<String> given, State state) {
-    List<String> addresses = new ArrayList<>();
-    for (String text : given) {
-      String address = HostPort.address(HostPort.host(text)).toLowerCase(Locale.ROOT);
-      if (!HostPort.isHost(address) && HostPort.parse(address).isEmpty()) {
-        throw new CommandFailure(
-            ExitCode.USAGE, Printable.text("\"" + text + "\" isn't HOST or HOST:PORT."));
+  private static VoterList parse(List<String> typed, State state) {
+    try {
+      return Voters.parse(typed, Table.field(state.json, "self"));
+    } catch (IllegalArgumentException wrong) {
+      throw new CommandFailure(ExitCode.USAGE, String.valueOf(wrong.getMessage()));
+    }
+  }
+
+  /** Repeats the request until it is done. The daemon gives it up if this command ends earlier. */
+  private void change(DaemonClient daemon, String ring) {
+    long began = ticker().nanoTime();
+    long since = began; // the daemon has given the last answer ever since
+    Progress last = Progress.waiting("");
+    String said = "";
+    for (Progress now = request(daemon, ring);
+        now.status() != Status.DONE;
+        now = repeat(daemon, ring)) {
+      if (!now.equals(last)) {
+        last = now;
+        since = ticker().nanoTime();
       }
-      addresses.add(address);
+      Duration lasts = ticker().since(since);
+      if (now.status() == Status.REFUSED && lasts.compareTo(FINAL) >= 0) {
+        throw new CommandFailure(ExitCode.NO, "Refused: " + now.reason() + ".");
+      }
+      if (ticker().since(began).compareTo(MAX_WAIT) > 0) {
+        throw new CommandFailure(
+            ExitCode.NO, "Not finished: " + now.reason() + ". Run this command again.");
+      }
+      if (now.status() == Status.WAITING
+          && lasts.compareTo(NOTABLE) >= 0
+          && !now.reason().equals(said)) {
+        said = now.reason();
+        say("Waiting: " + said + ".");
+      }
+      ticker().pause(POLL);
     }
-    return Voters.list(addresses, Table.field(state.json, "self")).addresses();
   }
 
-  /**
-   * The next list for the file; empty while the last step isn't finished. The file is never two
-   * steps ahead, because a voter that loses its disk starts with it.
-   */
-  static Optional<VoterList> nextStep(State state, VoterList goal) {
-    if (goal.equals(state.inUse()) || state.mostUse(goal)) {
-      return Optional.of(goal);
+  private Progress request(DaemonClient daemon, String ring) {
+    ObjectNode body = JsonTree.NODES.objectNode().put("force", force);
+    add.forEach(body.putArray("add")::add);
+    remove.forEach(body.putArray("remove")::add);
+    Answer answer = daemon.change("POST", ringPath(ring) + "/voters", body);
+    if (answer.status() == 405) {
+      throw new CommandFailure(
+          ExitCode.NO, "The daemon is of an older release. Upgrade and restart all daemons first.");
     }
-    List<String> next = new ArrayList<>(state.inUse().addresses());
-    Optional<String> old = next.stream().filter(it -> !goal.addresses().contains(it)).findFirst();
-    Optional<String> added = goal.addresses().stream().filter(it -> !next.contains(it)).findFirst();
-    if (old.isPresent() && (next.size() > 2 || added.isEmpty())) {
-      next.remove(old.get());
-    } else {
-      added.ifPresent(next::add);
+    JsonNode json = answer.orFail().body();
+    String reason = Printable.text(Table.field(json, "reason"));
+    return switch (Table.field(json, "status")) {
+      case "done" -> new Progress(Status.DONE, reason);
+      case "refused" -> Progress.refused(reason);
+      default -> Progress.waiting(reason);
+    };
+  }
+
+  /** A daemon that gets its first voters starts again, maybe in the middle of a request. */
+  private Progress repeat(DaemonClient daemon, String ring) {
+    try {
+      return request(daemon, ring);
+    } catch (CommandFailure failure) {
+      if (!failure.temporary()) {
+        throw failure;
+      }
+      return Progress.waiting("the daemon doesn't answer");
     }
-    return Optional.of(new VoterList(next))
-        .filter(list -> state.is("elected") && !list.equals(state.configured()));
+  }
+
+  /** Returns false if a file was named that can't be updated. Without one it is only tried. */
+  private boolean updateFile(DaemonClient daemon, String ring) {
+    State state = state(daemon, ring);
+    try {
+      if (!state.configured().equals(state.inUse()) && state.obstacle().isEmpty()) {
+        write(daemon, ring, file.orElse(DEFAULT_FILE), state.inUse());
+      }
+      return true;
+    } catch (CommandFailure failure) {
+      say("The voters are changed, but this host's configuration isn't. " + failure.getMessage());
+      return file.isEmpty();
+    }
   }
 
   /** If the daemon doesn't take the list, the file is put back. */
-  private void write(DaemonClient daemon, String ring, VoterList list) {
-    String path = ringPath(ring) + "/voters/";
+  private void write(DaemonClient daemon, String ring, Path file, VoterList list) {
     try {
       ConfigEdit edit =
           ConfigEdit.setList(
               file, List.of("rings", ring, "leader_election", "voters"), list.addresses());
       try {
-        if (!new State(daemon.change("POST", path + "reload", null).orFail().body())
+        if (!new State(
+                daemon.change("POST", ringPath(ring) + "/voters/reload", null).orFail().body())
             .configured()
             .equals(list)) {
           throw new CommandFailure(
@@ -242,9 +262,6 @@ public final class VotersCommand extends ClientCommand {
         throw refused;
       }
       say("Wrote the voters %s to %s.".formatted(list, file));
-      if (force) {
-        daemon.change("POST", path + "force", null).orFail();
-      }
     } catch (IOException failed) {
       throw new CommandFailure(
           ExitCode.NO,

@@ -346,8 +346,8 @@ rings:
       min_visible: 0
 
       # Gossip addresses of three or five nodes, as HOST or HOST:PORT; the same list on all nodes. Most of them must confirm the
-      # leader, so there are never two. Without a port: that of this node. A reload changes the list, but doesn't turn
-      # voters on or off. See docs/voters.md.
+      # leader, so there are never two. Without a port: that of this node. A reload passes an edit of the list to
+      # the leader, but doesn't turn voters on or off. See docs/voters.md.
       voters: []
 
       # For how many seconds a host may stall without costing the leader its lead, 1 to 5. Needs voters. After a crash, the next

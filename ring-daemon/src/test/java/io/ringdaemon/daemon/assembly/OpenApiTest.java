@@ -381,6 +381,11 @@ final class OpenApiTest {
     }
     calls.add(new Call("GET " + RING + "/voters", "/api/v1/rings/default/voters"));
     calls.add(new Call("GET " + RING + "/voters", "/api/v1/rings/bare/voters"));
+    for (String body : List.of("{\"add\":[\"10.0.0.8\"]}", "{\"add\":1}")) {
+      calls.add(
+          new Call("POST " + RING + "/voters", "/api/v1/rings/default/voters", Map.of(), body));
+    }
+    calls.add(new Call("POST " + RING + "/voters", "/api/v1/rings/bare/voters", Map.of(), "{}"));
     for (String action : List.of("/voters/reload", "/voters/force")) {
       calls.add(new Call("POST " + RING + action, "/api/v1/rings/default" + action));
       calls.add(new Call("POST " + RING + action, "/api/v1/rings/bare" + action));

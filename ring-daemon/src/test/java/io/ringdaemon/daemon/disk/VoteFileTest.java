@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ringdaemon.daemon.local.NettyLoop;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.node.NodeLife;
+import io.ringdaemon.vote.Stamp;
 import io.ringdaemon.vote.VoteStore;
 import io.ringdaemon.vote.VoterList;
 import java.io.IOException;
@@ -40,6 +41,28 @@ class VoteFileTest {
       Files.writeString(folder.resolve("r.vote"), "epoch=");
       assertThatThrownBy(() -> file.load().toCompletableFuture().join())
           .hasMessageContaining("r.vote is damaged");
+    }
+  }
+
+  @Test
+  void theStampAndTheConfiguredListFollowWhatOlderDaemonsRead() throws IOException {
+    try (DataDir dir = DataDir.open(folder, loop)) {
+      VoteFile file = new VoteFile(dir, "r.vote");
+      var voters = new VoterList(List.of("b:1"));
+      for (VoterList configured : List.of(VoterList.EMPTY, new VoterList(List.of("a:1", "c:1")))) {
+        var saved =
+            new VoteStore.Saved(
+                7,
+                new NodeLife("a", 5),
+                voters,
+                VoteStore.STANDARD_GRANT,
+                new Stamp(7, 2),
+                configured);
+        file.save(saved).toCompletableFuture().join();
+        assertThat(file.load().toCompletableFuture().join()).contains(saved);
+      }
+      assertThat(folder.resolve("r.vote"))
+          .hasContent("epoch=7 holder=a@5 voters=b:1 stamp=7.2 configured=a:1,c:1");
     }
   }
 

@@ -17,6 +17,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 public class HostChangesTest {
   private static final NodeLife SELF = new NodeLife("self", 1);
@@ -41,7 +43,9 @@ public class HostChangesTest {
     return new HostChanges(
         node.world.loop(),
         "self:1",
+        List::of,
         Map.of("default", vote),
+        Map.of(),
         () -> refusal,
         () -> CompletableFuture.completedFuture(null));
   }
@@ -53,6 +57,24 @@ public class HostChangesTest {
       assertThat(site.postJson("/api/v1/retire", "").body()).contains("409", "is a voter");
       assertThat(site.postJson("/api/v1/rings/default/voters/reload", "").body())
           .contains("409", "not YAML");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          {"add": ["a b"]}     | isn't HOST or HOST:PORT
+          {"add": "10.0.0.1"}  | must be a list
+          {"remove": [7]}      | must be a list
+          {"force": "yes"}     | true or false
+          {"replace": []}      | the lists add and remove
+          """)
+  void aMalformedChangeIsRefusedWithItsCause(String body, String cause) {
+    try (LoneNode node = new LoneNode()) {
+      Site site = new Site(new FakeService().with(feature(node)));
+      assertThat(site.postJson("/api/v1/rings/default/voters", body).body()).contains("400", cause);
     }
   }
 

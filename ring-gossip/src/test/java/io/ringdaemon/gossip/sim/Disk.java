@@ -12,6 +12,7 @@ import io.ringdaemon.token.Tokens;
 import io.ringdaemon.vote.VoteStore;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -31,6 +32,8 @@ public final class Disk {
   private Optional<TableDisk.Copy<PoolTable>> pools = Optional.empty();
   private final Set<String> peers = new TreeSet<>();
   private boolean broken;
+  private boolean refusesTables;
+  private boolean refusesVotes;
   private boolean lost;
   private Loop host;
   private Duration fsync = Duration.ZERO;
@@ -52,6 +55,16 @@ public final class Disk {
   /** Writing fails from now on. */
   public void breakDown() {
     broken = true;
+  }
+
+  /** Whether writing jobs and pools fails, as on a disk with room only for small files. */
+  void refuseTables(boolean refuses) {
+    refusesTables = refuses;
+  }
+
+  /** The same for the file with the vote and the list of voters. */
+  void refuseVotes(boolean refuses) {
+    refusesVotes = refuses;
   }
 
   /** Writing works again. */
@@ -84,6 +97,15 @@ public final class Disk {
 
   public OptionalLong epoch() {
     return epoch;
+  }
+
+  Optional<VoteStore.Saved> vote() {
+    return vote;
+  }
+
+  /** Those of the pool of {@link SimPool}. */
+  List<String> items() {
+    return pools.map(copy -> copy.table().pool(SimPool.POOL).items()).orElse(List.of());
   }
 
   public boolean broken() {
@@ -176,6 +198,9 @@ public final class Disk {
       /** Takes time, so that a node can die before it. */
       @Override
       public CompletionStage<Void> save(Saved saved) {
+        if (refusesVotes) {
+          return CompletableFuture.failedFuture(new IOException("permission denied"));
+        }
         CompletableFuture<Void> later = new CompletableFuture<>();
         loop.after(Duration.ofMillis(5), () -> later.complete(null));
         return later.thenCompose(now -> write(() -> vote = Optional.of(saved)));
@@ -206,7 +231,9 @@ public final class Disk {
 
       @Override
       public CompletionStage<Void> flush(Copy<V> copy) {
-        return write(() -> replace.accept(copy));
+        return refusesTables
+            ? CompletableFuture.failedFuture(new IOException("disk full"))
+            : write(() -> replace.accept(copy));
       }
     };
   }

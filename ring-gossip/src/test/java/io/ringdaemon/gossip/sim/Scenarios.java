@@ -54,7 +54,7 @@ public final class Scenarios {
             RareFaults.ALL,
             ClockStories.ALL,
             Votes.ALL,
-            VoterChanges.ALL,
+            VoterStories.ALL,
             PatienceStories.ALL,
             JobStories.ALL,
             TableStories.ALL,

@@ -97,8 +97,18 @@ final class Service {
   SimNode start(String name) {
     SimNode node = sim.start(name);
     node.jobs();
-    holders.computeIfAbsent(name, Holder::new);
+    hire(name);
     return node;
+  }
+
+  /** Starts a host's {@code job} unless that runs. */
+  void hire(String name) {
+    holders.computeIfAbsent(name, Holder::new);
+  }
+
+  /** Kills {@code job} on all hosts, for good. */
+  void stopAll() {
+    holders.keySet().forEach(host -> killHolder(host, Duration.ofDays(1)));
   }
 
   /** How often a command has been started. */

@@ -35,6 +35,8 @@ import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.time.VirtualTime;
 import io.ringdaemon.token.Tokens;
+import io.ringdaemon.vote.FirstVoters;
+import io.ringdaemon.vote.StampedList;
 import io.ringdaemon.vote.Vote;
 import io.ringdaemon.vote.VoterList;
 import java.time.Duration;
@@ -86,6 +88,8 @@ public final class SimNode {
   private final long diedWithEpoch;
   private final Optional<Tokens> diedWithTokens;
   private RingMember member;
+  private FirstVoters firstVoters;
+  private boolean promised;
   private Registrar registrar;
   private final Map<String, ApplicationRing> applications = new HashMap<>();
   private JobMember jobs;
@@ -186,25 +190,57 @@ public final class SimNode {
         disk.epochStore(),
         mesh::probe,
         store.courier(),
-        sim.voters.isEmpty() ? null : vote(),
+        vote().orElse(null),
         gauges,
         event -> {});
   }
 
-  private Vote vote() {
-    return new Vote(
-        store.world(),
-        RING.name(),
-        mesh.self().id(),
-        new VoterList(sim.voters),
-        sim.patience,
-        voter ->
-            Stream.concat(Stream.of(mesh.self()), mesh.peers().stream())
-                .filter(peer -> peer.id().name().equals(voter) && peer.state().reachable())
-                .map(Peer::id)
-                .findFirst(),
-        store.courier(),
-        disk.voteStore(loop));
+  /** Without voters it waits for the first. */
+  private Optional<Vote> vote() {
+    VoterList configured = new VoterList(sim.voters);
+    Optional<StampedList> list =
+        sim.voters.isEmpty()
+            ? disk.vote().flatMap(FirstVoters::promisedIn)
+            : Optional.of(StampedList.configured(configured));
+    if (list.isEmpty()) {
+      var context =
+          new FirstVoters.Context(
+              store.world(),
+              this::ring,
+              this::nodeAt,
+              store.courier(),
+              disk.voteStore(loop),
+              () -> promised = true);
+      firstVoters = new FirstVoters(RING.name(), context, disk.vote());
+    }
+    return list.map(
+        first ->
+            new Vote(
+                store.world(),
+                RING.name(),
+                mesh.self().id(),
+                first,
+                configured,
+                sim.patience,
+                this::nodeAt,
+                store.courier(),
+                disk.voteStore(loop)));
+  }
+
+  private Optional<NodeLife> nodeAt(String voter) {
+    return Stream.concat(Stream.of(mesh.self()), mesh.peers().stream())
+        .filter(peer -> peer.id().name().equals(voter) && peer.state().reachable())
+        .map(Peer::id)
+        .findFirst();
+  }
+
+  FirstVoters firstVoters() {
+    return firstVoters;
+  }
+
+  /** Whether it has saved first voters in this life, and so must restart. */
+  boolean hasPromised() {
+    return promised;
   }
 
   /** Takes part in a partition ring, whose owners are the nodes' instances. On its loop. */

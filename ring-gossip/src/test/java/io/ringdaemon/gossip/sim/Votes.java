@@ -118,7 +118,7 @@ final class Votes {
 
   private static boolean allUseTheList(Simulation sim) {
     return sim.running().stream()
-        .map(VoterChanges::vote)
+        .map(VotedCluster::vote)
         .allMatch(vote -> vote.hasElected() && vote.changeObstacle().isEmpty());
   }
 
@@ -319,7 +319,6 @@ final class Votes {
     sim.voters = List.of(names.get(0), names.get(1), names.get(3));
     changed.forEach(name -> restart(sim, name));
     assertThat(steadyLeader(sim).name()).isNotIn(changed);
-    assertThat(sim.node(names.get(1)).member().alerts().toString())
-        .contains("differs in more than one address");
+    assertThat(sim.node(names.get(1)).member().alerts().toString()).contains("isn't in use yet");
   }
 }

@@ -69,7 +69,7 @@ final class VotesAlone {
     private final VirtualTime.Node loop = sim.time().node();
     private final NodeLife id;
     private final Vote vote;
-    private Receiver receiver;
+    private final Map<String, Receiver> receivers = new HashMap<>(); // by topic
     private boolean asks;
 
     private Node(String name) {
@@ -98,20 +98,20 @@ final class VotesAlone {
     public void send(NodeLife to, String topic, byte[] message) {
       int fate = to.equals(id) ? 19 : chance.nextInt(20);
       if (fate >= 4) {
-        deliver(to, message, 300);
+        deliver(to, topic, message, 300);
       }
       if (fate >= 2 && fate <= 4) {
-        deliver(to, message, 6_000);
+        deliver(to, topic, message, 6_000);
       }
     }
 
     /** To whichever process has the address by then. */
-    private void deliver(NodeLife to, byte[] message, int maxMillis) {
+    private void deliver(NodeLife to, String topic, byte[] message, int maxMillis) {
       sim.at(
           Duration.ofMillis(chance.nextInt(maxMillis)),
           () -> {
             Node target = nodes.get(addresses.get(to));
-            target.loop.enter(() -> target.receiver.received(id, message));
+            target.loop.enter(() -> target.receivers.get(topic).received(id, message));
             if (nodes.values().stream()
                     .filter(node -> node.vote.heldUntil() > node.loop.nanoTime())
                     .count()
@@ -123,7 +123,7 @@ final class VotesAlone {
 
     @Override
     public void receive(String topic, Receiver next) {
-      receiver = next;
+      receivers.put(topic, next);
     }
 
     @Override

@@ -1,0 +1,158 @@
+package io.ringdaemon.daemon.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringdaemon.FreePorts;
+import io.ringdaemon.daemon.harness.Cluster;
+import io.ringdaemon.daemon.harness.DaemonProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * {@code voters} on a cluster that {@code init} made, with a service, a pool and an application.
+ */
+@Tag("slow")
+class VotersIT {
+  private static final Duration SOON = Duration.ofMinutes(2);
+  private static final int HOSTS = 4;
+
+  /** The lease is long, because a daemon takes long to start again on a busy machine. */
+  private static final String WORK = "--lease=3m -- sh -c 'echo $$ >>starts; exec sleep 900'";
+
+  @TempDir Path folder;
+  private final int ports = FreePorts.run(2 * HOSTS);
+  private Cluster cluster;
+  private Programs programs;
+
+  @Test
+  void aClusterGetsVotersLosesOneAndThenMost() throws Exception {
+    try (Cluster daemons = new Cluster(folder);
+        Programs started = new Programs(daemons, folder)) {
+      cluster = daemons;
+      programs = started;
+      init(0, "--hosts=" + address(0));
+      join(1);
+      join(2);
+      cluster.settled(cluster.nodes, SOON);
+      startWork();
+
+      String first =
+          "voters default --add=%s --add=%s --add=%s".formatted(address(0), address(1), address(2));
+      assertThat(run(1, "status")).startsWith("0 ").contains("has no voters", first);
+      assertThat(run(1, first + file(1))).startsWith("0 ").contains("Wrote the voters");
+      awaitVoters(0, 1, 2);
+      assertThat(cluster.nodes.get(0).json("/api/v1/pools/cameras").path("strength").asString())
+          .isEqualTo("strong");
+
+      join(3);
+      assertThat(config(3)).content().as("from the cluster").contains(address(2));
+      cluster.nodes.get(2).kill();
+      String replace = "voters --remove=%s --add=%s".formatted(address(2), address(3));
+      assertThat(run(3, "voters --remove=%s --add=127.0.0.1:1".formatted(address(1)) + file(3)))
+          .startsWith("1 ")
+          .contains("no running member has the address 127.0.0.1:1");
+      assertThat(run(3, replace + file(3))).startsWith("0 ");
+      awaitVoters(0, 1, 3);
+      assertThat(run(1, "status"))
+          .contains("doesn't say so yet", replace.substring("voters".length()));
+      assertThat(run(1, replace + file(1))).startsWith("0 ").contains("Wrote the voters");
+      assertThat(run(1, "status")).doesNotContain("doesn't say so yet");
+      assertThat(starts()).as("the service and two children").hasSize(3);
+      assertThat(starts()).allMatch(pid -> ProcessHandle.of(Long.parseLong(pid)).isPresent());
+
+      cluster.nodes.get(1).kill();
+      cluster.nodes.get(3).kill();
+      String remove = "voters --remove=%s --remove=%s".formatted(address(1), address(3)) + file(0);
+      assertThat(run(0, "voters --remove=" + address(1) + file(0)))
+          .startsWith("1 ")
+          .contains("use --force");
+      assertThat(run(0, remove + " --force")).startsWith("0 ").contains("will be lost");
+      awaitVoters(0);
+      cluster.until(SOON, "pools work", () -> run(0, "pool cameras --add=yard").startsWith("0 "));
+    }
+  }
+
+  private void startWork() throws IOException {
+    assertThat(run(0, "pool cameras --count=2")).startsWith("0 ");
+    for (String command :
+        List.of("work cameras " + WORK, "job scheduler " + WORK, "register cache -- sleep 900")) {
+      programs.start(cluster.nodes.get(0), line(0, command));
+    }
+    cluster.until(
+        SOON, "all work runs", () -> starts().size() == 3 && run(1, "rings").contains("cache"));
+  }
+
+  private List<String> starts() throws IOException {
+    Path file = folder.resolve("starts");
+    return Files.exists(file) ? Files.readAllLines(file) : List.of();
+  }
+
+  private String address(int host) {
+    return "127.0.0.1:" + (ports + host);
+  }
+
+  private Path config(int host) {
+    return folder.resolve("host-" + host).resolve("ring-daemon.yaml");
+  }
+
+  private String file(int host) {
+    return " --config.file=" + config(host);
+  }
+
+  private void join(int host) throws IOException {
+    assertThat(
+            programs.run(
+                cluster.nodes.get(0), "ring-daemon init --print-token --dir=host-0 >token"))
+        .startsWith("0 ");
+    init(host, "--join <token");
+  }
+
+  private void init(int host, String options) throws IOException {
+    String name = "host-" + host;
+    int http = ports + HOSTS + host;
+    String line =
+        "ring-daemon init --dir=%s --node-name=%s --address=%s --http-port=%d %s"
+            .formatted(config(host).getParent(), name, address(host), http, options);
+    assertThat(programs.result(programs.start(http, line))).startsWith("0 ");
+    DaemonProcess node =
+        new DaemonProcess(
+            name,
+            http,
+            ports + host,
+            folder,
+            List.of(),
+            usual -> List.of(usual.get(0), "run", file(host).strip()));
+    cluster.nodes.add(node);
+    cluster.until(SOON, name + " is ready", () -> node.status("/ready") == 200);
+  }
+
+  private static String line(int host, String command) {
+    return "RING_DAEMON_TOKEN_FILE=host-%d/operator.token exec ring-daemon %s"
+        .formatted(host, command);
+  }
+
+  private String run(int host, String command) throws IOException {
+    return programs.run(cluster.nodes.get(host), line(host, command));
+  }
+
+  private void awaitVoters(int... hosts) {
+    List<String> expected = Arrays.stream(hosts).mapToObj(this::address).sorted().toList();
+    for (int host : hosts) {
+      cluster.until(
+          SOON,
+          "host-%d has elected with %s".formatted(host, expected),
+          () -> {
+            var state = cluster.nodes.get(host).json("/api/v1/rings/default/voters");
+            return state.path("elected").asBoolean(false)
+                && state.path("voters").findValuesAsString("address").equals(expected);
+          });
+    }
+  }
+}
