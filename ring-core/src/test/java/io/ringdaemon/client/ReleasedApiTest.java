@@ -36,6 +36,8 @@ final class ReleasedApiTest {
       List.of(
           Registration.class,
           FakeRing.class,
+          Worker.class,
+          FakePool.class,
           KeyHash.class,
           PackedOwners.class,
           EmptyRingException.class,

@@ -46,7 +46,7 @@ final class ReleasedFilesTest {
           add(
               "environment",
               source,
-              "(?:\"|\\{env:)((?:RING_DAEMON_(?!LC_)|JOB_|LEADER_|INSTANCE_)[A-Z_]+|RING)[\":}]");
+              "(?:\"|\\{env:)((?:RING_DAEMON_(?!LC_)|JOB_|LEADER_|INSTANCE_|POOL_)[A-Z_]+|RING|POOL)[\":}]");
           add("header", source, "\"(X-(?:Ring|Consul)-[\\w-]+)\"");
         }
       }

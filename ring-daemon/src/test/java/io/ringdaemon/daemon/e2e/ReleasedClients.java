@@ -113,31 +113,15 @@ final class ReleasedClients implements AutoCloseable {
   /** The Java and Python clients of a built checkout. */
   void startJavaAndPython(Path checkout) throws IOException {
     Files.writeString(folder.resolve("Owners.java"), JAVA);
-    start(
-        "Java",
-        "exec '%s/bin/java' -Xmx64m -XX:TieredStopAtLevel=1 -cp '%s/ring-daemon/target/lib/*' Owners.java"
-            .formatted(System.getProperty("java.home"), checkout));
+    start("Java", java(checkout, "Owners.java"));
     Files.writeString(folder.resolve("owners.py"), PYTHON);
-    start(
-        "Python",
-        "PYTHONPATH='%s/docs/clients/python' exec python3 -B owners.py".formatted(checkout));
+    start("Python", python(checkout, "owners.py"));
   }
 
   /** The Go client and the Lua file of a checkout. */
   void startGoAndLua(Path checkout) throws IOException {
     Files.writeString(folder.resolve("main.go"), GO);
-    start(
-        "Go",
-        """
-        set -e
-        export GOPROXY=off
-        go mod init example
-        go mod edit -replace 'ring-daemon.local/ringdaemon=%s/docs/clients/go'
-        go get ring-daemon.local/ringdaemon
-        go build -o owners
-        exec ./owners\
-        """
-            .formatted(checkout));
+    start("Go", go(checkout));
     int port = FreePorts.one();
     Files.writeString(
         folder.resolve("haproxy.cfg"),
@@ -145,6 +129,30 @@ final class ReleasedClients implements AutoCloseable {
     Process haproxy =
         programs.start(node, "RING_DAEMON_PORT=" + node.httpPort + " exec haproxy -f haproxy.cfg");
     clients.add(new Client("Lua", haproxy, () -> ownersAtProxy(port)));
+  }
+
+  /** The line of the shell that runs a source file with the Java client of a built checkout. */
+  static String java(Path checkout, String file) {
+    return "exec '%s/bin/java' -Xmx64m -XX:TieredStopAtLevel=1 -cp '%s/ring-daemon/target/lib/*' %s"
+        .formatted(System.getProperty("java.home"), checkout, file);
+  }
+
+  static String python(Path checkout, String file) {
+    return "PYTHONPATH='%s/docs/clients/python' exec python3 -B %s".formatted(checkout, file);
+  }
+
+  /** Builds and runs {@code main.go}. */
+  static String go(Path checkout) {
+    return """
+        set -e
+        export GOPROXY=off
+        go mod init example
+        go mod edit -replace 'ring-daemon.local/ringdaemon=%s/docs/clients/go'
+        go get ring-daemon.local/ringdaemon
+        go build -o example
+        exec ./example\
+        """
+        .formatted(checkout);
   }
 
   private void start(String name, String line) throws IOException {

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
@@ -30,8 +31,9 @@ import tools.jackson.databind.JsonNode;
 /**
  * Upgrades three daemons one by one from a release to the present code, and back. Releases after
  * version 1 run with voters and jobs. Those that have {@code init} also announce their restarts,
- * and exchange join tokens with the present code. A later release can be given with {@code
- * -Dreleased=FILE}: its archive or its launcher.
+ * and exchange join tokens with the present code. Those that have pools also run workers and
+ * registered processes. A later release can be given with {@code -Dreleased=FILE}: its archive or
+ * its launcher.
  */
 @Tag("slow")
 @Tag("release")
@@ -41,11 +43,6 @@ class UpgradeIT {
 
   private static final Path PRESENT = ROOT.resolve("scripts/ring-daemon");
   private static final List<String> HOSTS = List.of("one", "two", "three");
-  private static final String VERSION_1 = "9220640d";
-  private static final String WITH_JOBS = "6e3c7409";
-
-  /** .ci/run builds the one that {@link Sample} takes, and so lists them in the same order. */
-  private static final List<String> RELEASES = List.of(VERSION_1, WITH_JOBS, "3c9a051e");
 
   /** Commands with their exit codes. */
   private static final Map<String, Integer> COMMANDS =
@@ -69,6 +66,16 @@ class UpgradeIT {
           "jobs nobody", 1,
           "drain --undo", 0);
 
+  private static final Map<String, Integer> POOL_COMMANDS =
+      Map.of(
+          "pool", 0,
+          "pool cameras", 0,
+          "pool cameras --add=0", 0,
+          "pool nobody", 1,
+          "ring cache", 0,
+          "owners cache key", 0,
+          "voters", 0);
+
   /** What {@link #state} shows after {@link #change}. */
   private static final Pattern STORED =
       Pattern.compile(
@@ -89,18 +96,44 @@ class UpgradeIT {
   private Path released;
   private boolean hasJobsAndVoters;
   private boolean hasInitAndRestarts;
+  private boolean hasPoolsAndRegistrations;
 
   private static Map<String, Integer> freePorts() {
     return HOSTS.stream().collect(Collectors.toMap(host -> host, host -> FreePorts.one()));
   }
 
-  static List<String> releases() {
+  static List<String> releases() throws IOException {
     String given = System.getProperty("released", "");
-    return given.isEmpty() ? Sample.of(RELEASES, RELEASES.size(), 0) : List.of(given);
+    List<String> commits = List.copyOf(additions().keySet());
+    return given.isEmpty() ? Sample.of(commits, commits.size(), 0) : List.of(given);
+  }
+
+  /** What each release has added, by commit, oldest first. */
+  private static Map<String, String> additions() throws IOException {
+    Map<String, String> additions = new LinkedHashMap<>();
+    Files.readAllLines(ROOT.resolve("scripts/releases.txt")).stream()
+        .filter(line -> !line.startsWith("#"))
+        .map(line -> line.split(" +", 2))
+        .forEach(words -> additions.put(words[0], words[1]));
+    return additions;
+  }
+
+  /** Whether that release or an earlier one has added the feature. An archive has them all. */
+  private static boolean has(String release, String feature) throws IOException {
+    for (Map.Entry<String, String> added : additions().entrySet()) {
+      if (added.getValue().contains(feature)) {
+        return true;
+      }
+      if (added.getKey().equals(release)) {
+        assertThat(additions().values()).anyMatch(later -> later.contains(feature));
+        return false;
+      }
+    }
+    throw new AssertionError("no release has added " + feature);
   }
 
   private Path launcher(String release) throws Exception {
-    if (RELEASES.contains(release)) {
+    if (additions().containsKey(release)) {
       return Path.of(run(ROOT.resolve("scripts/released").toString(), release));
     }
     if (!release.endsWith(".tar.gz")) {
@@ -127,11 +160,13 @@ class UpgradeIT {
   @MethodSource("releases")
   void hostsAreUpgradedAndDowngradedOneByOneAndNothingIsLost(String release) throws Exception {
     released = launcher(release);
-    hasJobsAndVoters = !release.equals(VERSION_1);
-    hasInitAndRestarts = hasJobsAndVoters && !release.equals(WITH_JOBS);
+    hasJobsAndVoters = has(release, "jobs");
+    hasInitAndRestarts = has(release, "init");
+    hasPoolsAndRegistrations = has(release, "pools");
     try (EtcdServer etcd = EtcdServer.start(folder);
         Cluster cluster = new Cluster(folder);
-        MixedJobs jobs = new MixedJobs(cluster, folder, released)) {
+        MixedJobs jobs = new MixedJobs(cluster, folder, released);
+        MixedPools pools = new MixedPools(cluster, folder, released)) {
       for (String name : HOSTS) {
         cluster.nodes.add(start(name, etcd, released));
       }
@@ -145,6 +180,9 @@ class UpgradeIT {
         jobs.start();
         assertThat(first.dataDir.resolve("default.jobs")).as("jobs are in gossip").exists();
       }
+      if (hasPoolsAndRegistrations) {
+        pools.start();
+      }
 
       for (Path program : List.of(PRESENT, released)) {
         for (String name : HOSTS) {
@@ -154,7 +192,10 @@ class UpgradeIT {
           cluster.nodes.add(start(name, etcd, program));
           cluster.settled(cluster.nodes, LIMIT);
           epoch = awaitState(cluster, before, epoch, name + " has changed to " + program);
-          if (program.equals(PRESENT)) {
+          if (hasPoolsAndRegistrations) {
+            pools.replace(name, program);
+            pools.check();
+          } else if (program.equals(PRESENT)) {
             onlyUpgradedDaemonsNoticeARegistration(cluster, HOSTS.indexOf(name) + 1);
           }
           if (hasJobsAndVoters) {
@@ -345,6 +386,9 @@ class UpgradeIT {
     if (hasJobsAndVoters) {
       commands.putAll(JOB_COMMANDS);
     }
+    if (hasPoolsAndRegistrations) {
+      commands.putAll(POOL_COMMANDS);
+    }
     for (Map.Entry<String, Integer> command : commands.entrySet()) {
       List<String> words = new ArrayList<>(List.of(command.getKey().split(" ", -1)));
       words.add(0, released.toString());
@@ -377,6 +421,13 @@ class UpgradeIT {
 
       cluster.restore(LIMIT);
       clients.awaitAgreement();
+    }
+    if (hasPoolsAndRegistrations) {
+      try (ReleasedWorkers workers = new ReleasedWorkers(cluster, cluster.node("one"), folder)) {
+        workers.start(checkout);
+        workers.awaitWork();
+        workers.stop();
+      }
     }
   }
 }

@@ -1,0 +1,132 @@
+package io.ringdaemon.daemon.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringdaemon.daemon.harness.Cluster;
+import io.ringdaemon.daemon.harness.DaemonProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * Programs that register in the ring {@code clients} and work in the pool of that name, with the
+ * client libraries of a release. Each has its language as its ID, and prints the item and the epoch
+ * of each task that it starts.
+ */
+final class ReleasedWorkers implements AutoCloseable {
+  private static final Duration LIMIT = Duration.ofMinutes(4); // Go may compile its library first
+
+  private static final String JAVA =
+      """
+      import io.ringdaemon.client.*;
+
+      public class Work {
+        public static void main(String[] none) throws Exception {
+          Registration.builder("clients").id("java").onHandover(change -> {}).register().ready();
+          Worker.work("clients", item -> {
+            System.out.println(item.name() + " " + item.epoch());
+            while (item.held()) Thread.sleep(100);
+          });
+        }
+      }
+      """;
+
+  private static final String PYTHON =
+      """
+      import ringdaemon, time
+
+      def task(item):
+          print(item.name, item.epoch, flush=True)
+          while item.held():
+              time.sleep(0.1)
+
+      ringdaemon.register("clients", id="python", on_handover=lambda change: None).ready()
+      ringdaemon.work("clients", task)
+      """;
+
+  private static final String GO =
+      """
+      package main
+
+      import ("context"; "fmt"; "log"; "ring-daemon.local/ringdaemon")
+
+      func main() {
+        ctx := context.Background()
+        me, err := ringdaemon.Register(ctx, "clients", ringdaemon.RegisterOptions{ID: "go"})
+        if err != nil || me.Ready(ctx) != nil {
+          log.Fatal("not ready: ", err)
+        }
+        log.Fatal(ringdaemon.Work(ctx, "clients", func(ctx context.Context, item *ringdaemon.Item) error {
+          fmt.Println(item.Name, item.Epoch)
+          <-ctx.Done()
+          return nil
+        }, ringdaemon.WorkOptions{}))
+      }
+      """;
+
+  private final Cluster cluster;
+  private final DaemonProcess node;
+  private final Path folder;
+  private final Programs programs;
+  private final Map<String, Process> workers = new TreeMap<>(); // by ID
+
+  ReleasedWorkers(Cluster cluster, DaemonProcess node, Path folder) throws IOException {
+    this.cluster = cluster;
+    this.node = node;
+    this.folder = Files.createDirectory(folder.resolve("workers"));
+    this.programs = new Programs(cluster, this.folder);
+  }
+
+  /** Starts the programs with the libraries of a built checkout. */
+  void start(Path checkout) throws IOException {
+    String create = "ring-daemon pool clients --count=3";
+    cluster.until(LIMIT, "the pool exists", () -> programs.run(node, create).startsWith("0 "));
+    Files.writeString(folder.resolve("Work.java"), JAVA);
+    Files.writeString(folder.resolve("work.py"), PYTHON);
+    Files.writeString(folder.resolve("main.go"), GO);
+    workers.put("java", programs.start(node, ReleasedClients.java(checkout, "Work.java")));
+    workers.put("python", programs.start(node, ReleasedClients.python(checkout, "work.py")));
+    workers.put("go", programs.start(node, ReleasedClients.go(checkout)));
+  }
+
+  /** Waits until each program is ACTIVE, and has started the task of one item. */
+  void awaitWork() {
+    cluster.until(
+        LIMIT,
+        "the released clients are registered",
+        () -> MixedPools.serving(node, "clients").equals(List.copyOf(workers.keySet())));
+    for (Map.Entry<String, Process> worker : workers.entrySet()) {
+      cluster.until(
+          LIMIT,
+          "the released " + worker.getKey() + " client works on one item",
+          () -> {
+            List<String> started = programs.output(worker.getValue()).lines().toList();
+            JsonNode items = node.json("/api/v1/pools/clients").path("items");
+            return items
+                    .valueStream()
+                    .map(item -> item.path("item").asString() + " " + item.path("epoch"))
+                    .filter(started::contains)
+                    .count()
+                == 1;
+          });
+    }
+  }
+
+  /** Deletes the pool, which would otherwise lack workers. That ends the programs. */
+  void stop() throws IOException {
+    assertThat(programs.run(node, "ring-daemon pool clients --delete")).startsWith("0 ");
+    for (Process worker : workers.values()) {
+      programs.result(worker);
+    }
+  }
+
+  @Override
+  public void close() {
+    programs.close();
+  }
+}
