@@ -60,8 +60,13 @@ public record Response(int status, Map<String, String> headers, Body body) {
   public static Response problem(int status, String detail) {
     String json =
         "{\"type\":\"about:blank\",\"title\":\"%s\",\"status\":%d,\"detail\":\"%s\"}\n"
-            .formatted(reason(status), status, detail.replaceAll("[\"\\\\\\p{Cntrl}]", "?"));
+            .formatted(reason(status), status, escaped(detail));
     return of(status, "application/problem+json", json);
+  }
+
+  /** For a string of JSON. Control characters become question marks. */
+  private static String escaped(String text) {
+    return text.replace("\\", "\\\\").replace("\"", "\\\"").replaceAll("\\p{Cntrl}", "?");
   }
 
   /** A temporary error, with a {@code Retry-After} header. */
