@@ -42,6 +42,7 @@ type registrationRequest struct {
 	Spread       Spread            `json:"spread,omitempty"`
 	TTL          string            `json:"ttl,omitempty"`
 	RegisteredAt string            `json:"registeredAt,omitempty"`
+	handover     string            // of a renewal; in the query, because older daemons refuse unknown fields
 }
 
 type confirmation struct {
@@ -60,7 +61,7 @@ func (d daemonRegistrar) put(ctx context.Context, id string, request registratio
 	body, _ := json.Marshal(request) // strings and numbers can't fail
 	query := ""
 	if wait > 0 {
-		query = fmt.Sprintf("?wait=%dms", wait.Milliseconds())
+		query = fmt.Sprintf("?wait=%dms&handover=%s", wait.Milliseconds(), request.handover)
 	}
 	text, err := d.send(ctx, "PUT", id, query, body, wait)
 	if err == nil && (json.Unmarshal(text, &answer) != nil || answer.Incarnation != request.Incarnation) {

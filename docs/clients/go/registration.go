@@ -11,6 +11,7 @@ import (
 	"maps"
 	"math/rand"
 	"os"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -158,6 +159,9 @@ func (r *Registration) put(ctx context.Context, wait time.Duration) error {
 	r.sent++
 	number, request, began := r.sent, r.request, time.Now()
 	r.mutex.Unlock()
+	if wait > 0 {
+		request.handover = r.handoverProgress()
+	}
 	answer, err := r.registrar.put(ctx, r.id, request, wait)
 	if err != nil {
 		return err
@@ -170,6 +174,22 @@ func (r *Registration) put(ctx context.Context, wait time.Duration) error {
 		r.validUntil.Store(&until)
 	}
 	return nil
+}
+
+// handoverProgress is what renewals tell the daemon, which waits for "done" when its host is drained.
+func (r *Registration) handoverProgress() string {
+	listeners, view := r.client.allListeners(), r.client.latest.Load()
+	switch {
+	case len(listeners) == 0:
+		return "none"
+	// A listener keeps the keys that have no holder, so it is only done if another instance serves.
+	case r.idIn(view) != "" && !r.in(view).Healthy() && hasOwners(view) &&
+		r.client.listenersFinished(func(finished *Ring) bool { return finished.layout == view.layout }):
+		return "done"
+	case slices.ContainsFunc(listeners, func(one *listener) bool { return one.progress.Load().failure != nil }):
+		return "failing"
+	}
+	return "pending"
 }
 
 // renew always keeps a request waiting at the daemon, which notices by its end that the process has died.

@@ -114,6 +114,40 @@ func (s *scripted) owner() *Registration {
 	return me
 }
 
+func TestRenewalsSayDoneOnlyAfterTheListenerHasSentTheKeysToAnotherInstance(t *testing.T) {
+	daemon := newScripted(t)
+	me := daemon.owner()
+	reports := func(progress string) {
+		t.Helper()
+		eventually(t, "a renewal says "+progress, func() bool {
+			renewal := next(t, daemon.renewals)
+			renewal.confirm(600_000)
+			return strings.HasSuffix(renewal.line, "&handover="+progress)
+		})
+	}
+	showWithOther := func(status string) {
+		daemon.events <- fmt.Sprintf(`{"replicationFactor": 1, "instances": [{"id": "me", "state": "ACTIVE", "status": %q, "tokens": [1],`+
+			` "registration": {"incarnation": %q}}, {"id": "other", "state": "ACTIVE", "status": "healthy", "tokens": [2]}]}`, status, me.Incarnation())
+	}
+	reports("none")
+
+	var works atomic.Bool
+	daemon.show(me.Incarnation(), "ACTIVE", "failing")
+	me.Client().OnHandover(func(context.Context, *Handover) error {
+		if !works.Load() {
+			return errors.New("refused")
+		}
+		return nil
+	})
+	reports("failing")
+	works.Store(true)
+	reports("pending") // it has finished, but nobody could take the keys
+	showWithOther("failing")
+	reports("done")
+	showWithOther("healthy")
+	reports("pending")
+}
+
 func TestTheRequestsOfARegistration(t *testing.T) {
 	daemon := newScripted(t)
 	result := daemon.register(RegisterOptions{ID: "a/ü b", Address: "h", Port: 9000, Zone: "z", Weight: 2, Labels: map[string]string{"k": "v"},
@@ -128,7 +162,7 @@ func TestTheRequestsOfARegistration(t *testing.T) {
 	began := time.Now()
 	for range 3 {
 		renewal := next(t, daemon.renewals)
-		expect(t, renewal.line+renewal.body, "PUT "+path+"?wait=2000ms"+fmt.Sprintf(body, "JOINING", `,"registeredAt":"then"`))
+		expect(t, renewal.line+renewal.body, "PUT "+path+"?wait=2000ms&handover=none"+fmt.Sprintf(body, "JOINING", `,"registeredAt":"then"`))
 		renewal.confirm(6000)
 	}
 	if next(t, daemon.renewals); time.Since(began) < 2*minRenewGap {

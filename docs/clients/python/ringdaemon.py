@@ -761,6 +761,16 @@ class _Listener:
     def is_due(self) -> bool:
         return not self.stopped and self._finished_changes != self._client._changes and self._client._knows_self()
 
+    def progress(self) -> str:
+        """What renewals tell the daemon, which waits for "done" when its host is drained."""
+        client = self._client
+        with client._changed:
+            own = client._self_in(self.finished)
+            # A listener keeps the keys that have no holder, so it is only done if another instance serves.
+            if self._finished_changes == client._changes and own and not own.healthy and self.finished._has_owners():
+                return "done"
+            return "failing" if self.failure else "pending"
+
     def _run(self, delay: float) -> None:
         client = self._client
         held = Ranges()  # in the finished view
@@ -1118,9 +1128,9 @@ class _HttpRegistrar:
         with contextlib.closing(_Connection(self._daemon)) as connection:
             return self._put(connection, "", state, registered_at, timeout)
 
-    def renew(self, state: str, registered_at: str) -> _Confirmation:
+    def renew(self, state: str, registered_at: str, handover: str) -> _Confirmation:
         """Waits at the daemon, which takes a connection that breaks meanwhile for the death of this process."""
-        return self._put(self.renewals, "?wait=3s", state, registered_at, timeout=6)
+        return self._put(self.renewals, "?wait=3s&handover=" + handover, state, registered_at, timeout=6)
 
     def _put(self, connection: _Connection, query: str, state: str, registered_at: str, timeout: float) -> _Confirmation:
         fields = {**self._fields, "state": state, "registeredAt": registered_at or None}
@@ -1339,6 +1349,9 @@ class Registration:
             client._changed.notify_all()
         return True
 
+    def _handover_progress(self) -> str:
+        return self.ring._listener.progress() if self.ring._listener else "none"
+
     def _start_renewing(self, registrar: _HttpRegistrar) -> None:
         self._renewer = threading.Thread(target=self._renew, args=(registrar,), name="ring-renewal-" + self.ring._name, daemon=True)
         self._renewer.start()
@@ -1348,7 +1361,7 @@ class Registration:
         with contextlib.closing(registrar.renewals):
             while not self._ended:
                 began = time.monotonic()
-                if self._send(lambda: registrar.renew(self._state, self._confirmation.registered_at)):
+                if self._send(lambda: registrar.renew(self._state, self._confirmation.registered_at, self._handover_progress())):
                     if failures > 1:
                         _logger.info("The registration of %s in ring %s is confirmed again", self.id, self.ring._name)
                     failures, pause = 0, began + 0.1 - time.monotonic()

@@ -619,10 +619,34 @@ class Registering(HttpCase):
         self.assertEqual((first.path, first.body), (path, {**body, "state": "JOINING"}))
         self.assertEqual([one.body for one in later], [{**body, "state": one.body["state"], "registeredAt": "then"} for one in later])
         self.assertEqual([one.body["state"] for one in later if one.path == path], ["ACTIVE", "LEAVING"])
-        renewals = [one for one in later if one.path == path + "?wait=3s"]
+        renewals = [one for one in later if one.path == path + "?wait=3s&handover=pending"]
         self.assertEqual(len({one.port for one in renewals}), 1)
         self.assertLessEqual(len(renewals), (time.monotonic() - began) * 10 + 1)
         self.assertEqual([one.path for one in self.daemon.sent("DELETE")], [f"{path}?incarnation={me.incarnation}"])
+
+    def test_renewals_say_done_only_after_the_listener_has_sent_the_keys_to_another_instance(self) -> None:
+        fails = threading.Event()
+
+        def hand_over(_: ringdaemon.Handover) -> None:
+            if fails.is_set():
+                raise OSError("refused")
+
+        def reports(progress: str) -> None:
+            until(lambda: self.daemon.sent("PUT")[-1].path.endswith("&handover=" + progress))
+
+        me = self.register(id="me", on_handover=hand_over)
+        me.ready(PATIENCE)
+        reports("pending")
+        healthy, drained = self.daemon.instances[0], instance("me", [1], status="failing", incarnation=me.incarnation)
+        fails.set()
+        self.daemon.instances = [drained]
+        reports("failing")
+        fails.clear()
+        reports("pending")  # it has finished, but nobody could take the keys
+        self.daemon.instances = [drained, instance("other", [2], incarnation="b")]
+        reports("done")
+        self.daemon.instances = [healthy, instance("other", [2], incarnation="b")]
+        reports("pending")
 
     def test_the_id_is_percent_encoded(self) -> None:
         self.register(id="a/é ?")

@@ -376,7 +376,7 @@ public final class FakeRing implements AutoCloseable {
 
     /** Nothing expires here, so this waits until the registration is lost or stopped. */
     @Override
-    public Confirmation renew(RegistrationRequest request)
+    public Confirmation renew(RegistrationRequest request, String handover)
         throws RefusedException, InterruptedException {
       synchronized (FakeRing.this) {
         while (true) {

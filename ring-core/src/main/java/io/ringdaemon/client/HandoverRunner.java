@@ -2,6 +2,7 @@ package io.ringdaemon.client;
 
 import io.ringdaemon.client.ClientViews.Latest;
 import io.ringdaemon.ring.Instance;
+import io.ringdaemon.ring.Operation;
 import io.ringdaemon.token.TokenRanges;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -105,6 +106,21 @@ final class HandoverRunner {
   /** Whether the listener has nothing left to do. */
   boolean isIdle() {
     return !isDue(views.latest());
+  }
+
+  /**
+   * What renewals tell the daemon, which waits for "done" when its host is drained. A listener
+   * keeps the keys that have no holder, so it is only done if another instance serves.
+   */
+  String progress() {
+    Finished last = finished;
+    Latest view = views.latest();
+    if (view.placement() == last.placement()
+        && last.own().filter(one -> !one.health().healthy()).isPresent()
+        && view.ring().instances().stream().anyMatch(one -> one.serves(Operation.LIVE))) {
+      return "done";
+    }
+    return failure.isEmpty() ? "pending" : "failing";
   }
 
   /** The own instance in the last view that the listener finished. */

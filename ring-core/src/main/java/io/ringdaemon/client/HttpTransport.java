@@ -36,8 +36,8 @@ final class HttpTransport implements RegistrationTransport {
   }
 
   @Override
-  public Confirmation renew(RegistrationRequest request) throws IOException {
-    String path = path(request) + "?wait=" + WAIT.toSeconds() + "s";
+  public Confirmation renew(RegistrationRequest request, String handover) throws IOException {
+    String path = path(request) + "?wait=" + WAIT.toSeconds() + "s&handover=" + handover;
     return confirmation(call(renewals, "PUT", path, request.json(), WAIT.plus(TIMEOUT)));
   }
 

@@ -67,7 +67,7 @@ public final class Registration implements AutoCloseable {
     this.client = transport.follow();
     this.views = client.views();
     this.own = OwnKeys.ofRegistration(request.id(), request.incarnation());
-    this.renewer = new Renewer(transport, views, request, validUntil);
+    this.renewer = new Renewer(transport, views, request, validUntil, this::handoverProgress);
     // Until the others have heard of this process, they don't send it their writes. If it fetched
     // its ranges earlier, it would miss those.
     Duration delay = transport.propagationTime();
@@ -79,6 +79,10 @@ public final class Registration implements AutoCloseable {
     client.onClose(renewer::stop);
     renewer.start();
     handover.ifPresent(client::start);
+  }
+
+  private String handoverProgress() {
+    return handover.map(HandoverRunner::progress).orElse("none");
   }
 
   private boolean counts(Latest view) {

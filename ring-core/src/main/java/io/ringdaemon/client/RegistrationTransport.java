@@ -15,8 +15,12 @@ interface RegistrationTransport {
   /** Registers, or changes the state. Is answered at once. Any thread. */
   Confirmation put(RegistrationRequest request) throws IOException;
 
-  /** The same, but if nothing changes the answer comes later. Only on one thread. */
-  Confirmation renew(RegistrationRequest request) throws IOException, InterruptedException;
+  /**
+   * The same, but if nothing changes the answer comes later. It also reports how far the hand-over
+   * has come. Only on one thread.
+   */
+  Confirmation renew(RegistrationRequest request, String handover)
+      throws IOException, InterruptedException;
 
   /** Ends a renewal that waits, and makes later ones fail. */
   void stopRenewing();

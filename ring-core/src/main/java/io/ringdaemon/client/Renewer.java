@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.function.Supplier;
 
 /**
  * Keeps a registration alive, and knows until when the daemon has confirmed it. One renewal always
@@ -35,6 +36,7 @@ final class Renewer {
 
   private final RegistrationTransport transport;
   private final ClientViews views;
+  private final Supplier<String> handover; // see HandoverRunner.progress
   private final SplittableRandom random = new SplittableRandom();
   private final Thread thread;
   private long attempts; // guarded by this
@@ -50,9 +52,11 @@ final class Renewer {
       RegistrationTransport transport,
       ClientViews views,
       RegistrationRequest request,
-      long validUntil) {
+      long validUntil,
+      Supplier<String> handover) {
     this.transport = transport;
     this.views = views;
+    this.handover = handover;
     this.request = request;
     this.validUntil = validUntil;
     this.thread = RingClient.thread(this::run, "ring-client-renewal-" + views.name());
@@ -113,7 +117,7 @@ final class Renewer {
       while (!stopped) {
         Attempt attempt = nextAttempt();
         try {
-          confirmed(attempt, transport.renew(attempt.request()));
+          confirmed(attempt, transport.renew(attempt.request(), handover.get()));
           pauseMillis = 0;
           pause(MIN_INTERVAL.minusNanos(views.now() - attempt.sent()));
         } catch (IOException e) {

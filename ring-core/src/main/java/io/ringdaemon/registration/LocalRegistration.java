@@ -45,6 +45,7 @@ final class LocalRegistration {
   private final ApplicationRing ring;
   private final Runnable onEnd;
   private RegistrationRequest request;
+  private HandoverProgress handover = HandoverProgress.UNKNOWN;
   private long renewed; // elapsed time at the last renewal
   private boolean written; // its first request has been handled
   private boolean expired;
@@ -62,6 +63,26 @@ final class LocalRegistration {
 
   RegistrationRequest request() {
     return request;
+  }
+
+  /** On a drained host a process gets no keys again, so later calls of its listener don't count. */
+  void onHandover(HandoverProgress progress, boolean drained) {
+    if (!drained || handover != HandoverProgress.DONE) {
+      handover = progress;
+    }
+  }
+
+  /** The process may have got keys since it last said that it had none, so it must say it again. */
+  void onDrain() {
+    if (handover == HandoverProgress.DONE) {
+      handover = HandoverProgress.PENDING;
+    }
+  }
+
+  Optional<UnfinishedHandover> unfinishedHandover() {
+    return handover == HandoverProgress.NONE || handover == HandoverProgress.DONE
+        ? Optional.empty()
+        : Optional.of(new UnfinishedHandover(request.ring(), request.id(), handover, expired));
   }
 
   /**

@@ -352,8 +352,24 @@ public final class Registrar {
 
   /** A drained host's instances are failing, so they give up their keys. */
   public void drain(boolean on) {
+    if (on && !drained) {
+      registrations().forEach(LocalRegistration::onDrain);
+    }
     drained = on;
     updateHostProblem();
+  }
+
+  /** Notes what a process has said with a request that {@link #put} has just accepted. */
+  public void onHandover(RegistrationRequest request, HandoverProgress progress) {
+    LocalRegistration registration = local.get(new Name(request.ring(), request.id()));
+    if (registration != null) {
+      registration.onHandover(progress, drained);
+    }
+  }
+
+  /** The processes that a drain of this host has to wait for. */
+  public List<UnfinishedHandover> unfinishedHandovers() {
+    return local.values().stream().flatMap(one -> one.unfinishedHandover().stream()).toList();
   }
 
   /** If other nodes can't reach this one, its instances are down for them, and so they are here. */

@@ -19,6 +19,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -144,7 +145,7 @@ class RegistrationHttpTest {
     assertThat(changes.get(0).body()).isEqualTo(body.formatted(me.incarnation(), ""));
 
     Call first = renewals.take();
-    assertThat(first.request()).contains("?wait=3s ");
+    assertThat(first.request()).contains("?wait=3s&handover=none ");
     assertThat(first.body())
         .isEqualTo(body.formatted(me.incarnation(), ",\"registeredAt\":\"then\""));
     confirm(first, 10);
@@ -336,5 +337,48 @@ class RegistrationHttpTest {
     daemon.close();
     until(() -> time.pausesOf("ring-client-cache").size() > 10);
     assertThat(time.pausesOf("ring-client-cache")).allMatch(millis -> millis <= 525);
+  }
+
+  @Test
+  void renewalsSayDoneOnlyAfterTheListenerHasSentTheKeysToAnotherInstance() throws Exception {
+    AtomicBoolean fails = new AtomicBoolean();
+    Registration me =
+        register(
+            builder()
+                .id("w")
+                .onHandover(
+                    change -> {
+                      if (fails.get()) {
+                        throw new IOException("refused");
+                      }
+                    }));
+    me.ready(LIMIT);
+    awaitReport("pending");
+
+    String drained = "w:%s:ACTIVE:failing:h:5".formatted(me.incarnation());
+    fails.set(true);
+    show(drained);
+    awaitReport("failing");
+    fails.set(false);
+    awaitReport("pending"); // it has finished, but nobody could take the keys
+
+    show(drained, "x:b:ACTIVE:healthy:i:9");
+    awaitReport("done");
+    show(drained.replace("failing", "healthy"), "x:b:ACTIVE:healthy:i:9");
+    awaitReport("pending");
+  }
+
+  private synchronized void show(String... instances) throws IOException {
+    view = TestViews.json(1, true, instances);
+    streams.get(streams.size() - 1).event("ring", view);
+  }
+
+  /** Confirms renewals until one reports this progress. */
+  private void awaitReport(String progress) throws Exception {
+    Call renewal;
+    do {
+      renewal = renewals.take();
+      confirm(renewal, 10);
+    } while (!renewal.request().contains("&handover=" + progress + " "));
   }
 }

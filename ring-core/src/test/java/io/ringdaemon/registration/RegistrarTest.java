@@ -265,4 +265,42 @@ final class RegistrarTest {
     assertRefused(Reason.TOO_MANY, () -> put(request("one-more", "a")));
     assertThat(put(request("w-200", "a", InstanceState.LEAVING))).isNotNull();
   }
+
+  private void report(String id, HandoverProgress progress) {
+    put(request(id, "a"));
+    loop.enter(() -> registrar.onHandover(request(id, "a"), progress));
+  }
+
+  @Test
+  void aDrainWaitsForEachProcessThatMayHaveData() {
+    put(request("older", "a"));
+    report("plain", HandoverProgress.NONE);
+    report("cache", HandoverProgress.PENDING);
+    loop.enter(() -> registrar.drain(true));
+    assertThat(registrar.unfinishedHandovers())
+        .containsExactly(
+            new UnfinishedHandover("cache", "older", HandoverProgress.UNKNOWN, false),
+            new UnfinishedHandover("cache", "cache", HandoverProgress.PENDING, false));
+
+    report("cache", HandoverProgress.DONE);
+    report("cache", HandoverProgress.PENDING); // after a change of the ring elsewhere
+    time.runFor(TTL.plus(SECOND));
+    assertThat(registrar.unfinishedHandovers())
+        .containsExactly(new UnfinishedHandover("cache", "older", HandoverProgress.UNKNOWN, true));
+
+    loop.enter(() -> registrar.delete("cache", "older", "a"));
+    assertThat(registrar.unfinishedHandovers()).isEmpty();
+  }
+
+  @Test
+  void aHandoverCountsOnlyForTheDrainDuringWhichItWasReported() {
+    loop.enter(() -> registrar.drain(true));
+    report("w", HandoverProgress.DONE);
+    loop.enter(() -> registrar.drain(true));
+    assertThat(registrar.unfinishedHandovers()).as("the same drain").isEmpty();
+
+    loop.enter(() -> registrar.drain(false));
+    loop.enter(() -> registrar.drain(true));
+    assertThat(registrar.unfinishedHandovers()).hasSize(1);
+  }
 }

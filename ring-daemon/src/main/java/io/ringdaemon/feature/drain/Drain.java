@@ -6,15 +6,18 @@ import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.election.Majority;
 import io.ringdaemon.member.RingMember;
 import io.ringdaemon.model.InstanceDesc.Origin;
+import io.ringdaemon.registration.Registrar;
 import io.ringdaemon.ring.Operation;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.text.Failures;
+import io.ringdaemon.time.World;
 import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.api.Json;
 import io.ringdaemon.web.http.Response;
 import io.ringdaemon.web.http.Router;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -38,9 +41,13 @@ public final class Drain implements Feature {
 
   private record Status(boolean drained, List<String> remaining, List<String> warnings) {}
 
-  /** The rings of applications: how to drain this host's instances, and the current views. */
-  record Applications(Consumer<Boolean> drain, Supplier<List<Ring>> views) {}
+  /**
+   * The rings of applications: how to drain this host's instances, and how far they have come after
+   * a given time.
+   */
+  record Applications(Consumer<Boolean> drain, Function<Duration, Handovers> handovers) {}
 
+  private final World world;
   private final Executor loop;
   private final List<RingMember> members;
   private final Applications applications;
@@ -48,15 +55,17 @@ public final class Drain implements Feature {
   private final Supplier<Stream<String>> stranded;
   private final Function<Boolean, CompletionStage<Void>> save;
   private volatile boolean drained;
+  private long asked; // elapsed time at the last request to drain
 
   Drain(
-      Executor loop,
+      World world,
       List<RingMember> members,
       Applications applications,
       Supplier<Stream<String>> work,
       Supplier<Stream<String>> stranded,
       Function<Boolean, CompletionStage<Void>> save) {
-    this.loop = loop;
+    this.world = world;
+    this.loop = world.loop();
     this.members = members;
     this.applications = applications;
     this.work = work;
@@ -73,9 +82,19 @@ public final class Drain implements Feature {
     Path file = node.dataDir().resolve(FILE);
     Drain drain =
         new Drain(
-            node.world().loop(),
+            node.world(),
             rings.values().stream().map(RingRuntime::member).toList(),
-            new Applications(applications::drain, applications::views),
+            new Applications(
+                applications::drain,
+                waited ->
+                    Handovers.of(
+                        applications.views(),
+                        applications
+                            .registrar()
+                            .map(Registrar::unfinishedHandovers)
+                            .orElse(List.of()),
+                        applications.loading(),
+                        waited)),
             () ->
                 Stream.concat(
                     rings.values().stream().flatMap(ring -> ring.work().stream()),
@@ -90,6 +109,7 @@ public final class Drain implements Feature {
 
   private void set(boolean on) {
     drained = on;
+    asked = world.nanoTime();
     members.forEach(member -> member.drain(on));
     applications.drain.accept(on);
   }
@@ -151,11 +171,11 @@ public final class Drain implements Feature {
         }
       }
     }
-    for (Ring ring : drained ? applications.views.get() : List.<Ring>of()) {
-      if (ring.instances().stream().anyMatch(one -> one.health().drained())
-          && ring.instances().stream().noneMatch(one -> one.serves(Operation.LIVE))) {
-        warnings.add("No other instance of the ring " + ring.name() + " can take over.");
-      }
+    if (drained) {
+      Handovers handovers =
+          applications.handovers.apply(Duration.ofNanos(world.nanoTime() - asked));
+      remaining.addAll(handovers.remaining());
+      warnings.addAll(handovers.warnings());
     }
     return Json.response(200, new Status(drained, remaining, warnings));
   }

@@ -18,7 +18,8 @@ import tools.jackson.databind.JsonNode;
       "Hand over this host's work before maintenance",
       "",
       "Other hosts take the lead, keys, services and scrape targets. Cron jobs that have begun run to"
-          + " their end. Returns when its services run elsewhere, and it may be turned off. It stays drained after a restart."
+          + " their end. Returns when its services run elsewhere and its registered processes have handed over"
+          + " their data, so that it may be turned off. It stays drained after a restart."
     },
     footer = {
       "",
@@ -59,7 +60,7 @@ public final class DrainCommand extends ClientCommand {
               !drained
                   ? "This host takes work again."
                   : "This host is drained"
-                      + (safe ? " and may be turned off" : "")
+                      + (safe ? " and may be turned off" : ", but it isn't safe to turn it off")
                       + ". To end that: ring-daemon drain --undo");
     }
     return undo || safe ? ExitCode.OK : ExitCode.NO;

@@ -4,6 +4,7 @@ import io.ringdaemon.daemon.config.HostPort;
 import io.ringdaemon.daemon.runtime.ApplicationRings;
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.registration.Confirmation;
+import io.ringdaemon.registration.HandoverProgress;
 import io.ringdaemon.registration.Registrar;
 import io.ringdaemon.registration.RegistrationRefusedException;
 import io.ringdaemon.registration.RegistrationRequest;
@@ -94,8 +95,15 @@ public final class Registrations implements Feature {
             request.body().text(),
             defaults(request),
             world.now());
+    Optional<HandoverProgress> handover = handover(request);
     CompletableFuture<CompletableFuture<Confirmation>> begun =
-        CompletableFuture.supplyAsync(() -> registrar.put(wanted, wait), world.loop());
+        CompletableFuture.supplyAsync(
+            () -> {
+              CompletableFuture<Confirmation> answer = registrar.put(wanted, wait);
+              handover.ifPresent(progress -> registrar.onHandover(wanted, progress));
+              return answer;
+            },
+            world.loop());
     CompletableFuture<Response> response =
         begun
             .thenCompose(answer -> answer)
@@ -109,6 +117,29 @@ public final class Registrations implements Feature {
           }
         });
     return response;
+  }
+
+  /**
+   * It is in the query, because older daemons refuse a body with a field that they don't know.
+   * {@code ring-daemon register} moves no data in any release, so it needn't say that.
+   */
+  private static Optional<HandoverProgress> handover(Request request) {
+    if (request.header("User-Agent").filter("ring-daemon"::equals).isPresent()) {
+      return Optional.of(HandoverProgress.NONE);
+    }
+    return request.query().first("handover").map(Registrations::progress);
+  }
+
+  private static HandoverProgress progress(String word) {
+    return switch (word) {
+      case "none" -> HandoverProgress.NONE;
+      case "pending" -> HandoverProgress.PENDING;
+      case "failing" -> HandoverProgress.FAILING;
+      case "done" -> HandoverProgress.DONE;
+      default ->
+          throw HttpProblem.invalidParameter(
+              "handover", "Invalid handover: use none, pending, failing or done.");
+    };
   }
 
   private RegistrationBody.Defaults defaults(Request request) {

@@ -239,6 +239,9 @@ class ApplicationsIT {
 
     assertThat(programs.result(programs.start(cluster.nodes.get(0), AS_OPERATOR + "drain")))
         .startsWith("0 ");
+    for (Cache drained : caches.subList(0, 2)) {
+      assertThat(drained.keys()).as("keys that are left when drain has returned").isEmpty();
+    }
     awaitTwoCopies(caches.subList(2, 6), "on the hosts that aren't drained");
     programs.run(cluster.nodes.get(0), AS_OPERATOR + "drain --undo");
     assertThat(awaitTwoCopies(caches, "after the drain")).isEqualTo(atFirst);

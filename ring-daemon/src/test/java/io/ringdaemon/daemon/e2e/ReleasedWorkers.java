@@ -117,6 +117,28 @@ final class ReleasedWorkers implements AutoCloseable {
     }
   }
 
+  /**
+   * A drain names these programs unless their libraries report hand-overs, but never the released
+   * {@code register}, which moves no data.
+   */
+  void checkDrain(Path released, boolean reportHandovers) throws IOException {
+    DaemonProcess other = cluster.others(node).get(0);
+    programs.start(
+        other, "exec '%s' register clients --id=other -- sleep 3600".formatted(released));
+    cluster.until(
+        LIMIT,
+        "another host has an instance",
+        () -> MixedPools.serving(node, "clients").contains("other"));
+    String printed = programs.run(node, "ring-daemon drain");
+    assertThat(programs.run(node, "ring-daemon drain --undo")).startsWith("0 ");
+    assertThat(printed).doesNotContain("process kept ");
+    for (String id : workers.keySet()) {
+      assertThat(printed.contains(id + " of the ring clients doesn't report"))
+          .as(printed)
+          .isNotEqualTo(reportHandovers);
+    }
+  }
+
   /** Deletes the pool, which would otherwise lack workers. That ends the programs. */
   void stop() throws IOException {
     assertThat(programs.run(node, "ring-daemon pool clients --delete")).startsWith("0 ");

@@ -426,6 +426,8 @@ class UpgradeIT {
       try (ReleasedWorkers workers = new ReleasedWorkers(cluster, cluster.node("one"), folder)) {
         workers.start(checkout);
         workers.awaitWork();
+        workers.checkDrain(
+            released, Files.readString(checkout.resolve("docs/api.md")).contains("handover="));
         workers.stop();
       }
     }

@@ -16,11 +16,14 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 public class DrainTest {
+  private static final Drain.Applications NO_APPLICATIONS =
+      new Drain.Applications(on -> {}, waited -> new Handovers(List.of(), List.of()));
+
   public static Feature feature(LoneNode node) {
     return new Drain(
-        node.world.loop(),
+        node.world,
         List.of(node.member),
-        new Drain.Applications(on -> {}, List::of),
+        NO_APPLICATIONS,
         Stream::empty,
         Stream::empty,
         on -> CompletableFuture.failedFuture(new IOException("disk full")));
@@ -46,9 +49,9 @@ public class DrainTest {
       List<Boolean> saved = new CopyOnWriteArrayList<>();
       Drain drain =
           new Drain(
-              node.world.loop(),
+              node.world,
               List.of(node.member),
-              new Drain.Applications(on -> {}, List::of),
+              NO_APPLICATIONS,
               Stream::empty,
               Stream::empty,
               on -> {

@@ -195,4 +195,11 @@ public final class RegistrationsTest {
         .atMost(Duration.ofMinutes(1))
         .until(() -> stored().instance("w").orElseThrow().registrant().orElseThrow().expired());
   }
+
+  @Test
+  void anUnknownProgressOfTheHandoverIsRefused() {
+    assertThat(put("w?handover=soon", "").body()).contains("none, pending, failing or done");
+    assertThat(stored().instance("w")).isEmpty();
+    assertThat(put("w?handover=done", "").status()).isEqualTo(200);
+  }
 }
