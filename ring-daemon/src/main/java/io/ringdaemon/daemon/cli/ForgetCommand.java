@@ -56,7 +56,8 @@ final class ForgetCommand extends ClientCommand {
       arity = "0..*",
       paramLabel = "NAME ID",
       hideParamSyntax = true,
-      description = "The ring and the instances. A single word is an instance of the only ring.")
+      description =
+          "The ring and the instances. A single word is an instance of the only ring of daemons.")
   private List<String> words = List.of();
 
   @Option(names = "--all-rings", description = "Forget in all rings.")

@@ -38,7 +38,8 @@ final class ReadOnlyCommand extends ClientCommand {
       arity = "1..2",
       paramLabel = "[NAME] on|off",
       hideParamSyntax = true,
-      description = "The ring (default: the only one), and whether the instance is read-only.")
+      description =
+          "The ring (default: the only ring of daemons), and whether the instance is read-only.")
   private List<String> words;
 
   @Option(

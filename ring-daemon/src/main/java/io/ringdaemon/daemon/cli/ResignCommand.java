@@ -33,7 +33,10 @@ final class ResignCommand extends ClientCommand {
   /** A new leader usually takes over within a second. */
   private static final Duration WAIT = Duration.ofSeconds(1);
 
-  @Parameters(paramLabel = "NAME", arity = "0..1", description = "The ring. Default: the only one.")
+  @Parameters(
+      paramLabel = "NAME",
+      arity = "0..1",
+      description = "The ring. Default: the only ring of daemons.")
   private Optional<String> name = Optional.empty();
 
   @Override

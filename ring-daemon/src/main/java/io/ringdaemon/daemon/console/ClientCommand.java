@@ -113,9 +113,29 @@ public abstract class ClientCommand extends CliCommand {
     return name.orElseGet(() -> first("ring", ringNames(daemon)));
   }
 
-  /** The ring to change: the one that was named, or the only one. */
+  /**
+   * The ring to change: the one that was named, or the only ring of daemons. Rings of applications
+   * come and go with their processes, and must not change what an operator's command means.
+   */
   protected final String ringToChange(DaemonClient daemon, Optional<String> name) {
-    return name.orElseGet(() -> only("ring", ringNames(daemon)));
+    return name.orElseGet(
+        () -> {
+          List<String> ofDaemons = ringsOfDaemons(daemon);
+          return only("ring", ofDaemons.isEmpty() ? ringNames(daemon) : ofDaemons);
+        });
+  }
+
+  /** The names of the rings that aren't rings of applications. */
+  public static List<String> ringsOfDaemons(DaemonClient daemon) {
+    return daemon
+        .get(RINGS)
+        .orFail()
+        .body()
+        .path("rings")
+        .valueStream()
+        .filter(ring -> !ring.path("ofApplications").asBoolean(false))
+        .map(ring -> Table.field(ring, "ring"))
+        .toList();
   }
 
   protected final List<String> ringNames(DaemonClient daemon) {

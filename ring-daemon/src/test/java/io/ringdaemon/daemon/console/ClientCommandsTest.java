@@ -3,6 +3,8 @@ package io.ringdaemon.daemon.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.daemon.cli.Outcome;
+import java.time.Duration;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -219,6 +221,52 @@ class ClientCommandsTest {
   }
 
   @Test
+  void leaveFailsIfTheDaemonKeepsRunning() {
+    daemon.answer("POST /api/v1/leave", 202, "").answer("GET /live", 200, "");
+    var ticker = new ManualTicker();
+    daemon.answer(
+        "GET /live",
+        503,
+        () -> {
+          ticker.pause(Duration.ofSeconds(30));
+          return "";
+        });
+
+    assertThat(Outcome.of(ticker, "leave", "--url=" + daemon.url()))
+        .isEqualTo(
+            new Outcome(
+                1,
+                "",
+                "ring-daemon: The daemon was told to leave, but still runs after 60 s. See its log.\n"));
+  }
+
+  @Test
+  void ringsOfApplicationsDoNotCountWhenNoRingIsNamed() {
+    daemon
+        .forget("GET /api/v1/rings")
+        .answer(
+            "GET /api/v1/rings",
+            200,
+            "{'rings':[{'ring':'default'},{'ring':'cache','ofApplications':true}]}");
+    daemon.answer("GET /api/v1/rings/default", 200, "{'selfId':'a','instances':[]}");
+
+    for (String command :
+        List.of(
+            "resign",
+            "forget a",
+            "forget --all-unhealthy",
+            "read-only on",
+            "voters --add=10.0.0.1")) {
+      int before = daemon.requests().size();
+      assertThat(ask(command.split(" ", -1)).err()).as(command).doesNotContain("Name one of");
+      assertThat(daemon.requests().stream().skip(before))
+          .as(command)
+          .anyMatch(request -> request.contains("/rings/default/"))
+          .noneMatch(request -> request.contains("cache"));
+    }
+  }
+
+  @Test
   void leavingIsToldToTheDaemon() {
     daemon.answer("POST /api/v1/leave", 202, "");
 
@@ -226,7 +274,7 @@ class ClientCommandsTest {
         .isEqualTo(
             new Outcome(
                 0,
-                "Leaving. The daemon will stop. It joins again at its next start, such as after a reboot.\n",
+                "The daemon has left and stopped. It joins again at its next start, such as after a reboot.\n",
                 ""));
   }
 

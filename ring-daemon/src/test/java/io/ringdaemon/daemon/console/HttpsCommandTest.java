@@ -48,6 +48,7 @@ class HttpsCommandTest {
   private TestCertificates ours;
   private HttpServer server;
   private String url;
+  private volatile boolean left;
 
   @BeforeEach
   void start() throws IOException {
@@ -76,8 +77,17 @@ class HttpsCommandTest {
                 System::nanoTime)
             .get("/version", request -> Response.json(200, "{\"release\":\"1\"}").now())
             .get("/api/v1/rings", request -> Response.json(200, "{\"rings\":[]}").now())
-            .on("GET", "/live", Access.OPEN, request -> Response.text(200, "live").now())
-            .post("/api/v1/leave", request -> Response.json(202, "{\"status\":\"leaving\"}").now());
+            .on(
+                "GET",
+                "/live",
+                Access.OPEN,
+                request -> Response.text(left ? 410 : 200, "live").now())
+            .post(
+                "/api/v1/leave",
+                request -> {
+                  left = true;
+                  return Response.json(202, "{\"status\":\"leaving\"}").now();
+                });
     server =
         new HttpServer(
             router, metrics, HttpLimits.DEFAULTS, () -> loaded.tls().map(found -> found.server()));

@@ -75,7 +75,7 @@ class RestartingDaemonTest {
   void aChangeIsSentAgainWhileTheDaemonIsStarting() {
     daemon.answer(LEAVE, 503, STARTING).answer(LEAVE, 503, LOADING).answer(LEAVE, 202, "");
     assertThat(run("leave", "1m").code()).isZero();
-    assertThat(daemon.requests()).containsExactly("GET /version", LEAVE, LEAVE, LEAVE);
+    assertThat(daemon.requests()).containsExactly("GET /version", LEAVE, LEAVE, LEAVE, "GET /live");
   }
 
   @Test

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * The commands in the documentation for users work as they are written. Three hosts are started as
  * docs/operations.md says; the commands run on the first of them, and those that start a daemon on
- * a fourth.
+ * a fourth. As in a cluster that is in use, there are an application's ring, a pool and a job.
  */
 @Tag("slow")
 class DocumentedCommandsIT {
@@ -69,6 +69,10 @@ class DocumentedCommandsIT {
   /** Commands that go on until they are stopped. */
   private static final Pattern ENDLESS =
       Pattern.compile("--watch|^curl -s?N|wait=60s|ring-daemon (lead|register) ");
+
+  /** Changes that the manual names only in its text. They must find their ring by themselves. */
+  private static final List<String> WITHOUT_RING =
+      List.of("ring-daemon read-only on", "ring-daemon read-only off", "ring-daemon resign");
 
   private static final Pattern STARTS_DAEMON = Pattern.compile("ring-daemon run ");
   private static final Pattern FORGETS = Pattern.compile("ring-daemon forget ");
@@ -123,6 +127,7 @@ class DocumentedCommandsIT {
       String keygen = take(commands, "ring-daemon keygen > " + KEYS + " && chmod");
       succeeds(hosts, keygen);
       List<Running> daemons = startCluster(hosts, take(commands, "ring-daemon run --bind="));
+      startApplications(hosts);
       CompletableFuture<Void> further = startFurther(hosts, commands);
 
       List<Running> endless = new ArrayList<>();
@@ -143,6 +148,10 @@ class DocumentedCommandsIT {
         assertThat(command.printed()).doesNotContainPattern(ERROR);
       }
 
+      for (String command : WITHOUT_RING) {
+        succeeds(hosts, command);
+      }
+
       daemons.get(1).stop();
       await("ring-2 is down", () -> health(hosts, 1).contains("ring-2 is down"));
       for (String command : commands) {
@@ -150,6 +159,8 @@ class DocumentedCommandsIT {
           succeeds(hosts, command);
         }
       }
+      succeeds(hosts, "ring-daemon forget --all-unhealthy");
+      succeeds(hosts, "ring-daemon forget --all-rings --all-unhealthy");
       further.get(LIMIT_SECONDS, TimeUnit.SECONDS);
     } finally {
       running.forEach(Running::stop);
@@ -209,6 +220,17 @@ class DocumentedCommandsIT {
           () -> health(hosts, asked).contains("\"verdict\":\"Healthy. ring-"));
     }
     return daemons;
+  }
+
+  /** On the third host, which runs until the end. */
+  private void startApplications(Hosts hosts) throws Exception {
+    succeeds(hosts, "ring-daemon pool meters --count=2");
+    for (String command : List.of("register accounts", "work meters", "job billing")) {
+      start(hosts, 3, folder.resolve("commands"), "exec ring-daemon " + command + " -- sleep 900");
+    }
+    succeeds(hosts, "ring-daemon owners accounts key");
+    succeeds(hosts, "curl -fs http://127.0.0.1:7980/api/v1/pools/meters/items/1 | grep held");
+    succeeds(hosts, "ring-daemon jobs billing | grep running");
   }
 
   /** What the daemon of a host says of its rings; empty if it doesn't answer. */

@@ -28,7 +28,8 @@ final class RingApi {
       int instanceCount,
       int healthyCount,
       String store,
-      boolean selfRegistered) {}
+      boolean selfRegistered,
+      boolean ofApplications) {}
 
   private record Rings(List<Summary> rings) {}
 
@@ -72,7 +73,8 @@ final class RingApi {
         ring.instances().size(),
         (int) ring.instances().stream().filter(one -> one.health().well()).count(),
         status.store(),
-        ring.instances().stream().anyMatch(status::speaksFor));
+        ring.instances().stream().anyMatch(status::speaksFor),
+        ring.options().isOfApplications());
   }
 
   private String sharedSummary(RingStatus status) {

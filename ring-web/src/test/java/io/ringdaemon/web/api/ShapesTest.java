@@ -33,9 +33,11 @@ final class ShapesTest {
         .isEqualTo(
             """
             {"rings":[{"ring":"default","hash":"%s","status":"%s","leaderId":"a",\
-            "instanceCount":3,"healthyCount":2,"store":"memberlist","selfRegistered":true},\
+            "instanceCount":3,"healthyCount":2,"store":"memberlist","selfRegistered":true,\
+            "ofApplications":false},\
             {"ring":"bare","hash":"%s","status":"%s","leaderId":null,\
-            "instanceCount":0,"healthyCount":0,"store":"memberlist","selfRegistered":false}]}
+            "instanceCount":0,"healthyCount":0,"store":"memberlist","selfRegistered":false,\
+            "ofApplications":false}]}
             """
                 .formatted(version, status(0), empty, status(1)));
   }
