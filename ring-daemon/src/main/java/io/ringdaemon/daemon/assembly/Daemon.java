@@ -19,6 +19,7 @@ import io.ringdaemon.daemon.runtime.Gossip;
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.PartitionRuntime;
 import io.ringdaemon.daemon.runtime.RingRuntime;
+import io.ringdaemon.election.Majority;
 import io.ringdaemon.election.WorkLease;
 import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.gossip.mesh.security.WatchedFiles;
@@ -120,7 +121,11 @@ public final class Daemon implements Service {
             .map(
                 it ->
                     new RotationWatch(
-                        node.world(), it.mesh(), it.store().courier(), it.mesh()::keys));
+                        node.world(),
+                        it.mesh(),
+                        it.store().courier(),
+                        it.mesh()::keys,
+                        this::voters));
     node.gossip().ifPresent(it -> answerJoiningHosts(it.store().courier()));
   }
 
@@ -130,7 +135,23 @@ public final class Daemon implements Service {
         (from, question) ->
             SharedOptions.of(config())
                 .filter(options -> question.length == 0)
+                .map(this::withVotersInUse)
                 .ifPresent(options -> courier.send(from, SharedOptions.TOPIC, options.encode())));
+  }
+
+  private SharedOptions withVotersInUse(SharedOptions configured) {
+    return Optional.ofNullable(rings.get("default"))
+        .flatMap(RingRuntime::vote)
+        .map(vote -> configured.withVoters(vote.inUse().addresses()))
+        .orElse(configured);
+  }
+
+  /** Of all rings. */
+  private List<Majority.VoterStatus> voters() {
+    return rings.values().stream()
+        .flatMap(ring -> ring.member().majority().stream())
+        .flatMap(majority -> majority.statuses().stream())
+        .toList();
   }
 
   private void startAgain(String why) {

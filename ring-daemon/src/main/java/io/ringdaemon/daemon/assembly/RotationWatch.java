@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.assembly;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.ringdaemon.election.Majority.VoterStatus;
 import io.ringdaemon.gossip.mesh.Mesh;
 import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.gossip.mesh.PeerState;
@@ -11,7 +12,6 @@ import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.time.PeriodicTask;
 import io.ringdaemon.time.World;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -22,11 +22,15 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Names the hosts that {@code ring-daemon rotate} still has to run on. A node is halfway while its
  * file of keys marks one as the next. It then exchanges fingerprints with its peers
  * (docs/dev/formats.md, "Rotation"). Nothing is sent while no node is halfway.
+ *
+ * <p>A host counts as lacking the new secrets until it has answered. So does a voter that has shut
+ * down or that this node has never met, because the cluster needs it back.
  *
  * <p><b>Threading:</b> confined to the loop, except {@link #alerts}. <b>Bounds:</b> one report for
  * each peer; {@link Mesh#MAX_SMALL_CLUSTER} questions in each round.
@@ -50,21 +54,27 @@ final class RotationWatch {
     }
   }
 
-  /** For a peer that was asked and hasn't answered: it is down, or runs an older release. */
+  /** For a host that hasn't answered: it is down, runs an older release, or wasn't asked yet. */
   private static final Report SILENT = new Report(Optional.empty(), List.of());
 
   private final Mesh mesh;
   private final Courier courier;
   private final Supplier<Optional<KeyRing>> keys;
+  private final Supplier<List<VoterStatus>> voters;
   private final Map<NodeLife, Report> reports = new HashMap<>();
-  private final List<NodeLife> asked = new ArrayList<>(); // in the last round
   private int position; // in the list of peers, where the next round begins
   private volatile List<String> alerts = List.of();
 
-  RotationWatch(World world, Mesh mesh, Courier courier, Supplier<Optional<KeyRing>> keys) {
+  RotationWatch(
+      World world,
+      Mesh mesh,
+      Courier courier,
+      Supplier<Optional<KeyRing>> keys,
+      Supplier<List<VoterStatus>> voters) {
     this.mesh = mesh;
     this.courier = courier;
     this.keys = keys;
+    this.voters = voters;
     courier.receive(TOPIC, this::received);
     var unused = PeriodicTask.start(world, INTERVAL, 0.1, this::round); // ends with the loop
   }
@@ -80,8 +90,6 @@ final class RotationWatch {
 
   private void round() {
     Report own = own();
-    asked.forEach(peer -> reports.putIfAbsent(peer, SILENT));
-    asked.clear();
     if (!own.halfway()) {
       reports.values().removeIf(report -> !report.halfway());
     }
@@ -89,30 +97,42 @@ final class RotationWatch {
       alerts = List.of();
       return;
     }
-    List<NodeLife> peers = presentPeers();
-    reports.keySet().retainAll(new HashSet<>(peers));
+    List<Peer> present = presentPeers();
+    reports.keySet().retainAll(present.stream().map(Peer::id).collect(Collectors.toSet()));
+    List<NodeLife> peers =
+        present.stream()
+            .map(Peer::id)
+            .filter(id -> own.halfway() || reports.containsKey(id))
+            .toList();
     Map<String, Report> byName = new HashMap<>();
-    reports.forEach((peer, report) -> byName.put(peer.name(), report));
+    absentVoters(present).forEach(voter -> byName.put(voter, SILENT));
+    peers.forEach(peer -> byName.put(peer.name(), reports.getOrDefault(peer, SILENT)));
     alerts = alerts(mesh.self().id().name(), own, byName);
-    if (!own.halfway()) {
-      peers.removeIf(peer -> !reports.containsKey(peer));
-    }
     for (int i = 0; i < Math.min(peers.size(), Mesh.MAX_SMALL_CLUSTER); i++) {
       position = (position + 1) % peers.size();
-      asked.add(peers.get(position));
       courier.send(peers.get(position), TOPIC, own.encode(QUESTION));
     }
   }
 
   /** The latest process of each name, unless it has left. */
-  private List<NodeLife> presentPeers() {
+  private List<Peer> presentPeers() {
     Map<String, Peer> latest = new TreeMap<>();
     mesh.peers().forEach(peer -> latest.put(peer.id().name(), peer));
     latest.remove(mesh.self().id().name());
-    return latest.values().stream()
-        .filter(peer -> peer.state() != PeerState.LEFT)
-        .map(Peer::id)
-        .collect(Collectors.toCollection(ArrayList::new));
+    return latest.values().stream().filter(peer -> peer.state() != PeerState.LEFT).toList();
+  }
+
+  /** Their names, or their addresses if they haven't answered since this node's start. */
+  private List<String> absentVoters(List<Peer> peers) {
+    Set<String> present = new HashSet<>(); // names and addresses
+    for (Peer peer : Stream.concat(Stream.of(mesh.self()), peers.stream()).toList()) {
+      present.add(peer.id().name());
+      present.add(peer.address());
+    }
+    return voters.get().stream()
+        .filter(voter -> !present.contains(voter.address()) && !present.contains(voter.node()))
+        .map(voter -> voter.node().isEmpty() ? voter.address() : voter.node())
+        .toList();
   }
 
   private void received(NodeLife from, byte[] message) {
@@ -136,6 +156,17 @@ final class RotationWatch {
         all.values().stream().flatMap(it -> it.next().stream()).collect(Collectors.toSet());
     if (newKeys.isEmpty()) {
       return List.of();
+    }
+    if (newKeys.size() > 1) {
+      String sets =
+          newKeys.stream()
+              .map(key -> "one on " + names(all, report -> report.next().equals(Optional.of(key))))
+              .sorted()
+              .limit(MAX_NAMES)
+              .collect(Collectors.joining("; "));
+      return List.of(
+          "There are %s sets of new secrets, because the rotation was begun more than once: %s. Choose one host, and repeat \"ring-daemon rotate --begin\" there to see its token. On all others, run: ring-daemon rotate --accept"
+              .formatted(newKeys.size() == 2 ? "two" : newKeys.size(), sets));
     }
     String lacking = names(all, report -> !report.keys().containsAll(newKeys));
     return List.of(

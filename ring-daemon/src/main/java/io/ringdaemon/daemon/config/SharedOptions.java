@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.ringdaemon.token.HashFunction;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The options of the ring {@code default} that must be the same on all hosts. A daemon tells them
@@ -21,6 +22,16 @@ public record SharedOptions(HashFunction keyHash, int replicationFactor, List<St
             ring ->
                 new SharedOptions(
                     ring.keyHash(), ring.replicationFactor(), ring.leaderElection().voters()));
+  }
+
+  /**
+   * With the voters that a daemon uses, which its file may not have yet. If they are the same, they
+   * keep the order of the file.
+   */
+  public SharedOptions withVoters(List<String> inUse) {
+    return Set.copyOf(inUse).equals(Set.copyOf(voters))
+        ? this
+        : new SharedOptions(keyHash, replicationFactor, inUse);
   }
 
   public byte[] encode() {

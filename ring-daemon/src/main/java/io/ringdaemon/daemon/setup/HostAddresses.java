@@ -71,7 +71,7 @@ record HostAddresses(HostNetwork network, Set<InetAddress> temporary) {
     return written.hasName() ? written.toString() : found.get(0).toString();
   }
 
-  private static HostPort written(String text, int defaultPort) {
+  static HostPort written(String text, int defaultPort) {
     return HostPort.parse(text.strip()).orElse(new HostPort(HostPort.host(text), defaultPort));
   }
 

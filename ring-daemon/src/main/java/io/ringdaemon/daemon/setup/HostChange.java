@@ -95,11 +95,13 @@ final class HostChange {
    */
   void update(boolean joining) throws IOException {
     Optional<DaemonConfig> present = presentConfig();
-    SharedOptions given = node.cluster().shared();
-    node = node.with(files.shared().orElse(given)); // a repetition has nothing new for the file
-    changes = files.changes(node.files(), force);
+    // A repetition has nothing new for the file, even if its token has later voters and seeds.
+    NodeSetup repeated =
+        node.with(files.shared().orElse(node.cluster().shared()))
+            .withSeeds(files.seeds().isEmpty() ? node.cluster().seeds() : files.seeds());
+    changes = files.changes(repeated.files(), force);
     boolean reconfigures = isChanged(NodeSetup.CONFIG);
-    node = node.with(present.flatMap(SharedOptions::of).orElse(node.cluster().shared()));
+    node = node.with(present.flatMap(SharedOptions::of).orElse(repeated.cluster().shared()));
     if (reconfigures) {
       changes = files.changes(node.files(), force);
     }

@@ -132,7 +132,7 @@ public final class InitCommand extends CliCommand {
     try {
       if (printToken) {
         new SetupFiles(installation).requireSetUp();
-        out().println(NodeSetup.readToken(installation.dir()).text());
+        out().println(NodeSetup.freshToken(installation.dir()).text());
       } else if (renewCertificate) {
         Interruption.guard(err(), interruption -> renewCertificate(installation));
       } else {

@@ -11,6 +11,7 @@ import io.ringdaemon.gossip.mesh.security.KeyRing;
 import io.ringdaemon.token.HashFunction;
 import java.io.PrintWriter;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Scanner;
+import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
 /**
@@ -110,6 +112,22 @@ public record JoinToken(
 
   JoinToken withOpenPages(boolean open) {
     return new JoinToken(label, secrets, seeds, ring, open);
+  }
+
+  JoinToken withSeeds(List<String> hosts) {
+    return new JoinToken(label, secrets, hosts, ring, openPages);
+  }
+
+  /** With these hosts among the seeds. If there are too many, the last other seeds give way. */
+  JoinToken withSeedsIncluding(List<String> hosts) {
+    List<String> all =
+        new ArrayList<>(Stream.concat(seeds.stream(), hosts.stream()).distinct().toList());
+    for (int i = all.size() - 1; i >= 0 && all.size() > MAX_SEEDS; i--) {
+      if (!hosts.contains(all.get(i))) {
+        all.remove(i);
+      }
+    }
+    return withSeeds(all);
   }
 
   JoinToken with(SharedOptions shared) {

@@ -1,6 +1,8 @@
 package io.ringdaemon.daemon.setup;
 
 import io.ringdaemon.daemon.config.DaemonConfig;
+import io.ringdaemon.daemon.console.Answer;
+import io.ringdaemon.daemon.console.ClientCommand;
 import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.DaemonClient;
 import io.ringdaemon.daemon.console.DaemonOptions;
@@ -16,8 +18,17 @@ import tools.jackson.databind.JsonNode;
 
 /** The daemon of a host that is set up, whether or not it runs. */
 record LocalDaemon(DaemonConfig config) {
-  /** Another node. {@code state} as in {@code ring-daemon members}. */
-  record Member(String name, Address address, String state) {}
+  /** A node. {@code state} as in {@code ring-daemon members}. */
+  record Member(String name, Address address, String state) {
+    boolean hasLeft() {
+      return state.equals("left");
+    }
+
+    @Override
+    public String toString() {
+      return name + " (" + address + ")";
+    }
+  }
 
   /** Empty if it doesn't run. */
   Optional<Greetings.Reply> greet() {
@@ -53,6 +64,18 @@ record LocalDaemon(DaemonConfig config) {
 
   /** The latest process of each other name. */
   List<Member> peers(String token) {
+    Map<String, Member> all = members(token);
+    all.remove(config.nodeName());
+    return List.copyOf(all.values());
+  }
+
+  /** The address that the running daemon has told its peers. */
+  Address runningAddress(String token) {
+    Member self = members(token).get(config.nodeName());
+    return self == null ? advertised() : self.address();
+  }
+
+  private Map<String, Member> members(String token) {
     Map<String, Member> latest = new TreeMap<>();
     for (JsonNode member : client(token).get("/api/v1/members").orFail().body().path("members")) {
       String name = Table.field(member, "name");
@@ -62,7 +85,29 @@ record LocalDaemon(DaemonConfig config) {
               found ->
                   latest.merge(name, found, (old, now) -> old.state.equals("alive") ? old : now));
     }
-    latest.remove(config.nodeName());
-    return List.copyOf(latest.values());
+    return latest;
+  }
+
+  /** The voters in use, which the file may not have. Empty if the daemon has no such list. */
+  Optional<List<String>> voters(String token, String ring) {
+    Answer answer = client(token).get(ClientCommand.ringPath(ring) + "/voters");
+    return answer.absent()
+        ? Optional.empty()
+        : Optional.of(
+            answer
+                .orFail()
+                .body()
+                .path("voters")
+                .valueStream()
+                .map(voter -> Table.field(voter, "address"))
+                .toList());
+  }
+
+  /** The voters in use of all rings. */
+  List<String> voters(String token) {
+    return ClientCommand.ringsOfDaemons(client(token)).stream()
+        .flatMap(ring -> voters(token, ring).orElse(List.of()).stream())
+        .distinct()
+        .toList();
   }
 }

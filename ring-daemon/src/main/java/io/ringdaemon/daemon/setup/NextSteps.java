@@ -62,7 +62,7 @@ record NextSteps(NodeSetup node, boolean isService, PrintWriter out) {
         "%nOn each other host, run \"ring-daemon init --join%s\" and paste this token.%s%n%n%s%n%n",
         isService ? "" : " --dir=DIR",
         node.cluster().seeds().size() > 1 ? " A leader is elected once two hosts run." : "",
-        NodeSetup.readToken(node.dir()).text());
+        NodeSetup.freshToken(node.dir()).text());
     out.printf(
         "Keep it secret: it gives full access to the cluster. To show it again: ring-daemon init --print-token%s%n",
         isService ? "" : " --dir=" + word(""));

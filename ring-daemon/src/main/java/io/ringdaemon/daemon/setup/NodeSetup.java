@@ -20,8 +20,10 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * One host's part in a cluster, and the files that configure it.
@@ -51,6 +53,11 @@ record NodeSetup(
   NodeSetup with(SharedOptions shared) {
     return new NodeSetup(
         cluster.with(shared), dir, dataDir, name, address, behindNat, httpPort, witness);
+  }
+
+  NodeSetup withSeeds(List<String> seeds) {
+    return new NodeSetup(
+        cluster.withSeeds(seeds), dir, dataDir, name, address, behindNat, httpPort, witness);
   }
 
   /** The addresses of the seeds but this one. */
@@ -162,6 +169,42 @@ record NodeSetup(
   static SecretFiles readSecretFiles(Path dir) {
     Function<Path, String> text = file -> Files.exists(file) ? Secret.read(file) : "";
     return new SecretFiles(text.apply(dir.resolve(KEYS)), text.apply(dir.resolve(ACCOUNTS)));
+  }
+
+  /**
+   * The token for a host that joins now. The hosts of {@code join_members} may all be gone, so its
+   * seeds also have this host and the voters. It takes the voters from the daemon if that runs.
+   */
+  static JoinToken freshToken(Path dir) {
+    JoinToken token = readToken(dir);
+    var daemon = new LocalDaemon(readConfig(dir));
+    String worker = token.secrets().worker();
+    Optional<Address> own = Optional.empty();
+    try {
+      own = Optional.of(daemon.advertised());
+      String key = token.secrets().key();
+      if (daemon.greet().filter(reply -> reply.has(key)).isPresent()) {
+        own = Optional.of(daemon.runningAddress(worker));
+        token =
+            token.with(
+                token
+                    .shared()
+                    .withVoters(daemon.voters(worker, "default").orElse(token.ring().voters())));
+      }
+    } catch (CommandFailure unanswered) {
+      // The files must do. A host that joins asks the running hosts for the voters anyway.
+    }
+    List<String> hosts = new ArrayList<>(token.ring().voters());
+    List<String> seeds = token.seeds();
+    own.filter(Address::dialable)
+        .map(
+            address ->
+                Stream.concat(hosts.stream(), seeds.stream())
+                    .filter(host -> HostAddresses.standsFor(host, address))
+                    .findFirst() // its name, if it has one
+                    .orElse(address.toString()))
+        .ifPresent(hosts::add);
+    return token.withSeedsIncluding(hosts);
   }
 
   /** The token for what the files in {@code dir} say now, so that it follows a rotated key. */

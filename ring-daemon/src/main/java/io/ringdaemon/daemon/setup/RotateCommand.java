@@ -103,7 +103,7 @@ public final class RotateCommand extends CliCommand {
       out()
           .printf(
               "On each other host, run \"ring-daemon rotate --accept%s\" and paste this new join token.%n%n%s%n%n%s%n",
-              option, NodeSetup.readToken(own).text(), last);
+              option, NodeSetup.freshToken(own).text(), last);
     } else if (given.isPresent()) {
       out()
           .println(

@@ -11,7 +11,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -109,7 +111,7 @@ final class Rotation {
       throw refused("The first step has not ended on this host. Repeat it.");
     }
     if (!force) {
-      requireKeyOnPeers();
+      requireKeyOnOthers();
     }
     SecretFiles finished = present.finished();
     List<String> old =
@@ -129,30 +131,55 @@ final class Rotation {
     return true;
   }
 
-  private void requireKeyOnPeers() {
+  /**
+   * Checks the peers that haven't left, and all voters. The cluster needs a voter back, also one
+   * that has shut down or that the daemon hasn't met since its start.
+   */
+  private void requireKeyOnOthers() {
     if (daemon.greet().isEmpty()) {
       throw refused(
           "This host's daemon doesn't run, so the other hosts can't be checked. Start it, or add --force.");
     }
-    List<LocalDaemon.Member> peers =
-        daemon.peers(token.secrets().worker()).stream()
-            .filter(peer -> !peer.state().equals("left"))
-            .toList();
+    Map<String, List<Address>> hosts = otherHosts();
     Set<Address> ready =
-        Greetings.exchange(peers.stream().map(LocalDaemon.Member::address).toList()).stream()
+        Greetings.exchange(hosts.values().stream().flatMap(List::stream).toList()).stream()
             .filter(reply -> reply.has(token.secrets().key()))
             .map(Greetings.Reply::address)
             .collect(Collectors.toSet());
     String missing =
-        peers.stream()
-            .filter(peer -> !ready.contains(peer.address()))
-            .map(peer -> peer.name() + " (" + peer.address() + ")")
+        hosts.entrySet().stream()
+            .filter(host -> host.getValue().stream().noneMatch(ready::contains))
+            .map(Map.Entry::getKey)
             .collect(Collectors.joining(", "));
     if (!missing.isEmpty()) {
       throw refused(
           "These hosts don't have the new secrets, are down, or need an upgrade: %s. There, run \"ring-daemon rotate --accept\". To cut them off instead, add --force."
               .formatted(missing));
     }
+  }
+
+  /** The addresses of each, by how it is shown. A voter's name may have none, or several. */
+  private Map<String, List<Address>> otherHosts() {
+    String worker = token.secrets().worker();
+    List<LocalDaemon.Member> peers = daemon.peers(worker);
+    Map<String, List<Address>> hosts = new TreeMap<>();
+    peers.stream()
+        .filter(peer -> !peer.hasLeft())
+        .forEach(peer -> hosts.put(peer.toString(), List.of(peer.address())));
+    Address own = daemon.runningAddress(worker);
+    for (String voter : daemon.voters(worker)) {
+      if (!HostAddresses.standsFor(voter, own)) {
+        List<Address> addresses = HostAddresses.lookUp(voter);
+        hosts.putIfAbsent(
+            peers.stream()
+                .filter(peer -> addresses.contains(peer.address()))
+                .map(LocalDaemon.Member::toString)
+                .findFirst()
+                .orElse("the voter at " + voter),
+            addresses);
+      }
+    }
+    return hosts;
   }
 
   private void awaitKeys(Predicate<Greetings.Reply> loaded) {

@@ -107,7 +107,8 @@ final class SetupFiles {
 
   /** The seeds with which this host was set up. */
   List<String> seeds() {
-    return List.of(recorded.getOrDefault(SEEDS, "").split(",", -1));
+    String seeds = recorded.getOrDefault(SEEDS, "");
+    return seeds.isEmpty() ? List.of() : List.of(seeds.split(",", -1));
   }
 
   /** Whether this host was set up for this cluster, or has been given its label since. */
@@ -165,8 +166,10 @@ final class SetupFiles {
       recorded.put(entry.name, sha256(entry.text));
     }
     recorded.put(CLUSTER, cluster.label());
-    recorded.put(SEEDS, String.join(",", cluster.seeds()));
+    String seeds = String.join(",", cluster.seeds());
+    recorded.putIfAbsent(SEEDS, seeds);
     if (changes.stream().anyMatch(entry -> entry.name.equals(NodeSetup.CONFIG))) {
+      recorded.put(SEEDS, seeds);
       recorded.put(SHARED, new String(cluster.shared().encode(), UTF_8));
     }
     writeRecord();

@@ -130,7 +130,7 @@ final class TrialJoin implements Mesh.Listener {
       return Optional.empty();
     }
     var unused = interruption.await(PAUSE, () -> answers.size() >= callers.size());
-    if (answers.values().stream().map(it -> Set.copyOf(it.voters())).distinct().count() > 1) {
+    if (answers.values().stream().map(this::votersWithPorts).distinct().count() > 1) {
       throw refused(
           answers.entrySet().stream()
               .map(answer -> answer.getKey() + " has " + answer.getValue().voters())
@@ -141,6 +141,13 @@ final class TrialJoin implements Mesh.Listener {
                       ". First give all the same list.")));
     }
     return answers.values().stream().findFirst();
+  }
+
+  /** Older daemons answer with the text of their file, which may leave out the port. */
+  private Set<String> votersWithPorts(SharedOptions options) {
+    return options.voters().stream()
+        .map(voter -> HostAddresses.written(voter, node.address().port()).toString())
+        .collect(Collectors.toSet());
   }
 
   private void contactSeeds() {
@@ -197,7 +204,7 @@ final class TrialJoin implements Mesh.Listener {
     return new CommandFailure(
         ExitCode.NO,
         Printable.text(
-            "Can't join: no host answers. Does the first one run, and is its TCP port open? "
+            "Can't join: no host answers. Does one of them run, and is its TCP port open? "
                 + detail),
         true);
   }

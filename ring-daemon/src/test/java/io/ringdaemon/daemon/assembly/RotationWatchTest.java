@@ -31,7 +31,7 @@ class RotationWatchTest {
   @CsvSource({
     "both, both, old, missing on c., --accept",
     "old, both, both, missing on a., --accept",
-    "both, rival, both, 'missing on a, b, c.', --accept",
+    "both, rival, both, 'two sets of new secrets, because the rotation was begun more than once: one on a, c; one on b.', --accept",
     "both, both, both, 'still work on a, b, c.', --finish",
     "new, both, new, still work on b., --finish"
   })

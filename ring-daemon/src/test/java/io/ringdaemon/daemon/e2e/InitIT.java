@@ -13,7 +13,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -34,11 +37,11 @@ class InitIT {
 
   private final int ports = FreePorts.run(6);
   private final String hosts = "--hosts=" + String.join(",", gossip(0), gossip(1), gossip(2));
-  private final List<Process> daemons = new ArrayList<>();
+  private final Map<Integer, Process> daemons = new HashMap<>(); // by host
 
   @AfterEach
   void stop() {
-    daemons.forEach(daemon -> daemon.destroyForcibly().onExit().join());
+    daemons.values().forEach(daemon -> daemon.destroyForcibly().onExit().join());
   }
 
   private String gossip(int host) {
@@ -74,8 +77,18 @@ class InitIT {
             .filter(line -> line.startsWith("  ring-daemon run "))
             .findFirst()
             .orElseThrow();
-    daemons.add(
-        new ProcessBuilder(printed.strip().replaceFirst("ring-daemon", PROGRAM).split(" ", -1))
+    assertThat(printed).endsWith(" run --config.file=" + config(host));
+    start(host);
+  }
+
+  private Path config(int host) {
+    return dir(host).resolve("ring-daemon.yaml");
+  }
+
+  private void start(int host) throws IOException {
+    daemons.put(
+        host,
+        new ProcessBuilder(PROGRAM, "run", "--config.file=" + config(host))
             .redirectErrorStream(true)
             .redirectOutput(folder.resolve(host + ".log").toFile())
             .start());
@@ -110,11 +123,18 @@ class InitIT {
     }
   }
 
+  private String token(int host) {
+    return Outcome.of("init", "--print-token", "--dir=" + dir(host)).out();
+  }
+
+  private static String fields(String token) {
+    String encoded = token.substring("ring1-".length(), token.strip().length() - 8);
+    return new String(Base64.getUrlDecoder().decode(encoded), StandardCharsets.US_ASCII);
+  }
+
   /** A token from before the voters were named. */
   private static String withoutVoters(String token) {
-    String encoded = token.substring("ring1-".length(), token.strip().length() - 8);
-    String fields = new String(Base64.getUrlDecoder().decode(encoded), StandardCharsets.US_ASCII);
-    return JoinToken.wrap(fields.replaceFirst("voters=\\S+", "voters="));
+    return JoinToken.wrap(fields(token).replaceFirst("voters=\\S+", "voters="));
   }
 
   @Test
@@ -145,5 +165,86 @@ class InitIT {
     assertThat(folder.resolve("1.log")).content().contains("job=backup is refused");
     await(() -> ask(1, "worker", "read-only", "on").err().contains("operator role"));
     await(() -> ask(1, "operator", "read-only", "on").code() == 0);
+  }
+
+  private void shutDown(int host) {
+    Process daemon = Objects.requireNonNull(daemons.get(host));
+    daemon.destroy();
+    daemon.onExit().join();
+  }
+
+  private Outcome rotate(int host, String step) {
+    return Outcome.of("rotate", step, "--dir=" + dir(host));
+  }
+
+  private void accept(int host, String token) throws Exception {
+    Process accept =
+        new ProcessBuilder(PROGRAM, "rotate", "--accept", "--dir=" + dir(host))
+            .redirectInput(Files.writeString(folder.resolve("in"), token).toFile())
+            .redirectError(ProcessBuilder.Redirect.INHERIT)
+            .start();
+    assertThat(accept.waitFor()).isZero();
+  }
+
+  private void awaitStatus(int host, String text) {
+    await(() -> ask(host, "", "status").out().contains(text));
+  }
+
+  @Test
+  void aHostJoinsWithAFreshTokenAfterTheFirstOneIsRetired() throws Exception {
+    start(0, init(0, "host-0", "", "--hosts=" + gossip(0)));
+    start(1, init(1, "host-1", token(0), "--join"));
+    await(() -> ask(1, "", "ring").out().matches("(?s).*host-0.*ACTIVE.*host-1.*ACTIVE.*"));
+
+    assertThat(ask(0, "operator", "leave", "--for-good").code()).isZero();
+    assertThat(ask(0, "", "members", "--request-timeout=1s").code())
+        .as("it has stopped")
+        .isEqualTo(3);
+
+    start(2, init(2, "host-2", token(1), "--join"));
+    await(() -> ask(1, "", "ring").out().contains("host-2"));
+    assertThat(init(1, "host-1", token(2), "--join").out())
+        .as("a repetition with other seeds")
+        .contains("Nothing has changed");
+  }
+
+  @Test
+  void tokenAndRotationCountTheVotersInUseAlsoIfOneIsShutDown() throws Exception {
+    start(0, init(0, "host-0", "", hosts));
+    start(1, init(1, "host-1", token(0), "--join"));
+    start(2, init(2, "host-2", token(0), "--join"));
+    await(() -> ask(0, "", "status").code() == 0);
+    assertThat(ask(2, "operator", "leave", "--for-good").err()).contains("\"ring-daemon voters");
+    shutDown(2);
+
+    // A file that has neither today's seeds nor today's voters.
+    String file = Files.readString(config(0));
+    Files.writeString(config(0), file.replace(", \"" + gossip(2) + "\"", ""));
+    String all = String.join(",", gossip(0), gossip(1), gossip(2));
+    assertThat(fields(token(0))).contains(" seeds=" + all + " voters=" + all + " ");
+
+    assertThat(rotate(0, "--begin").code()).isZero();
+    assertThat(rotate(1, "--begin").code()).isZero();
+    awaitStatus(0, "two sets of new secrets");
+    accept(1, token(0));
+    awaitStatus(0, "missing on host-2.");
+    assertThat(rotate(0, "--finish").err()).contains("upgrade: host-2 (" + gossip(2) + ").");
+
+    Files.writeString(config(0), file);
+    shutDown(0);
+    shutDown(1);
+    start(0);
+    start(1);
+    await(
+        () ->
+            ask(1, "", "status").out().matches("(?s).*missing on (host-2|" + gossip(2) + ")\\..*"));
+    Outcome refused = rotate(1, "--finish");
+    assertThat(refused.code()).isEqualTo(1);
+    assertThat(refused.err()).contains(gossip(2)).doesNotContain(gossip(0), gossip(1));
+
+    accept(2, token(0));
+    start(2);
+    awaitStatus(1, "still work on host-0, host-1, host-2.");
+    assertThat(rotate(1, "--finish").code()).isZero();
   }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ringdaemon.daemon.console.CommandFailure;
 import java.util.Base64;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class JoinTokenTest {
@@ -48,5 +49,15 @@ class JoinTokenTest {
     assertThat(token.toString())
         .doesNotContain(
             token.secrets().key(), token.secrets().operator(), token.secrets().worker());
+  }
+
+  @Test
+  void addedSeedsTakeThePlaceOfOthersIfThereAreTooMany() {
+    List<String> many = IntStream.range(0, 20).mapToObj(i -> "h" + i).toList();
+
+    assertThat(token.withSeeds(many).withSeedsIncluding(List.of("h19", "voter", "self")).seeds())
+        .hasSize(20)
+        .startsWith("h0", "h1")
+        .endsWith("h16", "h19", "voter", "self");
   }
 }
