@@ -19,6 +19,7 @@ import io.ringdaemon.daemon.runtime.Gossip;
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.PartitionRuntime;
 import io.ringdaemon.daemon.runtime.RingRuntime;
+import io.ringdaemon.election.Majority;
 import io.ringdaemon.election.WorkLease;
 import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.gossip.mesh.security.WatchedFiles;
@@ -26,7 +27,6 @@ import io.ringdaemon.node.Courier;
 import io.ringdaemon.partition.PartitionRingDesc;
 import io.ringdaemon.registration.Registrar;
 import io.ringdaemon.ring.Ring;
-import io.ringdaemon.vote.Vote;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.GossipStatus;
@@ -125,7 +125,11 @@ public final class Daemon implements Service {
             .map(
                 it ->
                     new RotationWatch(
-                        node.world(), it.mesh(), it.store().courier(), it.mesh()::keys));
+                        node.world(),
+                        it.mesh(),
+                        it.store().courier(),
+                        it.mesh()::keys,
+                        this::voters));
     node.gossip().ifPresent(it -> answerJoiningHosts(it.store().courier()));
   }
 
@@ -140,20 +144,6 @@ public final class Daemon implements Service {
   }
 
   /**
-   * The configuration may be outdated. Otherwise its spelling stays, as older daemons send that.
-   */
-  private SharedOptions withVotersInUse(SharedOptions options) {
-    return Optional.ofNullable(rings.get("default"))
-        .flatMap(RingRuntime::vote)
-        .filter(vote -> !vote.inUse().equals(vote.configured()))
-        .map(Vote::inUse)
-        .map(
-            list ->
-                new SharedOptions(options.keyHash(), options.replicationFactor(), list.addresses()))
-        .orElse(options);
-  }
-
-  /**
    * The restart is announced even without {@code restart_grace}. A host that left its ring would be
    * missed by the first leader, which waits for the tables of all hosts.
    */
@@ -163,6 +153,21 @@ public final class Daemon implements Service {
       applications.restartGrace(GRACE_FOR_VOTERS);
     }
     startAgain("a ring has got voters");
+  }
+
+  private SharedOptions withVotersInUse(SharedOptions configured) {
+    return Optional.ofNullable(rings.get("default"))
+        .flatMap(RingRuntime::vote)
+        .map(vote -> configured.withVoters(vote.inUse().addresses()))
+        .orElse(configured);
+  }
+
+  /** Of all rings. */
+  private List<Majority.VoterStatus> voters() {
+    return rings.values().stream()
+        .flatMap(ring -> ring.member().majority().stream())
+        .flatMap(majority -> majority.statuses().stream())
+        .toList();
   }
 
   private void startAgain(String why) {
