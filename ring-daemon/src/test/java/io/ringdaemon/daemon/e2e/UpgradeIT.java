@@ -8,6 +8,7 @@ import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import io.ringdaemon.store.etcd.EtcdServer;
 import java.io.IOException;
+import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -202,6 +203,9 @@ class UpgradeIT {
             jobs.replace(name, program);
             jobs.check(cluster.node(name), program);
           }
+          if (hasJobsAndVoters && program.equals(PRESENT)) {
+            votersChangeOnlyAfterTheLastUpgrade(cluster, name);
+          }
         }
         if (program.equals(PRESENT)) {
           releasedCommandsWork(cluster);
@@ -212,6 +216,30 @@ class UpgradeIT {
     if (hasInitAndRestarts) {
       joinTokensWorkInBothDirections();
     }
+  }
+
+  /** In the end the list is as it was, but stamped. The release must go on with that. */
+  private void votersChangeOnlyAfterTheLastUpgrade(Cluster cluster, String upgraded) {
+    if (upgraded.equals(HOSTS.get(HOSTS.size() - 1))) {
+      changeVoters(cluster, "remove", "\"done\"");
+      changeVoters(cluster, "add", "\"done\"");
+    } else {
+      changeVoters(cluster, "remove", "runs an older release");
+    }
+  }
+
+  private void changeVoters(Cluster cluster, String verb, String expected) {
+    DaemonProcess node = cluster.node(HOSTS.get(0));
+    String body = "{\"%s\": [\"%s\"]}".formatted(verb, addresses().get(1));
+    cluster.until(
+        LIMIT,
+        body + " is answered with " + expected,
+        () ->
+            node.ask(
+                    node.to("/api/v1/rings/default/voters")
+                        .POST(HttpRequest.BodyPublishers.ofString(body)))
+                .filter(answer -> answer.body().contains(expected))
+                .isPresent());
   }
 
   /** The first {@code upgraded} hosts run the present code. */

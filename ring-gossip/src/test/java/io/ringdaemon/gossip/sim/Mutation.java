@@ -191,7 +191,7 @@ record Mutation(String name, String source, String text, String replacement, Str
               CORE + "vote/DurableVoter.java",
               "resumed.accept(last.list());",
               "",
-              "voters-changed-in-a-storm"),
+              "node-misses-a-change-of-voters"),
           new Mutation(
               "voters: a ballot outlasts a newer list",
               CORE + "vote/Vote.java",

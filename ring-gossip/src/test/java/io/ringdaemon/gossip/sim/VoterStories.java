@@ -15,7 +15,6 @@ import io.ringdaemon.vote.VoterChange.Status;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
 
 /**
  * The list of voters changes. {@link Invariants} checks after each event that no two nodes lead,
@@ -265,8 +264,9 @@ final class VoterStories {
     }
     cluster.start(cluster.names.get(6));
     cluster.awaitAllUse(cluster.hosts(3, 4, 5));
-    cluster.hosts(0, 1, 2).forEach(cluster::start);
-    cluster.hosts(3, 4, 5).forEach(cluster::restart);
+    sim.running().forEach(SimNode::kill);
+    sim.runFor(SOON);
+    cluster.names.forEach(cluster::start);
     sim.runFor(MINUTE);
     assertThat(cluster.allUse(cluster.hosts(3, 4, 5))).isTrue();
     cluster.assertNothingIsLost();
@@ -304,11 +304,12 @@ final class VoterStories {
     assertThat(service.starts()).isEqualTo(starts);
   }
 
-  /** Runs for a while, and restarts each daemon that has promised a list. */
-  private static void runWithPromises(Simulation sim, VotedCluster cluster, Duration duration) {
+  /** Runs for a while, and restarts the daemons of these hosts once they have promised a list. */
+  private static void runWithPromises(
+      Simulation sim, VotedCluster cluster, List<String> hosts, Duration duration) {
     for (long waited = 0; waited < duration.toMillis(); waited += 100) {
       sim.runFor(Duration.ofMillis(100));
-      for (SimNode node : List.copyOf(sim.nodes())) {
+      for (SimNode node : hosts.stream().map(sim::node).toList()) {
         if (node.hasPromised() && node.staying()) {
           node.announceRestart();
         } else if (node.hasPromised() && !node.running() && sim.chance().nextInt(10) == 0) {
@@ -344,11 +345,11 @@ final class VoterStories {
     if (cut) {
       service.stopAll(); // without voters, it would run on both sides
       sim.mesh().cutBetween(mixed.subList(0, 4), mixed.subList(4, count));
-      runWithPromises(sim, cluster, MINUTE);
+      runWithPromises(sim, cluster, cluster.names, MINUTE);
       assertThat(commands.get(0).progress.reason()).contains("needs all hosts");
       sim.mesh().heal();
     }
-    runWithPromises(sim, cluster, MINUTE);
+    runWithPromises(sim, cluster, cluster.names, MINUTE);
     assertThat(commands).allMatch(command -> command.progress.status() == Status.DONE);
     cluster.awaitAllUse(mixed.subList(0, commands.size() + 2));
     assertThat(sim.running()).allMatch(node -> node.leadership().strength().equals("strong"));
@@ -357,26 +358,28 @@ final class VoterStories {
     assertThat(service.starts()).isOne();
   }
 
-  /** A host that won't be a voter has items that gossip hasn't spread, because they are large. */
+  /**
+   * The last leader without voters won't be a voter. Only it has the items, because large messages
+   * are lost.
+   */
   private static void firstTables(Simulation sim, int count) {
     sim.restartGrace = Duration.ofSeconds(30);
     var cluster = new VotedCluster(sim, count, 0);
     cluster.checked = false;
     String leader = sim.agreedLeader().orElseThrow();
-    List<String> others = new ArrayList<>(cluster.names);
-    String lone = others.remove(others.get(0).equals(leader) ? 1 : 0);
-    sim.mesh().cutBetween(List.of(lone), others);
-    sim.runFor(MINUTE);
-    List<String> items = IntStream.range(0, 500).mapToObj(i -> "camera-" + i).toList();
-    assertThat(cluster.await(cluster.pool.list(lone, items))).isTrue();
-    cluster.confirmed.addAll(items);
-    sim.mesh().heal();
+    List<String> others = cluster.names.stream().filter(it -> !it.equals(leader)).toList();
     sim.mesh().losesMessagesAbove(4_000);
-    sim.runFor(SOON);
-    Command command = cluster.change(leader, NONE, others.subList(0, 3));
-    runWithPromises(sim, cluster, MINUTE);
-    var unused = cluster.addItem(leader);
-    sim.runFor(SOON);
+    List<String> items = sim.chance().longs(500).mapToObj(Long::toHexString).toList();
+    var unused = cluster.pool.list(leader, items);
+    sim.runUntil(MINUTE, "it has the items", () -> sim.disk(leader).items().containsAll(items));
+    cluster.confirmed.addAll(items);
+    Command command = cluster.change(others.get(0), NONE, others.subList(0, 3));
+    runWithPromises(sim, cluster, others, Duration.ofSeconds(20));
+    sim.node(leader).announceRestart();
+    sim.runFor(Duration.ofSeconds(1));
+    SimNode former = cluster.start(leader);
+    former.loop().execute(() -> former.member().drain(true)); // so that another host is elected
+    sim.runFor(Duration.ofSeconds(30));
     sim.mesh().heal();
     command.awaitDone();
     cluster.assertNothingIsLost();
