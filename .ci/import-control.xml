@@ -96,7 +96,7 @@
   </subpackage>
 
   <subpackage name="vote">
-    <allow pkg="io.ringdaemon.(collect|text|time|node|kv|model|ring|election|proto)" regex="true"/>
+    <allow pkg="io.ringdaemon.(vote|collect|text|time|node|kv|model|ring|election|proto)" regex="true"/>
   </subpackage>
   <subpackage name="command">
     <allow pkg="io.ringdaemon.command"/>
