@@ -193,8 +193,14 @@ public final class ProcessGroup {
    * @return whether nobody is left
    */
   public boolean end(Duration grace) {
-    // A command that has only just started has no group yet. A slow signal also counts as failed.
     long began = System.nanoTime();
+    terminate();
+    return killAfter(grace.minusNanos(System.nanoTime() - began));
+  }
+
+  /** Sends TERM to all its processes, also to a command that has no group yet. */
+  public void terminate() {
+    // A slow signal also counts as failed, so look whether the group exists.
     String id = "" + process.pid();
     if (!signal("TERM")
         && LivingProcess.read(id)
@@ -202,7 +208,11 @@ public final class ProcessGroup {
             .isEmpty()) {
       signalCommand("TERM");
     }
-    boolean empty = awaitEmpty(grace.minusNanos(System.nanoTime() - began));
+  }
+
+  /** Like {@link #end}, for processes that have got their TERM. */
+  public boolean killAfter(Duration grace) {
+    boolean empty = awaitEmpty(grace);
     // A process outside the group can start another one between the search and the signal.
     for (int round = 0; round < 2 && !empty; round++) {
       signal("KILL");

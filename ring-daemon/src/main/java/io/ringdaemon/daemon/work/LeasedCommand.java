@@ -11,6 +11,7 @@ import java.io.OutputStream;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,12 +20,17 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * A command that runs on a lease: unless the lease is renewed, all its processes get TERM and then
  * KILL, at the times of {@link LeaseTimes}. A small shell script in a session of its own sees to it
  * (watchdog.sh), so it holds also when this program is killed, frozen or out of memory. The command
  * inherits standard input, output and error; see {@link CallerState} for the rest.
+ *
+ * <p>The command gets one TERM, however many reasons there are to stop it, because many programs
+ * abort their clean-up at a second one. This program and the watchdog agree on the sender by a file
+ * that only one of them can create.
  *
  * <p><b>Not guaranteed</b> if the watchdog is frozen or killed too. Then only fencing helps.
  *
@@ -70,7 +76,9 @@ public final class LeasedCommand implements AutoCloseable {
     }
   }
 
-  private static final String MARK = "ended";
+  /** Without the product's name, which would be in the command line of the starting script. */
+  private static final String FOLDER_PREFIX = "leased-command";
+
   private static final String LEASED = ProcessGroup.script(LeasedCommand.class, "leased.sh");
   private static final String WATCHDOG = ProcessGroup.script(LeasedCommand.class, "watchdog.sh");
 
@@ -87,7 +95,9 @@ public final class LeasedCommand implements AutoCloseable {
   private final OutputStream watchdog;
   private final ErrorTail errors;
   private final Path directory;
-  private final Path mark;
+  private final Path mark; // exists once the watchdog has begun to stop the command
+  private final Path termClaim; // exists once this program or the watchdog has sent TERM
+  private final AtomicBoolean termPassedOn = new AtomicBoolean();
   private final Grace grace;
   private Renewal.Granted lease;
   private boolean emptied; // no process is left
@@ -104,7 +114,8 @@ public final class LeasedCommand implements AutoCloseable {
     this.watchdog = watchdog;
     this.errors = errors;
     this.directory = directory;
-    this.mark = directory.resolve(MARK);
+    this.mark = directory.resolve("ended");
+    this.termClaim = directory.resolve("term");
     this.lease = lease;
   }
 
@@ -163,13 +174,13 @@ public final class LeasedCommand implements AutoCloseable {
   /** A job must also run if the disk is full or read-only: it may be the one that cleans up. */
   private static Path makeDirectory() throws IOException {
     try {
-      return Files.createTempDirectory("ring-daemon-lead");
+      return Files.createTempDirectory(FOLDER_PREFIX);
     } catch (IOException unwritable) {
       Path memory = Path.of("/dev/shm");
       if (!Files.isWritable(memory)) {
         throw new IOException("no temporary directory can be made: " + unwritable, unwritable);
       }
-      return Files.createTempDirectory(memory, "ring-daemon-lead");
+      return Files.createTempDirectory(memory, FOLDER_PREFIX);
     }
   }
 
@@ -256,13 +267,34 @@ public final class LeasedCommand implements AutoCloseable {
 
   /**
    * Passes a signal on: INT and TERM to all its processes, as a terminal would; others to the
-   * command alone, since what it started knows nothing of them and would die. Any thread.
+   * command alone, since what it started knows nothing of them and would die. The first TERM is
+   * left out if the command has got one already. Whoever sends another one means it. Any thread.
    */
   public void signal(String name) {
-    if (name.equals("INT") || name.equals("TERM")) {
+    if (name.equals("TERM") && !termPassedOn.getAndSet(true)) {
+      terminate();
+    } else if (name.equals("INT") || name.equals("TERM")) {
       group.signal(name);
     } else {
       group.signalCommand(name);
+    }
+  }
+
+  /** Sends TERM to all its processes, unless they have got it. Any thread. */
+  void terminate() {
+    if (claimTerm()) {
+      group.terminate();
+    }
+  }
+
+  private boolean claimTerm() {
+    try {
+      Files.createFile(termClaim);
+      return true;
+    } catch (FileAlreadyExistsException sent) {
+      return false;
+    } catch (IOException unwritable) {
+      return true; // two signals are better than none
     }
   }
 
@@ -291,16 +323,31 @@ public final class LeasedCommand implements AutoCloseable {
     return overdue() || signalled();
   }
 
-  /** Whether the watchdog has recorded that it sent a signal. */
+  /** Whether the watchdog has begun to stop the command. */
   boolean signalled() {
     return Files.exists(mark);
   }
 
-  /** Ends all its processes, at the latest when its lease says so. Returns when none is left. */
-  public void end() {
+  /**
+   * Ends all its processes, at the latest when its lease says so. Returns whether none is left:
+   * KILL doesn't end a process of another user, or one that hangs in the kernel.
+   */
+  public boolean end() {
+    Moment began = Moment.now();
     Duration left = lease.untilTerm().plus(grace.usual).minus(lease.asked().age());
-    emptied =
-        group.end(left.isNegative() ? Duration.ZERO : Collections.min(List.of(left, grace.early)));
+    terminate();
+    emptied = group.killAfter(Collections.min(List.of(left, grace.early)).minus(began.age()));
+    return emptied;
+  }
+
+  /**
+   * After {@link #end} has failed: repeats KILL until no process is left, however long it takes.
+   */
+  public void awaitGone() throws InterruptedException {
+    while (!emptied) {
+      TimeUnit.SECONDS.sleep(1);
+      emptied = group.killAfter(Duration.ZERO);
+    }
   }
 
   /** Tells the watchdog to leave the remaining processes running. */
@@ -322,6 +369,7 @@ public final class LeasedCommand implements AutoCloseable {
     tell(watchdog, emptied ? "leave" : "gone"); // "gone" makes it search all processes
     watchdog.close();
     Files.deleteIfExists(mark);
+    Files.deleteIfExists(termClaim);
     try {
       Files.deleteIfExists(directory);
     } catch (DirectoryNotEmptyException markedMeanwhile) {

@@ -169,8 +169,7 @@ public final class LeasedWork {
       throws IOException {
     var lease = new Renewal.Granted(Moment.now(), limit.plus(LeaseTimes.TERM_BEFORE_END));
     try (LeasedCommand started = start(environment, lease)) {
-      // At the limit only the watchdog sends TERM. If this process sent one too, many programs
-      // would skip their clean-up.
+      // The watchdog sends TERM at the limit.
       Duration last = limit.plus(grace.usual());
       while (!ends(started.process(), CRON_RENEWAL) && lease.asked().age().compareTo(last) < 0) {
         renewal.run();
@@ -233,7 +232,7 @@ public final class LeasedWork {
         if (plannedStop.isEmpty() && !granted.stop().isEmpty()) {
           plannedStop = granted.stop();
           say("Stopping the command: " + plannedStop);
-          started.signal("TERM");
+          started.terminate();
         }
       } catch (IOException watchdogGone) {
         if (!ends(started.process(), LeaseTimes.POLL)) {

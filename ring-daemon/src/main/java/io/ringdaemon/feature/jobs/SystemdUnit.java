@@ -39,12 +39,11 @@ record SystemdUnit(String name, boolean cron) {
 
   /** Kills what the command has left of the unit, and returns when the unit is inactive. */
   void awaitGone() {
+    ProcessBuilder kill = new ProcessBuilder("sh", "-c", KILL, "unit-kill", name, kind());
+    kill.environment().put("JOB_LOCK", lock());
+    kill.environment().put("JOB_ENV_FILE", UNITS + "/" + name + ".d/ring-daemon-job.env");
     try {
-      new ProcessBuilder("flock", lock(), "sh", "-c", KILL, "unit-kill", name, kind())
-          .inheritIO()
-          .start()
-          .onExit()
-          .join();
+      kill.inheritIO().start().onExit().join();
     } catch (IOException failed) {
       throw new CommandFailure(
           ExitCode.NO, "Can't check that " + name + " has stopped: " + failed.getMessage());

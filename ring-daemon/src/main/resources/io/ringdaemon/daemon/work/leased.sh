@@ -7,7 +7,7 @@ tag() {
 tag unlimited # the helpers must outlast a command that this one is part of
 exec 4<>"$1/pipe"
 # In a subshell of its own, so that the command doesn't find a child it never had.
-(sh -c "$4" session sh -c "$3" watchdog "$$" "$1/ended" "$2" "$5" <&4 4<&- >/dev/null 2>&1 &)
+(LEASE_FOLDER=$1 sh -c "$4" session sh -c "$3" watchdog "$$" "$2" "$5" <&4 4<&- >/dev/null 2>&1 &)
 # Standard error is passed on by a process of its own, which lasts as long as anybody writes to it. A terminal stays a terminal.
 if [ -p "$1/errors" ] && [ ! -t 2 ] && command -v tee >/dev/null; then
   exec 3<>"$1/errors" 4<"$1/errors" 5>"$1/errors" 3<>"$1/copy" 6>"$1/copy" 3>&-

@@ -1,13 +1,18 @@
-# Ends the session $1 and the processes with the tag $3 (see ProcessGroup) in time, whatever becomes of the program $4 that holds
+# Ends the session $1 and the processes with the tag $2 (see ProcessGroup) in time, whatever becomes of the program $3 that holds
 # their lease (killed, frozen, out of memory). Times are hundredths of a second. Standard input is a pipe, open for writing too, with lines:
 #   until T K   TERM is sent at T and KILL at K of /proc/uptime, unless a later line comes first
 #   left T K    the same from now on, where there is no /proc
 #   grace G     KILL follows TERM within G
 #   gone        TERM now, as when the program has ended
 #   leave       end this script without a signal
-# Before a signal it makes the file $2, and from then on no line moves the deadlines. It ends when no process is left, at the latest
-# a second after it has sent KILL: on a busy host that may be long after K.
-group=$1 mark=$2 tag=$3 program=$4 empty='' now=0 pause=0 term='' kill='' grace='' told='' killed='' alone=''
+# Before a signal it makes the file "ended" in $LEASE_FOLDER, and from then on no line moves the deadlines. It sends TERM only if it
+# can claim the file "term" there, as the program does too. It ends when no process is left, at the latest a second after it has
+# sent KILL: on a busy host that may be long after K.
+# This text and the arguments are the command line. They must not name the product or any path, or "pkill -f" would kill this
+# script together with the program, and nothing would stop the command.
+group=$1 tag=$2 program=$3 mark=$LEASE_FOLDER/ended claim=$LEASE_FOLDER/term
+empty='' now=0 pause=0 term='' kill='' grace='' told='' killed='' alone=''
+set -C # ">" fails if the file exists
 trap '' INT TERM HUP QUIT USR1 USR2
 
 # The living processes outside the process group.
@@ -34,8 +39,13 @@ signal() {
   kill -s "$1" $found 2>/dev/null
 }
 
+# Fails if the program has sent TERM. If no file can be made, two signals are better than none.
+claim_term() {
+  true >"$claim" || [ ! -e "$claim" ]
+} 2>/dev/null
+
 finish() {
-  [ -z "$alone" ] || { rm -f "$mark" && rmdir "${mark%/*}"; } 2>/dev/null
+  [ -z "$alone" ] || { rm -f "$mark" "$claim" && rmdir "$LEASE_FOLDER"; } 2>/dev/null
   exit 0
 }
 
@@ -83,7 +93,7 @@ enforce() {
   elif [ "$now" -ge "$term" ] && [ -z "$told" ]; then
     told=1
     [ -z "$grace" ] || [ "$kill" -le "$((now + grace))" ] || kill=$((now + grace))
-    signal TERM
+    ! claim_term || signal TERM
   fi
 }
 

@@ -26,7 +26,7 @@ fail() { # with the exit code $1 and the end of the unit's log
 exec 9>"$lock"
 flock 9 || exit
 systemd-run --quiet --collect --description="Kills $unit if its job is killed" --property=DefaultDependencies=no \
-  flock "$lock" sh -c "$kill" unit-kill "$unit" "$kind" || exit
+  --setenv=JOB_LOCK="$lock" --setenv=JOB_ENV_FILE="$folder/ring-daemon-job.env" sh -c "$kill" unit-kill "$unit" "$kind" || exit
 trap 'stop 143' TERM INT
 trap '' HUP QUIT USR1 USR2 PIPE
 

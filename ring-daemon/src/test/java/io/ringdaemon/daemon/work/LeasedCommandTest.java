@@ -253,14 +253,14 @@ class LeasedCommandTest {
   @Tag("slow")
   void aWatchdogThatCannotLeaveItsMarkEndsTheCommandAllTheSame() throws Exception {
     String line = Moment.now().line(Duration.ZERO, LeaseTimes.KILL_AFTER_TERM);
-    assertThat(endedByWatchdog(Path.of("/no/such/directory/mark"), line)).isTrue();
+    assertThat(endedByWatchdog(Path.of("/no/such/directory/ended"), line)).isTrue();
   }
 
   /** On a busy host it may be given no time until long after its last deadline. */
   @Test
   @Tag("slow")
   void aWatchdogThatComesTooLateEndsTheCommandAllTheSame(@TempDir Path folder) throws Exception {
-    assertThat(endedByWatchdog(folder.resolve("mark"), "until 10 20\n")).isTrue();
+    assertThat(endedByWatchdog(folder.resolve("ended"), "until 10 20\n")).isTrue();
   }
 
   @Test
@@ -268,7 +268,7 @@ class LeasedCommandTest {
   void aWatchdogWhoseProgramIsGoneBeforeItSaidAnythingEndsTheCommand(@TempDir Path folder)
       throws Exception {
     long program = new ProcessBuilder("true").start().onExit().join().pid();
-    assertThat(endedByWatchdog(folder.resolve("mark"), "", program)).isTrue();
+    assertThat(endedByWatchdog(folder.resolve("ended"), "", program)).isTrue();
   }
 
   /** Cron collects the exit code of a killed {@code job} only when the command has ended. */
@@ -279,7 +279,7 @@ class LeasedCommandTest {
     try {
       long program = Long.parseLong(parent.inputReader().readLine());
       String line = Moment.now().line(Duration.ofHours(1), Duration.ofHours(2));
-      assertThat(endedByWatchdog(folder.resolve("mark"), "grace 10\n" + line, program)).isTrue();
+      assertThat(endedByWatchdog(folder.resolve("ended"), "grace 10\n" + line, program)).isTrue();
     } finally {
       parent.destroyForcibly();
     }
@@ -295,13 +295,13 @@ class LeasedCommandTest {
         ProcessGroup.start(List.of("sh", "-c", "trap '' TERM; sleep 60"), new ProcessBuilder());
     until("a group of its own", () -> command.signal("0"));
     String script =
-        "exec <>/dev/stdin; printf %s \"$5\" >&0\n"
+        "exec <>/dev/stdin; printf %s \"$4\" >&0\n"
             + ProcessGroup.script(LeasedCommand.class, "watchdog.sh");
     String group = "" + command.process().pid();
-    Process watchdog =
-        new ProcessBuilder(
-                "sh", "-c", script, "watchdog", group, "" + mark, "none", "" + program, lines)
-            .start();
+    ProcessBuilder settings =
+        new ProcessBuilder("sh", "-c", script, "watchdog", group, "none", "" + program, lines);
+    settings.environment().put("LEASE_FOLDER", mark.getParent().toString());
+    Process watchdog = settings.start();
     assertThat(watchdog.waitFor(30, TimeUnit.SECONDS)).as("it ends itself").isTrue();
     if (program == ProcessHandle.current().pid()) {
       assertThat(Files.exists(mark)).isEqualTo(Files.isDirectory(mark.getParent()));
@@ -327,13 +327,73 @@ class LeasedCommandTest {
     return !renews(command, Moment.now());
   }
 
-  /** {@link ProcessHandle#info} cuts a command line as long as the watchdog's. */
   private static boolean isWatchdog(ProcessHandle process, LeasedCommand command) {
+    return commandLine(process).contains("\0watchdog\0" + command.process().pid() + "\0");
+  }
+
+  /** {@link ProcessHandle#info} cuts a command line as long as the watchdog's. */
+  private static String commandLine(ProcessHandle process) {
     try {
-      return Files.readString(Path.of("/proc/" + process.pid() + "/cmdline"))
-          .contains("\0watchdog\0" + command.process().pid() + "\0");
+      return Files.readString(Path.of("/proc/" + process.pid() + "/cmdline"));
     } catch (IOException ended) {
-      return false;
+      return "";
+    }
+  }
+
+  @Test
+  void killingTheProductByNameMissesTheWatchdog() throws Exception {
+    try (LeasedCommand command = start("sleep 600")) {
+      List<String> lines =
+          Awaitility.await()
+              .atMost(Duration.ofMinutes(1))
+              .until(
+                  () ->
+                      ProcessHandle.allProcesses()
+                          .filter(process -> isWatchdog(process, command))
+                          .map(LeasedCommandTest::commandLine)
+                          .toList(),
+                  found -> !found.isEmpty());
+      assertThat(String.join("", lines))
+          .doesNotContainIgnoringCase("ring", "daemon", "java")
+          .doesNotContain(System.getProperty("java.io.tmpdir"));
+      command.end();
+    }
+  }
+
+  /** The command notes each TERM, and goes on until KILL. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"lapse end", "plan lapse", "plan signal end", "signal end", "lapse signal"})
+  @Tag("slow")
+  void aSlowCommandGetsOneTermForAllReasonsToStop(String reasons) throws Exception {
+    String script = "exec >>$OUT; trap 'echo TERM' TERM; echo; while :; do sleep 0.1; done";
+    try (LeasedCommand command =
+        start(List.of("sh", "-c", script), Grace.ofService(Duration.ofSeconds(3)))) {
+      until("it runs", () -> out().contains("\n"));
+      for (String reason : reasons.split(" ", -1)) {
+        switch (reason) {
+          case "lapse" -> command.renewed(lease(Moment.now(), LeaseTimes.TERM_BEFORE_END));
+          case "plan" -> command.terminate();
+          case "signal" -> command.signal("TERM");
+          default -> command.end();
+        }
+        until("it has got TERM", () -> out().contains("TERM"));
+      }
+      assertThat(command.process().waitFor(1, TimeUnit.MINUTES)).isTrue();
+      assertThat(out()).isEqualTo("\nTERM\n");
+    }
+  }
+
+  @Test
+  void aTermThatTheOperatorRepeatsIsPassedOn() throws Exception {
+    try (LeasedCommand command =
+        start("trap 'trap - TERM; echo TERM' TERM; echo; while :; do sleep 0.1; done")) {
+      until("it runs", () -> out().contains("\n"));
+      command.signal("TERM");
+      until("it has got TERM", () -> out().contains("TERM"));
+      command.signal("TERM");
+      assertThat(command.process().waitFor(20, TimeUnit.SECONDS)).isTrue();
+      assertThat(command.process().exitValue()).isEqualTo(128 + 15);
     }
   }
 
