@@ -238,6 +238,16 @@ groups:
           description: "The page /pools of any daemon shows where and why."
           runbook: "docs/runbooks.md#ringpoolfailing"
 
+      - alert: RingPoolStuck
+        expr: min by (job, name) (ring_daemon_pool_stuck_items) > 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "pool {{ $labels.name }} has stuck items: {{ $value }}"
+          description: "The page /pools of any daemon names the items and their workers."
+          runbook: "docs/runbooks.md#ringpoolstuck"
+
       - alert: RingTargetsUnscraped
         expr: ring_daemon_targets_unscraped > 0
         for: 2m

@@ -385,6 +385,23 @@ tests:
               description: "The page /pools of any daemon shows where and why."
               runbook: "docs/runbooks.md#ringpoolfailing"
 
+  - name: pool cameras has stuck items
+    interval: 1m
+    input_series:
+      - series: 'ring_daemon_pool_stuck_items{job="r", name="cameras"}'
+        values: 0x4 2x20
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: RingPoolStuck
+      - eval_time: 20m
+        alertname: RingPoolStuck
+        exp_alerts:
+          - exp_labels: {severity: warning, job: r, name: cameras}
+            exp_annotations:
+              summary: "pool cameras has stuck items: 2"
+              description: "The page /pools of any daemon names the items and their workers."
+              runbook: "docs/runbooks.md#ringpoolstuck"
+
   - name: job backup is overdue
     interval: 1m
     input_series:

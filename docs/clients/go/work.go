@@ -40,7 +40,7 @@ type WorkOptions struct {
 	Port    int
 	// Lease is how long the work goes on without an answer of the leader; default 15 s.
 	Lease time.Duration
-	// StopTime is how long the function may take to return once its context has ended; default 2 s.
+	// StopTime is how long the function may take to return once its context has ended; default 2 s. After that the item is stuck.
 	StopTime time.Duration
 }
 
@@ -93,8 +93,10 @@ func (i *Item) run(function func(context.Context, *Item) error, report func(erro
 //
 // The function's context is cancelled when the item is no longer held. If it returns nil earlier, the item is released.
 // After an error or a panic it is called again after 1 s and 2 s, and then another worker gets the item.
+// While the lease is renewed, an item moves only when its call has returned.
 //
-// When ctx ends, Work stops all items, leaves the pool and returns nil. It keeps trying while the daemon is away,
+// When ctx ends, Work stops all items, leaves the pool and returns nil. If a call still runs 10 s after StopTime,
+// Work stops renewing the lease and returns all the same. It keeps trying while the daemon is away,
 // and returns an error if the daemon refuses the worker.
 func Work(ctx context.Context, pool string, function func(context.Context, *Item) error, options WorkOptions) error {
 	if pool == "" || function == nil || options.Max < 0 || options.Lease < 0 || options.StopTime < 0 {
@@ -121,8 +123,15 @@ func Work(ctx context.Context, pool string, function func(context.Context, *Item
 		w.settings.Max = &options.Max
 	}
 	defer w.daemon.http.CloseIdleConnections()
-	if w.run(ctx); w.refusal != nil {
+	w.run(ctx)
+	for name := range w.items {
+		w.log.Error("ringdaemon: the work on an item still runs; the lease is no longer renewed, and the item moves when it ends", "item", name)
+	}
+	if w.refusal != nil {
 		return fmt.Errorf("ringdaemon: %q can't work in the pool %q: %w", id, pool, w.refusal)
+	}
+	if !w.rules.hasLeft() {
+		return nil
 	}
 	err = w.daemon.askPool(context.WithoutCancel(ctx), "DELETE", w.path+"?incarnation="+w.rules.incarnation, nil, nil)
 	if err != nil && w.accepted && refusalIn(err).code != http.StatusGone {
@@ -151,7 +160,7 @@ type worker struct {
 	refusal  error              // why the worker can't go on
 }
 
-// run returns once all work has stopped for good.
+// run returns once the worker has left, or has given up waiting for its calls.
 func (w *worker) run(ctx context.Context) {
 	defer close(w.done)
 	for leave := ctx.Done(); ; {
@@ -160,10 +169,10 @@ func (w *worker) run(ctx context.Context) {
 			leave = nil
 		}
 		w.advance(ctx)
-		if w.abort != nil && (w.rules.hasLeft() || w.rules.hasNews && w.waits) {
+		if w.abort != nil && (w.rules.isOver() || w.rules.hasNews && w.waits) {
 			w.abort()
 		}
-		if w.rules.hasLeft() {
+		if w.rules.isOver() {
 			return
 		}
 		wake := w.rules.advanceAt()
@@ -203,11 +212,11 @@ func (w *worker) advance(ctx context.Context) {
 		case stopCall:
 			w.items[one.item].stop()
 		case overdueCall:
-			w.log.Error("ringdaemon: an item is released, but its work still runs: return when the context ends, or raise StopTime", "item", one.item)
+			w.log.Warn("ringdaemon: the work on an item has outlasted StopTime, which delays its move: return when the context ends", "item", one.item)
 		}
 	}
 	if w.rules.incarnation != incarnation {
-		w.log.Warn("ringdaemon: the worker has lost its lease, has stopped all items, and joins again")
+		w.log.Warn("ringdaemon: the worker has lost its lease and its items, and joins again")
 	}
 }
 

@@ -83,6 +83,8 @@ func (c *workerCase) apply(now time.Duration, kind string, words []string) strin
 	}
 	if c.rules.hasLeft() {
 		actions = append(actions, "left")
+	} else if c.rules.isOver() {
+		actions = append(actions, "gave up")
 	}
 	return strings.Join(actions, ", ")
 }
@@ -179,6 +181,25 @@ func TestAnItemsContextEndsWithTheLeaseWhileTheDaemonIsSilent(t *testing.T) {
 	next(t, next(t, items).ctx.Done())
 	for !strings.Contains(next(t, s.renewals).body, `"previous"`) {
 	}
+}
+
+func TestAWorkerRejoinsWithoutPreviousWhileACallHangs(t *testing.T) {
+	s := newScripted(t)
+	started, hang := make(chan struct{}), make(chan struct{})
+	defer close(hang)
+	start(t, func(ctx context.Context) error {
+		return Work(ctx, "cameras", func(context.Context, *Item) error {
+			close(started)
+			<-hang
+			return nil
+		}, WorkOptions{Options: s.options, StopTime: time.Millisecond})
+	})
+	first := next(t, s.renewals)
+	first.grantDoor(600_000)
+	next(t, started)
+	next(t, s.renewals).refuse(410, "worker-ended")
+	again := next(t, s.renewals)
+	expect(t, again.body, `{"incarnation":"`+first.sent.Incarnation+`-1","seen":0,"lease":"15000ms","stopTime":"1ms"}`)
 }
 
 func TestHeldReadsTheClockItselfAndStaysFalse(t *testing.T) {

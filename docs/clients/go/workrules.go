@@ -1,18 +1,20 @@
 package ringdaemon
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"time"
 )
 
 const (
-	never       = time.Duration(math.MaxInt64)
-	maxReleased = 256 // items in one request
-	maxFailures = 3
-	maxReason   = 100                    // characters
-	requestGap  = 200 * time.Millisecond // between requests that are answered at once
-	retryPause  = 250 * time.Millisecond
+	never         = time.Duration(math.MaxInt64)
+	maxReleased   = 256 // items in one request
+	maxFailures   = 3
+	maxReason     = 100                    // characters
+	requestGap    = 200 * time.Millisecond // between requests that are answered at once
+	retryPause    = 250 * time.Millisecond
+	leavePatience = 10 * time.Second // beyond the stop time, for calls that haven't returned when the worker leaves
 )
 
 // workRules are the loop of docs/pool-protocol.md, without goroutines, sockets or a clock. After each event, advance says what to do.
@@ -26,25 +28,37 @@ type workRules struct {
 	leaseEnd              time.Duration // 0 until the incarnation's first answer
 	ended                 bool          // the incarnation is over, and its work is stopping
 	leaving               bool
+	giveUpAt              time.Duration // set by the first advance after leave
+	givenUp               bool          // it has waited long enough for its calls, and renews no more
 	seen                  int64
 	hold                  map[string]int64
 	tasks                 map[string]*task
 	released              map[string]*task
-	overdue               map[string]bool // released items whose call hasn't returned; no second call is started beside it
+	orphans               map[string]bool // items of earlier incarnations whose call hasn't returned
 	hasNews               bool            // the daemon should hear something at once, so a request that is waiting there is ended
 	askAt                 time.Duration   // unless there is news
 	retryAt               time.Duration   // even if there is news
 }
 
-// task is an item that a worker has got.
+// taskState is the state of a task. The comments say what happens when its time is up.
+type taskState int
+
+const (
+	taskWaiting  taskState = iota // the call is started, for the first time or after a failure
+	taskRunning                   // no time limit
+	taskStopping                  // the call has been told to stop; it is stuck after the stop time
+	taskStuck                     // the call has outlasted the stop time; no time limit
+	taskFinished                  // the work has ended for good, or never began; the item is released
+)
+
+// task is an item that an incarnation has got.
 type task struct {
 	epoch    int64
-	due      time.Duration // when it is started, or released if it is ending
-	ending   bool          // it is never started again
-	running  bool
-	started  time.Duration
+	state    taskState
+	until    time.Duration // when the state's time is up
+	started  time.Duration // the latest call
 	failures int
-	givenUp  string // the reason of the last failure, once there have been too many
+	givenUp  string // why another worker should try the item; empty if it needn't
 }
 
 type actionKind string
@@ -85,8 +99,8 @@ type workAnswer struct {
 
 func newWorkRules(randomName string, stopTime time.Duration) *workRules {
 	return &workRules{
-		randomName: randomName, stopTime: stopTime, incarnation: randomName,
-		tasks: map[string]*task{}, released: map[string]*task{}, overdue: map[string]bool{},
+		randomName: randomName, stopTime: stopTime, incarnation: randomName, giveUpAt: never,
+		tasks: map[string]*task{}, released: map[string]*task{}, orphans: map[string]bool{},
 	}
 }
 
@@ -94,37 +108,57 @@ func (r *workRules) advance(now time.Duration) (actions []action) {
 	r.checkLease(now)
 	for name, t := range r.tasks {
 		if epoch, held := r.hold[name]; r.ended || r.leaving || !held || epoch != t.epoch {
-			if !t.running {
-				t.due = now
-			} else if !t.ending {
-				t.due = now + r.stopTime
+			switch t.state {
+			case taskWaiting, taskFinished:
+				t.enter(taskFinished, now)
+			case taskRunning:
+				t.enter(taskStopping, now+r.stopTime)
 				actions = append(actions, action{stopCall, name, t.epoch})
 			}
-			t.ending = true
 		}
 		switch {
-		case now < t.due:
-		case t.ending:
-			if t.running {
-				r.overdue[name] = true
-				actions = append(actions, action{overdueCall, name, t.epoch})
-			}
+		case now < t.until:
+		case t.state == taskFinished:
 			delete(r.tasks, name)
 			r.released[name], r.hasNews = t, true
-		case r.overdue[name]:
-			t.fail("an earlier call for this item hasn't returned", now)
+		case t.state == taskStopping:
+			t.enter(taskStuck, never)
+			actions = append(actions, action{overdueCall, name, t.epoch})
+		case r.orphans[name]:
+			t.giveUp("an earlier call for this item hasn't returned", now+time.Second)
 		default:
-			t.running, t.started, t.due = true, now, never
+			t.started = now
+			t.enter(taskRunning, never)
 			actions = append(actions, action{startCall, name, t.epoch})
 		}
 	}
-	if r.ended && len(r.tasks) == 0 && !r.leaving {
-		r.restarts++
-		r.previous, r.incarnation = r.incarnation, fmt.Sprint(r.randomName, "-", r.restarts)
-		r.ended, r.leaseEnd, r.seen, r.hold = false, 0, 0, nil
-		clear(r.released)
+	if r.leaving {
+		r.giveUpAt = min(r.giveUpAt, now+r.stopTime+leavePatience)
+		r.givenUp = now >= r.giveUpAt
+	} else if r.ended && r.count(taskStuck) == len(r.tasks) {
+		r.beginIncarnation()
 	}
 	return actions
+}
+
+func (r *workRules) count(state taskState) (count int) {
+	for _, t := range r.tasks {
+		if t.state == state {
+			count++
+		}
+	}
+	return count
+}
+
+func (r *workRules) beginIncarnation() {
+	for name := range r.tasks {
+		r.orphans[name] = true
+	}
+	clear(r.tasks)
+	clear(r.released)
+	r.restarts++
+	r.previous, r.incarnation = r.incarnation, fmt.Sprint(r.randomName, "-", r.restarts)
+	r.ended, r.leaseEnd, r.seen, r.hold = false, 0, 0, nil
 }
 
 // advanceAt is when advance has something to do, unless an event comes first.
@@ -133,48 +167,61 @@ func (r *workRules) advanceAt() time.Duration {
 	if r.leaseEnd != 0 && !r.ended {
 		at = r.leaseEnd
 	}
+	if !r.givenUp {
+		at = min(at, r.giveUpAt)
+	}
 	for _, t := range r.tasks {
-		at = min(at, t.due)
+		at = min(at, t.until)
 	}
 	return at
 }
 
 // returned notes that the call for an item has ended.
 func (r *workRules) returned(name string, failure error, now time.Duration) {
-	if r.overdue[name] {
-		delete(r.overdue, name)
+	if r.orphans[name] {
+		delete(r.orphans, name)
 		return
 	}
-	t := r.tasks[name]
-	t.running = false
-	switch {
-	case t.ending:
-		t.due = now
+	switch t := r.tasks[name]; {
+	case t.state != taskRunning:
+		t.enter(taskFinished, now)
 	case failure != nil:
-		if now-t.started >= time.Minute {
-			t.failures = 0
-		}
-		t.fail(fmt.Sprint(failure), now)
+		t.fail(cmp.Or(fmt.Sprint(failure), "an error without a text"), now)
 	default:
-		t.ending, t.due = true, max(now, t.started+time.Second) // a function that returns at once mustn't keep the leader busy
+		t.enter(taskFinished, t.started+time.Second) // a function that returns at once mustn't keep the leader busy
 	}
 }
 
+func (t *task) enter(state taskState, until time.Duration) { t.state, t.until = state, until }
+
 func (t *task) fail(reason string, now time.Duration) {
-	t.due = now + time.Second<<t.failures
-	if t.failures++; t.failures == maxFailures {
-		t.ending, t.givenUp = true, fmt.Sprintf("%.*s", maxReason, reason)
+	if now-t.started >= time.Minute {
+		t.failures = 0
 	}
+	pauseEnd := now + time.Second<<t.failures
+	if t.failures++; t.failures < maxFailures {
+		t.enter(taskWaiting, pauseEnd)
+	} else {
+		t.giveUp(reason, pauseEnd)
+	}
+}
+
+func (t *task) giveUp(reason string, releaseAt time.Duration) {
+	t.givenUp = fmt.Sprintf("%.*s", maxReason, reason)
+	t.enter(taskFinished, releaseAt)
 }
 
 func (r *workRules) leave() { r.hasNews, r.leaving = r.hasNews || !r.leaving, true }
 
 // hasLeft says whether only the DELETE remains.
-func (r *workRules) hasLeft() bool { return r.leaving && len(r.tasks) == 0 }
+func (r *workRules) hasLeft() bool { return r.leaving && len(r.tasks) == 0 && len(r.orphans) == 0 }
+
+// isOver says whether the worker has left, or waits no longer for its calls. In the second case it must not send the DELETE.
+func (r *workRules) isOver() bool { return r.hasLeft() || r.givenUp }
 
 func (r *workRules) requestAt() time.Duration {
 	switch {
-	case r.ended:
+	case r.ended, r.givenUp:
 		return never
 	case r.hasNews:
 		return r.retryAt
@@ -185,24 +232,24 @@ func (r *workRules) requestAt() time.Duration {
 // request adds the state to a worker's settings. Read the time before it is sent.
 func (r *workRules) request(settings workRequest, now time.Duration) workRequest {
 	request := settings
-	request.sent, request.Incarnation, request.Previous, request.Seen = now, r.incarnation, r.previous, r.seen
+	request.sent, request.Incarnation, request.Seen = now, r.incarnation, r.seen
+	if len(r.orphans) == 0 {
+		request.Previous = r.previous // it frees all items of that incarnation at once
+	}
 	request.Released, request.Failed = map[string]int64{}, map[string]string{}
 	for name, t := range r.released {
 		if len(request.Released) == maxReleased {
 			break
 		}
 		request.Released[name] = t.epoch
-		if t.failures == maxFailures {
+		if t.givenUp != "" {
 			request.Failed[name] = t.givenUp
 		}
 	}
 	if r.leaving {
 		request.Max = new(int)
 	}
-	request.waits = !r.hasNews && len(r.released) <= maxReleased
-	for _, t := range r.tasks {
-		request.waits = request.waits && !(t.ending && t.running)
-	}
+	request.waits = !r.hasNews && len(r.released) <= maxReleased && r.count(taskStopping) == 0
 	r.hasNews, r.askAt = false, now+requestGap
 	return request
 }
@@ -225,7 +272,7 @@ func (r *workRules) answered(request workRequest, answer workAnswer, now time.Du
 	for _, items := range []map[string]int64{answer.Hold, answer.Release} {
 		for name, epoch := range items {
 			if r.tasks[name] == nil && r.released[name] == nil {
-				r.tasks[name] = &task{epoch: epoch, due: now} // advance starts it, or releases it if it isn't to be held
+				r.tasks[name] = &task{epoch: epoch, state: taskWaiting, until: now} // advance starts it, or releases it if it isn't to be held
 			}
 		}
 	}

@@ -16,6 +16,7 @@ docs/client-protocol.md describes the protocol and the rules.
 from __future__ import annotations
 
 import contextlib
+import enum
 import http.client
 import inspect
 import ipaddress
@@ -49,6 +50,7 @@ _MAX_NUMBERED_IDS = 256  # as many registrations as a daemon takes
 _FIRST_HANDOVER_DELAY = 1.0  # seconds in which the peers learn of a newcomer, and begin to send it their writes
 _TOKENS_PER_WEIGHT = 512
 _MAX_RELEASED = 256  # items in one request of a worker
+_LEAVE_PATIENCE = 10  # seconds beyond the stop time for which a worker that leaves waits for its calls
 _MAX_POOL_ANSWER = 1 << 20  # bytes
 _POOL_TIMEOUT = 8  # seconds; without a leader, a daemon answers after about 4
 _STATES = ("JOINING", "ACTIVE", "LEAVING")  # of a registration, which only moves forward
@@ -1668,16 +1670,43 @@ def _lease_clock() -> float:
     return time.clock_gettime(time.CLOCK_BOOTTIME) if sys.platform == "linux" else time.monotonic()
 
 
+class _TaskState(enum.Enum):
+    """The states of a task, and what happens when their time is up."""
+
+    WAITING = enum.auto()  # the call is started, for the first time or after a failure
+    RUNNING = enum.auto()  # no time limit
+    STOPPING = enum.auto()  # the call has been told to stop; it is stuck after the stop time
+    STUCK = enum.auto()  # the call has outlasted the stop time; no time limit
+    FINISHED = enum.auto()  # the work has ended for good, or never began; the item is released
+
+
 class _Task:
-    """An item that a worker has got and not yet released."""
+    """An item that this incarnation has got and not yet released."""
 
     def __init__(self, epoch: int, now: float):
         self.epoch = epoch
-        self.due = now  # when it is started, or released if it is ending
-        self.ending = False  # it is never started again
-        self.started: float | None = None  # of the call that is running
+        self.state = _TaskState.WAITING
+        self.until = now  # when the state's time is up
+        self.started = now  # the latest call
         self.failures = 0
-        self.given_up = ""  # the reason of the last failure, once there have been too many
+        self.given_up = ""  # why another worker should try the item; empty if it needn't
+
+    def enter(self, state: _TaskState, until: float = math.inf) -> None:
+        self.state, self.until = state, until
+
+    def fail(self, reason: str, now: float) -> None:
+        if now - self.started >= 60:
+            self.failures = 0
+        pause_end = now + 2**self.failures
+        self.failures += 1
+        if self.failures < 3:
+            self.enter(_TaskState.WAITING, pause_end)
+        else:
+            self.give_up(reason, pause_end)
+
+    def give_up(self, reason: str, release_at: float) -> None:
+        self.given_up = reason[:100]
+        self.enter(_TaskState.FINISHED, release_at)
 
 
 class _PoolRequest(NamedTuple):
@@ -1703,7 +1732,9 @@ class _WorkerRules:
         self._hold: Mapping[str, int] = {}
         self._tasks: dict[str, _Task] = {}
         self._released: dict[str, tuple[int, str]] = {}  # the epoch, and the reason if it was given up
-        self._overdue: set[str] = set()  # released items whose call hasn't returned; no second call is started beside it
+        self._orphans: set[str] = set()  # items of earlier incarnations whose call hasn't returned
+        self._give_up_at = math.inf  # set by the first advance() after leave()
+        self._given_up = False  # it has waited long enough for its calls, and renews no more
         self._ask_at = -math.inf  # unless there is news
         self._retry_at = -math.inf  # even if there is news
 
@@ -1713,58 +1744,55 @@ class _WorkerRules:
         actions = []
         for name, task in list(self._tasks.items()):
             if self._ended or self.leaving or self._hold.get(name) != task.epoch:
-                if task.started is None:
-                    task.due = now
-                elif not task.ending:
-                    task.due = now + self._stop_time
+                if task.state in (_TaskState.WAITING, _TaskState.FINISHED):
+                    task.enter(_TaskState.FINISHED, now)
+                elif task.state is _TaskState.RUNNING:
+                    task.enter(_TaskState.STOPPING, now + self._stop_time)
                     actions.append(("stop", name, task.epoch))
-                task.ending = True
-            if now < task.due:
+            if now < task.until:
                 continue
-            if task.ending:
-                if task.started is not None:
-                    self._overdue.add(name)
-                    actions.append(("overdue", name, task.epoch))
+            if task.state is _TaskState.FINISHED:
                 del self._tasks[name]
                 self._released[name], self.has_news = (task.epoch, task.given_up), True
-            elif name in self._overdue:
-                self._fail(task, "an earlier call for this item hasn't returned", now)
+            elif task.state is _TaskState.STOPPING:
+                task.enter(_TaskState.STUCK)
+                actions.append(("overdue", name, task.epoch))
+            elif name in self._orphans:
+                task.give_up("an earlier call for this item hasn't returned", now + 1)
             else:
-                task.started, task.due = now, math.inf
+                task.started = now
+                task.enter(_TaskState.RUNNING)
                 actions.append(("start", name, task.epoch))
-        if self._ended and not self._tasks and not self.leaving:
-            self._restarts += 1
-            self._previous, self.incarnation = self.incarnation, f"{self._random_name}-{self._restarts}"
-            self._ended, self.lease_end, self._seen, self._hold, self._released = False, -math.inf, 0, {}, {}
+        if self.leaving:
+            self._give_up_at = min(self._give_up_at, now + self._stop_time + _LEAVE_PATIENCE)
+            self._given_up = now >= self._give_up_at
+        elif self._ended and all(task.state is _TaskState.STUCK for task in self._tasks.values()):
+            self._begin_incarnation()
         return actions
+
+    def _begin_incarnation(self) -> None:
+        self._orphans.update(self._tasks)
+        self._restarts += 1
+        self._previous, self.incarnation = self.incarnation, f"{self._random_name}-{self._restarts}"
+        self._ended, self.lease_end, self._seen, self._hold, self._tasks, self._released = False, -math.inf, 0, {}, {}, {}
 
     def advance_at(self) -> float:
         """When advance() has something to do, unless an event comes first."""
         lease_end = self.lease_end if self._has_lease() and not self._ended else math.inf
-        return min([lease_end, *(task.due for task in self._tasks.values())])
+        return min([lease_end, math.inf if self._given_up else self._give_up_at, *(task.until for task in self._tasks.values())])
 
     def returned(self, name: str, failure: str, now: float) -> None:
         """The call for an item has ended. The failure is empty if it didn't raise."""
-        if name in self._overdue:
-            self._overdue.remove(name)
+        if name in self._orphans:
+            self._orphans.remove(name)
             return
         task = self._tasks[name]
-        assert task.started is not None
-        started, task.started = task.started, None
-        if task.ending:
-            task.due = now
+        if task.state is not _TaskState.RUNNING:
+            task.enter(_TaskState.FINISHED, now)
         elif failure:
-            if now - started >= 60:
-                task.failures = 0
-            self._fail(task, failure, now)
+            task.fail(failure, now)
         else:
-            task.ending, task.due = True, max(now, started + 1)  # a function that returns at once mustn't keep the leader busy
-
-    def _fail(self, task: _Task, reason: str, now: float) -> None:
-        task.due = now + 2**task.failures
-        task.failures += 1
-        if task.failures == 3:
-            task.ending, task.given_up = True, reason[:100]
+            task.enter(_TaskState.FINISHED, task.started + 1)  # a function that returns at once mustn't keep the leader busy
 
     def leave(self) -> None:
         self.has_news |= not self.leaving
@@ -1772,16 +1800,20 @@ class _WorkerRules:
 
     def has_left(self) -> bool:
         """Whether only the DELETE remains."""
-        return self.leaving and not self._tasks
+        return self.leaving and not self._tasks and not self._orphans
+
+    def is_over(self) -> bool:
+        """Whether the worker has left, or waits no longer for its calls. In the second case it must not send the DELETE."""
+        return self.has_left() or self._given_up
 
     def request_at(self) -> float:
-        return math.inf if self._ended else max(self._retry_at, -math.inf if self.has_news else self._ask_at)
+        return math.inf if self._ended or self._given_up else max(self._retry_at, -math.inf if self.has_news else self._ask_at)
 
     def request(self, now: float) -> _PoolRequest:
         """The next request. Read the time before it is sent."""
         released = list(self._released.items())[:_MAX_RELEASED]
         fields: dict[str, Any] = {"incarnation": self.incarnation, "seen": self._seen}
-        if self._previous:
+        if self._previous and not self._orphans:  # it frees all items of that incarnation at once
             fields["previous"] = self._previous
         if released:
             fields["released"] = {name: epoch for name, (epoch, _) in released}
@@ -1790,7 +1822,7 @@ class _WorkerRules:
             fields["failed"] = failed
         if self.leaving:
             fields["max"] = 0
-        stopping = any(task.ending and task.started is not None for task in self._tasks.values())
+        stopping = any(task.state is _TaskState.STOPPING for task in self._tasks.values())
         waits = not (self.has_news or stopping or len(self._released) > _MAX_RELEASED)
         self.has_news, self._ask_at = False, now + 0.2
         return _PoolRequest(now, waits, fields)
@@ -1917,8 +1949,9 @@ class Worker:
             self.leave()
 
     def leave(self) -> None:
-        """Stops all items, releases each when its call has returned or after stop_time, and leaves the pool. Raises like wait().
+        """Stops all items, releases each when its call has returned, and leaves the pool. Raises like wait().
 
+        If a call still runs 10 s after stop_time, the worker stops renewing its lease, and leave() returns.
         If the worker's own function calls it, it doesn't wait.
         """
         self._check_not_forked()
@@ -1946,7 +1979,7 @@ class Worker:
         with self._changed:
             while True:
                 self._advance()
-                if self._rules.has_left():
+                if self._rules.is_over():
                     return
                 self._changed.wait(min(0.5, self._rules.advance_at() - _lease_clock()))  # wait() doesn't count a suspension
 
@@ -1960,10 +1993,10 @@ class Worker:
             elif action == "stop":
                 self._calls[name][0]._stopped.set()
             else:
-                _logger.error("Pool %s: the work on %s is released, but still runs. Check held() more often, or raise stop_time", self._pool, name)
+                _logger.warning("Pool %s: the work on %s has outlasted stop_time, which delays its move. Check held() more often", self._pool, name)
         if rules.incarnation != incarnation:
-            _logger.warning("%s has lost its lease in pool %s. It has stopped all items, and joins again", self.id, self._pool)
-        if self._request and (rules.has_left() or (rules.has_news and self._request.waits)):
+            _logger.warning("%s has lost its lease and its items in pool %s, and joins again", self.id, self._pool)
+        if self._request and (rules.is_over() or (rules.has_news and self._request.waits)):
             self._request = None
             self._connection.abort()
         self._changed.notify_all()
@@ -1997,7 +2030,11 @@ class Worker:
         try:
             while request := self._next_request():
                 self._ask(request)
-            if not self._refusal:
+            with self._changed:
+                running = ", ".join(sorted(self._calls))
+            if running:
+                _logger.error("Pool %s: the work on %s still runs. The lease is no longer renewed, and the items move when it ends", self._pool, running)
+            elif not self._refusal:
                 with contextlib.closing(_Connection(self._daemon)) as connection:
                     connection.request("DELETE", f"{self._path}?incarnation={self._rules.incarnation}", _POOL_TIMEOUT)
         except _RequestError as error:
@@ -2008,9 +2045,9 @@ class Worker:
             self._done.set()
 
     def _next_request(self) -> _PoolRequest | None:
-        """Waits until a request is due. Returns None once all work has stopped for good."""
+        """Waits until a request is due. Returns None once the worker is over."""
         with self._changed:
-            while not self._rules.has_left():
+            while not self._rules.is_over():
                 pause = math.inf if self._refusal else self._rules.request_at() - _lease_clock()
                 if pause <= 0:
                     if self._connection._aborted:
@@ -2074,13 +2111,14 @@ def work(
     """Works in a pool: calls function(item) in a thread for each item that this process gets.
 
     The function works while item.held(). If it returns earlier, the item is released. If it raises, it is called again after 1 s and
-    2 s, and then another worker gets the item. In the main thread, SIGTERM and Ctrl-C make work() leave the pool and return.
+    2 s, and then another worker gets the item. While the lease is renewed, an item moves only when its call has returned.
+    In the main thread, SIGTERM and Ctrl-C make work() leave the pool and return.
 
     id             by default HOSTNAME-PID
     max            the most items that it takes; by default any number
     port, address  where other processes reach this one; see find_worker
     lease          the seconds for which the work goes on without an answer of the leader
-    stop_time      the seconds that the function may take to return once held() is false
+    stop_time      the seconds that the function may take to return once held() is false; after that the item is stuck
     url, token, ca_file  of this host's daemon; by default they are found as the commands find them
 
     It keeps trying while the daemon is away, and raises PoolError if the daemon refuses the worker.

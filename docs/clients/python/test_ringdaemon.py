@@ -943,7 +943,7 @@ class WorkerRules(unittest.TestCase):
         due = self.rules.advance_at() <= now
         actions = sorted(f"{action} {name}:{epoch}" for action, name, epoch in self.rules.advance(now))
         self.assertTrue(due or kind != "tick" or not actions, "the timer would have slept")
-        return ", ".join(actions + ["left"] * self.rules.has_left())
+        return ", ".join(actions + ["left" if self.rules.has_left() else "gave up"] * self.rules.is_over())
 
     def test_releases_are_sent_in_parts(self) -> None:
         rules = ringdaemon._WorkerRules("w", 2)
@@ -1034,6 +1034,20 @@ class Working(HttpCase):
             self.refuse_first(Refusal(410, "/problems/worker-ended"))
             self.assertIsNot(self.items.get(timeout=PATIENCE), item)
             self.assertIn("previous", self.daemon.requests[-1].body)
+
+    def test_leave_gives_up_on_a_call_that_hangs_and_releases_nothing(self) -> None:
+        hang = threading.Event()
+        self.addCleanup(hang.set)
+
+        def hanging(item: Item) -> None:
+            self.items.put(item)
+            hang.wait()
+
+        with self.assertLogs("ringdaemon", "ERROR") as logs, mock.patch("ringdaemon._LEAVE_PATIENCE", 0.3), Worker("cameras", hanging, stop_time=0):
+            self.items.get(timeout=PATIENCE)
+        self.assertIn("the work on door still runs", logs.output[0])
+        self.assertEqual(self.daemon.sent("DELETE"), [])
+        self.assertFalse(any("released" in one.body for one in self.daemon.requests))
 
     def test_a_failure_is_logged_and_tried_again(self) -> None:
         def fail(item: Item) -> None:

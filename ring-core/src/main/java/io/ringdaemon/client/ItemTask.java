@@ -5,8 +5,9 @@ package io.ringdaemon.client;
 public interface ItemTask {
   /**
    * Works while the item is {@linkplain Item#held held}, and returns within the worker's stop time
-   * after that. Returning earlier releases the item. After an exception it is called again, and
-   * after the third another worker gets the item.
+   * after that; then its thread is interrupted. While the worker's lease is renewed, no other
+   * worker gets the item before this method has returned. Returning earlier releases the item.
+   * After an exception it is called again, and after the third another worker gets the item.
    */
   void run(Item item) throws Exception;
 }

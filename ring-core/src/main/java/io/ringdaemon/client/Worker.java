@@ -68,7 +68,7 @@ public final class Worker implements AutoCloseable {
   }
 
   /**
-   * Waits until the worker has left.
+   * Waits until the worker has left, or has given up on a task as in {@link #close}.
    *
    * @throws IOException the daemon has refused it, for example because there is no such pool
    */
@@ -81,11 +81,16 @@ public final class Worker implements AutoCloseable {
     }
   }
 
-  /** Leaves, and waits for that. */
+  /**
+   * Leaves, and waits for that. If a task still runs 10 s after the stop time, the worker stops
+   * renewing its lease, and this method returns. It doesn't wait if a task calls it.
+   */
   @Override
   public void close() {
     leave();
-    ended.exceptionally(failure -> null).join();
+    if (!loop.isInTask()) {
+      ended.exceptionally(failure -> null).join();
+    }
   }
 
   /** The options of a worker. Without any, it finds the daemon of this host as the commands do. */
@@ -138,7 +143,10 @@ public final class Worker implements AutoCloseable {
       return this;
     }
 
-    /** How long a task may take to return once its item is no longer held. Default: 2 s. */
+    /**
+     * How long a task may take to return once its item is no longer held. Then its thread is
+     * interrupted. Default: 2 s.
+     */
     public Builder stopTime(Duration length) {
       stopTime = length;
       return this;

@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -40,6 +41,9 @@ final class WorkerLoop {
   /** {@code fields} are sent with each request. */
   record Settings(String pool, String id, Duration stopTime, Map<String, Object> fields) {}
 
+  /** A call of the task that hasn't returned. */
+  private record Call(Item item, Thread thread) {}
+
   private final Settings settings;
   private final PoolTransport transport;
   private final ItemTask task;
@@ -47,15 +51,10 @@ final class WorkerLoop {
   private final LeaseClock clock = new LeaseClock(System::nanoTime, System::currentTimeMillis);
   private final WorkerSession session;
   private final BlockingQueue<Runnable> events = new LinkedBlockingQueue<>();
-  private final ExecutorService threads =
-      Executors.newCachedThreadPool(
-          work -> {
-            Thread thread = new Thread(work, "ring-worker-item");
-            thread.setDaemon(true);
-            return thread;
-          });
+  private final ExecutorService requests =
+      Executors.newCachedThreadPool(work -> daemonThread(work, "ring-worker-request"));
 
-  private final Map<String, Item> running = new HashMap<>();
+  private final Map<String, Call> running = new ConcurrentHashMap<>(); // by item
   private final List<Request> underWay = new ArrayList<>();
   private volatile long leaseEnd;
   private boolean accepted; // a request has succeeded
@@ -74,15 +73,29 @@ final class WorkerLoop {
         new WorkerSession(HexFormat.of().formatHex(random), settings.stopTime.toMillis());
   }
 
+  private static Thread daemonThread(Runnable work, String name) {
+    Thread thread = new Thread(work, name);
+    thread.setDaemon(true);
+    return thread;
+  }
+
+  /** Whether the caller is a task of this worker. Any thread. */
+  boolean isInTask() {
+    return running.values().stream().anyMatch(call -> call.thread.equals(Thread.currentThread()));
+  }
+
   /** Any thread. */
   void leave() {
     events.add(session::leave);
   }
 
-  /** Returns once all work has stopped for good. Throws if the daemon has refused the worker. */
+  /**
+   * Returns once the worker has left, or has given up waiting for its tasks. Throws if the daemon
+   * has refused the worker.
+   */
   void run() throws IOException, InterruptedException {
     try {
-      for (advance(); !session.hasLeft(); advance()) {
+      for (advance(); !session.hasLeft() && !session.hasGivenUp(); advance()) {
         long wake = Math.min(session.advanceAt(), askIfDue());
         Runnable event =
             events.poll(Math.min(MAX_SLEEP, wake - clock.millis()), TimeUnit.MILLISECONDS);
@@ -91,14 +104,26 @@ final class WorkerLoop {
         }
       }
     } finally {
-      running.values().forEach(Item::stop);
-      threads.shutdown();
+      running.values().forEach(call -> call.item.stop());
+      requests.shutdown();
+    }
+    if (session.hasGivenUp()) {
+      log.accept(
+          Level.ERROR,
+          "The work on %s still runs. The worker stops renewing its lease, and its items move when that ends."
+              .formatted(String.join(", ", running.keySet())));
     }
     if (refusal != null) {
       throw refusal.withMessage(
           "%s can't work in the pool %s: %s"
               .formatted(settings.id, settings.pool, refusal.getMessage()));
     }
+    if (session.hasLeft()) {
+      delete();
+    }
+  }
+
+  private void delete() {
     try {
       call(transport, "DELETE", path() + "?incarnation=" + session.incarnation(), "");
     } catch (IOException e) {
@@ -118,32 +143,37 @@ final class WorkerLoop {
       switch (action.kind()) {
         case START ->
             start(new Item(action.item(), action.epoch(), () -> leaseEnd - clock.millis()));
-        case STOP -> Objects.requireNonNull(running.get(action.item())).stop();
-        case OVERDUE ->
-            log.accept(
-                Level.ERROR,
-                "The item %s is released, but its work has outlasted the stop time."
-                    .formatted(action.item()));
+        case STOP -> Objects.requireNonNull(running.get(action.item())).item.stop();
+        case OVERDUE -> {
+          log.accept(
+              Level.WARNING,
+              "The work on %s has outlasted the stop time. While the lease lasts, the item moves only when the work has ended."
+                  .formatted(action.item()));
+          Objects.requireNonNull(running.get(action.item())).thread.interrupt();
+        }
       }
     }
     if (!incarnation.equals(session.incarnation())) {
-      log.accept(
-          Level.WARNING, "The worker has lost its lease, has stopped all items, and joins again.");
+      log.accept(Level.WARNING, "The worker has lost its lease and its items, and joins again.");
     }
   }
 
+  /** Each call has a thread of its own, so that a late interrupt can't hit another call. */
   private void start(Item item) {
-    running.put(item.name(), item);
-    threads.execute(
-        () -> {
-          String failure = failureOf(item);
-          item.stop();
-          events.add(
-              () -> {
-                running.remove(item.name());
-                session.onReturned(item.name(), failure, clock.millis());
-              });
-        });
+    Thread thread =
+        daemonThread(
+            () -> {
+              String failure = failureOf(item);
+              item.stop();
+              events.add(
+                  () -> {
+                    running.remove(item.name());
+                    session.onReturned(item.name(), failure, clock.millis());
+                  });
+            },
+            "ring-worker-item");
+    running.put(item.name(), new Call(item, thread));
+    thread.start();
   }
 
   /** Runs the task. Empty if it succeeds. */
@@ -152,6 +182,11 @@ final class WorkerLoop {
       task.run(item);
       return "";
     } catch (Throwable failure) { // an Error too, or the item would be held without any work
+      // Clears the interrupt, which would close a log that writes to a channel.
+      boolean interrupted = Thread.interrupted() || failure instanceof InterruptedException;
+      if (interrupted && !item.held()) {
+        return "";
+      }
       String why =
           Optional.ofNullable(failure.getMessage())
               .filter(it -> !it.isEmpty())
@@ -161,7 +196,10 @@ final class WorkerLoop {
     }
   }
 
-  /** Returns when to look again. News doesn't wait for a request that waits at the daemon. */
+  /**
+   * Sends the next request if it is due, and returns when to look again. The daemon may hold a
+   * request for seconds, so a release is sent in a second request beside it.
+   */
   private long askIfDue() {
     boolean mayAsk =
         underWay.isEmpty()
@@ -174,7 +212,7 @@ final class WorkerLoop {
     }
     Request request = session.request(clock.millis());
     underWay.add(request);
-    threads.execute(() -> events.add(exchange(request)));
+    requests.execute(() -> events.add(exchange(request)));
     return WorkerSession.NEVER;
   }
 
@@ -248,8 +286,8 @@ final class WorkerLoop {
   }
 
   /**
-   * A worker that was accepted outlasts a token that is being replaced, and a daemon that is taken
-   * back for a moment.
+   * Whether the worker must give up. Once it has been accepted, it retries after 401, 403 and an
+   * unknown route: its token may be in rotation, or its daemon downgraded for a short time.
    */
   private boolean isFinal(RefusedException refused) {
     return Set.of(400, 409, 422).contains(refused.status())

@@ -14,6 +14,10 @@ import java.util.stream.Stream;
  * The loop of a pool's worker (docs/pool-protocol.md), without threads, sockets or a clock. After
  * each event, {@link #advance} says what to do. Applications use {@link Worker}.
  *
+ * <p><b>Guarantees:</b> an item is released only when its work has ended. While any work of an
+ * earlier incarnation runs, no request has {@code previous}, and that item isn't started again.
+ * {@link #hasLeft} is false while any work runs.
+ *
  * <p>Pure. Times are milliseconds of a clock that starts at 0 or later.
  */
 public final class WorkerSession {
@@ -28,12 +32,16 @@ public final class WorkerSession {
   private static final long REQUEST_GAP = 200;
 
   private static final long RETRY_PAUSE = 250;
+
+  /** A worker that leaves waits this long beyond the stop time for work that hasn't ended. */
+  private static final long LEAVE_PATIENCE = 10_000;
+
   private static final long SECOND = 1_000;
   private static final long MINUTE = 60_000;
 
   /** What to do with the work on an item. */
   public record Action(Kind kind, String item, long epoch) {
-    /** {@code OVERDUE}: the work has outlasted the stop time, and the item is released anyway. */
+    /** {@code OVERDUE}: the work has outlasted the stop time. Interrupt it if you can. */
     public enum Kind {
       START,
       STOP,
@@ -56,19 +64,37 @@ public final class WorkerSession {
   public record Answer(
       long version, long lease, Map<String, Long> hold, Map<String, Long> release) {}
 
-  /** An item that this worker has got. */
+  /** The states of a {@link Task}, and what happens when their time is up. */
+  private enum State {
+    /** The work is started, for the first time or after a failure. */
+    WAITING,
+    /** No time limit. */
+    RUNNING,
+    /** The work has been told to stop. It is stuck after the stop time. */
+    STOPPING,
+    /** The work has outlasted the stop time. No time limit. */
+    STUCK,
+    /** The work has ended for good, or never began. The item is released. */
+    FINISHED
+  }
+
+  /** An item that this incarnation has got. */
   private static final class Task {
     private final long epoch;
-    private long due; // when it is started, or released if it is ending
-    private boolean ending; // it is never started again
-    private boolean running;
-    private long started;
+    private State state = State.WAITING;
+    private long until; // when the state's time is up
+    private long started; // the latest call
     private int failures;
-    private String reason = ""; // of the last failure
+    private String givenUp = ""; // why another worker should try the item; empty if it needn't
 
-    private Task(long epoch, long due) {
+    private Task(long epoch, long now) {
       this.epoch = epoch;
-      this.due = due;
+      this.until = now;
+    }
+
+    private void enter(State next, long limit) {
+      state = next;
+      until = limit;
     }
 
     private boolean isIn(Map<String, Long> items, String name) {
@@ -76,19 +102,30 @@ public final class WorkerSession {
     }
 
     private void fail(String why, long now) {
-      due = now + (SECOND << failures);
-      reason = Printable.text(why, MAX_REASON - 1, ' ');
-      ending = ++failures == MAX_FAILURES;
+      failures = now - started >= MINUTE ? 0 : failures;
+      long pauseEnd = now + (SECOND << failures);
+      if (++failures < MAX_FAILURES) {
+        enter(State.WAITING, pauseEnd);
+      } else {
+        giveUp(why, pauseEnd);
+      }
+    }
+
+    private void giveUp(String why, long releaseAt) {
+      givenUp = Printable.text(why, MAX_REASON - 1, ' ');
+      enter(State.FINISHED, releaseAt);
     }
   }
 
   private final String randomName;
   private final long stopTime;
   private final Map<String, Task> tasks = new TreeMap<>();
+
+  /** Finished tasks whose release the leader hasn't confirmed yet. */
   private final Map<String, Task> released = new TreeMap<>();
 
-  /** Released items whose work still runs. No second call is started beside it. */
-  private final Set<String> overdue = new HashSet<>();
+  /** Items of earlier incarnations whose work still runs. */
+  private final Set<String> orphans = new HashSet<>();
 
   private String incarnation;
   private String previous = "";
@@ -96,6 +133,8 @@ public final class WorkerSession {
   private long leaseEnd; // 0 until the incarnation's first answer
   private boolean ended; // the incarnation is over, and its work is stopping
   private boolean leaving;
+  private long giveUpAt = NEVER; // set by the first advance after leave
+  private boolean givenUp; // it has waited long enough for its work, and renews no more
   private long seen;
   private Map<String, Long> hold = Map.of();
   private boolean hasNews; // the daemon should hear something at once
@@ -121,71 +160,83 @@ public final class WorkerSession {
     checkLease(now);
     List<Action> actions = new ArrayList<>();
     new TreeMap<>(tasks).forEach((name, task) -> advance(name, task, now, actions));
-    if (ended && tasks.isEmpty() && !leaving) {
-      previous = incarnation;
-      incarnation = randomName + "-" + ++restarts;
-      ended = false;
-      leaseEnd = 0;
-      seen = 0;
-      hold = Map.of();
-      released.clear();
+    if (leaving) {
+      giveUpAt = Math.min(giveUpAt, now + stopTime + LEAVE_PATIENCE);
+      givenUp = now >= giveUpAt;
+    } else if (ended && tasks.values().stream().allMatch(task -> task.state == State.STUCK)) {
+      beginIncarnation();
     }
     return actions;
   }
 
+  private void beginIncarnation() {
+    orphans.addAll(tasks.keySet());
+    tasks.clear();
+    released.clear();
+    previous = incarnation;
+    incarnation = randomName + "-" + ++restarts;
+    ended = false;
+    leaseEnd = 0;
+    seen = 0;
+    hold = Map.of();
+  }
+
   private void advance(String name, Task task, long now, List<Action> actions) {
     if (ended || leaving || !task.isIn(hold, name)) {
-      if (!task.running) {
-        task.due = now;
-      } else if (!task.ending) {
-        task.due = now + stopTime;
-        actions.add(new Action(Action.Kind.STOP, name, task.epoch));
+      switch (task.state) {
+        case WAITING, FINISHED -> task.enter(State.FINISHED, now);
+        case RUNNING -> {
+          task.enter(State.STOPPING, now + stopTime);
+          actions.add(new Action(Action.Kind.STOP, name, task.epoch));
+        }
+        case STOPPING, STUCK -> {}
       }
-      task.ending = true;
     }
-    if (now < task.due) {
+    if (now < task.until) {
       return;
     }
-    if (task.ending) {
-      if (task.running) {
-        overdue.add(name);
+    switch (task.state) {
+      case WAITING -> {
+        if (orphans.contains(name)) {
+          task.giveUp("an earlier call for this item hasn't returned", now + SECOND);
+        } else {
+          task.started = now;
+          task.enter(State.RUNNING, NEVER);
+          actions.add(new Action(Action.Kind.START, name, task.epoch));
+        }
+      }
+      case STOPPING -> {
+        task.enter(State.STUCK, NEVER);
         actions.add(new Action(Action.Kind.OVERDUE, name, task.epoch));
       }
-      tasks.remove(name);
-      released.put(name, task);
-      hasNews = true;
-    } else if (overdue.contains(name)) {
-      task.fail("an earlier call for this item hasn't returned", now);
-    } else {
-      task.running = true;
-      task.started = now;
-      task.due = NEVER;
-      actions.add(new Action(Action.Kind.START, name, task.epoch));
+      case FINISHED -> {
+        tasks.remove(name);
+        released.put(name, task);
+        hasNews = true;
+      }
+      case RUNNING, STUCK -> throw new IllegalStateException(task.state + " has no time limit");
     }
   }
 
   /** When {@link #advance} has something to do, unless an event comes first. */
   public long advanceAt() {
     long lease = leaseEnd == 0 || ended ? NEVER : leaseEnd;
-    return tasks.values().stream().mapToLong(task -> task.due).reduce(lease, Math::min);
+    long limit = Math.min(lease, givenUp ? NEVER : giveUpAt);
+    return tasks.values().stream().mapToLong(task -> task.until).reduce(limit, Math::min);
   }
 
   /** The work on an item has ended. {@code failure} is empty if it has succeeded. */
   public void onReturned(String name, String failure, long now) {
-    if (overdue.remove(name)) {
+    if (orphans.remove(name)) {
       return;
     }
     Task task = Objects.requireNonNull(tasks.get(name));
-    task.running = false;
-    if (task.ending) {
-      task.due = now;
+    if (task.state != State.RUNNING) {
+      task.enter(State.FINISHED, now);
     } else if (failure.isEmpty()) {
-      task.ending = true;
-      task.due =
-          Math.max(
-              now, task.started + SECOND); // work that ends at once mustn't keep the leader busy
+      // Work that ends at once must not keep the leader busy.
+      task.enter(State.FINISHED, task.started + SECOND);
     } else {
-      task.failures = now - task.started >= MINUTE ? 0 : task.failures;
       task.fail(failure, now);
     }
   }
@@ -197,7 +248,12 @@ public final class WorkerSession {
 
   /** Whether only the DELETE remains. */
   public boolean hasLeft() {
-    return leaving && tasks.isEmpty();
+    return leaving && tasks.isEmpty() && orphans.isEmpty();
+  }
+
+  /** Whether a worker that leaves waits no longer for its work. It must not send the DELETE. */
+  boolean hasGivenUp() {
+    return givenUp && !hasLeft();
   }
 
   /** Whether the next request is worth sending beside one that waits at the daemon. */
@@ -206,7 +262,7 @@ public final class WorkerSession {
   }
 
   public long requestAt() {
-    return ended ? NEVER : hasNews ? retryAt : Math.max(retryAt, askAt);
+    return ended || givenUp ? NEVER : hasNews ? retryAt : Math.max(retryAt, askAt);
   }
 
   /** {@code now} must be read before the request is sent. */
@@ -218,17 +274,19 @@ public final class WorkerSession {
         .forEach(
             item -> {
               epochs.put(item.getKey(), item.getValue().epoch);
-              if (item.getValue().failures == MAX_FAILURES) {
-                failed.put(item.getKey(), item.getValue().reason);
+              if (!item.getValue().givenUp.isEmpty()) {
+                failed.put(item.getKey(), item.getValue().givenUp);
               }
             });
     boolean waits =
         !hasNews
             && released.size() <= MAX_RELEASED
-            && tasks.values().stream().noneMatch(task -> task.ending && task.running);
+            && tasks.values().stream().noneMatch(task -> task.state == State.STOPPING);
     hasNews = false;
     askAt = now + REQUEST_GAP;
-    return new Request(now, waits, incarnation, previous, seen, epochs, failed, leaving);
+    // "previous" frees all items of that incarnation at once, so it waits for their work to end.
+    String stopped = orphans.isEmpty() ? previous : "";
+    return new Request(now, waits, incarnation, stopped, seen, epochs, failed, leaving);
   }
 
   public void onAnswer(Request request, Answer answer, long now) {

@@ -31,6 +31,7 @@ public final class Pool {
   private final Map<String, Grant> grants = new LinkedHashMap<>();
   private final Map<String, Map<String, Grant>> grantsByWorker = new HashMap<>();
   private final Set<String> failing = new LinkedHashSet<>();
+  private final Set<String> stuck = new LinkedHashSet<>();
   private final int bytes;
 
   /** The record must be consistent, as those from {@link PoolCodec} and {@link PoolDraft} are. */
@@ -41,6 +42,7 @@ public final class Pool {
     record.getWorkersList().forEach(worker -> workers.put(worker.getId(), worker));
     BitSet recalled = BitSet.valueOf(record.getRecalled().asReadOnlyByteBuffer());
     BitSet failed = BitSet.valueOf(record.getFailing().asReadOnlyByteBuffer());
+    BitSet overdue = BitSet.valueOf(record.getStuck().asReadOnlyByteBuffer());
     for (int i = 0; i < known.size(); i++) {
       if (record.getHolders(i) > 0) {
         String worker = record.getWorkers(record.getHolders(i) - 1).getId();
@@ -49,6 +51,9 @@ public final class Pool {
         grantsByWorker
             .computeIfAbsent(worker, id -> new LinkedHashMap<>())
             .put(known.get(i), grant);
+        if (overdue.get(i)) {
+          stuck.add(known.get(i));
+        }
       }
       if (failed.get(i)) {
         failing.add(known.get(i));
@@ -68,17 +73,20 @@ public final class Pool {
       List<String> known,
       Collection<PoolWorker> workers,
       Map<String, Grant> grants,
-      Set<String> failing) {
+      Set<String> failing,
+      Set<String> stuck) {
     Map<String, Integer> positions = new HashMap<>();
     workers.forEach(worker -> positions.put(worker.getId(), positions.size() + 1));
     BitSet recalled = new BitSet();
     BitSet failed = new BitSet();
+    BitSet overdue = new BitSet();
     for (int i = 0; i < known.size(); i++) {
       Grant grant = grants.get(known.get(i));
       head.addHolders(grant == null ? 0 : positions.getOrDefault(grant.worker(), 0));
       head.addEpochs(grant == null ? 0 : grant.epoch());
       recalled.set(i, grant != null && grant.recalled());
       failed.set(i, failing.contains(known.get(i)));
+      overdue.set(i, recalled.get(i) && stuck.contains(known.get(i)));
     }
     int count = PoolLimits.counted(known);
     return new Pool(
@@ -86,6 +94,7 @@ public final class Pool {
             .addAllNames(known.subList(count, known.size()))
             .setRecalled(ByteString.copyFrom(recalled.toByteArray()))
             .setFailing(ByteString.copyFrom(failed.toByteArray()))
+            .setStuck(ByteString.copyFrom(overdue.toByteArray()))
             .addAllWorkers(workers)
             .build());
   }
@@ -157,6 +166,24 @@ public final class Pool {
     return Collections.unmodifiableMap(grantsByWorker.getOrDefault(worker, Map.of()));
   }
 
+  /**
+   * The recalled items that a worker has kept beyond its stop time, because their work hasn't
+   * ended. Includes items that are no longer listed.
+   */
+  public List<String> stuckOf(String worker) {
+    return grantsOf(worker).keySet().stream().filter(stuck::contains).toList();
+  }
+
+  /** The same for all workers. */
+  Set<String> stuck() {
+    return Collections.unmodifiableSet(stuck);
+  }
+
+  /** Whether an operator has had the renewals of this incarnation refused. */
+  boolean hasEvicted(PoolWorker asking) {
+    return incarnationOf(asking).filter(PoolWorker::getEvicted).isPresent();
+  }
+
   /** Items that a worker has given up, and that no worker has kept for a minute since. */
   public Set<String> failing() {
     return Collections.unmodifiableSet(failing);
@@ -179,7 +206,7 @@ public final class Pool {
 
   /** Whether a worker can be given items: it hears answers, and renews its lease. */
   public static boolean isResponsive(PoolWorker worker) {
-    return worker.getReady() && worker.getMark() == 0;
+    return worker.getReady() && worker.getMark() == 0 && !worker.getEvicted();
   }
 
   @Override

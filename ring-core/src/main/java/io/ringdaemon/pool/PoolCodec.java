@@ -119,6 +119,7 @@ public final class PoolCodec implements Codec<PoolTable> {
         && switch (request.getKindCase()) {
           case RENEWAL -> isValid(request.getRenewal().getWorker());
           case LEAVE -> isValid(request.getLeave());
+          case EVICT -> isValid(request.getEvict());
           case EDIT ->
               request.getEdit().getVerb() != PoolEdit.Verb.UNRECOGNIZED
                   && request.getEdit().getItemsList().stream().allMatch(PoolLimits::isItem);

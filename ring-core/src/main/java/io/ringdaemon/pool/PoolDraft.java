@@ -45,6 +45,7 @@ final class PoolDraft {
   private final Map<String, PoolWorker> workers = new TreeMap<>();
   private final Map<String, Grant> grants;
   private final Set<String> failing;
+  private final Set<String> stuck; // counts only for items whose grant is still recalled
   private final List<PoolFailure> failures;
   private List<String> listed;
   private List<String> known; // begins with the listed items
@@ -60,6 +61,7 @@ final class PoolDraft {
     before.workers().forEach(worker -> workers.put(worker.getId(), worker));
     this.grants = new LinkedHashMap<>(before.grants());
     this.failing = new HashSet<>(before.failing());
+    this.stuck = new HashSet<>(before.stuck());
     this.failures = new ArrayList<>(before.failures());
     this.listed = before.items();
     this.known = before.known();
@@ -76,6 +78,7 @@ final class PoolDraft {
     return switch (request.getKindCase()) {
       case RENEWAL -> renew(request.getRenewal());
       case LEAVE -> leave(request.getLeave());
+      case EVICT -> evict(request.getEvict());
       case EDIT -> edit(request.getEdit());
       case REMOVE -> remove();
       case KIND_NOT_SET -> throw new IllegalArgumentException("a request without a kind");
@@ -85,7 +88,7 @@ final class PoolDraft {
   /** What a worker is told by a version that the voters have stored. */
   static PoolResult answer(Pool pool, PoolWorker asking) {
     Optional<PoolWorker> worker = pool.incarnationOf(asking);
-    if (worker.isEmpty()) {
+    if (worker.isEmpty() || worker.get().getEvicted()) {
       return pool.isRemoved() ? noPool(pool.name()) : ended();
     }
     PoolResult.Builder answer =
@@ -216,6 +219,17 @@ final class PoolDraft {
     return result(Decision.DONE, "");
   }
 
+  /** Frees nothing. The worker's renewals are refused from now on, so its lease runs out. */
+  private PoolResult evict(PoolWorker holder) {
+    String id = holder.getId();
+    if (before.incarnationOf(holder).isEmpty() || before.stuckOf(id).isEmpty()) {
+      return result(Decision.REFUSED, "The worker %s no longer has a stuck item.".formatted(id));
+    }
+    // An earlier request of this version may have replaced the incarnation.
+    change(id, it -> it.setEvicted(it.getIncarnation().equals(holder.getIncarnation())));
+    return result(Decision.DONE, "");
+  }
+
   private PoolResult edit(PoolEdit edit) {
     boolean open = exists && !closing;
     if (!open && edit.getVerb() != PoolEdit.Verb.SET) {
@@ -325,6 +339,13 @@ final class PoolDraft {
     }
   }
 
+  /** The item's worker has kept this recalled grant beyond its stop time. */
+  void markStuck(String item, Grant grant) {
+    if (grant.equals(grants.get(item))) {
+      stuck.add(item);
+    }
+  }
+
   private void change(String id, UnaryOperator<PoolWorker.Builder> change) {
     workers.computeIfPresent(id, (same, worker) -> change.apply(worker.toBuilder()).build());
   }
@@ -374,7 +395,8 @@ final class PoolDraft {
         withUnlisted(listed),
         workers.values(),
         grants,
-        failing);
+        failing,
+        stuck);
   }
 
   private Set<String> changedWorkers() {
@@ -395,7 +417,7 @@ final class PoolDraft {
             .formatted(name, name));
   }
 
-  private static PoolResult ended() {
+  static PoolResult ended() {
     return result(
         Decision.ENDED,
         "The lease of this incarnation has ended. Stop all items, and join as a new one.");

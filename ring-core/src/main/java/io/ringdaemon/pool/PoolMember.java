@@ -43,7 +43,11 @@ public final class PoolMember {
 
   private static final Duration RETRY = Duration.ofMillis(250);
 
-  /** Voters see a version before it counts. These limit the renewals that wait for it to count. */
+  /**
+   * A voter stores a version before the leader may tell it to workers. If the leader's answer is
+   * older than this node's copy, the renewal is repeated with this pause, for {@link
+   * #CATCH_UP_TIME}.
+   */
   private static final Duration CATCH_UP_PAUSE = Duration.ofMillis(40);
 
   private static final long CATCH_UP_TIME = 200;

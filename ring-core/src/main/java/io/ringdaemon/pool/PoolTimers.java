@@ -9,8 +9,9 @@ import java.util.Map;
 import java.util.OptionalLong;
 
 /**
- * Measures on one node how long the workers of a pool have been silent, marked or paused. Each
- * worker has timers of its own, so that other changes of the pool don't delay a failover.
+ * Measures on one node how long the workers of a pool have been silent, marked or paused, and how
+ * long they have kept recalled items. Each worker has timers of its own, so that other changes of
+ * the pool don't delay a failover.
  *
  * <p>Pure; times are elapsed milliseconds. <b>Bounds:</b> a few timers for each worker and item.
  */
@@ -26,6 +27,9 @@ final class PoolTimers {
    * life.
    */
   private static final long PROOF_OF_LIFE = 3_000;
+
+  /** The time beyond the stop time for a recall to reach a worker, and its release to come back. */
+  private static final long STUCK_MARGIN = 2_000;
 
   private static final int MAX_TIMERS = 4 * PoolLimits.MAX_WORKERS;
 
@@ -46,6 +50,7 @@ final class PoolTimers {
   private final LeaseTimers<Incarnation, Mark> leases = new LeaseTimers<>(MAX_TIMERS);
   private final LeaseTimers<String, Long> pauses = new LeaseTimers<>(MAX_TIMERS);
   private final LeaseTimers<String, Long> recoveries = new LeaseTimers<>(PoolLimits.MAX_ITEMS);
+  private final LeaseTimers<String, Long> recalls = new LeaseTimers<>(PoolLimits.MAX_ITEMS);
 
   /** When each process first asked for an ID that was taken. */
   private final Map<Incarnation, Long> rivals = BoundedMap.lru(MAX_TIMERS);
@@ -74,6 +79,7 @@ final class PoolTimers {
       due |= isOver(worker, now) || needsMark(worker, now);
       due |= hasSatOutPause(worker, now);
     }
+    due |= !newlyStuck(pool, now).isEmpty();
     return !recovered(pool, now).isEmpty() || due;
   }
 
@@ -89,6 +95,7 @@ final class PoolTimers {
       }
     }
     recovered(pool, now).forEach(draft::recover);
+    newlyStuck(pool, now).forEach(draft::markStuck);
   }
 
   boolean mayAssign(PoolDraft draft, long now) {
@@ -130,6 +137,21 @@ final class PoolTimers {
   private boolean hasSatOutPause(PoolWorker worker, long now) {
     return worker.getPaused() != 0
         && pauses.sinceMark(worker.getId(), worker.getPaused(), now) > worker.getPause();
+  }
+
+  private Map<String, Grant> newlyStuck(Pool pool, long now) {
+    Map<String, Grant> stuck = new HashMap<>();
+    pool.grants()
+        .forEach(
+            (item, grant) -> {
+              if (grant.recalled()
+                  && !pool.stuck().contains(item)
+                  && recalls.sinceMark(item, grant.epoch(), now)
+                      > pool.worker(grant.worker()).orElseThrow().getStopTime() + STUCK_MARGIN) {
+                stuck.put(item, grant);
+              }
+            });
+    return stuck;
   }
 
   private Map<String, Grant> recovered(Pool pool, long now) {

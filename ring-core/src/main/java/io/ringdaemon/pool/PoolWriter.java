@@ -110,6 +110,9 @@ final class PoolWriter {
     checkOwn(latest);
     if (request.hasRenewal()) {
       PoolWorker worker = request.getRenewal().getWorker();
+      if (latest.hasEvicted(worker)) { // a refusal is safe even if that version is never stored
+        return CompletableFuture.completedFuture(PoolDraft.ended());
+      }
       timers.renewed(worker, millis());
       Pool stored = confirmed;
       if (stored != null && isUnmarked(stored, worker) && isUnmarked(latest, worker)) {
@@ -227,7 +230,7 @@ final class PoolWriter {
       case DONE ->
           request.hasRenewal()
               ? PoolDraft.answer(stored, asking)
-              : request.hasLeave()
+              : request.hasLeave() || request.hasEvict()
                   ? decision
                   : decision.toBuilder().setPool(stored.record()).build();
       case ID_TAKEN -> refuseOrWait(decision, stored, asking);

@@ -87,7 +87,8 @@ class WorkerTest {
             .map(
                 it ->
                     it.kind().name().toLowerCase(Locale.ROOT) + " " + it.item() + ":" + it.epoch());
-    return Stream.concat(actions, session.hasLeft() ? Stream.of("left") : Stream.empty())
+    String end = session.hasLeft() ? "left" : session.hasGivenUp() ? "gave up" : "";
+    return Stream.concat(actions, Stream.of(end).filter(it -> !it.isEmpty()))
         .collect(Collectors.joining(", "));
   }
 

@@ -11,6 +11,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
@@ -51,8 +53,33 @@ final class ChildTask implements ItemTask {
     }
   }
 
+  /**
+   * The worker interrupts a task that outlasts the stop time. This one must not return while a
+   * process of its child is left, so it works in a thread that isn't interrupted.
+   */
   @Override
-  public void run(Item item) throws IOException, InterruptedException {
+  public void run(Item item) throws IOException {
+    CompletableFuture<Optional<Throwable>> ended = new CompletableFuture<>();
+    Thread thread =
+        new Thread(
+            () -> {
+              try {
+                runChild(item);
+                ended.complete(Optional.empty());
+              } catch (Throwable failure) { // an Error too, or the task would never return
+                ended.complete(Optional.of(failure));
+              }
+            },
+            "ring-worker-child");
+    thread.setDaemon(true);
+    thread.start();
+    Optional<Throwable> failure = ended.join();
+    if (failure.isPresent()) {
+      throw new IOException(Failures.message(failure.get()), failure.get());
+    }
+  }
+
+  private void runChild(Item item) throws IOException, InterruptedException {
     Renewal.Granted lease = lease(item);
     if (lease.overdue() || !item.held()) {
       return;
@@ -69,10 +96,12 @@ final class ChildTask implements ItemTask {
       try {
         keep(child, item, lease);
       } finally {
-        child.end(); // also what it has left behind
-        child
-            .process()
-            .waitFor(); // so no second child starts here beside one that can't be stopped
+        if (!child.end()) { // also ends what it has left behind
+          say.accept(
+              "Processes of %s are left after SIGKILL, so the item isn't released yet. Do they run as another user?"
+                  .formatted(item.name()));
+          child.awaitGone();
+        }
       }
     }
   }

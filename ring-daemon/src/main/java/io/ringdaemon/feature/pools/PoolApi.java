@@ -3,6 +3,7 @@ package io.ringdaemon.feature.pools;
 import io.ringdaemon.daemon.config.HostPort;
 import io.ringdaemon.feature.pools.PoolView.ItemView;
 import io.ringdaemon.feature.pools.PoolView.Status;
+import io.ringdaemon.pool.PoolLimits;
 import io.ringdaemon.pool.PoolMember;
 import io.ringdaemon.proto.PoolEdit;
 import io.ringdaemon.proto.PoolRequest;
@@ -37,7 +38,8 @@ final class PoolApi {
       int items,
       int workers,
       int unassigned,
-      int failing) {}
+      int failing,
+      int stuck) {}
 
   private record PoolJson(
       String pool,
@@ -54,7 +56,8 @@ final class PoolApi {
       String host,
       @Nullable String address,
       int items,
-      @Nullable Integer max) {}
+      @Nullable Integer max,
+      List<String> stuck) {}
 
   private record ItemJson(
       String pool,
@@ -95,7 +98,8 @@ final class PoolApi {
         pool.pool().items().size(),
         pool.pool().workers().size(),
         pool.with(Status.UNASSIGNED).size(),
-        pool.with(Status.FAILING).size());
+        pool.with(Status.FAILING).size(),
+        pool.stuckCount());
   }
 
   Response one(Request request) {
@@ -132,7 +136,8 @@ final class PoolApi {
         worker.getNode(),
         Json.orNull(worker.getAddress()),
         pool.count(worker),
-        worker.hasMax() ? worker.getMax() : null);
+        worker.hasMax() ? worker.getMax() : null,
+        pool.stuck(worker));
   }
 
   private static ItemJson json(PoolView pool, ItemView item) {
@@ -185,6 +190,27 @@ final class PoolApi {
     PoolWorker.Builder worker =
         PoolBodies.worker(request.pathParam("id"), request.query().text("incarnation"));
     return submit(about(request).setLeave(worker), result -> Response.empty(204));
+  }
+
+  /** Names the incarnation that this node shows as stuck, so that a restarted worker is spared. */
+  CompletionStage<Response> evict(Request request) {
+    PoolView pool = ring.get().named(request.pathParam("pool"));
+    String id = request.pathParam("id");
+    PoolWorker holder =
+        pool.pool()
+            .worker(id)
+            .filter(it -> !pool.pool().stuckOf(id).isEmpty())
+            .orElseThrow(
+                () ->
+                    new HttpProblem(
+                            422,
+                            "The pool %s has no worker %s with a stuck item."
+                                .formatted(
+                                    pool.name(), Printable.text(id, PoolLimits.MAX_ID_BYTES, '?')))
+                        .ofType("pool-refused"));
+    return submit(
+        about(request).setEvict(PoolBodies.worker(id, holder.getIncarnation())),
+        result -> Response.empty(204));
   }
 
   CompletionStage<Response> renew(Request request) {

@@ -8,6 +8,7 @@ import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.daemon.console.JsonTree;
 import io.ringdaemon.daemon.console.Table;
 import io.ringdaemon.text.PercentEncoding;
+import io.ringdaemon.text.Printable;
 import io.ringdaemon.web.health.Wording;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,19 +64,31 @@ public final class PoolCommand extends ClientCommand {
   @Option(names = "--delete", description = "Stop all work, and remove the pool. Its workers exit.")
   private boolean delete;
 
-  @Option(names = "--force", description = "Allow an empty list.")
+  @Option(
+      names = "--evict",
+      paramLabel = "WORKER",
+      description = "Let the lease of a worker with a stuck item run out. Needs --force.")
+  private Optional<String> evict = Optional.empty();
+
+  @Option(names = "--force", description = "Allow an empty list, or --evict.")
   private boolean force;
 
   @Override
   protected int ask(DaemonClient daemon) {
     long changes =
-        Stream.of(items.isPresent(), count.isPresent(), !add.isEmpty(), !remove.isEmpty(), delete)
+        Stream.of(
+                items.isPresent(),
+                count.isPresent(),
+                !add.isEmpty(),
+                !remove.isEmpty(),
+                delete,
+                evict.isPresent())
             .filter(set -> set)
             .count();
     if (changes > name.stream().count() || name.filter(String::isEmpty).isPresent()) {
       throw new CommandFailure(
           ExitCode.USAGE,
-          "Name a pool, and use only one of --items, --count, --add, --remove and --delete.");
+          "Name a pool, and use only one of --items, --count, --add, --remove, --delete and --evict.");
     }
     String path = "/api/v1/pools" + name.map(it -> "/" + PercentEncoding.encode(it)).orElse("");
     if (delete) {
@@ -85,6 +98,8 @@ public final class PoolCommand extends ClientCommand {
               "The pool "
                   + name.orElseThrow()
                   + " is removed as soon as its workers have stopped.");
+    } else if (evict.isPresent()) {
+      evict(daemon, path, evict.get());
     } else if (changes > 0) {
       change(daemon, path);
     } else if (name.isPresent()) {
@@ -100,6 +115,25 @@ public final class PoolCommand extends ClientCommand {
       throw new CommandFailure(ExitCode.NO, "This daemon knows no pools. Upgrade it.");
     }
     return answer.orFail().body();
+  }
+
+  private void evict(DaemonClient daemon, String path, String worker) {
+    if (worker.isEmpty()) {
+      throw new CommandFailure(ExitCode.USAGE, "--evict is empty. Give the ID of a worker.");
+    }
+    if (!force) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "After --evict, another worker starts an item whose work may still run. Restart the stuck worker instead, or add --force.");
+    }
+    Answer answer =
+        daemon.change("POST", path + "/workers/" + PercentEncoding.encode(worker) + "/evict", null);
+    if (answer.absent() && !answer.isProblem("unknown-pool")) {
+      throw new CommandFailure(ExitCode.NO, "This daemon can't evict workers. Upgrade it.");
+    }
+    answer.orFail();
+    err()
+        .println("The worker's renewals are refused. All its items move when its lease has ended.");
   }
 
   private void change(DaemonClient daemon, String path) {
@@ -152,7 +186,8 @@ public final class PoolCommand extends ClientCommand {
             "items",
             "workers",
             "unassigned",
-            "failing"));
+            "failing",
+            "stuck"));
   }
 
   private void showOne(JsonNode pool) {
@@ -168,6 +203,15 @@ public final class PoolCommand extends ClientCommand {
         .println(
             text(table(pool.path("workers"), "id", "status", "host", "address", "items", "max")));
     out().print(text(table(pool.path("items"), "item", "status", "worker", "epoch", "reason")));
+    // The table lacks stuck items that were taken off the list.
+    for (JsonNode worker : pool.path("workers")) {
+      for (JsonNode item : worker.path("stuck")) {
+        out()
+            .printf(
+                "%s is stuck on the worker %s.%n",
+                Printable.text(item.asString()), Table.field(worker, "id"));
+      }
+    }
   }
 
   /** A column for each field. */

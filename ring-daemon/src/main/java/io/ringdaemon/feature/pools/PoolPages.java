@@ -33,6 +33,7 @@ final class PoolPages {
             .number("Workers", it -> it.pool().workers().size())
             .number("Unassigned", it -> it.with(Status.UNASSIGNED).size())
             .number("Failing", it -> it.with(Status.FAILING).size())
+            .number("Stuck", PoolView::stuckCount)
             .warnIf(PoolView::warns);
     return new FeaturePage(
         summary,
@@ -105,7 +106,7 @@ final class PoolPages {
   }
 
   private static Finding.Level level(PoolWorker worker) {
-    if (worker.getMark() != 0 || worker.getPaused() != 0) {
+    if (worker.getEvicted() || worker.getMark() != 0 || worker.getPaused() != 0) {
       return Finding.Level.WARNING;
     }
     return worker.getReady() && Pool.capacity(worker) > 0

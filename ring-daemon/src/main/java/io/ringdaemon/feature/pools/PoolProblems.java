@@ -1,6 +1,7 @@
 package io.ringdaemon.feature.pools;
 
 import io.ringdaemon.feature.pools.PoolView.Status;
+import io.ringdaemon.proto.PoolWorker;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.health.Wording;
 import java.util.ArrayList;
@@ -44,7 +45,30 @@ final class PoolProblems {
                   .formatted(Wording.names(failing)),
               "See where and why: ring-daemon pool " + pool.name()));
     }
+    pool.pool().workers().stream()
+        .filter(worker -> !pool.stuck(worker).isEmpty())
+        .forEach(worker -> problems.add(stuck(pool, worker)));
     return problems;
+  }
+
+  private static Finding stuck(PoolView pool, PoolWorker worker) {
+    List<String> items = pool.stuck(worker);
+    return warning(
+        items.size() + " stuck",
+        "The pool %s has %s on the worker %s: %s."
+            .formatted(
+                pool.name(),
+                Wording.count(items.size(), "stuck item", "stuck items"),
+                worker.getId(),
+                Wording.names(items)),
+        "The work was told to stop, but hasn't ended. No other worker gets an item before it has.",
+        "Restart that worker on %s. If you can't, and the work may run twice: ring-daemon pool %s --evict=%s --force"
+            .formatted(worker.getNode(), pool.name(), shellWord(worker.getId())));
+  }
+
+  /** A worker chooses its ID, and an operator may paste the command into a shell. */
+  private static String shellWord(String text) {
+    return text.matches("[\\w.@:-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
   }
 
   private static List<Finding> ofRing(PoolRing ring) {

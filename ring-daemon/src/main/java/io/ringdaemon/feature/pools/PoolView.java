@@ -7,10 +7,12 @@ import io.ringdaemon.proto.PoolWorker;
 import io.ringdaemon.web.Finding;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** A pool as people see it: the status of each item and worker. Immutable. */
 final class PoolView {
@@ -19,6 +21,8 @@ final class PoolView {
     HELD("held", Finding.Level.WELL),
     /** Its worker has been told to release it. */
     MOVING("moving", Finding.Level.NOTICE),
+    /** The same, but its work has outlasted the stop time. */
+    STUCK("stuck", Finding.Level.WARNING),
     /** It has no worker, or one that doesn't renew its lease. */
     UNASSIGNED("unassigned", Finding.Level.WARNING),
     FAILING("failing", Finding.Level.WARNING);
@@ -54,11 +58,20 @@ final class PoolView {
   }
 
   private final Pool pool;
+  private final Map<String, List<String>> stuckByWorker = new LinkedHashMap<>();
+  private final Set<String> stuck = new HashSet<>();
   private final Map<String, ItemView> items = new LinkedHashMap<>();
   private final Map<Status, List<String>> byStatus = new EnumMap<>(Status.class);
 
   PoolView(Pool pool) {
     this.pool = pool;
+    // The items of a silent or evicted worker move when its lease ends, so they aren't stuck.
+    for (PoolWorker worker : pool.workers()) {
+      if (Pool.isResponsive(worker)) {
+        stuckByWorker.put(worker.getId(), pool.stuckOf(worker.getId()));
+      }
+    }
+    stuckByWorker.values().forEach(stuck::addAll);
     for (String name : pool.items()) {
       ItemView item = view(name);
       items.put(name, item);
@@ -70,7 +83,9 @@ final class PoolView {
     Optional<Grant> grant = Optional.ofNullable(pool.grants().get(name));
     Optional<PoolWorker> worker = grant.flatMap(it -> pool.worker(it.worker()));
     Status status;
-    if (pool.failing().contains(name)) {
+    if (stuck.contains(name)) {
+      status = Status.STUCK;
+    } else if (pool.failing().contains(name)) {
       status = Status.FAILING;
     } else if (worker.filter(Pool::isResponsive).isEmpty()) {
       status = Status.UNASSIGNED;
@@ -103,13 +118,28 @@ final class PoolView {
     return byStatus.getOrDefault(status, List.of());
   }
 
+  /** A worker's stuck items, also those that were taken off the list. */
+  List<String> stuck(PoolWorker worker) {
+    return stuckByWorker.getOrDefault(worker.getId(), List.of());
+  }
+
+  /** The number of stuck items, also of those that were taken off the list. */
+  int stuckCount() {
+    return stuck.size();
+  }
+
   boolean warns() {
-    return !with(Status.FAILING).isEmpty() || !with(Status.UNASSIGNED).isEmpty();
+    return !stuck.isEmpty()
+        || !with(Status.FAILING).isEmpty()
+        || !with(Status.UNASSIGNED).isEmpty();
   }
 
   String status() {
     if (pool.isClosing()) {
       return "closing";
+    }
+    if (!stuck.isEmpty()) {
+      return "stuck";
     }
     if (!with(Status.FAILING).isEmpty()) {
       return "failing";
@@ -122,6 +152,9 @@ final class PoolView {
   }
 
   static String status(PoolWorker worker) {
+    if (worker.getEvicted()) {
+      return "evicted";
+    }
     if (worker.getMark() != 0) {
       return "silent";
     }

@@ -91,6 +91,7 @@ public final class Pools implements Feature {
         .on("PUT", pool, api::put)
         .on("PATCH", pool, api::patch)
         .on("DELETE", pool, api::remove)
+        .on("POST", pool + "/workers/{id}/evict", api::evict)
         .on("POST", pool + "/workers/{id}", Access.WORK, api::renew)
         .on("DELETE", pool + "/workers/{id}", Access.WORK, api::leave);
   }
@@ -123,6 +124,10 @@ public final class Pools implements Feature {
                     "ring_daemon_pool_failing_items",
                     "Items that a worker has given up, and that none has kept for a minute since.",
                     pool -> pool.with(Status.FAILING).size())
+                .add(
+                    "ring_daemon_pool_stuck_items",
+                    "Items that can't move, because their work has outlasted the stop time.",
+                    PoolView::stuckCount)
                 .build());
   }
 

@@ -96,6 +96,7 @@ final class OpenApiTest {
   @BeforeAll
   static void start(@TempDir Path folder) throws IOException {
     targets = TargetsTest.feature(folder);
+    PoolsTest.addStuckPool(NODE);
     pools = PoolsTest.feature(NODE, folder);
   }
 
@@ -549,6 +550,9 @@ final class OpenApiTest {
             json,
             "{\"incarnation\": \"i\", \"seen\": 1}"),
         new Call("POST " + worker, "/api/v1/pools/p/workers/w", json, "{}"),
+        new Call("POST " + worker + "/evict", "/api/v1/pools/p/workers/w/evict"),
+        new Call("GET " + pool, "/api/v1/pools/stuck"),
+        new Call("POST " + worker + "/evict", "/api/v1/pools/stuck/workers/w/evict"),
         new Call("GET /api/v1/pools", "/api/v1/pools"),
         new Call("GET " + pool, "/api/v1/pools/p"),
         new Call("GET " + pool, "/api/v1/pools/q"),

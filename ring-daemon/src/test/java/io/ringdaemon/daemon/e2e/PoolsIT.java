@@ -110,6 +110,13 @@ class PoolsIT {
           () -> programs.run(one, "ring-daemon pool cameras").contains("exit code 3"));
       assertThat(programs.run(one, "ring-daemon status")).contains("has 1 failing item", "poison");
 
+      assertThat(programs.run(one, "ring-daemon pool cameras --evict=w1"))
+          .startsWith("2 ")
+          .contains("may still run", "--force");
+      assertThat(programs.run(one, "ring-daemon pool cameras --evict=w1 --force"))
+          .startsWith("1 ")
+          .contains("no worker w1 with a stuck item");
+
       assertThat(programs.run(one, "ring-daemon pool cameras --delete")).startsWith("0 ");
       assertThat(programs.result(workers.get(1)))
           .startsWith("1 ")

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
 import io.ringdaemon.LoneMember;
 import io.ringdaemon.LoneNode;
 import io.ringdaemon.client.ItemTask;
@@ -14,11 +15,15 @@ import io.ringdaemon.client.PoolTransport;
 import io.ringdaemon.client.Worker;
 import io.ringdaemon.daemon.disk.DataDir;
 import io.ringdaemon.daemon.disk.TableFile;
+import io.ringdaemon.kv.Key;
 import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.pool.PoolCodec;
 import io.ringdaemon.pool.PoolMember;
 import io.ringdaemon.pool.PoolTable;
+import io.ringdaemon.proto.PoolList;
+import io.ringdaemon.proto.PoolRecord;
+import io.ringdaemon.proto.PoolWorker;
 import io.ringdaemon.table.TableDisk;
 import io.ringdaemon.web.FakeService;
 import io.ringdaemon.web.Feature;
@@ -30,9 +35,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -81,6 +90,34 @@ public class PoolsTest {
         Runnable::run);
   }
 
+  /** Stores the pool "stuck", whose worker w has a stuck item. A real one takes seconds. */
+  public static void addStuckPool(LoneNode node) {
+    ByteString firstItem = ByteString.copyFrom(new byte[] {1});
+    PoolRecord.Builder pool =
+        PoolRecord.newBuilder()
+            .setName("stuck")
+            .setIndex(1)
+            .setTimestamp(node.world.now().getEpochSecond())
+            .setCount(1)
+            .setListed(1)
+            .addHolders(1)
+            .addEpochs(1)
+            .setRecalled(firstItem)
+            .setStuck(firstItem)
+            .addWorkers(
+                PoolWorker.newBuilder()
+                    .setId("w")
+                    .setIncarnation("i")
+                    .setLease(600_000)
+                    .setReady(true));
+    PoolTable table =
+        PoolCodec.INSTANCE.decode(PoolList.newBuilder().addPools(pool).build().toByteArray());
+    Key<PoolTable> key = new Key<>(node.member.config().key() + "/pools", PoolCodec.INSTANCE);
+    node.create(() -> node.store.cas(key, held -> held.merge(table).value()))
+        .toCompletableFuture()
+        .join();
+  }
+
   private static Worker.Builder worker(Site site, String pool) {
     return Worker.of(pool)
         .log((level, text) -> {})
@@ -121,6 +158,64 @@ public class PoolsTest {
       }
       assertThat(running).isEmpty();
       assertThat(site.get(POOL).status()).isEqualTo(404);
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void aTaskThatIgnoresItsInterruptKeepsItsItemUntilItsWorkerIsEvicted() throws Exception {
+    Set<String> running = ConcurrentHashMap.newKeySet();
+    CompletableFuture<Void> interrupted = new CompletableFuture<>();
+    CompletableFuture<Void> mayReturn = new CompletableFuture<>();
+    ItemTask hanging =
+        item -> {
+          running.add("w " + item.name());
+          try {
+            new CountDownLatch(1).await();
+          } finally {
+            interrupted.complete(null);
+            mayReturn.join();
+          }
+        };
+    ItemTask next =
+        item -> {
+          running.add("v " + item.name());
+          item.await(Duration.ofMinutes(10));
+        };
+    ConditionFactory soon = await().atMost(Duration.ofMinutes(2));
+    try (LoneNode node = new LoneNode()) {
+      Site site = new Site(new FakeService().with(feature(node, folder)));
+      site.ask("PUT", POOL, JSON, "{\"items\": [\"door\"]}");
+      try (Worker stuck =
+          worker(site, "cameras").id("w w").stopTime(Duration.ZERO).start(hanging)) {
+        soon.until(() -> running.contains("w door"));
+        String evict = POOL + "/workers/w%20w/evict";
+        assertThat(site.postJson(evict, "").body()).contains("no worker w w with a stuck item");
+
+        site.ask("PUT", POOL, JSON, "{\"items\": [\"yard\"]}");
+        soon.until(() -> site.get(POOL).body().contains("\"stuck\":[\"door\"]"));
+        assertThat(interrupted).isDone();
+        for (TextResponse shown :
+            List.of(site.get("/api/v1/health"), site.page("/pools/cameras"))) {
+          assertThat(shown.body()).contains("1 stuck item on the worker w w: door");
+        }
+        assertThat(site.get("/api/v1/health").body()).contains("--evict='w w' --force");
+        assertThat(site.get("/metrics").body())
+            .contains("ring_daemon_pool_stuck_items{name=\"cameras\"} 1");
+
+        site.ask("PUT", POOL, JSON, "{\"items\": [\"door\"]}");
+        try (Worker other = worker(site, "cameras").id("v").start(next)) {
+          soon.until(() -> site.get(POOL + "/items/door").body().contains("\"stuck\""));
+          assertThat(running).doesNotContain("v door");
+          assertThat(site.postJson(evict, "").status()).isEqualTo(204);
+          stuck.leave();
+          stuck.await(); // returns although the task doesn't
+          soon.until(() -> running.contains("v door"));
+          other.leave();
+        }
+      } finally {
+        mayReturn.complete(null);
+      }
     }
   }
 

@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -28,6 +29,7 @@ final class PoolStories {
           new Scenario("pool-outlasts-its-daemons", 3, PoolStories::outlastsItsDaemons),
           new Scenario("pool-fails-over-while-busy", 3, PoolStories::failsOverWhileBusy),
           new Scenario("pool-loses-a-version", 3, PoolStories::losesAVersion),
+          new Scenario("pool-with-a-stuck-item", 3, PoolStories::stuckItem),
           new Scenario("pool-with-bad-workers", 3, PoolStories::badWorkers));
 
   private static final Duration MINUTE = Duration.ofMinutes(1);
@@ -75,6 +77,7 @@ final class PoolStories {
   private static void storm(Simulation sim, int count, boolean voters) {
     SimPool pool = created(sim, count, voters, 8);
     pool.exclusive = voters;
+    pool.hangs = item -> sim.chance().nextInt(10) == 0 ? sim.chance().nextInt(40_000) : 0;
     List<String> names = Simulation.names(count);
     double lateness = List.of(0.0, 0.05, 0.2).get(sim.chance().nextInt(3));
     IntFunction<SimWorker> hire =
@@ -99,7 +102,7 @@ final class PoolStories {
       Duration lasts =
           Duration.ofMillis(
               sim.chance().nextInt(2_000, sim.chance().nextBoolean() ? 9_000 : 30_000));
-      int fault = sim.chance().nextInt(15);
+      int fault = sim.chance().nextInt(16);
       if (down.contains(host)
           || sim.node(host).loop().frozen()
           || (fault <= 2 && !down.isEmpty())) {
@@ -136,6 +139,11 @@ final class PoolStories {
           team.set(i, hire.apply(i));
         }
         case 12, 13 -> pool.tryList(host, Scenarios.shuffled(sim, Pool.numbers(10)).subList(0, 7));
+        case 14 ->
+            team.forEach(
+                worker -> {
+                  var unused = worker.evict();
+                });
         default -> {
           var unused = pool.submit(host, PoolRequest.newBuilder().setRemove(true));
           sim.at(
@@ -162,6 +170,7 @@ final class PoolStories {
       team.get(sim.chance().nextInt(team.size())).finishAnItem();
       replaceDead(team, hire);
     }
+    pool.hangs = item -> 0;
     sim.runFor(MINUTE.plusSeconds(30));
     list(sim, pool, 8);
     for (int round = 0; round < 2; round++) {
@@ -312,6 +321,50 @@ final class PoolStories {
     pool.startDaemon(first);
     sim.runFor(Duration.ofSeconds(30));
     assertAtRest(pool, team, 12);
+  }
+
+  /**
+   * Work that never ends keeps its item through a removal from the list, an election and a restart,
+   * until an operator evicts its worker. That worker then goes on with other items.
+   */
+  private static void stuckItem(Simulation sim, int count) {
+    SimPool pool = created(sim, count, true, 4);
+    List<SimWorker> team = team(sim, pool, count, 2, 4);
+    SimWorker holder = team.stream().filter(it -> it.items().contains("3")).findAny().orElseThrow();
+    Supplier<List<String>> stuck =
+        () -> sim.node(holder.host).pools().table().pool(SimPool.POOL).stuckOf(holder.id);
+    assertThat(evict(sim, holder)).isEqualTo(Decision.REFUSED);
+
+    pool.hangs = item -> item.equals("3") ? Duration.ofDays(1).toMillis() : 0;
+    list(sim, pool, 3);
+    sim.runFor(Duration.ofSeconds(2));
+    assertThat(stuck.get()).as("within the stop time").isEmpty();
+    sim.runUntil(Duration.ofSeconds(5), "it is stuck", () -> stuck.get().equals(List.of("3")));
+    pool.hangs = item -> 0;
+
+    list(sim, pool, 4);
+    resign(sim);
+    sim.runFor(Duration.ofSeconds(20));
+    sim.node(holder.host).kill();
+    sim.runFor(Duration.ofSeconds(2));
+    pool.startDaemon(holder.host);
+    sim.runFor(MINUTE);
+    assertThat(stuck.get()).containsExactly("3");
+    assertThat(pool.working()).containsExactlyInAnyOrder("0", "1", "2");
+
+    assertThat(evict(sim, holder)).isEqualTo(Decision.DONE);
+    resign(sim);
+    sim.runUntil(MINUTE, "all items have a worker", () -> pool.working().size() == 4);
+    sim.runFor(MINUTE.multipliedBy(3));
+    assertThat(stuck.get()).isEmpty();
+    assertThat(holder.refusal).isEmpty();
+    assertThat(holder.items()).isNotEmpty().doesNotContain("3");
+  }
+
+  private static Decision evict(Simulation sim, SimWorker worker) {
+    var answer = worker.evict();
+    sim.runUntil(MINUTE, "the eviction is answered", answer::isDone);
+    return answer.join().getDecision();
   }
 
   /**

@@ -21,11 +21,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
  * The workers of one pool, each with the real {@link WorkerSession}. A watchdog that never fails
  * ends their work at the end of the lease plus the stop time, also if they are frozen or killed.
+ * Work that {@link #hangs} has no watchdog, but counts only until then: afterwards the epoch
+ * protects.
  *
  * <p><b>Invariants:</b> no item is worked on twice at once, and each start of an item has a higher
  * epoch than the last, except for another try after a failure.
@@ -50,16 +53,22 @@ final class SimPool {
   /** Whether the work of a worker on an item fails. */
   BiPredicate<String, String> fails = (worker, item) -> false;
 
+  /** For how many milliseconds the work on an item ignores a stop; 0 if it stops in time. */
+  ToLongFunction<String> hangs = item -> 0;
+
   /** One call for an item. */
   private static final class Work {
     private final SimWorker process;
     private final long epoch;
+    private final String incarnation;
     private long until; // it has ended by then
     private boolean stopping;
+    private boolean hanging;
 
     Work(SimWorker process, long epoch, long until) {
       this.process = process;
       this.epoch = epoch;
+      this.incarnation = process.session.incarnation();
       this.until = until;
     }
   }
@@ -169,6 +178,11 @@ final class SimPool {
       event(session::leave);
     }
 
+    /** An operator has its renewals refused, which takes a stuck item. */
+    CompletableFuture<PoolResult> evict() {
+      return submit(host, PoolRequest.newBuilder().setEvict(worker(session.incarnation())));
+    }
+
     /** The work on one of its items, if it has any, ends with success. */
     void finishAnItem() {
       event(() -> items().stream().findFirst().ifPresent(item -> end(item, running.get(item), "")));
@@ -198,7 +212,8 @@ final class SimPool {
     private void step() {
       session.advance(now()).forEach(this::execute);
       running.values().stream()
-          .filter(work -> !work.stopping)
+          .filter(work -> !work.stopping || work.hanging)
+          .filter(work -> work.incarnation.equals(session.incarnation()))
           .forEach(work -> work.until = session.leaseEnd() + stopTime);
       if (session.hasLeft()) {
         dead = true;
@@ -223,15 +238,20 @@ final class SimPool {
     private void execute(Action action) {
       switch (action.kind()) {
         case START -> start(action.item(), action.epoch());
-        case STOP -> {
-          Work work = running.get(action.item());
-          work.stopping = true;
-          long takes = sim.chance().nextBoolean() ? 0 : stopTime * 99 / 100;
-          work.until = Math.min(work.until, now() + (fastStops ? 0 : takes));
-          later(Math.max(0, work.until - now()), () -> end(action.item(), work, ""));
-        }
+        case STOP -> stop(action.item(), running.get(action.item()));
         case OVERDUE -> {}
       }
+    }
+
+    private void stop(String item, Work work) {
+      long hang = hangs.applyAsLong(item);
+      work.stopping = true;
+      work.hanging = hang > 0;
+      if (!work.hanging) {
+        long takes = sim.chance().nextBoolean() ? 0 : stopTime * 99 / 100;
+        work.until = Math.min(work.until, now() + (fastStops ? 0 : takes));
+      }
+      later(work.hanging ? hang : Math.max(0, work.until - now()), () -> end(item, work, ""));
     }
 
     private void start(String item, long epoch) {
