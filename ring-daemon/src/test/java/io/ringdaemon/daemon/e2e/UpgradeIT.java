@@ -165,7 +165,7 @@ class UpgradeIT {
     hasPoolsAndRegistrations = has(release, "pools");
     try (EtcdServer etcd = EtcdServer.start(folder);
         Cluster cluster = new Cluster(folder);
-        MixedJobs jobs = new MixedJobs(cluster, folder, released);
+        MixedJobs jobs = new MixedJobs(cluster, folder, released, hasInitAndRestarts);
         MixedPools pools = new MixedPools(cluster, folder, released)) {
       for (String name : HOSTS) {
         cluster.nodes.add(start(name, etcd, released));
