@@ -21,6 +21,7 @@ class ConfigEditTest {
   @ValueSource(
       strings = {
         "# 😀 voters: [c]\nvoters: [c]\na:\n  voters: <[p, 'q']> # kept\n  b: 1\n",
+        "a:\n  voters: <[]>\n",
         "a: {voters: <[p,\n  q ]>, b: [1]}",
         "a:\r\n  voters: <\r\n    - p\r\n    - \"q\">\r\n  # kept\r\n  b: 1\r\n",
         "a:\n  \"voters\": <\n  - p # first\n  - q>",
@@ -32,7 +33,7 @@ class ConfigEditTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "a: {}", "a: {voters: []}", "a:\n  voters: ${VOTERS}"})
+  @ValueSource(strings = {"", "a: {}", "a:\n  voters: ${VOTERS}"})
   void aFileWithoutTheListIsRefused(String text) {
     assertThatThrownBy(() -> ConfigEdit.withList("f", text, PATH, NEW))
         .hasMessageContaining("f has no list a.voters");
