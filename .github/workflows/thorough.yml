@@ -1,4 +1,4 @@
-# Runs what CI only samples: all tests, and each part of scripts/thorough.
+# Runs what CI only samples: each part of scripts/thorough.
 name: Thorough
 
 on:
@@ -15,7 +15,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [tests, seeds, nodes, mesh, size, daemons, lead, votes, paths, jobs, targets, routing, fuzz, interop, clients, packages, kube]
+        part: [tests, upgrades, seeds, nodes, mesh, size, daemons, lead, votes, paths, jobs, targets, routing, fuzz, interop, clients, packages, kube]
         include:
           - {part: votes, packages: faketime}
           - {part: paths, packages: faketime}
@@ -50,10 +50,7 @@ jobs:
       - if: matrix.part == 'kube'
         uses: mamba-org/setup-micromamba@v2
         with: {micromamba-binary-path: /usr/local/bin/micromamba, init-shell: none}
-      - if: matrix.part == 'tests'
-        run: scripts/test
-      - if: matrix.part != 'tests'
-        run: scripts/thorough ${{ matrix.part }}
+      - run: scripts/thorough ${{ matrix.part }}
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
