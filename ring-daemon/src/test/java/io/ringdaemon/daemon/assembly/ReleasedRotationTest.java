@@ -72,7 +72,7 @@ final class ReleasedRotationTest {
     eventually(
         () ->
             assertThat(hosts.ask("GET", "/api/v1/health", 200).toString())
-                .contains("missing on two"));
+                .containsPattern("missing on 127.0.0.1:\\d+, two"));
     assertThat(hosts.run("one", "rotate", "--finish").err()).contains("two (");
 
     succeeds("two", "rotate", "--accept");
