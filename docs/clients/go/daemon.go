@@ -14,6 +14,7 @@ import (
 	"net/url"
 	"os"
 	"regexp"
+	"strconv"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -23,6 +24,8 @@ const maxAnswer = 64 << 10 // except for streams
 
 var (
 	defaultURL = regexp.MustCompile(`(?i)^https?://(127\.0\.0\.1|localhost):7980$`)
+	urlParts   = regexp.MustCompile(`(?s)^(\w+://)(?:([^/]*)@)?(.*)$`) // the scheme, a user with password, and the rest
+	secrets    = regexp.MustCompile(`(?s)^(\w+://)?.*@`)
 	oneToken   = regexp.MustCompile(`^[!-~]+$`)
 
 	// defaultTokenFiles are those that "ring-daemon init" writes.
@@ -47,8 +50,9 @@ func (r *refusal) Error() string { return r.status + ": " + r.Detail }
 
 // daemon sends requests to one daemon. What the program didn't set, it finds as the commands of ring-daemon do.
 type daemon struct {
-	url       string
-	invalid   error // why the URL can't be used
+	url       string   // for messages, so without a password
+	base      *url.URL // where requests go
+	invalid   error    // why the URL can't be used
 	loopback  bool
 	tls       tlsSource
 	http      http.Client
@@ -58,24 +62,25 @@ type daemon struct {
 }
 
 func daemonsOf(options Options) []*daemon {
-	fromEnvironment := wholeURL(cmp.Or(strings.TrimSpace(os.Getenv("RING_DAEMON_URL")), "127.0.0.1:7980"))
+	fromEnvironment := cmp.Or(strings.TrimSpace(os.Getenv("RING_DAEMON_URL")), "127.0.0.1:7980")
 	urls := options.URLs
 	if len(urls) == 0 {
 		urls = []string{fromEnvironment}
 	}
 	var daemons []*daemon
 	for _, given := range urls {
-		d := &daemon{url: wholeURL(given), tls: tlsSourceOf(options.TLS)}
+		whole := wholeURL(given)
+		d := &daemon{url: withoutPassword(whole), tls: tlsSourceOf(options.TLS)}
 		d.http.Transport = &http.Transport{DialTLSContext: d.dialTLS, DisableCompression: true, IdleConnTimeout: 30 * time.Second}
-		parsed, err := url.Parse(d.url)
-		if err != nil || parsed.Hostname() == "" || parsed.Scheme != "http" && parsed.Scheme != "https" || strings.ContainsAny(d.url, "?#") {
-			d.invalid, parsed = setupError{errors.New("invalid URL of a daemon: use http://HOST:PORT")}, &url.URL{}
+		if d.base = parseURL(whole); d.base == nil {
+			d.invalid, d.base = setupError{errors.New("invalid URL of a daemon: use http://HOST:PORT")}, &url.URL{}
+			d.url, _, _ = strings.Cut(d.url, "?") // a query may contain a token
 		}
-		d.loopback = isLoopback(parsed.Hostname())
+		d.loopback = isLoopback(d.base.Hostname())
 		switch file := os.Getenv("RING_DAEMON_TOKEN_FILE"); {
-		case options.Token == "" && parsed.User == nil && file != "" && (d.loopback || d.url == fromEnvironment):
+		case options.Token == "" && d.base.User == nil && file != "" && (d.loopback || whole == wholeURL(fromEnvironment)):
 			d.readToken = func() (string, error) { return tokenIn(file) }
-		case options.Token == "" && defaultURL.MatchString(d.url) && !d.tls.hasCertificate():
+		case options.Token == "" && defaultURL.MatchString(whole) && !d.tls.hasCertificate():
 			// Another port of this host may be a tunnel, or another user's program.
 			d.readToken = defaultToken
 		default:
@@ -87,11 +92,44 @@ func daemonsOf(options Options) []*daemon {
 }
 
 func wholeURL(text string) string {
-	if text = strings.TrimRight(strings.TrimSpace(text), "/"); !strings.Contains(text, "://") {
-		return "http://" + text
+	if text = strings.TrimSpace(text); !strings.Contains(text, "://") {
+		text = "http://" + text
+	}
+	return strings.TrimRight(text, "/")
+}
+
+// parseURL returns nil for an invalid URL. Unlike url.Parse, it accepts any character but a slash in a password.
+func parseURL(whole string) *url.URL {
+	parts := urlParts.FindStringSubmatch(whole)
+	if parts == nil || strings.ContainsAny(parts[3], "?#") {
+		return nil
+	}
+	parsed, err := url.Parse(parts[1] + parts[3])
+	if err != nil || parsed.Hostname() == "" || parsed.Scheme != "http" && parsed.Scheme != "https" {
+		return nil
+	}
+	if _, err := strconv.ParseUint(cmp.Or(parsed.Port(), "0"), 10, 16); err != nil {
+		return nil
+	}
+	if strings.Contains(parsed.Hostname(), ":") && !strings.HasPrefix(parsed.Host, "[") {
+		return nil // an IPv6 address without brackets
+	}
+	if parts[2] != "" {
+		user, password, _ := strings.Cut(parts[2], ":")
+		parsed.User = url.UserPassword(unescaped(user), unescaped(password))
+	}
+	return parsed
+}
+
+// unescaped takes the text literally if a % in it begins no escape.
+func unescaped(text string) string {
+	if plain, err := url.PathUnescape(text); err == nil {
+		return plain
 	}
 	return text
 }
+
+func withoutPassword(text string) string { return secrets.ReplaceAllString(text, "${1}***@") }
 
 func isLoopback(host string) bool { return host == "localhost" || net.ParseIP(host).IsLoopback() }
 
@@ -158,7 +196,7 @@ func adviceFor(refusedToken string) string {
 }
 
 func (d *daemon) sendOnce(ctx context.Context, method, path, accept string, body []byte, token string) (io.ReadCloser, error) {
-	request, err := http.NewRequestWithContext(ctx, method, d.url+path, bytes.NewReader(body))
+	request, err := http.NewRequestWithContext(ctx, method, d.base.String()+path, bytes.NewReader(body))
 	if err != nil {
 		return nil, err
 	}
@@ -175,6 +213,10 @@ func (d *daemon) sendOnce(ctx context.Context, method, path, accept string, body
 	}
 	response, err := d.http.Do(request)
 	if err != nil {
+		var failed *url.Error
+		if errors.As(err, &failed) {
+			failed.URL = d.url + path // Go would show a token that stands in place of the user
+		}
 		if ctx.Err() == nil {
 			d.upgraded.Store(false) // the daemon may come back without TLS
 		}

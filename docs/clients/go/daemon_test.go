@@ -1,6 +1,7 @@
 package ringdaemon
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -12,6 +13,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -34,6 +36,43 @@ func askOf(d *daemon) error {
 func writeFile(t *testing.T, path, text string) string {
 	check(t, os.WriteFile(path, []byte(text), 0o600))
 	return path
+}
+
+// This test sends nothing.
+func TestTheURLsOfAllClients(t *testing.T) {
+	text, err := os.ReadFile("../../../ring-core/src/test/resources/client/urls.txt")
+	check(t, err)
+	cases := regexp.MustCompile(`(?m)^"(.*)" = (.*)$`).FindAllStringSubmatch(string(text), -1)
+	expect(t, len(cases) > 60, "true")
+	for _, one := range cases {
+		t.Setenv("RING_DAEMON_URL", strings.NewReplacer(`\t`, "\t", `\n`, "\n").Replace(one[1]))
+		d, found := daemonsOf(Options{})[0], "refused"
+		if d.invalid == nil {
+			port := cmp.Or(d.base.Port(), map[string]string{"http": "80", "https": "443"}[d.base.Scheme])
+			found = strings.Join([]string{d.base.Scheme, strings.ToLower(d.base.Hostname()), port, cmp.Or(d.base.EscapedPath(), "-")}, " ")
+		}
+		if shown := fmt.Sprint(d.url, " ", d.invalid); found != one[2] || strings.Contains(shown, "sesame") {
+			t.Errorf("%s: got %s, shown as %s", one[0], found, shown)
+		}
+	}
+}
+
+func TestThePasswordOfAURLIsSentButNeverShown(t *testing.T) {
+	sent := make(chan string, 1)
+	server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, request *http.Request) {
+		user, password, _ := request.BasicAuth()
+		sent <- user + ":" + password + " " + request.URL.Path
+		panic(http.ErrAbortHandler)
+	}))
+	defer server.Close()
+	for given, want := range map[string]string{"office:open%2Fsesame": "office:open/sesame", "office:sesame#100%": "office:sesame#100%", "sesame": "sesame:"} {
+		options := Options{URLs: []string{strings.Replace(server.URL, "://", "://"+given+"@", 1) + "/rings/"}}
+		_, err := FindWorker(patient(t), "cameras", "door", options)
+		expect(t, next(t, sent), want+" /rings/api/v1/pools/cameras/items/door")
+		if err == nil || strings.Contains(err.Error(), "sesame") {
+			t.Errorf("got the error %v, want one without the password", err)
+		}
+	}
 }
 
 // This test sends nothing.

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"net"
 	"os"
-	"strings"
 )
 
 // tlsSource is the program's configuration, or else the files that the environment names.
@@ -66,7 +65,7 @@ func (d *daemon) dialTLS(ctx context.Context, network, address string) (net.Conn
 		return nil, setupError{err}
 	}
 	// A program that asked for http on loopback and named no CA checks the daemon no more than it would without TLS.
-	if strings.HasPrefix(d.url, "http:") && d.loopback && isLoopback(host) && config.RootCAs == nil && config.ServerName == "" {
+	if d.base.Scheme == "http" && d.loopback && isLoopback(host) && config.RootCAs == nil && config.ServerName == "" {
 		config.InsecureSkipVerify = true
 	}
 	dialer := tls.Dialer{Config: tlsFor(host, config)}

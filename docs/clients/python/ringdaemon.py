@@ -524,19 +524,23 @@ class _Daemon:
 
     def __init__(self, url: str | None, token: str, ca_file: str | None):
         usual = _whole_url(os.environ.get("RING_DAEMON_URL", ""))
-        self.url = _whole_url(url) if url else usual
+        whole = _whole_url(url) if url else usual
+        self.url = _without_secrets(whole)  # for messages
         try:
-            parts = urllib.parse.urlsplit(self.url)
+            bare = re.sub("://[^/]*@", "://", whole, count=1)  # a user and a password are ignored
+            parts = urllib.parse.urlsplit(bare)
             self.host = parts.hostname or ""
             self.port = parts.port or (443 if parts.scheme == "https" else 80)
             if parts.scheme not in ("http", "https") or not self.host or parts.query or parts.fragment:
+                raise ValueError
+            if not re.fullmatch(r"(\[\S+]|[^\s:\[\]]+)(:\d*)?", parts.netloc):  # urlsplit overlooks spaces, and text beside brackets
                 raise ValueError
         except ValueError:
             raise ValueError(f"{self.url!r} isn't the URL of a daemon: use http://HOST:PORT") from None
         self.path = parts.path
         self.https = parts.scheme == "https"
         self.loopback = _is_loopback(self.host)
-        self._is_usual = self.loopback or self.url == usual  # then the environment describes this daemon
+        self._is_usual = self.loopback or whole == usual  # then the environment describes this daemon
         self._ca_file = ca_file
         self._usual_ca_file = os.environ.get("RING_DAEMON_CA_FILE")
         self._cert_file = os.environ.get("RING_DAEMON_CERT_FILE")
@@ -587,6 +591,11 @@ class _Daemon:
 def _whole_url(text: str) -> str:
     text = text.strip() or _DEFAULT_URL
     return (text if "://" in text else "http://" + text).rstrip("/")
+
+
+def _without_secrets(url: str) -> str:
+    """Hides what may be a password, or a token in the query. The URL may be invalid."""
+    return re.sub(r"(?s)\?.*=.*", "?***", re.sub(r"(?s)^(\w+://)?.*@", r"\1***@", url))
 
 
 def _is_loopback(host: str) -> bool:

@@ -10,6 +10,7 @@ import os
 import pickle
 import queue
 import random
+import re
 import select
 import shutil
 import socket
@@ -802,6 +803,26 @@ class Connecting(HttpCase):
         self.daemon.refuse = rotate
         self.register(id="a").ready(PATIENCE)
         self.assertEqual([one.token for one in self.daemon.requests[:3]], ["old", "new", "new"])
+
+    def test_the_urls_of_all_clients(self) -> None:
+        cases = re.findall(r'(?m)^"(.*)" = (.*)$', VECTORS.with_name("urls.txt").read_text(encoding="utf-8"))
+        self.assertGreater(len(cases), 60)
+        for text, expected in cases:
+            os.environ["RING_DAEMON_URL"] = text.replace(r"\t", "\t").replace(r"\n", "\n")
+            try:
+                daemon = ringdaemon._Daemon(None, "given", None)  # connects to nothing
+                found, shown = f"{'https' if daemon.https else 'http'} {daemon.host} {daemon.port} {daemon.path or '-'}", daemon.url
+            except ValueError as error:
+                found, shown = "refused", str(error)
+            with self.subTest(text):
+                self.assertEqual(found, expected)
+                self.assertNotIn("sesame", shown)
+
+    def test_a_problem_does_not_show_the_password_of_the_url(self) -> None:
+        self.daemon.refuse = lambda _: Refusal(404)
+        client = self.follow(self.daemon.url.replace("://", "://office:sesame@"))
+        until(lambda: "answers 404" in client.problem)
+        self.assertNotIn("sesame", client.problem)
 
     def test_which_daemon_gets_which_token(self) -> None:
         def token(url: str | None, given: str = "") -> str:
