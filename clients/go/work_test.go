@@ -15,7 +15,7 @@ import (
 )
 
 func TestTheWorkerCasesOfAllClients(t *testing.T) {
-	text, err := os.ReadFile("../../../ring-core/src/test/resources/client/worker.txt")
+	text, err := os.ReadFile("../../ring-core/src/test/resources/client/worker.txt")
 	check(t, err)
 	cases := strings.Split(string(text), "\ncase ")[1:]
 	expect(t, len(cases) > 10, "true")

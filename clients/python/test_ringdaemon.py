@@ -1,4 +1,4 @@
-"""Tests of the Python client that need no daemon. In a clone: python3 -B docs/clients/python/test_ringdaemon.py"""
+"""Tests of the Python client that need no daemon. In a clone: python3 -B clients/python/test_ringdaemon.py"""
 
 from __future__ import annotations
 
@@ -46,7 +46,7 @@ from ringdaemon import (
 )
 
 HERE = Path(__file__).resolve().parent
-VECTORS = HERE.parents[2] / "ring-core/src/test/resources/client/handover.txt"
+VECTORS = HERE.parents[1] / "ring-core/src/test/resources/client/handover.txt"
 PATIENCE = 60  # seconds; only a test that fails waits so long
 KEYS = [f"user-{number}" for number in range(300)]
 EVERYTHING = Ranges.parse("0-4294967295")

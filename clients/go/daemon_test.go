@@ -40,7 +40,7 @@ func writeFile(t *testing.T, path, text string) string {
 
 // This test sends nothing.
 func TestTheURLsOfAllClients(t *testing.T) {
-	text, err := os.ReadFile("../../../ring-core/src/test/resources/client/urls.txt")
+	text, err := os.ReadFile("../../ring-core/src/test/resources/client/urls.txt")
 	check(t, err)
 	cases := regexp.MustCompile(`(?m)^"(.*)" = (.*)$`).FindAllStringSubmatch(string(text), -1)
 	expect(t, len(cases) > 60, "true")

@@ -44,7 +44,7 @@ func sendView(t *testing.T, client *Client, head map[string]any, instances ...st
 
 // The cases that the clients in all languages are tested with.
 func TestHandoverVectors(t *testing.T) {
-	text, err := os.ReadFile("../../../ring-core/src/test/resources/client/handover.txt")
+	text, err := os.ReadFile("../../ring-core/src/test/resources/client/handover.txt")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -39,7 +39,7 @@ func serving(kept *usable, otherwise *Ring) string {
 
 // The cases that the clients in all languages are tested with.
 func TestKeepsTheLastUsableRing(t *testing.T) {
-	text, err := os.ReadFile("../../../ring-core/src/test/resources/client/kept-rings.txt")
+	text, err := os.ReadFile("../../ring-core/src/test/resources/client/kept-rings.txt")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,7 +12,7 @@ import (
 )
 
 func TestTokens(t *testing.T) {
-	text, err := os.ReadFile("../../../ring-core/src/test/resources/client/key-tokens.txt")
+	text, err := os.ReadFile("../../ring-core/src/test/resources/client/key-tokens.txt")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -43,7 +43,7 @@ func TestTokensAreThoseOfTheRingsHash(t *testing.T) {
 
 // The answers of dskit, which the daemon's own lookups are tested with.
 func TestVectors(t *testing.T) {
-	text, err := os.ReadFile("../../../ring-core/src/test/resources/vectors/replica-sets.txt")
+	text, err := os.ReadFile("../../ring-core/src/test/resources/vectors/replica-sets.txt")
 	if err != nil {
 		t.Fatal(err)
 	}
