@@ -91,7 +91,20 @@
           <include>README.md</include>
           <include>LICENSE</include>
           <include>docs/**</include>
+          <include>clients/README.md</include>
         </includes>
+        <excludes>
+          <exclude>docs/clients/go/**</exclude>
+        </excludes>
+      </resource>
+      <!-- Not through the symbolic link docs/clients/go, which some checkouts can't have. -->
+      <resource>
+        <directory>../clients/go</directory>
+        <targetPath>io/ringdaemon/web/page/docs/docs/clients/go</targetPath>
+        <excludes>
+          <exclude>README.md</exclude>
+          <exclude>*_test.go</exclude>
+        </excludes>
       </resource>
     </resources>
     <plugins>

@@ -1,6 +1,6 @@
 """A cache that keeps each key on two hosts, and loses none when its processes are restarted one after the other.
 
-    PYTHONPATH=docs/clients/python python3 docs/examples/sharded_cache.py 9000     (on each host; further ports for more processes)
+    PYTHONPATH=clients/python python3 docs/examples/sharded_cache.py 9000     (on each host; further ports for more processes)
     curl -X PUT -d Alice http://127.0.0.1:9000/user-17
     curl http://127.0.0.1:9000/user-17                                            (ask any process)
 

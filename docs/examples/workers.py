@@ -1,6 +1,6 @@
 """Workers that share a list of jobs: each job is done by its owner.
 
-    PYTHONPATH=docs/clients/python python3 docs/examples/workers.py [URL]
+    PYTHONPATH=clients/python python3 docs/examples/workers.py [URL]
 
 Start any number of them on any host that has a daemon. When one starts or stops, only its jobs move.
 """

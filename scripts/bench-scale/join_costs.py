@@ -70,7 +70,7 @@ class Client:
         self.name = name
         self.relay = Relay(daemon_port)
         cleanup.enter_context(self.relay.listener)
-        environment = {**os.environ, "PYTHONPATH": str(ROOT / "docs/clients/python")}
+        environment = {**os.environ, "PYTHONPATH": str(ROOT / "clients/python")}
         self.process = cleanup.enter_context(subprocess.Popen(self._command(folder), stdin=subprocess.PIPE, env=environment))
         cleanup.callback(self.process.kill)
 

@@ -28,6 +28,7 @@ class CitedFilesTest {
   private static final List<String> PLACES =
       List.of(
           "README.md",
+          "clients",
           "docs",
           "scripts",
           ".ci",
@@ -45,7 +46,7 @@ class CitedFilesTest {
       Pattern.compile(
           "(?<![\\w./:@~$}-])"
               + "((\\.\\./)*([\\w.-]+/)*[\\w.-]+\\.md\\b"
-              + "|(docs|scripts|\\.ci|(proto|ring-\\w+)/src)/[\\w./-]*\\w)");
+              + "|(clients|docs|scripts|\\.ci|(proto|ring-\\w+)/src)/[\\w./-]*\\w)");
 
   /** For example: docs/dev/formats.md, "Anti-entropy", "Beacons". */
   private static final Pattern CITED_SECTIONS =

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
  * The sources are read as gofmt formats them, so the test doesn't need Go.
  */
 final class ReleasedGoClientTest {
-  private static final Path MODULE = Path.of("../docs/clients/go");
+  private static final Path MODULE = Path.of("../clients/go");
   private static final Pattern FUNCTION =
       Pattern.compile("func (?:\\(\\w+ (\\*?[A-Z]\\w*)\\) )?([A-Z].*?) \\{.*");
   private static final Pattern DECLARATION =

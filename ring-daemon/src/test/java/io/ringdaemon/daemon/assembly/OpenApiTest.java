@@ -528,6 +528,7 @@ final class OpenApiTest {
     calls.add(new Call("POST /memberlist", "/memberlist", FORM, "deleteKey=none"));
     calls.add(new Call("GET /README.md", "/README.md"));
     calls.add(new Call("GET /LICENSE", "/LICENSE"));
+    calls.add(new Call("GET /clients/README.md", "/clients/README.md"));
     calls.add(new Call("GET /docs/{path...}", "/docs/runbooks.md"));
     calls.add(new Call("GET /docs/{path...}", "/docs/monitoring/alerts.yml"));
     calls.add(new Call("GET /docs/{path...}", "/docs/none.md"));

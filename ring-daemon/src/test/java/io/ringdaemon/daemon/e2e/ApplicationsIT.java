@@ -160,7 +160,7 @@ class ApplicationsIT {
     return programs.start(
         node,
         "export RING_DAEMON_TOKEN_FILE=%s/worker.token PYTHONPATH='%s' PYTHONDONTWRITEBYTECODE=1; exec %s"
-            .formatted(node.name, Programs.ROOT.resolve("docs/clients/python"), command));
+            .formatted(node.name, Programs.ROOT.resolve("clients/python"), command));
   }
 
   private static String example(String name) {

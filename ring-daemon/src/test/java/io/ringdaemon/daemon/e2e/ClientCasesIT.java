@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The clients in other languages pass the cases in ring-core's test resources, in client/. */
+/**
+ * The clients in other languages pass the cases in ring-core's test resources, in client/. Python
+ * runs as the single file here, and as the package in {@link PythonClientIT}.
+ */
 @Tag("slow")
 @Timeout(300)
 class ClientCasesIT {
@@ -34,7 +37,23 @@ class ClientCasesIT {
   /** All of its tests but those that need daemons, which RoutingIT runs. */
   @Test
   void goPassesItsOwnTests() throws Exception {
-    assertThat(run("go", "test", "-C", "docs/clients/go", "-count=1", ".")).startsWith("ok");
+    assertThat(run("go", "test", "-C", "clients/go", "-count=1", ".")).startsWith("ok");
+  }
+
+  @Test
+  void goFindsTheModuleAtItsReleasedPath(@TempDir Path project) throws Exception {
+    Files.writeString(
+        project.resolve("go.mod"),
+        """
+        module example
+        go 1.22
+        require ring-daemon.local/ringdaemon v0.0.0
+        replace ring-daemon.local/ringdaemon => "%s"
+        """
+            .formatted(Programs.ROOT.resolve("docs/clients/go")));
+
+    assertThat(run("go", "build", "-C", project.toString(), "ring-daemon.local/ringdaemon"))
+        .isEmpty();
   }
 
   @Test

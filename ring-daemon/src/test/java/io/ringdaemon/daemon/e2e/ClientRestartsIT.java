@@ -128,7 +128,7 @@ class ClientRestartsIT {
     clients.add(
         programs.start(
             node,
-            "PYTHONPATH='%s/docs/clients/python' exec python3 -B '%s/lookups.py'"
+            "PYTHONPATH='%s/clients/python' exec python3 -B '%s/lookups.py'"
                 .formatted(Programs.ROOT, SOURCES)));
 
     Files.copy(

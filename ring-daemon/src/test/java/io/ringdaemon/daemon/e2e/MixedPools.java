@@ -35,7 +35,7 @@ final class MixedPools implements AutoCloseable {
   private static final String REGISTER = "exec '%s' register cache --id=%s -- sleep 3600";
 
   private static final String LIBRARY =
-      "PYTHONPATH='%s/docs/clients/python' exec python3 -B -c 'import ringdaemon, time;"
+      "PYTHONPATH='%s/clients/python' exec python3 -B -c 'import ringdaemon, time;"
           + " ringdaemon.register(\"cache\", id=\"library\", on_handover=id).ready(); time.sleep(3600)'";
 
   private final Cluster cluster;

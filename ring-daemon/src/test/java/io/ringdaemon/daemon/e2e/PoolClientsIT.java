@@ -26,7 +26,7 @@ class PoolClientsIT {
   private static final Duration SOON = Duration.ofMinutes(1);
   private static final List<String> DEVICES = List.of("a", "b", "c", "d", "e", "f");
   private static final String PYTHON =
-      "exec env PYTHONPATH='" + Programs.ROOT.resolve("docs/clients/python") + "' python3 -B ";
+      "exec env PYTHONPATH='" + Programs.ROOT.resolve("clients/python") + "' python3 -B ";
 
   /** Works in a pool, or with a second argument finds that item's worker. */
   private static final String GO =

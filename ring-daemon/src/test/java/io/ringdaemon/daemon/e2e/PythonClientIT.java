@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the Python client's own tests, which need no daemon. */
 @Tag("slow")
 class PythonClientIT {
-  private static final Path TESTS = Programs.ROOT.resolve("docs/clients/python/test_ringdaemon.py");
+  private static final Path PROJECT = Programs.ROOT.resolve("clients/python");
 
   @Test
   void itsTestsPass(@TempDir Path folder) throws Exception {
@@ -22,7 +22,8 @@ class PythonClientIT {
     assumeTrue(python.isPresent(), "needs python3");
     Path log = folder.resolve("log");
     Process process =
-        new ProcessBuilder(python.get().toString(), "-B", TESTS.toString(), "-v")
+        new ProcessBuilder(python.get().toString(), "-B", "-m", "unittest", "-v")
+            .directory(PROJECT.toFile())
             .redirectErrorStream(true)
             .redirectOutput(log.toFile())
             .start();

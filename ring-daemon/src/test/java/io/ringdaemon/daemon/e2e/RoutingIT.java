@@ -75,11 +75,11 @@ class RoutingIT {
           "exec ring-daemon ring --watch --template=haproxy --hold=0s --output=members --exec='cp members seen'");
       follows(cluster, node, 3);
 
-      Path module = Programs.ROOT.resolve("docs/clients/go");
+      Path module = Programs.ROOT.resolve("clients/go");
       Files.writeString(folder.resolve("main.go"), Docs.block("clients.md", "go"));
       String get =
           Docs.block("clients.md", "shell")
-              .replace("../ring-daemon/docs/clients/go", "'" + module + "'");
+              .replace("../ring-daemon/clients/go", "'" + module + "'");
       assertThat(
               programs.run(
                   node, "set -e; export GOPROXY=off; go mod init example\n" + get + "go run ."))

@@ -63,6 +63,7 @@ public final class WebRoutes {
         .get("/sign-in", now(PageRoutes::signIn))
         .get("/README.md", page(pages::docs))
         .get("/LICENSE", page(pages::docs))
+        .get("/clients/README.md", page(pages::docs))
         .get("/docs/{path...}", page(pages::docs))
         .get("/watch", now(pages::watch))
         .get("/assets/{file}", now(pages::asset));

@@ -102,7 +102,7 @@ final class ClientBench {
       http(port);
       run(child("java", url));
       ProcessBuilder python = new ProcessBuilder("python3", "-c", PYTHON, url);
-      python.environment().put("PYTHONPATH", Path.of("docs", "clients", "python").toString());
+      python.environment().put("PYTHONPATH", Path.of("clients", "python").toString());
       python.environment().put("PYTHONDONTWRITEBYTECODE", "1");
       run(python);
       followers(service, ring, port);

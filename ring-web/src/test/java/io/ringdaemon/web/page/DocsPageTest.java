@@ -28,7 +28,7 @@ final class DocsPageTest {
   @Test
   @Tag("slow")
   void everyPageIsShownAndEveryLinkLeadsSomewhere() throws IOException {
-    List<String> pages = new ArrayList<>(List.of("/README.md"));
+    List<String> pages = new ArrayList<>(List.of("/README.md", "/clients/README.md"));
     try (Stream<Path> files = Files.walk(ROOT.resolve("docs"))) {
       files
           .filter(file -> file.toString().endsWith(".md"))
@@ -55,6 +55,20 @@ final class DocsPageTest {
     return response.status() == 200
         && (target.getFragment() == null
             || response.body().contains("id=\"" + target.getFragment() + "\""));
+  }
+
+  @Test
+  void theClientsCanBeDownloaded() throws IOException {
+    String python = "docs/clients/python/ringdaemon.py";
+    assertThat(ROOT.resolve(python)).hasContent(site.page("/" + python).body());
+    try (Stream<Path> files = Files.list(ROOT.resolve("clients/go"))) {
+      assertThat(files.filter(file -> file.toString().matches(".*(?<!_test)\\.(go|mod)")))
+          .isNotEmpty()
+          .allSatisfy(
+              file ->
+                  assertThat(file)
+                      .hasContent(site.page("/docs/clients/go/" + file.getFileName()).body()));
+    }
   }
 
   @Test

@@ -1,4 +1,4 @@
-"""Tests of the Python client that need no daemon. In a clone: python3 -B clients/python/test_ringdaemon.py"""
+"""Tests of the Python client that need no daemon. In clients/python: python3 -m unittest"""
 
 from __future__ import annotations
 
@@ -45,8 +45,8 @@ from ringdaemon import (
     Worker,
 )
 
-HERE = Path(__file__).resolve().parent
-VECTORS = HERE.parents[1] / "ring-core/src/test/resources/client/handover.txt"
+PROJECT = Path(__file__).resolve().parents[1]
+VECTORS = PROJECT.parents[1] / "ring-core/src/test/resources/client/handover.txt"
 PATIENCE = 60  # seconds; only a test that fails waits so long
 KEYS = [f"user-{number}" for number in range(300)]
 EVERYTHING = Ranges.parse("0-4294967295")
@@ -173,7 +173,7 @@ class Lookups(Case):
         client = self.unconnected()
         others = [instance(f"i{number}", range(number, 30_000, 20)) for number in range(19)]
         client._receive("ring", event(*others), True)
-        with mock.patch("ringdaemon._index_of", wraps=ringdaemon._index_of) as search:
+        with mock.patch("ringdaemon._ring._index_of", wraps=ringdaemon._ring._index_of) as search:
             client._receive("change", event(instance("new", [19, 39, 59])), True)
             self.assertEqual(search.call_count, 3)
             tokens = client.ring._tokens
@@ -469,7 +469,7 @@ class Fake(Case):
 
     def test_a_token_claimed_twice_goes_to_the_smaller_id_unless_that_leaves(self) -> None:
         ring = self.fake()
-        with mock.patch("ringdaemon._mixed", return_value=7):
+        with mock.patch("ringdaemon._fake_ring._mixed", return_value=7):
             ring.add("b")
             ring.add("a")
             self.assertEqual(list(ring.client().ring._ids), ["a"])
@@ -715,7 +715,7 @@ class Registering(HttpCase):
         until(lambda: not me.is_mine("key"))
         self.assertFalse(me.holds("key"))
         self.assertIn("has run out", me.problem)
-        self.assertTrue(me._send(lambda: ringdaemon._Confirmation("JOINING", "then", sent=0, valid_until=float("inf"))))
+        self.assertTrue(me._send(lambda: ringdaemon._registrar._Confirmation("JOINING", "then", sent=0, valid_until=float("inf"))))
         self.assertEqual((me.is_mine("key"), me._state), (False, "ACTIVE"))  # that was the late answer to an earlier request
         self.daemon.valid_millis = 600_000
         until(lambda: me.is_mine("key"))
@@ -810,7 +810,7 @@ class Connecting(HttpCase):
         for text, expected in cases:
             os.environ["RING_DAEMON_URL"] = text.replace(r"\t", "\t").replace(r"\n", "\n")
             try:
-                daemon = ringdaemon._Daemon(None, "given", None)  # connects to nothing
+                daemon = ringdaemon._daemon._Daemon(None, "given", None)  # connects to nothing
                 found, shown = f"{'https' if daemon.https else 'http'} {daemon.host} {daemon.port} {daemon.path or '-'}", daemon.url
             except ValueError as error:
                 found, shown = "refused", str(error)
@@ -826,11 +826,11 @@ class Connecting(HttpCase):
 
     def test_which_daemon_gets_which_token(self) -> None:
         def token(url: str | None, given: str = "") -> str:
-            return ringdaemon._Daemon(url, given, None).token  # connects to nothing
+            return ringdaemon._daemon._Daemon(url, given, None).token  # connects to nothing
 
         for name in "operator", "mine":
             (self.folder / name).write_text(name)
-        with mock.patch("ringdaemon._DEFAULT_TOKEN_FILES", (str(self.folder / "worker"), str(self.folder / "operator"))):
+        with mock.patch("ringdaemon._daemon._DEFAULT_TOKEN_FILES", (str(self.folder / "worker"), str(self.folder / "operator"))):
             del os.environ["RING_DAEMON_URL"]
             self.assertEqual([token(None), token("https://localhost:7980/"), token("127.0.0.1:7981")], ["operator", "operator", ""])
             (self.folder / "worker").write_text("worker")
@@ -866,7 +866,7 @@ class Connecting(HttpCase):
         wrong_ca, said_https = self.follow(ca_file=other), self.follow(self.daemon.url.replace("http", "https"))
         until(lambda: "CERTIFICATE_VERIFY_FAILED" in wrong_ca.problem)
         until(lambda: "CERTIFICATE_VERIFY_FAILED" in said_https.problem)
-        with mock.patch("ringdaemon._is_loopback", return_value=False), self.assertRaisesRegex(RegistrationError, "uses TLS"):
+        with mock.patch("ringdaemon._daemon._is_loopback", return_value=False), self.assertRaisesRegex(RegistrationError, "uses TLS"):
             self.register()
 
         tls.verify_mode = ssl.CERT_REQUIRED
@@ -924,7 +924,7 @@ class Forking(HttpCase):
     def program(self, text: str) -> Iterator[tuple[Any, Any]]:
         """Its input and output."""
         command = [sys.executable, "-B", "-W", "ignore::DeprecationWarning", "-c", text]
-        with subprocess.Popen(command, cwd=HERE, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as one:
+        with subprocess.Popen(command, cwd=PROJECT, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as one:
             yield one.stdin, one.stdout
 
     def test_a_child_follows_the_ring_but_has_no_part_in_the_registration(self) -> None:
@@ -957,7 +957,7 @@ class WorkerRules(unittest.TestCase):
         self.assertGreater(len(cases), 10)
         for case in cases:
             title, *lines = case.strip().splitlines()
-            self.rules = ringdaemon._WorkerRules("w", 2)
+            self.rules = ringdaemon._worker_rules._WorkerRules("w", 2)
             with self.subTest(title):
                 for line in lines:
                     question, _, expected = line.partition(" =")
@@ -991,7 +991,7 @@ class WorkerRules(unittest.TestCase):
         return ", ".join(actions + ["left" if self.rules.has_left() else "gave up"] * self.rules.is_over())
 
     def test_releases_are_sent_in_parts(self) -> None:
-        rules = ringdaemon._WorkerRules("w", 2)
+        rules = ringdaemon._worker_rules._WorkerRules("w", 2)
         recalled = {str(number): 1 for number in range(300)}
         request = rules.request(0)
         for version, count in (1, 256), (2, 44):
@@ -1059,14 +1059,14 @@ class Working(HttpCase):
                 answer.wait(PATIENCE)
 
         self.daemon.refuse = delay
-        with mock.patch("ringdaemon._POOL_TIMEOUT", 2 * PATIENCE), Worker("cameras", lambda _: waiting.wait(PATIENCE)):
+        with mock.patch("ringdaemon._worker._POOL_TIMEOUT", 2 * PATIENCE), Worker("cameras", lambda _: waiting.wait(PATIENCE)):
             until(lambda: any(one.body.get("released") == {"door": 7} for one in self.daemon.requests))
 
     def test_held_reads_the_clock_itself_and_stays_false(self) -> None:
         with Worker("cameras", self.record) as worker:
             item = self.items.get(timeout=PATIENCE)
             with worker._changed:  # its threads stand still
-                with mock.patch("ringdaemon._lease_clock", return_value=worker._rules.lease_end):
+                with mock.patch("ringdaemon._worker._lease_clock", return_value=worker._rules.lease_end):
                     self.assertFalse(item.held())
                 self.assertFalse(item.held())
 
@@ -1088,7 +1088,7 @@ class Working(HttpCase):
             self.items.put(item)
             hang.wait()
 
-        with self.assertLogs("ringdaemon", "ERROR") as logs, mock.patch("ringdaemon._LEAVE_PATIENCE", 0.3), Worker("cameras", hanging, stop_time=0):
+        with self.assertLogs("ringdaemon", "ERROR") as logs, mock.patch("ringdaemon._worker_rules._LEAVE_PATIENCE", 0.3), Worker("cameras", hanging, stop_time=0):
             self.items.get(timeout=PATIENCE)
         self.assertIn("the work on door still runs", logs.output[0])
         self.assertEqual(self.daemon.sent("DELETE"), [])
@@ -1120,7 +1120,7 @@ class Working(HttpCase):
     def test_a_signal_ends_work_and_a_forked_child_holds_nothing(self) -> None:
         for count, name in enumerate(["SIGTERM", "SIGINT"], 1):
             command = [sys.executable, "-B", "-W", "ignore::DeprecationWarning", "-c", WORKING % name]
-            output = subprocess.check_output(command, cwd=HERE, stderr=subprocess.STDOUT, text=True, timeout=PATIENCE)
+            output = subprocess.check_output(command, cwd=PROJECT, stderr=subprocess.STDOUT, text=True, timeout=PATIENCE)
             self.assertEqual(output, "child False\nparent True 15\nstopped False\nreturned True\n")
             self.assertEqual(len(self.daemon.sent("DELETE")), count)
 
@@ -1143,7 +1143,3 @@ class FakePools(unittest.TestCase):
         self.assertRaisesRegex(ValueError, "door", pool.revoke, "door")
         pool.grant("yard")
         self.assertRaisesRegex(ValueError, "yard", pool.close)
-
-
-if __name__ == "__main__":
-    unittest.main()

@@ -1,0 +1,136 @@
+"""HTTP requests to a daemon."""
+
+from __future__ import annotations
+
+import contextlib
+import http.client
+import json
+import os
+import socket
+import ssl
+import urllib.parse
+import weakref
+from collections.abc import Iterator
+
+from ._daemon import _Daemon
+from ._errors import _describe
+
+
+class _RequestError(Exception):
+    """A request has failed. The status is 0 if there was no usable answer."""
+
+    def __init__(self, message: str, status: int = 0, problem_type: str = ""):
+        super().__init__(message)
+        self.status = status
+        self.problem_type = problem_type
+        self.id_taken = status == 409 and problem_type == "/problems/id-taken"
+        self.temporary = (status in (0, 408, 429) or status >= 500) and problem_type != "/problems/too-many-registrations"
+
+
+class _Connection:
+    """Sends one thread's requests to a daemon, and keeps the socket open between them. Any thread may abort it."""
+
+    def __init__(self, daemon: _Daemon):
+        self._daemon = daemon
+        self._http = http.client.HTTPConnection(daemon.host, daemon.port)
+        self._socket: socket.socket | None = None  # http.client forgets it while it reads a response without a length
+        self._response: http.client.HTTPResponse | None = None
+        self._aborted = False
+        _connections.add(self)
+
+    def request(
+        self, method: str, path: str, timeout: float, body: bytes | None = None, accept: str = "application/json"
+    ) -> http.client.HTTPResponse:
+        """Returns a successful response, whose body is still to be read. Raises _RequestError for any other."""
+        daemon = self._daemon
+        token, secured, token_renewed = daemon.token, daemon.https or daemon.upgraded, False
+        while True:
+            headers = {"Accept": accept}
+            if token:
+                headers["Authorization"] = "Bearer " + token
+            if body:
+                headers["Content-Type"] = "application/json"
+            with self.failing_as_request():
+                if not self._http.sock:
+                    self._connect(secured, timeout)
+                self._http.sock.settimeout(timeout)
+                self._http.request(method, daemon.path + path, body, headers)
+                response = self._response = self._http.getresponse()
+            if 200 <= response.status < 300:
+                return response
+            refusal = self._refusal(response)
+            self.close()
+            if not secured and daemon.loopback and "Upgrade" in response.headers and "X-Ring-Daemon" in response.headers:
+                secured = daemon.upgraded = True
+            elif response.status == 401 and not token_renewed:
+                try:
+                    daemon.token = daemon.read_token()
+                except (OSError, ValueError) as unusable:
+                    raise _RequestError(f"{refusal} ({unusable})", 401) from None
+                if daemon.token == token:
+                    raise refusal
+                token, token_renewed = daemon.token, True
+            else:
+                raise refusal
+
+    @contextlib.contextmanager
+    def failing_as_request(self) -> Iterator[None]:
+        """Turns a broken connection and an answer that can't be understood into a _RequestError."""
+        try:
+            yield
+        except (OSError, http.client.HTTPException, ValueError, LookupError, TypeError, AttributeError, OverflowError) as error:
+            self.close()
+            raise _RequestError(f"{self._daemon.url}: {_describe(error)}") from error
+
+    def _connect(self, secured: bool, timeout: float) -> None:
+        daemon = self._daemon
+        daemon.upgraded = False  # unless the handshake works: the daemon may have been restarted without TLS
+        self._socket = socket.create_connection((daemon.host, daemon.port), timeout)
+        self._socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        if secured:
+            self._socket = daemon.tls.wrap_socket(self._socket, server_hostname=daemon.host, do_handshake_on_connect=False)
+        if self._aborted:
+            raise ConnectionAbortedError("the client is closed")
+        if isinstance(self._socket, ssl.SSLSocket):
+            self._socket.do_handshake()
+            daemon.upgraded = True
+        self._http.sock = self._socket
+
+    def _refusal(self, response: http.client.HTTPResponse) -> _RequestError:
+        detail, problem_type = response.reason, ""
+        with contextlib.suppress(OSError, http.client.HTTPException, ValueError, LookupError, TypeError):  # it may come from a proxy
+            problem = json.loads(response.read(10_000))
+            detail, problem_type = problem["detail"], problem["type"]
+        if response.status == 401:
+            detail = f"{detail} Pass a token, set RING_DAEMON_TOKEN_FILE, or add this user to the group ring-daemon-workers."
+        return _RequestError(f"{self._daemon.url} answers {response.status}: {detail}", response.status, problem_type)
+
+    def close(self) -> None:
+        """The next request connects again."""
+        self._http.close()
+        for one in self._response, self._socket:
+            if one:
+                one.close()
+        self._response = self._socket = None
+
+    def abort(self) -> None:
+        """Ends the current request at once, and refuses later ones."""
+        self._aborted = True
+        current = self._socket
+        if current:
+            with contextlib.suppress(OSError):  # it is closed already
+                socket.socket.shutdown(current, socket.SHUT_RDWR)  # SSLSocket's method would disturb the thread that reads
+
+    def _after_fork(self) -> None:
+        """Closes only the child's copy of the socket, so that the daemon still notices when the parent dies."""
+        descriptor = self._socket.detach() if self._socket else -1
+        if descriptor >= 0:
+            with contextlib.suppress(OSError):  # another thread was closing it
+                os.close(descriptor)
+
+
+def _ring_path(ring: str) -> str:
+    return "/api/v1/rings/" + urllib.parse.quote(ring, safe="")
+
+
+_connections: weakref.WeakSet[_Connection] = weakref.WeakSet()

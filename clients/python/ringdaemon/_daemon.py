@@ -1,0 +1,109 @@
+"""Finds a daemon: its URL, token and certificates."""
+
+from __future__ import annotations
+
+import contextlib
+import ipaddress
+import os
+import re
+import ssl
+import urllib.parse
+from collections.abc import Iterator
+
+_DEFAULT_URL = "http://127.0.0.1:7980"
+_DEFAULT_TOKEN_FILES = ("/etc/ring-daemon/worker.token", "/etc/ring-daemon/operator.token")
+
+
+class _Daemon:
+    """The address of a daemon, with the certificates and the token for it. Finds what isn't given as the commands do."""
+
+    def __init__(self, url: str | None, token: str, ca_file: str | None):
+        usual = _whole_url(os.environ.get("RING_DAEMON_URL", ""))
+        whole = _whole_url(url) if url else usual
+        self.url = _without_secrets(whole)  # for messages
+        try:
+            bare = re.sub("://[^/]*@", "://", whole, count=1)  # a user and a password are ignored
+            parts = urllib.parse.urlsplit(bare)
+            self.host = parts.hostname or ""
+            self.port = parts.port or (443 if parts.scheme == "https" else 80)
+            if parts.scheme not in ("http", "https") or not self.host or parts.query or parts.fragment:
+                raise ValueError
+            if not re.fullmatch(r"(\[\S+]|[^\s:\[\]]+)(:\d*)?", parts.netloc):  # urlsplit overlooks spaces, and text beside brackets
+                raise ValueError
+        except ValueError:
+            raise ValueError(f"{self.url!r} isn't the URL of a daemon: use http://HOST:PORT") from None
+        self.path = parts.path
+        self.https = parts.scheme == "https"
+        self.loopback = _is_loopback(self.host)
+        self._is_usual = self.loopback or whole == usual  # then the environment describes this daemon
+        self._ca_file = ca_file
+        self._usual_ca_file = os.environ.get("RING_DAEMON_CA_FILE")
+        self._cert_file = os.environ.get("RING_DAEMON_CERT_FILE")
+        self._key_file = os.environ.get("RING_DAEMON_KEY_FILE")
+        self._token_file = os.environ.get("RING_DAEMON_TOKEN_FILE")
+        self._given_token = token.strip() if token else ""
+        if self._given_token and not re.fullmatch("[ -~]+", self._given_token):
+            raise ValueError("the token must be one line of ASCII text")
+        self.token = self.read_token()
+        self.tls = self._tls_context()
+        self.upgraded = False  # whether the daemon has asked for https, although the URL says http
+
+    def read_token(self) -> str:
+        if self._given_token or not self._is_usual:
+            return self._given_token
+        file = self._token_file
+        # Only for the default address: another port of this host may be a tunnel, or another user's program.
+        if not file and not self._cert_file and re.fullmatch(r"(?i)https?://(127\.0\.0\.1|localhost):7980", self.url):
+            file = next((one for one in _DEFAULT_TOKEN_FILES if os.access(one, os.R_OK)), None)
+        if not file:
+            return ""
+        with _naming(file), open(file, "rb") as source:
+            text = source.read(10_000).strip()
+        if not re.fullmatch(b"[!-~]+", text):
+            raise ValueError(f"{file} must contain one line with a token")
+        return text.decode()
+
+    def _tls_context(self) -> ssl.SSLContext:
+        ca_file = self._ca_file or self._usual_ca_file
+        if not self.https and not ca_file:
+            # Used only if a daemon on loopback asks for https. It is checked no more than it would be without TLS.
+            context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+            context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+        else:
+            with _naming(ca_file or "the system's certificates"):
+                context = ssl.create_default_context(cafile=ca_file)
+            if self._usual_ca_file and not self._ca_file and not self._is_usual:
+                context.load_default_certs()  # the environment's CA may be for other daemons than this one
+            context.check_hostname = not self.loopback  # the certificate may name only the address that other hosts use
+        if bool(self._cert_file) != bool(self._key_file):
+            raise ValueError("set RING_DAEMON_CERT_FILE and RING_DAEMON_KEY_FILE together")
+        if self._cert_file:
+            with _naming(f"{self._cert_file} and {self._key_file}"):
+                context.load_cert_chain(self._cert_file, self._key_file, password="")  # never prompts
+        return context
+
+
+def _whole_url(text: str) -> str:
+    text = text.strip() or _DEFAULT_URL
+    return (text if "://" in text else "http://" + text).rstrip("/")
+
+
+def _without_secrets(url: str) -> str:
+    """Hides what may be a password, or a token in the query. The URL may be invalid."""
+    return re.sub(r"(?s)\?.*=.*", "?***", re.sub(r"(?s)^(\w+://)?.*@", r"\1***@", url))
+
+
+def _is_loopback(host: str) -> bool:
+    try:
+        return ipaddress.ip_address(host).is_loopback
+    except ValueError:
+        return host == "localhost"
+
+
+@contextlib.contextmanager
+def _naming(file: str) -> Iterator[None]:
+    """Puts the name of a file into errors, because the module ssl leaves it out."""
+    try:
+        yield
+    except OSError as error:
+        raise type(error)(error.errno, f"can't use {file}: {error.strerror}") from None

@@ -1,0 +1,23 @@
+"""The exceptions that programs catch, and the logger for all other problems."""
+
+from __future__ import annotations
+
+import logging
+
+_logger = logging.getLogger("ringdaemon")
+
+
+class NoOwnersError(Exception):
+    """The ring is empty or not known yet, or too few owners of the key are healthy."""
+
+
+class RegistrationError(Exception):
+    """The daemon has refused a registration or can't be reached, or the registration has ended."""
+
+
+class PoolError(Exception):
+    """The daemon has refused a worker or a lookup, or a lookup can't reach it."""
+
+
+def _describe(error: BaseException) -> str:
+    return f"{type(error).__name__}: {error}" if str(error) else type(error).__name__

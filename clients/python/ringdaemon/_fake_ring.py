@@ -1,0 +1,217 @@
+"""A ring without daemons, for unit tests."""
+
+from __future__ import annotations
+
+import contextlib
+import math
+import os
+import threading
+from collections.abc import Callable, Iterator, Mapping
+from typing import Any
+
+from ._checks import _check_labels, _check_listener, _check_name, _check_number, _check_placement
+from ._client import RingClient
+from ._errors import RegistrationError
+from ._handover import Handover
+from ._registrar import _STATES, _Confirmation
+from ._registration import Registration
+from ._ring import Ring
+from ._tokens import _mixed
+
+_TOKENS_PER_WEIGHT = 512
+
+
+class FakeRing:
+    """A ring of applications for unit tests. It needs no daemon or socket, and places keys exactly as daemons do.
+
+        with FakeRing("cache", replicas=2) as ring:
+            me = ring.register("a", on_handover=move)
+            me.ready()
+            ring.add("b")
+            ring.settle()      # move has finished its work for b
+
+    All clients have a change when the call that makes it returns. Any thread may use it.
+    """
+
+    def __init__(self, name: str = "test", replicas: int = 1, spread: str = "hosts"):
+        _check_name("name", name)
+        _check_placement(replicas, spread)
+        self._name = name
+        self._replicas = replicas
+        self._spread = spread
+        self._changed = threading.Condition()  # also the lock of all clients, so that they get each change at once
+        self._instances: dict[str, dict[str, Any]] = {}  # as in a daemon's stream, but with all tokens that they claim
+        self._registrations: dict[str, Registration] = {}
+        self._clients: list[RingClient] = []
+
+    def __enter__(self) -> FakeRing:  # noqa: PYI034 - typing.Self needs Python 3.11
+        return self
+
+    def __exit__(self, *exception: object) -> None:
+        self.close()
+
+    def add(
+        self,
+        id: str,
+        host: str | None = None,
+        address: str | None = None,
+        labels: Mapping[str, str] | None = None,
+        weight: int = 1,
+        state: str = "ACTIVE",
+        zone: str | None = None,
+    ) -> None:
+        """Adds a healthy instance that has no process, or replaces the one with this ID. The default host and address are the ID."""
+        instance = self._new_instance(id, host, address, labels, weight, state, zone)
+        with self._change():
+            self._replace(id, instance)
+
+    def remove(self, id: str) -> None:
+        """Removes an instance without a hand-over. If it has registered, that registration is lost."""
+        with self._change():
+            self._find(id)
+            self._replace(id, None)
+
+    def fail(self, id: str) -> None:
+        """Makes an instance unhealthy, as after a crash. Its ID is then free for register()."""
+        with self._change():
+            self._find(id).update(status="failing", reason="the test has called fail()")
+
+    def register(
+        self,
+        id: str,
+        host: str | None = None,
+        address: str | None = None,
+        labels: Mapping[str, str] | None = None,
+        weight: int = 1,
+        zone: str | None = None,
+        on_handover: Callable[[Handover], object] | None = None,
+    ) -> Registration:
+        """Like ringdaemon.register, but the listener is called without a delay."""
+        _check_listener(on_handover)
+        instance = self._new_instance(id, host, address, labels, weight, "JOINING", zone)
+        with self._change():
+            if id in self._instances and self._instances[id]["status"] == "healthy":
+                raise RegistrationError(f"can't register {id} in ring {self._name}: a healthy instance has this ID")
+            self._replace(id, instance)
+            client = self._new_client(None)
+            incarnation, first = instance["registration"]["incarnation"], _Confirmation("JOINING", "", 0, math.inf)
+            registration = self._registrations[id] = Registration(client, id, incarnation, _FakeRegistrar(self, instance), first, 0)
+            client._start(on_handover, 0)
+        return registration
+
+    def client(self, on_change: Callable[[Ring, Ring], object] | None = None) -> RingClient:
+        """A client that follows this ring. on_change runs in the thread that changes the ring."""
+        with self._changed:
+            client = self._new_client(on_change)
+            before = client.ring
+            client._receive("ring", self._event(), True)
+        client._announce(before)
+        return client
+
+    def settle(self, timeout: float = 60.0) -> None:
+        """Waits until all listeners have finished the latest view. Raises TimeoutError with the cause."""
+
+        def busy() -> list[str]:
+            due = (one for one in self._clients if one._listener and one._listener.is_due())
+            return [f"{one.self_id}: {one.problem or 'the hand-over listener is still running'}" for one in due]
+
+        with self._changed:
+            if not self._changed.wait_for(lambda: not busy(), timeout):
+                raise TimeoutError(f"ring {self._name} hasn't settled after {timeout:g} s: " + "; ".join(busy()))
+
+    def close(self) -> None:
+        """Stops the listeners and closes all clients, without a hand-over."""
+        with self._changed:
+            for registration in self._registrations.values():
+                registration._end(f"the fake ring {self._name} is closed")
+            for client in self._clients:
+                client.close()
+
+    def _new_instance(
+        self, id: str, host: str | None, address: str | None, labels: Mapping[str, str] | None, weight: int, state: str, zone: str | None
+    ) -> dict[str, Any]:
+        _check_name("id", id)
+        _check_number("weight", weight, 32)
+        _check_labels(labels)
+        if state not in _STATES:
+            raise ValueError(f"state must be JOINING, ACTIVE or LEAVING, not {state!r}")
+        host = host or id
+        return {
+            "id": id,
+            "address": address or host,
+            "zone": {"hosts": host, "zones": zone or host, "anywhere": zone}[self._spread],
+            "state": state,
+            "status": "healthy",
+            "tokens": {_mixed(f"{self._name}/{id}/{i}") for i in range(_TOKENS_PER_WEIGHT * weight)},
+            "registration": {"incarnation": os.urandom(12).hex(), "host": host, "labels": dict(labels or {})},
+        }
+
+    def _new_client(self, on_change: Callable[[Ring, Ring], object] | None) -> RingClient:
+        client = RingClient.__new__(RingClient)
+        client._set_up(self._name, [], self._changed, on_change)
+        self._clients.append(client)
+        return client
+
+    def _find(self, id: str) -> dict[str, Any]:
+        if id not in self._instances:
+            raise ValueError(f"ring {self._name} has no instance {id!r}")
+        return self._instances[id]
+
+    def _replace(self, id: str, instance: dict[str, Any] | None) -> None:
+        registration = self._registrations.pop(id, None)
+        if registration:
+            registration._end(f"the registration of {id} in ring {self._name} is lost: the test has removed or replaced it")
+        self._instances.pop(id, None)
+        if instance:
+            self._instances[id] = instance
+
+    @contextlib.contextmanager
+    def _change(self) -> Iterator[None]:
+        """Holds the lock during a change, and then gives the new view to all clients."""
+        with self._changed:
+            yield
+            self._clients = [client for client in self._clients if not client._closed]
+            views_before = [(client, client.ring) for client in self._clients]
+            event = self._event()
+            for client in self._clients:
+                client._receive("ring", event, True)
+        for client, before in views_before:
+            client._announce(before)
+
+    def _event(self) -> dict[str, Any]:
+        """The whole ring. A token that is claimed twice belongs to an instance that isn't LEAVING, then to the smaller ID."""
+        taken: set[int] = set()
+        instances = {}
+        for one in sorted(self._instances.values(), key=lambda one: (one["state"] == "LEAVING", one["id"])):
+            instances[one["id"]] = {**one, "tokens": sorted(one["tokens"] - taken)}
+            taken |= one["tokens"]
+        return {
+            "replicationFactor": self._replicas,
+            "zoneAware": self._spread != "anywhere",
+            "keyHash": "mixed",
+            "restartGraceMillis": math.inf,  # so that views don't age
+            "selfId": "",
+            "leaderId": None,
+            "instances": [instances[id] for id in sorted(instances)],
+        }
+
+
+class _FakeRegistrar:
+    """One registration in a FakeRing. It never expires, so it needs no renewals."""
+
+    def __init__(self, ring: FakeRing, instance: dict[str, Any]):
+        self._ring = ring
+        self._instance = instance  # once the ring has dropped it, changes have no effect
+
+    def put(self, state: str, registered_at: str, timeout: float) -> _Confirmation:
+        with self._ring._change():
+            state = self._instance["state"] = max(state, self._instance["state"], key=_STATES.index)
+        return _Confirmation(state, "", 0, math.inf)
+
+    def delete(self, timeout: float) -> None:
+        with self._ring._change():
+            if self._ring._instances.get(self._instance["id"]) is self._instance:
+                self._ring._replace(self._instance["id"], None)
+
+    def stop_renewing(self) -> None:
+        pass

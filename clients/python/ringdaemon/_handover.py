@@ -1,0 +1,87 @@
+"""Calls a program's listener when the keys that it holds change."""
+
+from __future__ import annotations
+
+import threading
+from collections.abc import Callable
+from typing import TYPE_CHECKING
+
+from ._errors import _describe, _logger
+from ._ring import Instance, Ring
+from ._tokens import Ranges
+
+if TYPE_CHECKING:
+    from ._client import RingClient
+
+
+class Handover:
+    """A change of the ring, as the listener on_handover gets it.
+
+    The listener fetches the gained ranges from the peers, sends lost keys to their holders, and deletes those that are still lost.
+    If it raises, it is called again with the latest view, and gains everything since the last call that it finished.
+    """
+
+    def __init__(self, client: RingClient, ring: Ring, gained: Ranges):
+        self.ring = ring  # the view of this change
+        self.gained = gained  # what this instance holds in that view, and didn't in the last one that the listener finished
+        self.peers = tuple(one for one in ring.instances.values() if one.healthy and one.id != client.self_id)
+        self._client = client
+
+    def lost(self, key: str | bytes) -> bool:
+        """Whether this instance doesn't hold the key, by the latest view. Ask again just before you delete."""
+        return not any(map(self._client._is_self, self.holders(key)))
+
+    def holders(self, key: str | bytes) -> tuple[Instance, ...]:
+        """The instances that store the key, by the latest view."""
+        return self._client.holders(key)
+
+
+class _Listener:
+    """Calls on_handover in a thread of its own, until it has finished the client's latest view. The client's lock guards all fields."""
+
+    def __init__(self, client: RingClient, on_handover: Callable[[Handover], object], delay: float):
+        self.finished = Ring({}, [], [], 1, False)  # the view of the last call that returned
+        self.failure = ""  # of the last call
+        self.stopped = False
+        self.thread = threading.Thread(target=self._run, args=(delay,), name="ring-handover-" + client._name, daemon=True)
+        self._client = client
+        self._on_handover = on_handover
+        self._finished_changes = 0  # the client's number of changes at that view
+
+    def is_due(self) -> bool:
+        return not self.stopped and self._finished_changes != self._client._changes and self._client._knows_self()
+
+    def progress(self) -> str:
+        """What renewals tell the daemon, which waits for "done" when its host is drained."""
+        client = self._client
+        with client._changed:
+            own = client._self_in(self.finished)
+            # A listener keeps the keys that have no holder, so it is only done if another instance serves.
+            if self._finished_changes == client._changes and own and not own.healthy and self.finished._has_owners():
+                return "done"
+            return "failing" if self.failure else "pending"
+
+    def _run(self, delay: float) -> None:
+        client = self._client
+        held = Ranges()  # in the finished view
+        while True:
+            with client._changed:
+                client._changed.wait_for(lambda: self.stopped, delay)
+                client._changed.wait_for(lambda: self.stopped or self.is_due())
+                if self.stopped:
+                    return
+                view, changes, id = client._sent, client._changes, client.self_id
+            holds = view.ranges(id)
+            try:
+                self._on_handover(Handover(client, view, holds - held if view.key_hash == self.finished.key_hash else holds))
+                failure, delay = "", 0
+            except BaseException as error:  # also sys.exit(), which would end only this thread
+                failure, delay = "the hand-over listener has failed: " + _describe(error), min(2, delay * 2) if self.failure else 0.1
+                if failure != self.failure:
+                    # Peers that refuse or are away are usual during a deploy, so those errors get no traceback.
+                    _logger.warning("Ring %s: %s. It will be called again", client._name, failure, exc_info=not isinstance(error, OSError))
+            with client._changed:
+                self.failure = failure
+                if not failure:
+                    self.finished, self._finished_changes, held = view, changes, holds
+                client._report(client._view_problem)
