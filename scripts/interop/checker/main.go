@@ -6,7 +6,7 @@
 //	checker storm   -store … -address … -key KEY -seconds N
 //	checker own|edit|partitions -store … -address … -key KEY
 //
-// answers prints what dskit computes over the value: a line a fact, as in scripts/vectors. From a store, the bytes it read go
+// answers prints what dskit computes over the value: a line a fact, as in scripts/interop/vectors. From a store, the bytes it read go
 // to FILE, so that others can answer for the very same ones. fill writes a ring of instances that are well and ill, of three
 // zones. storm registers an instance and writes its entry up to 200 times a second, as often as 1,000 instances would.
 package main

@@ -51,7 +51,8 @@ import java.util.function.Consumer;
  *
  * <p>Arguments: the file with the keys, the cluster label, the port, the number of hosts, and their
  * tokens. It prints one line of JSON when it listens, and one for each line of input: {@code join}
- * adds a host first, anything else only asks. It ends with its input. scripts/bench-scale runs it.
+ * adds a host first, anything else only asks. It ends with its input. scripts/benchmarks/scale runs
+ * it.
  */
 public final class StandIns {
   private static final Key<RingDesc> RING = new Key<>("collectors/default", RingCodec.INSTANCE);

@@ -57,7 +57,7 @@ func write(name string, seed int64, fill func(*output)) {
 	file, err := os.Create(filepath.Join(os.Args[1], name))
 	check(err)
 	out := &output{bufio.NewWriter(file), rand.New(rand.NewSource(seed))}
-	fmt.Fprintln(out, "# Answers of grafana/dskit, written by scripts/vectors. See README.md.")
+	fmt.Fprintln(out, "# Answers of grafana/dskit, written by scripts/interop/vectors. See README.md.")
 	fill(out)
 	check(out.Flush())
 	check(file.Close())

@@ -15,7 +15,7 @@ from pathlib import Path
 from stage import BenchError, Stage, free_port, output
 
 FOLLOWER = Path(__file__).resolve().parent / "follower"
-ROOT = FOLLOWER.parent.parent.parent
+ROOT = FOLLOWER.parents[3]
 
 # The first joins aren't counted, because Java still compiles its code then.
 WARM_UP_JOINS = 3

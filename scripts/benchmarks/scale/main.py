@@ -15,7 +15,7 @@ from join_costs import costs_of_a_join
 from stage import BenchError, find, java, output, stage
 
 HERE = Path(__file__).resolve().parent
-ROOT = HERE.parent.parent
+ROOT = HERE.parents[2]
 
 # By then the daemon's first gossip has ended, and with it the peak of its connections.
 MEASURED_AFTER_SECONDS = 35

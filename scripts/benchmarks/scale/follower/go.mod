@@ -4,4 +4,4 @@ go 1.22
 
 require ring-daemon.local/ringdaemon v0.0.0
 
-replace ring-daemon.local/ringdaemon => ../../../clients/go
+replace ring-daemon.local/ringdaemon => ../../../../clients/go
