@@ -15,7 +15,7 @@ from pathlib import Path
 from stage import BenchError, Stage, free_port, output
 
 FOLLOWER = Path(__file__).resolve().parent / "follower"
-ROOT = FOLLOWER.parent.parent.parent
+ROOT = FOLLOWER.parents[3]
 
 # The first joins aren't counted, because Java still compiles its code then.
 WARM_UP_JOINS = 3
@@ -70,7 +70,7 @@ class Client:
         self.name = name
         self.relay = Relay(daemon_port)
         cleanup.enter_context(self.relay.listener)
-        environment = {**os.environ, "PYTHONPATH": str(ROOT / "docs/clients/python")}
+        environment = {**os.environ, "PYTHONPATH": str(ROOT / "clients/python")}
         self.process = cleanup.enter_context(subprocess.Popen(self._command(folder), stdin=subprocess.PIPE, env=environment))
         cleanup.callback(self.process.kill)
 
