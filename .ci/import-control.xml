@@ -79,6 +79,10 @@
     <allow pkg="java.net"/>
     <allow pkg="java.nio.file"/>
     <allow pkg="javax.net.ssl"/>
+    <!-- What the library shares with the commands. It doesn't know the library. -->
+    <subpackage name="internal">
+      <disallow pkg="io.ringdaemon.client" exact-match="true"/>
+    </subpackage>
   </subpackage>
   <subpackage name="lifecycle">
     <allow pkg="io.ringdaemon.lifecycle"/>

@@ -1,5 +1,6 @@
 package io.ringdaemon.client;
 
+import io.ringdaemon.client.internal.Timing;
 import io.ringdaemon.ring.EmptyRingException;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.KeyMove;

@@ -1,5 +1,11 @@
 package io.ringdaemon.client;
 
+import io.ringdaemon.client.internal.DaemonFinder;
+import io.ringdaemon.client.internal.RefusedException;
+import io.ringdaemon.client.internal.RegistrationApi;
+import io.ringdaemon.client.internal.RegistrationRequest;
+import io.ringdaemon.client.internal.Renewer;
+import io.ringdaemon.client.internal.Timing;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.model.Registrant;
@@ -181,7 +187,10 @@ public final class FakeRing implements AutoCloseable {
   /** The same on the given host. If a healthy instance has the id, registering fails at once. */
   public Registration.Builder registration(String id, String host) {
     return new Registration.Builder(
-            name, DaemonFinder.ofThisProcess(), STANDING_STILL, () -> new FakeTransport(host))
+            name,
+            DaemonFinder.ofApplication(),
+            STANDING_STILL,
+            () -> new Registration.Link(new FakeApi(host), this::client, Duration.ZERO))
         .id(id);
   }
 
@@ -312,10 +321,10 @@ public final class FakeRing implements AutoCloseable {
   }
 
   /** Answers one registration as the daemon of {@code host} would. */
-  private final class FakeTransport implements RegistrationTransport {
+  private final class FakeApi implements RegistrationApi {
     private final String host;
 
-    FakeTransport(String host) {
+    FakeApi(String host) {
       this.host = host;
     }
 
@@ -329,7 +338,7 @@ public final class FakeRing implements AutoCloseable {
         if (Renewer.isLater(request.state(), entry.state())) {
           FakeRing.this.put(entry.withState(request.state()));
         }
-        return new Confirmation(Instant.EPOCH.toString(), VALID);
+        return new Confirmation(Instant.EPOCH.toString(), entry.addr(), VALID);
       }
     }
 
@@ -394,16 +403,6 @@ public final class FakeRing implements AutoCloseable {
       synchronized (FakeRing.this) {
         remove(own(request).id());
       }
-    }
-
-    @Override
-    public RingClient follow() {
-      return client();
-    }
-
-    @Override
-    public Duration propagationTime() {
-      return Duration.ZERO;
     }
   }
 }

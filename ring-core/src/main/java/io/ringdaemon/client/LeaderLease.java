@@ -1,5 +1,6 @@
 package io.ringdaemon.client;
 
+import io.ringdaemon.client.internal.Json;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.UUID;

@@ -1,7 +1,14 @@
 package io.ringdaemon.client;
 
 import io.ringdaemon.client.ClientViews.Latest;
-import io.ringdaemon.client.RegistrationTransport.Confirmation;
+import io.ringdaemon.client.internal.DaemonAddress;
+import io.ringdaemon.client.internal.DaemonFinder;
+import io.ringdaemon.client.internal.DaemonTransport;
+import io.ringdaemon.client.internal.HttpRegistrationApi;
+import io.ringdaemon.client.internal.RegistrationApi;
+import io.ringdaemon.client.internal.RegistrationRequest;
+import io.ringdaemon.client.internal.Renewer;
+import io.ringdaemon.client.internal.Timing;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.model.Spread;
 import io.ringdaemon.ring.Instance;
@@ -17,13 +24,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
@@ -49,7 +56,9 @@ public final class Registration implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(Registration.class.getName());
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(60);
 
-  private final RegistrationTransport transport;
+  /** Short, so that a registered process sees the ring soon after its daemon has restarted. */
+  private static final Duration MAX_STREAM_PAUSE = Duration.ofMillis(350);
+
   private final RingClient client;
   private final ClientViews views;
   private final OwnKeys own;
@@ -58,27 +67,57 @@ public final class Registration implements AutoCloseable {
   private final AtomicBoolean leaving = new AtomicBoolean();
   private final CountDownLatch left = new CountDownLatch(1);
 
-  private Registration(
-      RegistrationTransport transport,
-      RegistrationRequest request,
-      long validUntil,
-      Optional<HandoverListener> listener) {
-    this.transport = transport;
-    this.client = transport.follow();
+  private Registration(Link link, Renewer renewer, Optional<HandoverListener> listener) {
+    this.client = link.follow.get();
     this.views = client.views();
-    this.own = OwnKeys.ofRegistration(request.id(), request.incarnation());
-    this.renewer = new Renewer(transport, views, request, validUntil, this::handoverProgress);
+    this.own = OwnKeys.ofRegistration(renewer.request().id(), renewer.request().incarnation());
+    this.renewer = renewer;
     // Until the others have heard of this process, they don't send it their writes. If it fetched
     // its ranges earlier, it would miss those.
-    Duration delay = transport.propagationTime();
+    Duration delay = link.propagationTime;
     this.handover = listener.map(one -> new HandoverRunner(views, own, this::counts, delay, one));
   }
 
   private void start() {
     // Without views this process can't know its keys, so it must not keep them.
     client.onClose(renewer::stop);
-    renewer.start();
+    renewer.start(views.name(), this::handoverProgress, new RenewalLog());
     handover.ifPresent(client::start);
+  }
+
+  private final class RenewalLog implements Renewer.Listener {
+    @Override
+    public void onFailing(IOException why) {
+      LOG.log(Level.WARNING, explain(why));
+    }
+
+    @Override
+    public void onRecovered() {
+      LOG.log(Level.INFO, "{0} is registered in ring {1} again", id(), views.name());
+    }
+
+    @Override
+    public void onLost(IOException why) {
+      LOG.log(Level.ERROR, explain(why));
+      views.wakeAll();
+    }
+  }
+
+  private String explain(IOException failure) {
+    return (renewer.isLost()
+            ? "%s has lost its registration in ring %s: %s"
+            : "can't renew %s in ring %s: %s")
+        .formatted(id(), views.name(), Failures.message(failure));
+  }
+
+  private Optional<String> renewalProblem() {
+    return renewer.failure().map(this::explain);
+  }
+
+  private void advanceTo(InstanceState state) {
+    if (renewer.change(state, "")) {
+      renewer.sendNow();
+    }
   }
 
   private String handoverProgress() {
@@ -91,11 +130,22 @@ public final class Registration implements AutoCloseable {
 
   /** Begins the settings of a registration in {@code ring}. All of them are optional. */
   public static Builder builder(String ring) {
-    return builder(ring, DaemonFinder.ofThisProcess(), Timing.REAL);
+    return builder(ring, DaemonFinder.ofApplication(), Timing.REAL);
   }
 
   static Builder builder(String ring, DaemonFinder finder, Timing timing) {
-    return new Builder(ring, finder, timing, () -> new HttpTransport(ring, finder.find(), timing));
+    return new Builder(ring, finder, timing, () -> link(ring, finder.find(), timing));
+  }
+
+  /** Registers at the first daemon. Views may also come from the others. */
+  private static Link link(String ring, List<DaemonAddress> daemons, Timing timing) {
+    return new Link(
+        new HttpRegistrationApi(ring, () -> new DaemonTransport(daemons.get(0))),
+        () -> {
+          ClientViews views = new ClientViews(ring, timing);
+          return new RingClient(views, RingSubscription.start(daemons, views, MAX_STREAM_PAUSE));
+        },
+        Duration.ofSeconds(1));
   }
 
   /** The id of this instance. The same id gets the same keys after a restart. */
@@ -122,7 +172,7 @@ public final class Registration implements AutoCloseable {
     if (views.isClosed() && !renewer.isLost()) {
       return Optional.of(id() + " is no longer registered in ring " + views.name());
     }
-    return renewer.problem().or(this::whyUnhealthy).or(client::problem);
+    return renewalProblem().or(this::whyUnhealthy).or(client::problem);
   }
 
   private Optional<String> whyUnhealthy() {
@@ -180,7 +230,7 @@ public final class Registration implements AutoCloseable {
     Predicate<Instance> healthy = one -> one.health().healthy();
     if (renewer.request().state() == InstanceState.JOINING) {
       awaitReady(() -> isShown(healthy) && hasFinished(healthy), timeout);
-      renewer.advanceTo(InstanceState.ACTIVE);
+      advanceTo(InstanceState.ACTIVE);
     }
     awaitReady(
         () -> isShown(one -> one.state() == InstanceState.ACTIVE),
@@ -192,7 +242,7 @@ public final class Registration implements AutoCloseable {
     boolean done =
         views.await(() -> renewer.isLost() || leaving.get() || condition.getAsBoolean(), timeout);
     if (renewer.isLost()) {
-      throw new IllegalStateException(renewer.problem().orElseThrow());
+      throw new IllegalStateException(renewalProblem().orElseThrow());
     }
     if (leaving.get()) {
       throw new IllegalStateException(id() + " is leaving ring " + views.name() + ", or has left");
@@ -216,8 +266,7 @@ public final class Registration implements AutoCloseable {
       return "its client is closed";
     }
     boolean busy = handover.filter(one -> !one.isIdle()).isPresent();
-    return renewer
-        .problem()
+    return renewalProblem()
         .or(this::whyUnhealthy)
         .or(views::unreachable)
         .or(() -> handover.flatMap(HandoverRunner::problem))
@@ -252,7 +301,7 @@ public final class Registration implements AutoCloseable {
     Optional<IOException> notRemoved;
     try {
       views.wakeAll();
-      renewer.advanceTo(InstanceState.LEAVING);
+      advanceTo(InstanceState.LEAVING);
       if (!views.await(
           () -> renewer.isLost() || hasFinished(one -> one.state() == InstanceState.LEAVING),
           timeout.minusNanos(System.nanoTime() - began))) {
@@ -272,14 +321,9 @@ public final class Registration implements AutoCloseable {
   private Optional<IOException> remove() {
     client.close();
     try {
-      if (!renewer.isLost()) {
-        transport.delete(renewer.request());
-      }
+      renewer.remove();
       return Optional.empty();
     } catch (IOException e) {
-      if (e instanceof RefusedException refused && refused.isIdTaken()) {
-        return Optional.empty(); // a successor has replaced this process already
-      }
       return Optional.of(
           new IOException(
               "can't remove %s from ring %s, so it stays there until it expires: %s"
@@ -308,22 +352,23 @@ public final class Registration implements AutoCloseable {
     }
   }
 
-  /** Opens the way to the daemon, or to a fake. */
+  /**
+   * The way to the daemon, or to a fake.
+   *
+   * @param follow makes a new client of the ring
+   * @param propagationTime how long other processes may need to hear of a registration
+   */
+  record Link(RegistrationApi api, Supplier<RingClient> follow, Duration propagationTime) {}
+
   interface Connector {
-    RegistrationTransport connect() throws IOException;
+    Link connect() throws IOException;
   }
 
   /**
    * Settings of a registration. The daemon checks their limits in {@link #register}. It is found as
    * {@link RingClient#connect} describes.
    */
-  public static final class Builder {
-    private static final Duration DEFAULT_TTL = Duration.ofSeconds(10);
-    private static final Duration RETRY = Duration.ofMillis(250);
-
-    /** A daemon takes no more registrations than this. */
-    private static final int MAX_NUMBER = 256;
-
+  public static final class Builder implements ConnectionOptions<Builder> {
     private final String ring;
     private final DaemonFinder finder;
     private final Timing timing;
@@ -417,28 +462,25 @@ public final class Registration implements AutoCloseable {
       return this;
     }
 
-    /**
-     * Adds a daemon. The process registers at the first one, which should be that of this host.
-     * Others only supply the view while it can't be reached.
-     */
+    @Override
     public Builder daemon(String url) {
       finder.daemon(url);
       return this;
     }
 
-    /** The token of an account with the role worker. */
+    @Override
     public Builder token(String token) {
       finder.token(token);
       return this;
     }
 
-    /** Trusts the certificates in this PEM file instead of those that the JVM trusts. */
+    @Override
     public Builder caFile(Path pem) throws IOException {
       finder.caFile(pem);
       return this;
     }
 
-    /** How to connect to https, for example with a client certificate. */
+    @Override
     public Builder sockets(SSLSocketFactory factory) {
       finder.sockets(factory);
       return this;
@@ -455,7 +497,7 @@ public final class Registration implements AutoCloseable {
      * @throws IllegalArgumentException a URL isn't one of http or https
      */
     public Registration register() throws IOException, InterruptedException {
-      RegistrationTransport transport = connector.connect();
+      Link link = connector.connect();
       var options =
           new RegistrationRequest.Options(
               address,
@@ -466,47 +508,17 @@ public final class Registration implements AutoCloseable {
               replicas,
               spread,
               ttl);
-      String incarnation = UUID.randomUUID().toString();
-      boolean numbered = id.isEmpty() && port.isEmpty();
-      Duration patience = ttl.orElse(DEFAULT_TTL).multipliedBy(2);
-      long began = timing.now();
-      int number = 1;
-      while (true) {
-        String name = id.isPresent() ? id.get() : hostName() + "-" + port.orElse(number);
-        var request =
-            new RegistrationRequest(name, incarnation, InstanceState.JOINING, "", options);
-        long sent = timing.now();
-        try {
-          return started(transport, request, transport.put(request), sent);
-        } catch (IOException e) {
-          boolean taken = e instanceof RefusedException refused && refused.isIdTaken();
-          boolean mayPass = !(e instanceof RefusedException refused) || refused.isTemporary();
-          boolean inTime = Duration.ofNanos(timing.now() - began).compareTo(patience) < 0;
-          if (taken && numbered && number < MAX_NUMBER) {
-            number++;
-          } else if (inTime && (mayPass || (taken && !numbered))) {
-            timing.sleep(RETRY);
-          } else {
-            throw new IOException(
-                "can't register %s in ring %s: %s".formatted(name, ring, Failures.message(e)), e);
-          }
-        }
+      List<String> ids = id.isPresent() ? List.of(id.get()) : Renewer.defaultIds(hostName(), port);
+      try {
+        Renewer renewer = Renewer.register(link.api, timing, ids, options, "", failure -> {});
+        Registration registration = new Registration(link, renewer, listener);
+        registration.start();
+        return registration;
+      } catch (Renewer.NotRegisteredException e) {
+        throw new IOException(
+            "can't register %s in ring %s: %s".formatted(e.id(), ring, Failures.message(e)),
+            e.getCause());
       }
-    }
-
-    private Registration started(
-        RegistrationTransport transport,
-        RegistrationRequest request,
-        Confirmation answer,
-        long sent) {
-      Registration registration =
-          new Registration(
-              transport,
-              request.withRegisteredAt(answer.registeredAt()),
-              sent + answer.valid().toNanos(),
-              listener);
-      registration.start();
-      return registration;
     }
 
     /** Java's own way looks the name up in DNS, which can be slow or fail. */

@@ -2,6 +2,8 @@ package io.ringdaemon.client;
 
 import io.ringdaemon.client.ClientViews.InUse;
 import io.ringdaemon.client.ClientViews.Latest;
+import io.ringdaemon.client.internal.DaemonFinder;
+import io.ringdaemon.client.internal.Timing;
 import io.ringdaemon.replication.Answer;
 import io.ringdaemon.replication.Batch;
 import io.ringdaemon.replication.BatchOptions;
@@ -103,11 +105,11 @@ public final class RingClient implements AutoCloseable {
 
   /** For other daemons, TLS and credentials. */
   public static Builder builder(String ring) {
-    return new Builder(ring, DaemonFinder.ofThisProcess(), Timing.REAL);
+    return new Builder(ring, DaemonFinder.ofApplication(), Timing.REAL);
   }
 
   /** Settings of a client. Those that aren't set are found as {@link RingClient#connect} says. */
-  public static final class Builder {
+  public static final class Builder implements ConnectionOptions<Builder> {
     private final String ring;
     private final DaemonFinder finder;
     private final Timing timing;
@@ -118,28 +120,25 @@ public final class RingClient implements AutoCloseable {
       this.timing = timing;
     }
 
-    /**
-     * Adds a daemon. The first one should be that of this host. Others are used while it can't be
-     * reached.
-     */
+    @Override
     public Builder daemon(String url) {
       finder.daemon(url);
       return this;
     }
 
-    /** The token of an account of the daemon. */
+    @Override
     public Builder token(String token) {
       finder.token(token);
       return this;
     }
 
-    /** Trusts the certificates in this PEM file instead of those that the JVM trusts. */
+    @Override
     public Builder caFile(Path pem) throws IOException {
       finder.caFile(pem);
       return this;
     }
 
-    /** How to connect to https, for example with a client certificate. */
+    @Override
     public Builder sockets(SSLSocketFactory factory) {
       finder.sockets(factory);
       return this;

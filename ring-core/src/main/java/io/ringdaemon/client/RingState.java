@@ -1,5 +1,6 @@
 package io.ringdaemon.client;
 
+import io.ringdaemon.client.internal.Json;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.model.Registrant;

@@ -1,5 +1,8 @@
 package io.ringdaemon.client;
 
+import io.ringdaemon.client.internal.DaemonAddress;
+import io.ringdaemon.client.internal.DaemonConnection;
+import io.ringdaemon.client.internal.DaemonTransport;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.text.PercentEncoding;
 import java.io.IOException;
@@ -39,13 +42,13 @@ final class RingSubscription implements RingSource {
   private final String path;
   private final SplittableRandom random = new SplittableRandom();
   private volatile @Nullable DaemonAddress followed;
-  private volatile @Nullable DaemonConnection connection;
+  private volatile @Nullable DaemonTransport connection;
 
   private RingSubscription(List<DaemonAddress> daemons, ClientViews views, Duration maxPause) {
     this.daemons = daemons;
     this.views = views;
     this.maxPauseMillis = maxPause.toMillis();
-    this.path = path(views.name());
+    this.path = "/api/v1/rings/" + PercentEncoding.encode(views.name());
   }
 
   /** Follows until {@code views} is closed. Pauses between attempts grow up to {@code maxPause}. */
@@ -55,24 +58,20 @@ final class RingSubscription implements RingSource {
     return stream;
   }
 
-  static String path(String ring) {
-    return "/api/v1/rings/" + PercentEncoding.encode(ring);
-  }
-
   @Override
   public String request(String method, String path, Duration timeout) throws IOException {
     DaemonAddress current = followed;
     if (current == null || !isFirst(current)) {
       throw new IOException(daemons.get(0) + " doesn't answer");
     }
-    try (DaemonConnection once = new DaemonConnection(current)) {
+    try (DaemonTransport once = new DaemonTransport(current)) {
       return once.call(method, this.path + path, "", timeout);
     }
   }
 
   @Override
   public void close() {
-    DaemonConnection open = connection;
+    DaemonTransport open = connection;
     if (open != null) {
       open.close();
     }
@@ -101,7 +100,7 @@ final class RingSubscription implements RingSource {
 
   /** Asks for the stream, because a daemon that is starting refuses only that. */
   private boolean firstAnswers() {
-    try (DaemonConnection once = new DaemonConnection(daemons.get(0))) {
+    try (DaemonTransport once = new DaemonTransport(daemons.get(0))) {
       once.openStream(path + "?" + KNOWN_HASHES, CONNECT_TIMEOUT);
       return true;
     } catch (IOException unreachable) {
@@ -112,18 +111,19 @@ final class RingSubscription implements RingSource {
   /** Follows one daemon until the connection ends; returns whether it has sent the ring. */
   private boolean follow(DaemonAddress address) {
     boolean answered = false;
-    try (DaemonConnection stream = new DaemonConnection(address)) {
-      connection = stream;
+    try (DaemonTransport transport = new DaemonTransport(address)) {
+      connection = transport;
       if (views.isClosed()) { // close() may have missed the new connection
         return false;
       }
-      stream.openStream(path + "?tokens=true&" + KNOWN_HASHES, CONNECT_TIMEOUT);
+      DaemonConnection stream =
+          transport.openStream(path + "?tokens=true&" + KNOWN_HASHES, CONNECT_TIMEOUT);
       stream.setTimeout(READ_TIMEOUT);
       String event = "";
       long tried = System.nanoTime();
       CompletableFuture<Boolean> firstAnswers = CompletableFuture.completedFuture(false);
       while (!views.isClosed()) {
-        String line = stream.line();
+        String line = stream.eventLine();
         long heard = System.nanoTime();
         if (firstAnswers.getNow(false)) {
           break;
@@ -138,7 +138,6 @@ final class RingSubscription implements RingSource {
           event = line.substring("event: ".length());
         } else if (line.startsWith("data: ") && (event.equals("ring") || event.equals("change"))) {
           RingState state = read(event, line.substring("data: ".length()), address);
-          stream.shrink();
           followed = address;
           views.update(state, event.equals("ring"));
           if (!answered) {

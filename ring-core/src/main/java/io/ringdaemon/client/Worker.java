@@ -1,5 +1,9 @@
 package io.ringdaemon.client;
 
+import io.ringdaemon.client.internal.DaemonCaller;
+import io.ringdaemon.client.internal.DaemonFinder;
+import io.ringdaemon.client.internal.DaemonTransport;
+import io.ringdaemon.client.internal.Json;
 import io.ringdaemon.text.Failures;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -94,9 +98,9 @@ public final class Worker implements AutoCloseable {
   }
 
   /** The options of a worker. Without any, it finds the daemon of this host as the commands do. */
-  public static final class Builder {
+  public static final class Builder implements ConnectionOptions<Builder> {
     private final String pool;
-    private final DaemonFinder finder = DaemonFinder.ofThisProcess();
+    private final DaemonFinder finder = DaemonFinder.ofApplication();
     private final Map<String, Object> fields = new HashMap<>();
     private Optional<String> id = Optional.empty();
     private Optional<PoolTransport> transport = Optional.empty();
@@ -152,25 +156,25 @@ public final class Worker implements AutoCloseable {
       return this;
     }
 
-    /** The URL of the daemon. */
+    @Override
     public Builder daemon(String url) {
       finder.daemon(url);
       return this;
     }
 
-    /** The token of an account with the role worker. */
+    @Override
     public Builder token(String token) {
       finder.token(token);
       return this;
     }
 
-    /** Trusts the certificates in this PEM file instead of those that the JVM trusts. */
+    @Override
     public Builder caFile(Path pem) throws IOException {
       finder.caFile(pem);
       return this;
     }
 
-    /** How to connect to https, for example with a client certificate. */
+    @Override
     public Builder sockets(SSLSocketFactory factory) {
       finder.sockets(factory);
       return this;
@@ -193,8 +197,13 @@ public final class Worker implements AutoCloseable {
       if (transport.isPresent()) {
         return start(task, transport.get(), () -> {});
       }
-      PoolConnections connections = new PoolConnections(finder.find().get(0));
-      return start(task, connections, connections::close);
+      DaemonTransport daemon = new DaemonTransport(finder.find().get(0));
+      return start(task, over(daemon), daemon::close);
+    }
+
+    private static PoolTransport over(DaemonCaller daemon) {
+      return (method, path, json, timeout) ->
+          new PoolTransport.Response(200, daemon.call(method, path, json, timeout));
     }
 
     private Worker start(ItemTask task, PoolTransport used, Runnable cleanUp) throws IOException {
@@ -226,8 +235,8 @@ public final class Worker implements AutoCloseable {
       if (transport.isPresent()) {
         return find(item, transport.get());
       }
-      try (PoolConnections connections = new PoolConnections(finder.find().get(0))) {
-        return find(item, connections);
+      try (DaemonTransport daemon = new DaemonTransport(finder.find().get(0))) {
+        return find(item, over(daemon));
       }
     }
 

@@ -2,6 +2,8 @@ package io.ringdaemon.client;
 
 import io.ringdaemon.client.WorkerSession.Action;
 import io.ringdaemon.client.WorkerSession.Request;
+import io.ringdaemon.client.internal.Json;
+import io.ringdaemon.client.internal.RefusedException;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.text.PercentEncoding;
 import java.io.IOException;
@@ -311,21 +313,25 @@ final class WorkerLoop {
         + PercentEncoding.encode(name);
   }
 
-  /** Returns the body of a success. */
+  /**
+   * Returns the body of a success. A user's transport returns a refusal, and a {@link DaemonCaller}
+   * throws it.
+   */
   static String call(PoolTransport transport, String method, String path, String json)
       throws IOException {
-    PoolTransport.Response response = transport.send(method, path, json, TIMEOUT);
-    if (response.status() / 100 == 2) {
-      return response.json();
+    try {
+      PoolTransport.Response response = transport.send(method, path, json, TIMEOUT);
+      if (response.status() / 100 == 2) {
+        return response.json();
+      }
+      Json.Fields problem = Json.object(response.json());
+      throw new RefusedException(
+          response.status(), problem.optional("type"), problem.optional("detail"));
+    } catch (RefusedException e) {
+      boolean unknownRoute =
+          (e.status() == 404 || e.status() == 405)
+              && !e.type().matches("/problems/unknown-(pool|item)");
+      throw unknownRoute ? e.withMessage("This daemon knows no pools. Upgrade it.") : e;
     }
-    Json.Fields problem = Json.object(response.json());
-    String type = problem.optional("type");
-    boolean unknownRoute =
-        (response.status() == 404 || response.status() == 405)
-            && !type.matches("/problems/unknown-(pool|item)");
-    throw new RefusedException(
-        response.status(),
-        type,
-        unknownRoute ? "This daemon knows no pools. Upgrade it." : problem.optional("detail"));
   }
 }

@@ -4,7 +4,8 @@
  * io.ringdaemon.client.Registration} a process becomes an instance itself. docs/clients.md has
  * examples.
  *
- * <p>It is the only package of ring-core that has threads and sockets.
+ * <p>Only this package of ring-core and its subpackage have threads and sockets. The subpackage
+ * {@code internal} isn't for applications.
  */
 @NullMarked
 package io.ringdaemon.client;

@@ -4,6 +4,11 @@ import static io.ringdaemon.client.TestViews.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringdaemon.client.internal.Certificates;
+import io.ringdaemon.client.internal.ClientKind;
+import io.ringdaemon.client.internal.DaemonAddress;
+import io.ringdaemon.client.internal.DaemonFinder;
+import io.ringdaemon.client.internal.DaemonTransport;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -90,12 +95,13 @@ class ClientTlsTest {
   }
 
   private DaemonAddress find() throws IOException {
-    return new DaemonFinder(variables, folder).find().get(0);
+    return new DaemonFinder(ClientKind.APPLICATION, variables, folder).find().get(0);
   }
 
   private static String ask(DaemonAddress address) throws IOException {
-    try (DaemonConnection connection = new DaemonConnection(address)) {
-      return connection.call("GET", "/", "", LIMIT);
+    try (DaemonTransport transport = new DaemonTransport(address)) {
+      var call = new DaemonTransport.Call("GET", "/", "*/*", "", false, LIMIT, LIMIT);
+      return new String(transport.send(call).body(), StandardCharsets.UTF_8);
     }
   }
 
@@ -115,7 +121,7 @@ class ClientTlsTest {
     set("RING_DAEMON_CA_FILE", "client.pem");
     assertThatThrownBy(() -> ask(find())).isInstanceOf(SSLException.class);
 
-    DaemonFinder explicit = new DaemonFinder(variables, folder);
+    DaemonFinder explicit = new DaemonFinder(ClientKind.APPLICATION, variables, folder);
     explicit.caFile(folder.resolve("daemon.pem"));
     assertThat(ask(explicit.find().get(0))).isEqualTo("tls");
   }

@@ -3,6 +3,7 @@ package io.ringdaemon.client;
 import static io.ringdaemon.client.TestViews.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.client.internal.Timing;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.token.TokenRanges;

@@ -7,6 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringdaemon.client.TestDaemon.Call;
 import io.ringdaemon.client.TestDaemon.Handler;
+import io.ringdaemon.client.internal.ClientKind;
+import io.ringdaemon.client.internal.DaemonFinder;
+import io.ringdaemon.client.internal.Json;
 import io.ringdaemon.model.Spread;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -95,7 +98,8 @@ class RegistrationHttpTest {
   }
 
   private Registration.Builder builder() {
-    return Registration.builder("cache", new DaemonFinder(variables, folder), time.timing)
+    return Registration.builder(
+            "cache", new DaemonFinder(ClientKind.APPLICATION, variables, folder), time.timing)
         .daemon(daemon.url());
   }
 
@@ -141,7 +145,8 @@ class RegistrationHttpTest {
         "weight":2,"labels":{"city":"東京"},"replicas":3,"spread":"zones","ttl":"1500ms"%s}""";
     assertThat(changes.get(0).request()).startsWith("PUT " + PATH + "a%2F%C3%9F%201 ");
     assertThat(changes.get(0).headers())
-        .contains("Content-Type: application/json\n", "Authorization: Bearer secret\n");
+        .contains("Content-Type: application/json\n", "Authorization: Bearer secret\n")
+        .doesNotContain("User-Agent"); // a daemon would take it for the command "register"
     assertThat(changes.get(0).body()).isEqualTo(body.formatted(me.incarnation(), ""));
 
     Call first = renewals.take();
@@ -153,6 +158,15 @@ class RegistrationHttpTest {
     assertThat(time.pausesOf("renewal"))
         .as("after an answer that came at once")
         .containsExactly(100L);
+  }
+
+  @Test
+  void thePathOfTheUrlComesBeforeThatOfEachRequest() throws Exception {
+    variables.put("RING_DAEMON_URL", daemon.url() + "/rings/");
+    var finder = new DaemonFinder(ClientKind.APPLICATION, variables, folder);
+    register(Registration.builder("cache", finder, time.timing).id("w")).ready(LIMIT);
+    assertThat(changes.get(0).request()).startsWith("PUT /rings" + PATH + "w ");
+    assertThat(streams.get(0).request()).startsWith("GET /rings/api/v1/rings/cache?");
   }
 
   @Test

@@ -1,5 +1,7 @@
 package io.ringdaemon.client;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ringdaemon.Released;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.replication.BatchFailedException;
@@ -61,6 +63,7 @@ final class ReleasedApiTest {
     for (Class<?> type : MORE_TYPES) {
       collect(type);
     }
+    assertThat(current).noneMatch(line -> line.contains("io.ringdaemon.client.internal"));
     Released.assertKept("client-api.txt", current);
   }
 

@@ -1,5 +1,6 @@
 package io.ringdaemon.client;
 
+import io.ringdaemon.client.internal.Timing;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

@@ -1,5 +1,6 @@
 package io.ringdaemon.client;
 
+import io.ringdaemon.client.internal.Timing;
 import io.ringdaemon.model.Registrant;
 import io.ringdaemon.model.Spread;
 import io.ringdaemon.ring.Instance;

@@ -1,100 +1,45 @@
 package io.ringdaemon.daemon.console;
 
+import io.ringdaemon.client.internal.AccessToken;
+import io.ringdaemon.client.internal.DaemonFinder;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 
-/** How a command signs in. */
+/** The files with which commands sign in by default, and what to do if a daemon refuses them. */
 public final class Credential {
   /** Has the tokens that commands use by default. */
-  public static final Path DIRECTORY = Path.of("/etc/ring-daemon");
+  public static final Path DIRECTORY = DaemonFinder.DIRECTORY;
 
-  public static final String OPERATOR_FILE = "operator.token";
-  public static final String WORKER_FILE = "worker.token";
+  public static final String OPERATOR_FILE = DaemonFinder.OPERATOR_FILE;
+  public static final String WORKER_FILE = DaemonFinder.WORKER_FILE;
 
   /** The group that may read {@link #WORKER_FILE}. */
   public static final String WORKERS = "ring-daemon-workers";
 
-  static final Credential NONE = given("");
-
   private static final String SEE_OPTIONS = "See --token-file, --user and --cert-file.";
 
-  private final String fixed;
-  private final Optional<TokenFile> file;
-  private final String ifUnknown;
-  private final String ifTooWeak;
+  private Credential() {}
 
   /**
-   * @param fixed the header without a {@code file}; empty: none
-   * @param ifUnknown what to do about status 401
-   * @param ifTooWeak what to do about status 403; may be empty
+   * What to do about an answer with this status; empty if the token isn't the cause.
+   *
+   * @param dir has the default tokens
    */
-  private Credential(String fixed, Optional<TokenFile> file, String ifUnknown, String ifTooWeak) {
-    this.fixed = fixed;
-    this.file = file;
-    this.ifUnknown = ifUnknown;
-    this.ifTooWeak = ifTooWeak;
-  }
-
-  /** One that the user has chosen. */
-  static Credential given(String authorization) {
-    return new Credential(authorization, Optional.empty(), SEE_OPTIONS, "");
-  }
-
-  /** The token in a file that the user has chosen. */
-  static Credential given(Path file) {
-    return new Credential("", Optional.of(new TokenFile(file)), SEE_OPTIONS, "");
-  }
-
-  /**
-   * The first of the token files {@code names} in {@code dir} that this user can read. It is only
-   * for this host's own daemon, not for another port of this host: that may be a tunnel, or another
-   * user's program.
-   */
-  static Credential byDefault(DaemonUrl daemon, Path dir, List<String> names) {
-    if (!daemon.isDefault()) {
-      return NONE;
+  static String advice(int status, AccessToken token, Path dir) {
+    if (!token.isByDefault() || (status != 401 && status != 403)) {
+      return status == 401 ? SEE_OPTIONS : "";
     }
-    for (String name : names) {
-      Path file = dir.resolve(name);
-      if (Files.isReadable(file)) {
-        return new Credential(
-            "",
-            Optional.of(new TokenFile(file)),
-            "The token in " + file + " must be in server.auth_file.",
-            name.equals(WORKER_FILE) ? "Run this as root." : "");
-      }
+    Optional<Path> file = token.file();
+    if (status == 403) {
+      return file.equals(Optional.of(dir.resolve(WORKER_FILE))) ? "Run this as root." : "";
     }
-    return new Credential(
-        "",
-        Optional.empty(),
-        Files.exists(dir.resolve(WORKER_FILE))
-            ? "Run this as root. Or, to read and run jobs, join the group %1$s (usermod -aG %1$s %2$s) and log in again."
-                .formatted(WORKERS, System.getProperty("user.name"))
-            : NONE.ifUnknown
-                + " For commands without options: docs/security.md, \"Local commands\".",
-        "");
-  }
-
-  /** What to do about an answer with this status; empty if the credential isn't the cause. */
-  String advice(int status) {
-    return status == 401 ? ifUnknown : status == 403 ? ifTooWeak : "";
-  }
-
-  /** The value of that header; empty: none. */
-  String authorization() {
-    return file.map(TokenFile::header).orElse(fixed);
-  }
-
-  /** After {@code refused} got status 401: whether there is another token to try by now. */
-  boolean hasReplaced(String refused) {
-    file.ifPresent(TokenFile::readAgain);
-    return !authorization().equals(refused);
-  }
-
-  @Override
-  public String toString() {
-    return fixed.isEmpty() && file.isEmpty() ? "none" : "<hidden>";
+    if (file.isPresent()) {
+      return "The token in " + file.get() + " must be in server.auth_file.";
+    }
+    return Files.exists(dir.resolve(WORKER_FILE))
+        ? "Run this as root. Or, to read and run jobs, join the group %1$s (usermod -aG %1$s %2$s) and log in again."
+            .formatted(WORKERS, System.getProperty("user.name"))
+        : SEE_OPTIONS + " For commands without options: docs/security.md, \"Local commands\".";
   }
 }

@@ -1,12 +1,23 @@
 package io.ringdaemon.daemon.console;
 
+import io.ringdaemon.client.internal.DaemonAddress;
+import io.ringdaemon.client.internal.DaemonCaller;
+import io.ringdaemon.client.internal.DaemonConnection;
+import io.ringdaemon.client.internal.DaemonTransport;
+import io.ringdaemon.client.internal.DaemonTransport.Call;
+import io.ringdaemon.client.internal.DaemonTransport.Response;
+import io.ringdaemon.client.internal.RefusedException;
+import java.io.IOException;
 import java.net.ConnectException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
-import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -19,31 +30,32 @@ import tools.jackson.databind.node.MissingNode;
  * <p>{@link #get(String)} and {@link #change} wait for a daemon that is restarting. They repeat a
  * request only if it can't have had an effect: no connection was made, or the daemon said that it
  * is starting.
+ *
+ * <p><b>Threading:</b> any thread.
  */
-public final class DaemonClient {
-  static final String HEADER = "X-Ring-Daemon";
+public final class DaemonClient implements DaemonCaller {
+  /** What our own side of a TLS handshake may take on a busy host: not the daemon's silence. */
+  private static final Duration HANDSHAKE = Duration.ofSeconds(3);
 
   /** Between attempts to reach a daemon that is restarting. */
   private static final Duration PAUSE = Duration.ofMillis(150);
 
+  private final DaemonAddress daemon;
   private final DaemonTransport transport;
-  private final Credential credential;
   private final Patience patience;
   private final Ticker ticker;
+  private volatile boolean hasAnswered;
 
-  /**
-   * @param sockets for https; empty: those of the JDK
-   */
-  DaemonClient(
-      DaemonUrl url,
-      Credential credential,
-      Optional<SSLSocketFactory> sockets,
-      Patience patience,
-      Ticker ticker) {
-    this.transport = new DaemonTransport(url, credential, sockets, patience);
-    this.credential = credential;
+  DaemonClient(DaemonAddress daemon, Patience patience, Ticker ticker) {
+    this.daemon = daemon;
+    this.transport = new DaemonTransport(daemon);
     this.patience = patience;
     this.ticker = ticker;
+  }
+
+  /** A client of the same daemon that has connections of its own. */
+  public DaemonClient another() {
+    return new DaemonClient(daemon, patience, ticker);
   }
 
   /** Loads what the first response needs. */
@@ -58,8 +70,7 @@ public final class DaemonClient {
   }
 
   public Answer get(String path) {
-    return acrossRestart(
-        () -> answer(new DaemonTransport.Call("GET", path, null, false), patience.read()));
+    return acrossRestart(() -> answer(request("GET", path, "", false, patience.read())));
   }
 
   /**
@@ -67,13 +78,13 @@ public final class DaemonClient {
    * restart, so that the caller learns at once that what it knows is no longer current.
    */
   public Answer get(String path, Duration wait) {
-    return answer(new DaemonTransport.Call("GET", path, null, false), wait.plus(patience.read()));
+    return answer(request("GET", path, "", false, wait.plus(patience.read())));
   }
 
   /** Whatever the daemon answers there, as it is; larger than 64 MiB is cut. */
   public RawAnswer raw(String path) {
-    var call = new DaemonTransport.Call("GET", path, null, false);
-    DaemonTransport.Response response = transport.send(call, patience.change(), "*/*");
+    Duration limit = patience.change();
+    Response response = send(new Call("GET", path, "*/*", "", false, connectLimit(limit), limit));
     return new RawAnswer(response.head().status(), response.body());
   }
 
@@ -82,24 +93,44 @@ public final class DaemonClient {
    * answered before, a read comes first, which notices a silent port sooner.
    */
   public Answer change(String method, String path, @Nullable JsonNode body) {
-    if (!transport.hasAnswered()) {
+    if (!hasAnswered) {
       Answer version = get("/version");
       if (version.starting()) {
         return version;
       }
     }
-    return acrossRestart(
-        () -> answer(new DaemonTransport.Call(method, path, body, true), patience.change()));
+    String json = body == null ? "" : body.toString();
+    return acrossRestart(() -> answer(request(method, path, json, true, patience.change())));
   }
 
   /** Changes something that the daemon does at once, or fails within {@code limit}. */
   public Answer changeWithin(String method, String path, Duration limit) {
-    return answer(new DaemonTransport.Call(method, path, null, false), limit);
+    return answer(request(method, path, "", false, limit));
   }
 
   /** The same with a body. The request may be sent twice, so it must be idempotent. */
   public Answer changeWithin(String method, String path, JsonNode body, Duration limit) {
-    return answer(new DaemonTransport.Call(method, path, body, false), limit);
+    return answer(request(method, path, body.toString(), false, limit));
+  }
+
+  /** {@link #changeWithin} for the client library, with the messages of a command. */
+  @Override
+  public String call(String method, String path, String json, Duration timeout) throws IOException {
+    try {
+      Answer answer = answer(request(method, path, json, false, timeout));
+      if (!answer.ok()) {
+        throw new RefusedException(
+            answer.status(), answer.body().path("type").asString(""), answer.problem());
+      }
+      return answer.body().toString();
+    } catch (CommandFailure unreachable) {
+      throw new IOException(unreachable.getMessage(), unreachable);
+    }
+  }
+
+  @Override
+  public void close() {
+    transport.close();
   }
 
   /** The address asked. */
@@ -126,17 +157,78 @@ public final class DaemonClient {
     }
   }
 
-  private Answer answer(DaemonTransport.Call call, Duration limit) {
-    DaemonTransport.Response response = transport.send(call, limit, "application/json");
+  private Call request(String method, String path, String json, boolean once, Duration limit) {
+    return new Call(method, path, DaemonTransport.JSON, json, once, connectLimit(limit), limit);
+  }
+
+  private Duration connectLimit(Duration limit) {
+    return limit.compareTo(patience.read()) < 0 ? limit : patience.read();
+  }
+
+  /** The call's timeout limits the whole request here, not only each read. */
+  private Response send(Call call) {
+    boolean secured = daemon.url().secured();
+    Duration withTls = call.timeout().plus(HANDSHAKE);
+    var task = new FutureTask<>(() -> exchange(call));
+    var thread = new Thread(task, "ask");
+    thread.setDaemon(true); // name resolution can't be interrupted; the process ends without it
+    thread.start();
+    Optional<Response> response = await(task, call, secured ? withTls : call.timeout());
+    if (response.isEmpty() && !secured && daemon.url().secured()) {
+      response =
+          await(task, call, withTls); // the daemon has demanded TLS, so the request restarted
+    }
+    if (response.isEmpty()) {
+      throw errors().silent(daemon.url().secured() ? withTls : call.timeout());
+    }
+    hasAnswered = true;
+    return response.get();
+  }
+
+  /** Empty if the limit is reached. */
+  private Optional<Response> await(FutureTask<Response> task, Call call, Duration limit) {
+    try {
+      return Optional.of(task.get(limit.toMillis(), TimeUnit.MILLISECONDS));
+    } catch (TimeoutException silent) {
+      return Optional.empty();
+    } catch (ExecutionException failed) {
+      CommandFailure failure = errors().explain(failed.getCause(), call);
+      if (failed.getCause() instanceof ConnectException refused) {
+        failure.initCause(refused);
+      }
+      throw failure;
+    } catch (InterruptedException stopped) {
+      throw new CommandFailure(ExitCode.UNREACHABLE, "Interrupted while waiting for " + this + ".");
+    }
+  }
+
+  /** The daemon may have closed an unused connection just before, so this tries a second time. */
+  private Response exchange(Call call) throws IOException {
+    try {
+      return transport.send(call);
+    } catch (DaemonTransport.UnansweredException unanswered) {
+      if (call.once()) {
+        throw unanswered;
+      }
+      return transport.send(call);
+    }
+  }
+
+  private DaemonErrors errors() {
+    return new DaemonErrors(daemon.url());
+  }
+
+  private Answer answer(Call call) {
+    Response response = send(call);
     DaemonConnection.Head head = response.head();
     return new Answer(
         head.status(),
         json(response),
         head.header("X-Ring-Index"),
-        credential.advice(head.status()));
+        Credential.advice(head.status(), daemon.token(), Credential.DIRECTORY));
   }
 
-  private JsonNode json(DaemonTransport.Response response) {
+  private JsonNode json(Response response) {
     byte[] bytes = response.body();
     if (bytes.length == 0) {
       return MissingNode.getInstance();
@@ -144,13 +236,13 @@ public final class DaemonClient {
     String type = response.head().header("Content-Type").toLowerCase(Locale.ROOT);
     boolean json =
         type.startsWith("application/json") || type.startsWith("application/problem+json");
-    if (!json || bytes.length > DaemonTransport.MAX_BODY) {
-      throw transport.errors().foreign();
+    if (!json || bytes.length > DaemonConnection.MAX_BODY) {
+      throw errors().foreign();
     }
     try {
       return JsonTree.read(bytes);
     } catch (JacksonException notJson) {
-      throw transport.errors().foreign();
+      throw errors().foreign();
     }
   }
 }

@@ -1,5 +1,10 @@
 package io.ringdaemon.daemon.console;
 
+import io.ringdaemon.client.internal.DaemonConnection;
+import io.ringdaemon.client.internal.DaemonTransport;
+import io.ringdaemon.client.internal.DaemonTransport.ForeignServerException;
+import io.ringdaemon.client.internal.DaemonTransport.UnansweredException;
+import io.ringdaemon.client.internal.DaemonUrl;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.text.Printable;
 import java.io.IOException;
@@ -18,24 +23,18 @@ import org.jspecify.annotations.Nullable;
 
 /** Says why a request to {@code url} got no answer from a daemon, and what to do next. */
 record DaemonErrors(DaemonUrl url) {
-  /** The connection ended after a change was sent. */
-  static final class UnansweredException extends IOException {
-    private static final long serialVersionUID = 1;
-
-    UnansweredException(IOException cause) {
-      super(cause);
-    }
-  }
-
-  /** For what a request with the time limit {@code limit} has thrown. */
-  CommandFailure explain(@Nullable Throwable failure, Duration limit) {
-    if (failure instanceof CommandFailure explained) {
-      return explained;
+  /** For what {@code call} has thrown. */
+  CommandFailure explain(@Nullable Throwable failure, DaemonTransport.Call call) {
+    if (failure instanceof ForeignServerException foreign) {
+      return notFromDaemon(foreign.head());
     }
     if (failure instanceof SocketTimeoutException) {
-      return silent(limit);
+      return silent(call.timeout());
     }
     if (failure instanceof UnansweredException) {
+      if (!call.once() || failure.getCause() instanceof SSLException) {
+        return explain(failure.getCause(), call);
+      }
       return failure(
           "The connection to %s ended without an answer. The change may have been made: check before you repeat it."
               .formatted(url));
@@ -52,7 +51,7 @@ record DaemonErrors(DaemonUrl url) {
               + ". Check --url, and the network and firewalls on the way to that host.");
     }
     if (failure instanceof SSLException tls) {
-      return unreachable(tlsTrouble(tls));
+      return new DaemonErrors(url.withTls()).unreachable(tlsTrouble(tls));
     }
     if (failure instanceof ProtocolException) {
       return foreign();
@@ -97,7 +96,7 @@ record DaemonErrors(DaemonUrl url) {
   }
 
   /** For a response that lacks the daemon's header. Its status tells a proxy from a wrong port. */
-  CommandFailure notFromDaemon(DaemonConnection.Head head) {
+  private CommandFailure notFromDaemon(DaemonConnection.Head head) {
     int status = head.status();
     String location = head.header("Location");
     String advice;

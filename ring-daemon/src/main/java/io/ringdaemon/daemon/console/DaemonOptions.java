@@ -1,9 +1,18 @@
 package io.ringdaemon.daemon.console;
 
-import java.nio.charset.StandardCharsets;
+import io.ringdaemon.client.internal.AccessToken;
+import io.ringdaemon.client.internal.Certificates;
+import io.ringdaemon.client.internal.ClientKind;
+import io.ringdaemon.client.internal.DaemonAddress;
+import io.ringdaemon.client.internal.DaemonFinder;
+import io.ringdaemon.client.internal.DaemonUrl;
+import io.ringdaemon.gossip.mesh.security.Pem;
+import io.ringdaemon.gossip.mesh.security.SecretFileException;
+import io.ringdaemon.text.Failures;
+import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Base64;
-import java.util.List;
+import java.security.GeneralSecurityException;
+import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
@@ -57,54 +66,75 @@ public final class DaemonOptions {
    * worker's token. Reads the files, and may ask for a password.
    */
   public DaemonClient client(Ticker ticker) {
-    return client(
-        Patience.WITHOUT_RESTART,
-        ticker,
-        List.of(Credential.WORKER_FILE, Credential.OPERATOR_FILE));
+    return new DaemonClient(find(finder()), Patience.WITHOUT_RESTART, ticker);
   }
 
   /** A client for the daemon on this port of this host. */
   public static DaemonClient local(int port, String token) {
-    return new DaemonClient(
-        new DaemonUrl("http://127.0.0.1:" + port),
-        Credential.given("Bearer " + token),
-        Optional.empty(),
-        Patience.USUAL,
-        Ticker.SYSTEM);
+    DaemonFinder finder = finder("http://127.0.0.1:" + port);
+    finder.token(AccessToken.of(token));
+    return new DaemonClient(find(finder), Patience.USUAL, Ticker.SYSTEM);
   }
 
   DaemonClient client(Patience patience, Ticker ticker) {
-    return client(patience, ticker, List.of(Credential.OPERATOR_FILE, Credential.WORKER_FILE));
+    DaemonFinder finder = finder();
+    finder.preferOperatorToken();
+    return new DaemonClient(find(finder), patience, ticker);
   }
 
-  private DaemonClient client(Patience patience, Ticker ticker, List<String> tokenFiles) {
-    DaemonUrl daemon = DaemonUrl.parse(url);
+  /** It gets no variables, because they are the defaults of the options already. */
+  static DaemonFinder finder(String url) {
+    if (DaemonUrl.parse(url).isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "Invalid --url \"%s\": use http://HOST:PORT.%s"
+              .formatted(
+                  DaemonUrl.withoutSecrets(url),
+                  url.contains("@") ? " For a password, use --user." : ""));
+    }
+    var finder = new DaemonFinder(ClientKind.COMMAND, Map.of(), Credential.DIRECTORY);
+    finder.daemon(url.isBlank() ? DaemonUrl.DEFAULT : url);
+    return finder;
+  }
+
+  private DaemonFinder finder() {
+    DaemonFinder finder = finder(url);
     if (certFile.isPresent() != keyFile.isPresent()) {
       throw new CommandFailure(ExitCode.USAGE, "Use --cert-file and --key-file together.");
     }
     if (tokenFile.isPresent() && user.isPresent()) {
       throw new CommandFailure(ExitCode.USAGE, "Use either --token-file or --user.");
     }
-    boolean own = caFile.isPresent() || certFile.isPresent();
-    return new DaemonClient(
-        daemon,
-        credential(daemon, tokenFiles),
-        own ? Optional.of(ClientTls.sockets(caFile, certFile, keyFile)) : Optional.empty(),
-        patience,
-        ticker);
+    try {
+      if (tokenFile.isPresent()) {
+        finder.token(AccessToken.from(tokenFile.get()));
+      } else if (user.isPresent()) {
+        finder.token(AccessToken.basic(user.get(), password(user.get())));
+      }
+      // Commands read PEM as the daemon does, so that they accept the same files.
+      if (certFile.isPresent()) {
+        finder.certificate(
+            Certificates.showing(
+                Pem.certificates(certFile.get()), Pem.privateKey(keyFile.orElseThrow())));
+      }
+      if (caFile.isPresent()) {
+        finder.trust(Certificates.trusting(Pem.certificates(caFile.get())));
+      }
+      return finder;
+    } catch (IOException | SecretFileException unusable) {
+      throw new CommandFailure(ExitCode.USAGE, Failures.message(unusable));
+    } catch (GeneralSecurityException unusable) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "Can't use these certificates: " + unusable.getMessage());
+    }
   }
 
-  private Credential credential(DaemonUrl daemon, List<String> tokenFiles) {
-    if (tokenFile.isPresent()) {
-      return Credential.given(tokenFile.get());
+  static DaemonAddress find(DaemonFinder finder) {
+    try {
+      return finder.find().get(0);
+    } catch (IOException unusable) {
+      throw new CommandFailure(ExitCode.USAGE, Failures.message(unusable));
     }
-    if (user.isPresent()) {
-      byte[] pair = (user.get() + ":" + password(user.get())).getBytes(StandardCharsets.UTF_8);
-      return Credential.given("Basic " + Base64.getEncoder().encodeToString(pair));
-    }
-    return certFile.isPresent()
-        ? Credential.NONE
-        : Credential.byDefault(daemon, Credential.DIRECTORY, tokenFiles);
   }
 
   /** Defaults are initial values, so that they also hold without picocli. */

@@ -2,14 +2,12 @@ package io.ringdaemon.feature.pools;
 
 import io.ringdaemon.client.PoolTransport;
 import io.ringdaemon.client.Worker;
-import io.ringdaemon.daemon.console.Answer;
 import io.ringdaemon.daemon.console.CliCommand;
 import io.ringdaemon.daemon.console.ClientCommand;
 import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.DaemonClient;
 import io.ringdaemon.daemon.console.DaemonOptions;
 import io.ringdaemon.daemon.console.ExitCode;
-import io.ringdaemon.daemon.console.JsonTree;
 import io.ringdaemon.daemon.console.Signals;
 import io.ringdaemon.daemon.work.LeasedWork;
 import io.ringdaemon.text.Failures;
@@ -17,19 +15,15 @@ import io.ringdaemon.text.Printable;
 import io.ringdaemon.time.GoDuration;
 import io.ringdaemon.time.LeaseTimes;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.JsonNode;
 
 /** {@code work NAME -- COMMAND ARG…}: makes any program a worker of a pool. */
 @Command(
@@ -169,33 +163,9 @@ public final class WorkCommand extends CliCommand {
   }
 
   private PoolTransport transport() {
-    // A worker has two requests under way at most, and a client serves one thread at a time.
-    Queue<DaemonClient> idle = new ConcurrentLinkedQueue<>(List.of(daemon.client(ticker())));
-    return (method, path, json, timeout) -> {
-      try {
-        DaemonClient client =
-            Optional.ofNullable(idle.poll()).orElseGet(() -> daemon.client(ticker()));
-        Answer answer =
-            json.isEmpty()
-                ? client.changeWithin(method, path, timeout)
-                : client.changeWithin(
-                    method, path, JsonTree.read(json.getBytes(StandardCharsets.UTF_8)), timeout);
-        if (answer.status() != 401
-            && answer.status() != 403) { // a new client reads the token again
-          idle.add(client);
-        }
-        JsonNode body =
-            answer.ok()
-                ? answer.body()
-                : JsonTree.NODES
-                    .objectNode()
-                    .put("type", answer.body().path("type").asString(""))
-                    .put("detail", answer.problem());
-        return new PoolTransport.Response(answer.status(), body.toString());
-      } catch (CommandFailure unreachable) {
-        throw new IOException(unreachable.getMessage(), unreachable);
-      }
-    };
+    DaemonClient client = daemon.client(ticker());
+    return (method, path, json, timeout) ->
+        new PoolTransport.Response(200, client.call(method, path, json, timeout));
   }
 
   private static Duration duration(String option, String text, Duration min, Duration max) {

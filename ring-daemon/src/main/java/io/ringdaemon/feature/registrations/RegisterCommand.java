@@ -1,5 +1,10 @@
 package io.ringdaemon.feature.registrations;
 
+import io.ringdaemon.client.internal.HttpRegistrationApi;
+import io.ringdaemon.client.internal.RefusedException;
+import io.ringdaemon.client.internal.RegistrationRequest;
+import io.ringdaemon.client.internal.Renewer;
+import io.ringdaemon.client.internal.Timing;
 import io.ringdaemon.daemon.checks.Probe;
 import io.ringdaemon.daemon.checks.Probes;
 import io.ringdaemon.daemon.config.HostName;
@@ -7,26 +12,28 @@ import io.ringdaemon.daemon.config.HostPort;
 import io.ringdaemon.daemon.console.CliCommand;
 import io.ringdaemon.daemon.console.ClientCommand;
 import io.ringdaemon.daemon.console.CommandFailure;
+import io.ringdaemon.daemon.console.DaemonClient;
 import io.ringdaemon.daemon.console.DaemonOptions;
 import io.ringdaemon.daemon.console.ExitCode;
-import io.ringdaemon.daemon.console.JsonTree;
 import io.ringdaemon.daemon.work.LeasedWork;
-import io.ringdaemon.registration.Registrar;
+import io.ringdaemon.model.Spread;
+import io.ringdaemon.text.Failures;
 import io.ringdaemon.text.Printable;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.node.ObjectNode;
 
 /** {@code register NAME -- COMMAND ARG…}: makes any program an instance of a ring. */
 @Command(
@@ -61,7 +68,7 @@ public final class RegisterCommand extends CliCommand {
       names = "--check",
       paramLabel = "URL",
       description =
-          "Owns keys only while this URL answers with 2xx. Default: while the port is open.")
+          "Owns keys only while this URL answers with 2xx. Default: while the port is open at --address.")
   private Optional<String> check;
 
   @Option(
@@ -132,9 +139,62 @@ public final class RegisterCommand extends CliCommand {
     if (!command.isEmpty()) {
       LeasedWork.requireProgram(command.get(0));
     }
-    Optional<Probe> probe = check.map(RegisterCommand::http).or(() -> port.map(this::tcp));
-    var renewals = new Renewals(() -> daemon.client(ticker()), ring, ttl(), fields(), err());
-    return new RegisteredProgram(renewals, ids(), probe, command, err()).run();
+    Optional<Probe> byUrl = check.map(RegisterCommand::http);
+    RegistrationRequest.Options options = options();
+    DaemonClient client = daemon.client(ticker());
+    Renewer renewer;
+    try {
+      renewer =
+          Renewer.register(
+              new HttpRegistrationApi(ring, client::another),
+              timing(),
+              ids(),
+              options,
+              check.isPresent() || port.isPresent() ? "it hasn't answered yet" : "",
+              failure -> say("Waiting: " + explain(failure, client).getMessage()));
+    } catch (Renewer.NotRegisteredException failed) {
+      throw explain(Objects.requireNonNull(failed.getCause()), client);
+    }
+    renewer.start(
+        ring,
+        () -> "none",
+        new Renewer.Listener() {
+          @Override
+          public void onFailing(IOException why) {
+            say(
+                "Can't renew the registration, and will keep trying: "
+                    + explain(why, client).getMessage());
+          }
+        });
+    Optional<Probe> probe = byUrl.or(() -> port.map(unused -> tcp(renewer)));
+    return new RegisteredProgram(ring, renewer, probe, command, ticker(), this::say).run();
+  }
+
+  /** The ticker makes each pause, so none is left for the library. */
+  private Timing timing() {
+    return new Timing(
+        ticker()::nanoTime,
+        pause -> {
+          ticker().pause(pause);
+          return Duration.ZERO;
+        });
+  }
+
+  private static CommandFailure explain(Throwable failure, DaemonClient daemon) {
+    if (!(failure instanceof RefusedException refused)) {
+      return new CommandFailure(ExitCode.UNREACHABLE, Failures.message(failure));
+    }
+    if (refused.status() == 404 || refused.status() == 405) {
+      return new CommandFailure(
+          ExitCode.NO, "The daemon at " + daemon + " doesn't know registrations. Upgrade it.");
+    }
+    return new CommandFailure(
+        refused.status() == 400 ? ExitCode.USAGE : ExitCode.NO, Failures.message(refused));
+  }
+
+  private void say(String line) {
+    err().println("ring-daemon: " + Printable.text(line));
+    err().flush();
   }
 
   private static Probe http(String url) {
@@ -145,8 +205,16 @@ public final class RegisterCommand extends CliCommand {
     }
   }
 
-  private Probe tcp(int number) {
-    return Probes.tcp(new HostPort(address.map(HostPort::host).orElse("localhost"), number));
+  /** Connects to the address that the ring shows, which can change when the daemon restarts. */
+  private static Probe tcp(Renewer renewer) {
+    Map<String, Probe> probes = new HashMap<>();
+    return limit -> {
+      String address = renewer.address();
+      return probes
+          .computeIfAbsent(address, it -> Probes.tcp(HostPort.parse(it).orElseThrow()))
+          .ask(limit)
+          .thenApply(failure -> failure.isEmpty() ? "" : failure + " (" + address + ")");
+    };
   }
 
   private Duration ttl() {
@@ -166,22 +234,24 @@ public final class RegisterCommand extends CliCommand {
       return List.of(id.get());
     }
     String host = HostName.find().orElseThrow(() -> usage("This host has no name. Give an --id."));
-    return port.map(number -> List.of(host + "-" + number))
-        .orElseGet(
-            () ->
-                IntStream.rangeClosed(1, Registrar.MAX_REGISTRATIONS)
-                    .mapToObj(number -> host + "-" + number)
-                    .toList());
+    return Renewer.defaultIds(host, port);
   }
 
-  /** The daemon checks these. */
-  private ObjectNode fields() {
-    ObjectNode fields = JsonTree.NODES.objectNode();
-    port.ifPresent(number -> fields.put("port", number));
-    address.ifPresent(host -> fields.put("address", host));
-    zone.ifPresent(name -> fields.put("zone", name));
-    labels.forEach(fields.putObject("labels")::put);
-    return fields.put("weight", weight).put("replicas", replicas).put("spread", spread);
+  /** The daemon checks their limits. */
+  private RegistrationRequest.Options options() {
+    Optional<Spread> where = Spread.named(spread.toLowerCase(Locale.ROOT));
+    if (where.isEmpty() && !spread.isEmpty()) {
+      throw usage("Invalid spread \"" + spread + "\": use hosts, zones or anywhere.");
+    }
+    return new RegistrationRequest.Options(
+        address,
+        port,
+        zone,
+        Optional.of(weight),
+        labels,
+        Optional.of(replicas),
+        where,
+        Optional.of(ttl()));
   }
 
   private static CommandFailure usage(String message) {

@@ -1,16 +1,17 @@
 package io.ringdaemon.feature.registrations;
 
+import io.ringdaemon.client.internal.Renewer;
 import io.ringdaemon.daemon.checks.Probe;
 import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.daemon.console.Signals;
+import io.ringdaemon.daemon.console.Ticker;
 import io.ringdaemon.daemon.work.LeasedCommand;
 import io.ringdaemon.daemon.work.Moment;
 import io.ringdaemon.daemon.work.Renewal;
 import io.ringdaemon.model.InstanceState;
-import io.ringdaemon.text.Printable;
+import io.ringdaemon.text.Failures;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * Runs the program of {@code ring-daemon register}, and tells the ring how it is doing: JOINING
@@ -46,42 +48,42 @@ final class RegisteredProgram {
    */
   private static final Duration UNLIMITED = Duration.ofDays(36_500);
 
-  private final Renewals renewals;
-  private final List<String> ids;
+  private final String ring;
+  private final Renewer renewer;
   private final Optional<Probe> probe;
   private final List<String> command;
-  private final PrintWriter err;
+  private final Ticker ticker;
+  private final Consumer<String> say;
   private final BlockingQueue<String> signals = new ArrayBlockingQueue<>(16);
-  private InstanceState state = InstanceState.JOINING;
-  private String failing;
   private int failures; // of the check, in a row
   private Moment checked = Moment.now();
   private CompletableFuture<String> check = CompletableFuture.completedFuture("");
   private boolean checking;
+  private boolean removed;
 
   /** {@code command} is empty for a program that already runs. */
   RegisteredProgram(
-      Renewals renewals,
-      List<String> ids,
+      String ring,
+      Renewer renewer,
       Optional<Probe> probe,
       List<String> command,
-      PrintWriter err) {
-    this.renewals = renewals;
-    this.ids = ids;
+      Ticker ticker,
+      Consumer<String> say) {
+    this.ring = ring;
+    this.renewer = renewer;
     this.probe = probe;
     this.command = command;
-    this.err = err;
-    this.failing = probe.isPresent() ? "it hasn't answered yet" : "";
+    this.ticker = ticker;
+    this.say = say;
   }
 
   /** Returns the exit code. */
   int run() throws IOException, InterruptedException {
-    renewals.register(ids, failing);
     Signals.handle(signals::offer, "TERM", "INT", "HUP", "USR1", "USR2");
     try {
       return command.isEmpty() ? watch(Optional.empty()) : runCommand();
     } finally {
-      renewals.remove();
+      remove();
     }
   }
 
@@ -92,7 +94,7 @@ final class RegisteredProgram {
           LeasedCommand.start(
               LeasedCommand.Kind.REGISTERED,
               command,
-              Map.of("RING", renewals.ring(), "INSTANCE_ID", renewals.id()),
+              Map.of("RING", ring, "INSTANCE_ID", renewer.request().id()),
               LeasedCommand.Grace.ofService(STOP_TIME),
               new Renewal.Granted(Moment.now(), UNLIMITED));
     } catch (IOException failed) {
@@ -103,7 +105,7 @@ final class RegisteredProgram {
       try {
         return watch(Optional.of(program));
       } finally {
-        renewals.remove(); // before the wait for what the program has left running
+        remove(); // before the wait for what the program has left running
         program.end();
       }
     }
@@ -111,10 +113,11 @@ final class RegisteredProgram {
 
   private int watch(Optional<LeasedCommand> program) throws InterruptedException {
     while (program.map(it -> it.process().isAlive()).orElse(true)) {
-      if (!renewals.lost().isEmpty()) {
-        throw new CommandFailure(ExitCode.NO, "Stopping. " + renewals.lost());
+      if (renewer.isLost()) {
+        throw new CommandFailure(
+            ExitCode.NO, "Stopping. " + Failures.message(renewer.failure().orElseThrow()));
       }
-      if (state != InstanceState.LEAVING) {
+      if (state() != InstanceState.LEAVING) {
         pollCheck();
       }
       String signal = signals.poll(STEP.toMillis(), TimeUnit.MILLISECONDS);
@@ -122,9 +125,12 @@ final class RegisteredProgram {
         continue;
       }
       boolean ends = signal.matches(program.isPresent() ? "TERM|INT" : "TERM|INT|HUP");
-      if (ends && state != InstanceState.LEAVING) {
-        change(InstanceState.LEAVING, failing);
-        TimeUnit.NANOSECONDS.sleep(LEAVING_TIME.toNanos());
+      if (ends && state() != InstanceState.LEAVING) {
+        change(InstanceState.LEAVING, renewer.request().failing());
+        long began = ticker.nanoTime();
+        while (ticker.since(began).compareTo(LEAVING_TIME) < 0) {
+          ticker.pause(LEAVING_TIME.minus(ticker.since(began)));
+        }
       }
       if (program.isPresent()) {
         program.get().signal(signal);
@@ -154,24 +160,40 @@ final class RegisteredProgram {
     if (failure.isEmpty()) {
       change(InstanceState.ACTIVE, "");
     } else if (failures == MAX_FAILURES) {
-      change(state, failure);
+      change(state(), failure);
     }
   }
 
+  private InstanceState state() {
+    return renewer.request().state();
+  }
+
   private void change(InstanceState next, String why) {
-    if (next != state || !why.equals(failing)) {
-      state = next;
-      failing = why;
-      renewals.change(next, why);
-      err.println(
-          Printable.text(
-              "ring-daemon: %s is %s in the ring %s%s."
-                  .formatted(
-                      renewals.id(),
-                      next,
-                      renewals.ring(),
-                      why.isEmpty() ? "" : ", and owns no keys because its check fails: " + why)));
-      err.flush();
+    if (renewer.change(next, why)) {
+      Thread thread = new Thread(renewer::sendNow, "change");
+      thread.setDaemon(true);
+      thread.start();
+      say.accept(
+          "%s is %s in the ring %s%s."
+              .formatted(
+                  renewer.request().id(),
+                  next,
+                  ring,
+                  why.isEmpty() ? "" : ", and owns no keys because its check fails: " + why));
+    }
+  }
+
+  /** Takes the instance out of the ring. If that fails, the daemon does so a minute later. */
+  private void remove() {
+    try {
+      if (!removed) {
+        removed = true;
+        renewer.remove();
+      }
+    } catch (IOException failure) {
+      say.accept(
+          "Can't remove the instance, so it stays in the ring for a while: "
+              + Failures.message(failure));
     }
   }
 }

@@ -2,11 +2,15 @@ package io.ringdaemon.daemon.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.client.internal.AccessToken;
+import io.ringdaemon.client.internal.ClientKind;
+import io.ringdaemon.client.internal.DaemonFinder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -14,40 +18,42 @@ import org.junit.jupiter.api.io.TempDir;
 class CredentialTest {
   @TempDir Path dir;
 
-  private Credential of(String url, String... files) {
-    return Credential.byDefault(DaemonUrl.parse(url), dir, List.of(files));
+  private AccessToken of(String url) throws IOException {
+    var finder = new DaemonFinder(ClientKind.COMMAND, Map.of("RING_DAEMON_URL", url), dir);
+    finder.preferOperatorToken();
+    return finder.find().get(0).token();
   }
 
   @Test
   void theFirstTokenThatCanBeReadGoesOnlyToThisHostsDaemon() throws IOException {
     Files.writeString(dir.resolve("worker.token"), "w\n");
-    assertThat(of("", "operator.token", "worker.token").authorization()).isEqualTo("Bearer w");
+    assertThat(of("").header()).isEqualTo("Bearer w");
 
     Files.writeString(dir.resolve("operator.token"), "o\n");
     for (String url : List.of("", "https://127.0.0.1:7980/", "localhost:7980")) {
-      assertThat(of(url, "operator.token", "worker.token").authorization()).isEqualTo("Bearer o");
+      assertThat(of(url).header()).isEqualTo("Bearer o");
     }
     for (String url :
         List.of(
             "10.0.0.5:7980", "127.0.0.1:7981", "localhost:7980/x", "localhost:7980@example.org")) {
-      assertThat(of(url, "operator.token").authorization()).isEmpty();
+      assertThat(of(url).header()).isEmpty();
     }
   }
 
   @Test
   void aNewTokenIsUsedAfterARefusalOrOnceTheDaemonCanKnowIt() throws IOException {
     Path file = Files.writeString(dir.resolve("worker.token"), "first");
-    Credential credential = Credential.given(file);
+    AccessToken credential = AccessToken.from(file);
     assertThat(credential.hasReplaced("Bearer first")).isFalse();
 
     Files.setLastModifiedTime(
         Files.writeString(file, "second"), FileTime.from(100_000, TimeUnit.DAYS));
-    assertThat(credential.authorization()).isEqualTo("Bearer first");
+    assertThat(credential.header()).isEqualTo("Bearer first");
     assertThat(credential.hasReplaced("Bearer first")).isTrue();
-    assertThat(credential.authorization()).isEqualTo("Bearer second");
+    assertThat(credential.header()).isEqualTo("Bearer second");
 
     Files.setLastModifiedTime(Files.writeString(file, "third"), FileTime.fromMillis(0));
-    assertThat(credential.authorization()).isEqualTo("Bearer third");
+    assertThat(credential.header()).isEqualTo("Bearer third");
 
     Files.writeString(file, "");
     assertThat(credential.hasReplaced("Bearer third")).isFalse();
@@ -55,11 +61,17 @@ class CredentialTest {
 
   @Test
   void aUserWithoutATokenIsToldTheGroupIfThereIsOne() throws IOException {
-    assertThat(of("", "operator.token").advice(401)).contains("--token-file");
+    AccessToken token = of("");
+    assertThat(Credential.advice(401, token, dir)).contains("--token-file");
+
+    // Root can read every file, so the worker's token is in a directory that the finder doesn't
+    // use.
+    Path withGroup = Files.createDirectory(dir.resolve("other"));
+    Files.writeString(withGroup.resolve("worker.token"), "w\n");
+    assertThat(Credential.advice(401, token, withGroup))
+        .contains("usermod -aG ring-daemon-workers");
 
     Files.writeString(dir.resolve("worker.token"), "w\n");
-
-    assertThat(of("", "operator.token").advice(401)).contains("usermod -aG ring-daemon-workers");
-    assertThat(of("", "worker.token").advice(403)).isEqualTo("Run this as root.");
+    assertThat(Credential.advice(403, of(""), dir)).isEqualTo("Run this as root.");
   }
 }

@@ -13,7 +13,6 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -48,9 +47,7 @@ class DaemonConnectionTest {
     thread.setDaemon(true);
     thread.start();
     return new DaemonClient(
-        DaemonUrl.parse("127.0.0.1:" + server.getLocalPort() + "/prefix/"),
-        Credential.NONE,
-        Optional.empty(),
+        DaemonOptions.find(DaemonOptions.finder("127.0.0.1:" + server.getLocalPort() + "/prefix/")),
         Patience.of(Duration.ofMinutes(1)),
         Ticker.SYSTEM);
   }

@@ -3,7 +3,7 @@ package io.ringdaemon.daemon.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.net.URI;
+import io.ringdaemon.client.internal.DaemonUrl;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,11 +19,11 @@ class DaemonUrlTest {
     "office:ses@me#?@stack_ring:1, http://stack_ring:1, stack_ring, 1"
   })
   void aUrlHasAHostAndAPortButNoPassword(String text, String shown, String host, int port) {
-    DaemonUrl url = DaemonUrl.parse(text);
+    DaemonUrl url = DaemonOptions.find(DaemonOptions.finder(text)).url();
 
     assertThat(url).hasToString(shown);
-    assertThat(DaemonUrl.host(URI.create(url.base()))).isEqualTo(host);
-    assertThat(DaemonUrl.port(URI.create(url.base()), 80)).isEqualTo(port);
+    assertThat(url.host()).isEqualTo(host);
+    assertThat(url.port()).isEqualTo(port);
   }
 
   @ParameterizedTest
@@ -37,7 +37,7 @@ class DaemonUrlTest {
         "http://ring-1:65536"
       })
   void anInvalidUrlIsRefusedWithoutItsSecrets(String text) {
-    assertThatThrownBy(() -> DaemonUrl.parse(text))
+    assertThatThrownBy(() -> DaemonOptions.finder(text))
         .hasMessageStartingWith("Invalid --url")
         .hasMessageNotContaining("sesame");
   }

@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.console;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.ringdaemon.client.internal.DaemonTransport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -14,7 +15,6 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -91,7 +91,7 @@ public final class FakeDaemon implements AutoCloseable {
 
   public DaemonClient client(Ticker ticker) {
     return new DaemonClient(
-        new DaemonUrl(url()), Credential.NONE, Optional.empty(), Patience.WITHOUT_RESTART, ticker);
+        DaemonOptions.find(DaemonOptions.finder(url())), Patience.WITHOUT_RESTART, ticker);
   }
 
   public String url() {
@@ -122,7 +122,7 @@ public final class FakeDaemon implements AutoCloseable {
               404, () -> "{\"title\":\"Not found\",\"detail\":\"no such thing: " + request + "\"}");
     }
     if (!version.isEmpty()) {
-      exchange.getResponseHeaders().set(DaemonClient.HEADER, version);
+      exchange.getResponseHeaders().set(DaemonTransport.HEADER, version);
     }
     exchange
         .getResponseHeaders()

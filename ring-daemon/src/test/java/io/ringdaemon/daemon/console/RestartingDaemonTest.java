@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ringdaemon.FreePorts;
 import io.ringdaemon.daemon.cli.Outcome;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.locks.LockSupport;
 import org.awaitility.Awaitility;
@@ -37,9 +36,7 @@ class RestartingDaemonTest {
 
   private static DaemonClient patient(String url) {
     return new DaemonClient(
-        new DaemonUrl(url),
-        Credential.NONE,
-        Optional.empty(),
+        DaemonOptions.find(DaemonOptions.finder(url)),
         Patience.of(Duration.ofHours(1)),
         Ticker.SYSTEM);
   }

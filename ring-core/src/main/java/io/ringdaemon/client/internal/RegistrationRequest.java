@@ -1,4 +1,4 @@
-package io.ringdaemon.client;
+package io.ringdaemon.client.internal;
 
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.model.Spread;
@@ -10,13 +10,19 @@ import java.util.Optional;
 /**
  * One request to register or renew. It always says everything, because the daemon stores nothing.
  *
+ * @param failing why the process can't serve; empty if it can
  * @param registeredAt from the daemon's last answer; empty before the first
  */
-record RegistrationRequest(
-    String id, String incarnation, InstanceState state, String registeredAt, Options options) {
+public record RegistrationRequest(
+    String id,
+    String incarnation,
+    InstanceState state,
+    String failing,
+    String registeredAt,
+    Options options) {
 
   /** What the program has set. The daemon has defaults for the rest. */
-  record Options(
+  public record Options(
       Optional<String> address,
       Optional<Integer> port,
       Optional<String> zone,
@@ -26,12 +32,12 @@ record RegistrationRequest(
       Optional<Spread> spread,
       Optional<Duration> ttl) {}
 
-  RegistrationRequest withState(InstanceState value) {
-    return new RegistrationRequest(id, incarnation, value, registeredAt, options);
+  RegistrationRequest with(InstanceState newState, String newFailing) {
+    return new RegistrationRequest(id, incarnation, newState, newFailing, registeredAt, options);
   }
 
   RegistrationRequest withRegisteredAt(String value) {
-    return new RegistrationRequest(id, incarnation, state, value, options);
+    return new RegistrationRequest(id, incarnation, state, failing, value, options);
   }
 
   String json() {
@@ -48,6 +54,9 @@ record RegistrationRequest(
     options.replicas.ifPresent(replicas -> fields.put("replicas", replicas));
     options.spread.ifPresent(spread -> fields.put("spread", spread.toString()));
     options.ttl.ifPresent(ttl -> fields.put("ttl", ttl.toMillis() + "ms"));
+    if (!failing.isEmpty()) {
+      fields.put("failing", failing);
+    }
     if (!registeredAt.isEmpty()) {
       fields.put("registeredAt", registeredAt);
     }

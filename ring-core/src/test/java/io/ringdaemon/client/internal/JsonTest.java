@@ -1,4 +1,4 @@
-package io.ringdaemon.client;
+package io.ringdaemon.client.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package io.ringdaemon.client;
+package io.ringdaemon.client.internal;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * is a {@code Map}, {@code List}, {@code String}, {@code Long}, {@code Double}, {@code Boolean} or
  * null. Anything malformed throws an {@link IOException}.
  */
-final class Json {
+public final class Json {
   private static final int MAX_NESTED = 16;
   private static final long MAX_MILLIS = Duration.ofDays(365).toMillis();
 
@@ -26,13 +26,13 @@ final class Json {
   }
 
   /** An object with checked access to its fields. */
-  record Fields(Map<?, ?> values) {
-    String text(String name) throws IOException {
+  public record Fields(Map<?, ?> values) {
+    public String text(String name) throws IOException {
       return textOr(name, null);
     }
 
     /** The text, or "" if it is null or missing. */
-    String optional(String name) throws IOException {
+    public String optional(String name) throws IOException {
       return textOr(name, "");
     }
 
@@ -44,21 +44,21 @@ final class Json {
       return expected(name, String.class, value);
     }
 
-    long number(String name) throws IOException {
+    public long number(String name) throws IOException {
       return expected(name, Long.class, values.get(name));
     }
 
     /** A number of milliseconds. At most a year, so that sums of nanoseconds can't overflow. */
-    Duration millis(String name) throws IOException {
+    public Duration millis(String name) throws IOException {
       return Duration.ofMillis(Math.max(0, Math.min(MAX_MILLIS, number(name))));
     }
 
-    Fields object(String name) throws IOException {
+    public Fields object(String name) throws IOException {
       return new Fields(expected(name, Map.class, values.get(name)));
     }
 
     /** All fields, which must be texts. */
-    Map<String, String> texts() throws IOException {
+    public Map<String, String> texts() throws IOException {
       Map<String, String> texts = new LinkedHashMap<>();
       for (Object name : values.keySet()) {
         texts.put(name.toString(), text(name.toString()));
@@ -67,7 +67,7 @@ final class Json {
     }
 
     /** All fields, which must be whole numbers. */
-    Map<String, Long> numbers() throws IOException {
+    public Map<String, Long> numbers() throws IOException {
       Map<String, Long> numbers = new LinkedHashMap<>();
       for (Object name : values.keySet()) {
         numbers.put(name.toString(), number(name.toString()));
@@ -75,15 +75,15 @@ final class Json {
       return numbers;
     }
 
-    boolean flag(String name) throws IOException {
+    public boolean flag(String name) throws IOException {
       return expected(name, Boolean.class, values.get(name));
     }
 
-    boolean has(String name) {
+    public boolean has(String name) {
       return values.get(name) != null;
     }
 
-    List<?> list(String name) throws IOException {
+    public List<?> list(String name) throws IOException {
       return expected(name, List.class, values.get(name));
     }
 
@@ -97,7 +97,7 @@ final class Json {
   }
 
   /** The object that {@code text} consists of. */
-  static Fields object(String text) throws IOException {
+  public static Fields object(String text) throws IOException {
     Json json = new Json(text);
     Object value = json.value(0);
     json.skipSpace();
@@ -108,7 +108,7 @@ final class Json {
   }
 
   /** {@code value} as an object. */
-  static Fields fields(@Nullable Object value) throws IOException {
+  public static Fields fields(@Nullable Object value) throws IOException {
     if (value instanceof Map<?, ?> map) {
       return new Fields(map);
     }
@@ -116,7 +116,7 @@ final class Json {
   }
 
   /** Writes a number, a text, or a map of these. */
-  static String write(Object value) {
+  public static String write(Object value) {
     if (value instanceof Map<?, ?> map) {
       return map.entrySet().stream()
           .map(field -> write(field.getKey()) + ":" + write(field.getValue()))

@@ -1,16 +1,17 @@
-package io.ringdaemon.client;
+package io.ringdaemon.client.internal;
 
 import java.io.IOException;
 import java.time.Duration;
 
-/** Where one process registers: at the daemon of its host, or in a {@link FakeRing}. */
-interface RegistrationTransport {
+/** The requests with which one process registers at the daemon of its host, or at a fake. */
+public interface RegistrationApi {
   /**
    * The answer to a request.
    *
+   * @param address where others reach the process, as the ring shows it
    * @param valid counts from before the request was sent
    */
-  record Confirmation(String registeredAt, Duration valid) {}
+  record Confirmation(String registeredAt, String address, Duration valid) {}
 
   /** Registers, or changes the state. Is answered at once. Any thread. */
   Confirmation put(RegistrationRequest request) throws IOException;
@@ -26,10 +27,4 @@ interface RegistrationTransport {
   void stopRenewing();
 
   void delete(RegistrationRequest request) throws IOException;
-
-  /** A new client of the ring. */
-  RingClient follow();
-
-  /** How long other processes may need to hear of a registration. */
-  Duration propagationTime();
 }

@@ -1,4 +1,4 @@
-package io.ringdaemon.client;
+package io.ringdaemon.client.internal;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,15 +14,18 @@ final class SmallFiles {
   private SmallFiles() {}
 
   static byte[] read(Path file) throws IOException {
+    if (Files.isDirectory(file)) {
+      throw new IOException(file + ": expected a file, this is a directory");
+    }
     byte[] bytes;
     try (InputStream in = Files.newInputStream(file)) {
       bytes = in.readNBytes(MAX_BYTES + 1);
     } catch (NoSuchFileException e) {
-      throw new NoSuchFileException(file.toString(), null, "there is no such file");
+      throw new NoSuchFileException(file.toString(), null, "no such file");
     } catch (AccessDeniedException e) {
-      throw new AccessDeniedException(file.toString(), null, "this user may not read it");
+      throw new AccessDeniedException(file.toString(), null, "may not be read: permission denied");
     } catch (IOException e) {
-      throw new IOException("can't read " + file + ": " + e.getMessage(), e);
+      throw new IOException(file + ": can't be read: " + e.getMessage(), e);
     }
     if (bytes.length > MAX_BYTES) {
       throw new IOException(file + " is larger than 4 MiB");

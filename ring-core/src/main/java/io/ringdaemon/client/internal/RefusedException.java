@@ -1,27 +1,27 @@
-package io.ringdaemon.client;
+package io.ringdaemon.client.internal;
 
 import java.io.IOException;
 
 /** A daemon has answered with an error. The message is its explanation. */
-final class RefusedException extends IOException {
-  static final String ID_TAKEN = "/problems/id-taken";
+public final class RefusedException extends IOException {
+  public static final String ID_TAKEN = "/problems/id-taken";
   private static final String TOO_MANY = "/problems/too-many-registrations";
 
   private final int status;
   private final String type;
 
   /** {@code type} is that of the problem in the response; empty if it has none. */
-  RefusedException(int status, String type, String detail) {
+  public RefusedException(int status, String type, String detail) {
     super(detail);
     this.status = status;
     this.type = type;
   }
 
-  int status() {
+  public int status() {
     return status;
   }
 
-  String type() {
+  public String type() {
     return type;
   }
 
@@ -35,7 +35,7 @@ final class RefusedException extends IOException {
     return status >= 500 && !type.equals(TOO_MANY);
   }
 
-  RefusedException withMessage(String message) {
+  public RefusedException withMessage(String message) {
     return new RefusedException(status, type, message);
   }
 }

@@ -1,4 +1,4 @@
-package io.ringdaemon.client;
+package io.ringdaemon.client.internal;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -27,7 +27,7 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
 /** TLS with certificates and keys from PEM files. Errors name the file. */
-final class Certificates {
+public final class Certificates {
   private static final char[] NO_PASSWORD = {};
   private static final Pattern KEY =
       Pattern.compile("-----BEGIN PRIVATE KEY-----([^-]*)-----END PRIVATE KEY-----");
@@ -35,20 +35,24 @@ final class Certificates {
   private Certificates() {}
 
   /** Trusts the certificates in a file, and those that they have signed. */
-  static TrustManager trusting(Path pem) throws IOException {
+  public static TrustManager trusting(Path pem) throws IOException {
     try {
-      KeyStore store = emptyStore();
-      int count = 0;
-      for (Certificate one : certificates(pem)) {
-        store.setCertificateEntry("ca-" + count++, one);
-      }
-      TrustManagerFactory trust =
-          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-      trust.init(store);
-      return trust.getTrustManagers()[0];
+      return trusting(certificates(pem));
     } catch (GeneralSecurityException e) {
       throw new IOException("can't use the certificates in " + pem + ": " + e.getMessage(), e);
     }
+  }
+
+  public static TrustManager trusting(List<? extends Certificate> authorities)
+      throws GeneralSecurityException, IOException {
+    KeyStore store = emptyStore();
+    for (Certificate one : authorities) {
+      store.setCertificateEntry("ca-" + store.size(), one);
+    }
+    TrustManagerFactory trust =
+        TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+    trust.init(store);
+    return trust.getTrustManagers()[0];
   }
 
   /** Accepts any certificate. Only for a daemon that would otherwise be asked without TLS. */
@@ -68,25 +72,26 @@ final class Certificates {
   }
 
   /** Shows a client certificate. */
-  static KeyManager showing(Path certificate, Path key) throws IOException {
+  public static KeyManager showing(Path certificate, Path key) throws IOException {
     try {
-      KeyStore store = emptyStore();
-      store.setKeyEntry("own", privateKey(key), NO_PASSWORD, certificates(certificate));
-      KeyManagerFactory keys =
-          KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-      keys.init(store, NO_PASSWORD);
-      return keys.getKeyManagers()[0];
+      return showing(certificates(certificate), privateKey(key));
     } catch (GeneralSecurityException e) {
       throw new IOException(
           "can't use " + certificate + " with the key in " + key + ": " + e.getMessage(), e);
     }
   }
 
+  public static KeyManager showing(List<? extends Certificate> chain, PrivateKey key)
+      throws GeneralSecurityException, IOException {
+    KeyStore store = emptyStore();
+    store.setKeyEntry("own", key, NO_PASSWORD, chain.toArray(new Certificate[0]));
+    KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+    keys.init(store, NO_PASSWORD);
+    return keys.getKeyManagers()[0];
+  }
+
   /** Without {@code trust}, the certificates that the JVM trusts count. */
   static SSLSocketFactory sockets(Optional<TrustManager> trust, Optional<KeyManager> own) {
-    if (trust.isEmpty() && own.isEmpty()) {
-      return (SSLSocketFactory) SSLSocketFactory.getDefault();
-    }
     try {
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(
@@ -105,13 +110,12 @@ final class Certificates {
     return store;
   }
 
-  private static Certificate[] certificates(Path pem) throws IOException {
+  private static List<Certificate> certificates(Path pem) throws IOException {
     try {
-      Certificate[] all =
-          CertificateFactory.getInstance("X.509")
-              .generateCertificates(new ByteArrayInputStream(SmallFiles.read(pem)))
-              .toArray(Certificate[]::new);
-      if (all.length == 0) {
+      var bytes = new ByteArrayInputStream(SmallFiles.read(pem));
+      List<Certificate> all =
+          List.copyOf(CertificateFactory.getInstance("X.509").generateCertificates(bytes));
+      if (all.isEmpty()) {
         throw new IOException(pem + " has no certificate");
       }
       return all;

@@ -1,18 +1,24 @@
-package io.ringdaemon.client;
+package io.ringdaemon.client.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Which daemon gets which token. Nothing here connects. */
 class DaemonFinderTest {
@@ -21,7 +27,7 @@ class DaemonFinderTest {
   @TempDir Path folder;
 
   private DaemonAddress find(String... urls) throws IOException {
-    DaemonFinder finder = new DaemonFinder(variables, folder);
+    DaemonFinder finder = new DaemonFinder(ClientKind.APPLICATION, variables, folder);
     List.of(urls).forEach(finder::daemon);
     return finder.find().get(0);
   }
@@ -42,15 +48,47 @@ class DaemonFinderTest {
     assertThat(find("http://other.example")).hasToString("http://other.example");
   }
 
+  static Stream<String> urls() throws IOException {
+    try (InputStream in = DaemonFinderTest.class.getResourceAsStream("/client/urls.txt")) {
+      String text = new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8);
+      return text.lines().filter(line -> !line.isBlank() && !line.startsWith("#"));
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("urls")
+  void aUrlMeansTheSameInAllLanguages(String line) throws IOException {
+    int end = line.lastIndexOf("\" = ");
+    String expected = line.substring(end + 4);
+    variables.put("RING_DAEMON_URL", line.substring(1, end).translateEscapes());
+    if (expected.equals("refused")) {
+      assertThatThrownBy(this::find)
+          .isInstanceOf(IllegalArgumentException.class)
+          .hasMessageNotContaining("sesame")
+          .hasNoCause();
+      return;
+    }
+    DaemonUrl url = find().url();
+    assertThat(
+            String.join(
+                " ",
+                url.secured() ? "https" : "http",
+                url.host().toLowerCase(Locale.ROOT),
+                Integer.toString(url.port()),
+                url.path().isEmpty() ? "-" : url.path()))
+        .isEqualTo(expected);
+    assertThat(url.toString()).doesNotContain("sesame");
+  }
+
   @Test
   void theWorkersTokenIsPreferredAndMayAppearLater() throws IOException {
     AccessToken token = find().token();
-    assertThat(token.value()).isEmpty();
+    assertThat(token.header()).isEmpty();
     file("operator.token", "boss\n");
-    assertThat(find().token().value()).isEqualTo("boss");
+    assertThat(find().token().header()).isEqualTo("Bearer boss");
     file("worker.token", "worker\n");
-    token.readAgain();
-    assertThat(token.value()).isEqualTo("worker");
+    assertThat(token.hasReplaced("")).isTrue();
+    assertThat(token.header()).isEqualTo("Bearer worker");
   }
 
   @ParameterizedTest
@@ -69,17 +107,17 @@ class DaemonFinderTest {
       throws IOException {
     file("worker.token", "default");
     variables.put("RING_DAEMON_URL", "https://ring.example");
-    assertThat(find(url).token().value()).isEqualTo(byDefault);
+    assertThat(find(url).token().header().replace("Bearer ", "")).isEqualTo(byDefault);
     variables.put("RING_DAEMON_TOKEN_FILE", file("token", "env"));
-    assertThat(find(url).token().value()).isEqualTo(byVariable);
+    assertThat(find(url).token().header().replace("Bearer ", "")).isEqualTo(byVariable);
   }
 
   @Test
   void theProgramsTokenWins() throws IOException {
     variables.put("RING_DAEMON_TOKEN_FILE", folder.resolve("missing").toString());
-    DaemonFinder finder = new DaemonFinder(variables, folder);
+    DaemonFinder finder = new DaemonFinder(ClientKind.APPLICATION, variables, folder);
     finder.token("own");
-    assertThat(finder.find().get(0).token().value()).isEqualTo("own");
+    assertThat(finder.find().get(0).token().header()).isEqualTo("Bearer own");
     assertThatThrownBy(() -> finder.token("two\nlines")).hasMessageContaining("one line");
   }
 
