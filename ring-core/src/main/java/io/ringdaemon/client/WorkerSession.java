@@ -256,7 +256,10 @@ public final class WorkerSession {
     return givenUp && !hasLeft();
   }
 
-  /** Whether the next request is worth sending beside one that waits at the daemon. */
+  /**
+   * Whether the worker has released an item or begun to leave since its last request. The next
+   * request should then be sent at once, even if the daemon is still holding the last one.
+   */
   public boolean hasNews() {
     return hasNews;
   }

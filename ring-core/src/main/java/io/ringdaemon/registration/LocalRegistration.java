@@ -36,7 +36,18 @@ final class LocalRegistration {
   /** Timestamps count seconds, so writing more often would make them run ahead of the clock. */
   private static final Duration REPAIR_INTERVAL = Duration.ofSeconds(1);
 
-  private static final String EXPIRED = "its process has stopped renewing its registration";
+  private static final String NOT_RENEWED = "its process has stopped renewing its registration";
+
+  private enum State {
+    /** Its first request is about to be handled, and its entry isn't written yet. */
+    NEW,
+    /** The process has renewed in time. {@code expiry} leads to EXPIRED. */
+    RENEWED,
+    /** The entry says that the process has stopped renewing. {@code expiry} removes the entry. */
+    EXPIRED,
+    /** The registrar has forgotten it. No renewal waits, and {@code expiry} is cancelled. */
+    ENDED
+  }
 
   /** A renewal that isn't answered yet, so that a closed connection shows the process's death. */
   private record Waiting(CompletableFuture<Confirmation> answer, long arrived, Loop.Timer timer) {}
@@ -47,11 +58,9 @@ final class LocalRegistration {
   private RegistrationRequest request;
   private HandoverProgress handover = HandoverProgress.UNKNOWN;
   private long renewed; // elapsed time at the last renewal
-  private boolean written; // its first request has been handled
-  private boolean expired;
-  private boolean ended;
-  private boolean repaired; // within the last REPAIR_INTERVAL
-  private Loop.Timer expiry = () -> {}; // once it has expired: its removal
+  private State state = State.NEW;
+  private boolean repairPaused; // the entry was restored within the last REPAIR_INTERVAL
+  private Loop.Timer expiry = () -> {};
   private @Nullable Waiting waiting;
 
   LocalRegistration(Host host, ApplicationRing ring, RegistrationRequest request, Runnable onEnd) {
@@ -82,7 +91,7 @@ final class LocalRegistration {
   Optional<UnfinishedHandover> unfinishedHandover() {
     return handover == HandoverProgress.NONE || handover == HandoverProgress.DONE
         ? Optional.empty()
-        : Optional.of(new UnfinishedHandover(request.ring(), request.id(), handover, expired));
+        : Optional.of(new UnfinishedHandover(request.ring(), request.id(), handover, isExpired()));
   }
 
   /**
@@ -90,11 +99,10 @@ final class LocalRegistration {
    * cancels the answer, on any thread, if the client disconnects.
    */
   CompletableFuture<Confirmation> renew(RegistrationRequest next, Duration wait) {
-    boolean changes = !written || expired || !next.equals(request);
-    written = true;
+    boolean changes = state != State.RENEWED || !next.equals(request);
     request = next;
     renewed = host.world.nanoTime();
-    expired = false;
+    state = State.RENEWED;
     expireAfter(next.ttl());
     if (changes) {
       publish();
@@ -157,7 +165,7 @@ final class LocalRegistration {
     if (host.restart.isPresent()) {
       return; // the process was promised the grace, and this daemon ends in a moment
     }
-    expired = true;
+    state = State.EXPIRED;
     expiry = host.world.loop().after(KEPT_EXPIRED, this::remove);
     update();
   }
@@ -171,16 +179,16 @@ final class LocalRegistration {
 
   /** Must be called after each change of the ring. Gives way, or restores the entry. */
   void check() {
-    if (!keepsId() || repaired || isWritten()) {
+    if (!keepsId() || repairPaused || isWritten()) {
       return;
     }
-    repaired = true;
+    repairPaused = true;
     host.world
         .loop()
         .after(
             REPAIR_INTERVAL,
             () -> {
-              repaired = false;
+              repairPaused = false;
               check();
             });
     boolean wasRemoved = entry().isEmpty();
@@ -193,14 +201,14 @@ final class LocalRegistration {
   /** Ends this registration if it has no right to its id any more. */
   private boolean keepsId() {
     Optional<InstanceDesc> entry = entry();
-    if (ended || isOwn(entry)) {
-      return !ended;
+    if (state == State.ENDED || isOwn(entry)) {
+      return state != State.ENDED;
     }
     Optional<InstanceDesc> winner =
         entry
             .filter(other -> host.isHeld(other, ring.ring()))
             .filter(other -> !request.process().outranks(other.registrant().orElseThrow()));
-    if (expired || winner.filter(this::hasOwnIncarnation).isPresent()) {
+    if (isExpired() || winner.filter(this::hasOwnIncarnation).isPresent()) {
       end(); // in the second case, the process has turned to another daemon
     } else if (winner.isPresent()) {
       var refusal = RegistrationRefusedException.takenBy(winner.get());
@@ -212,7 +220,7 @@ final class LocalRegistration {
           "was registered on %s too, and later, so the process on this host has lost the ID"
               .formatted(winner.get().origin().node().name()));
     }
-    return !ended;
+    return state != State.ENDED;
   }
 
   /** Takes the instance out of the ring, unless the entry has become another process's. */
@@ -226,10 +234,14 @@ final class LocalRegistration {
 
   /** Stops without a write. */
   void end() {
-    ended = true;
+    state = State.ENDED;
     expiry.cancel();
     answerWaiting();
     onEnd.run();
+  }
+
+  private boolean isExpired() {
+    return state == State.EXPIRED;
   }
 
   private Optional<InstanceDesc> entry() {
@@ -255,13 +267,14 @@ final class LocalRegistration {
   }
 
   private InstanceDesc wanted() {
-    String failing = expired ? EXPIRED : host.problem.isEmpty() ? request.failing() : host.problem;
+    String failing =
+        isExpired() ? NOT_RENEWED : host.problem.isEmpty() ? request.failing() : host.problem;
     return InstanceDesc.of(request.id(), request.address(), "")
         .withState(request.state())
         .withRegistered(request.process().registeredMillis() / 1_000)
         .withReadOnly(entry().map(InstanceDesc::readOnly).orElse(ReadOnly.NEVER))
         .withVersions(Map.of(InstanceDesc.RING_DAEMON, InstanceDesc.PROTOCOL))
         .withOrigin(new Origin(host.self, failing, host.restart))
-        .withRegistrant(request.process().withExpired(expired));
+        .withRegistrant(request.process().withExpired(isExpired()));
   }
 }

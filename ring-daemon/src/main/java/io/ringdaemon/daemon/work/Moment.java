@@ -24,7 +24,7 @@ public record Moment(Ticker ticker, long nanos, long uptime) {
     return new Moment(ticker, ticker.nanoTime(), uptime);
   }
 
-  /** In real time, for the deadlines of a process that no daemon renews. */
+  /** By the real clock, even if a test has given the command another {@link Ticker}. */
   public static Moment now() {
     return now(Ticker.SYSTEM);
   }
