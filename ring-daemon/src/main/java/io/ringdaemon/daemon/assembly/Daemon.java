@@ -21,6 +21,7 @@ import io.ringdaemon.daemon.runtime.PartitionRuntime;
 import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.election.Majority;
 import io.ringdaemon.election.WorkLease;
+import io.ringdaemon.gossip.mesh.JoinResult;
 import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.gossip.mesh.security.WatchedFiles;
 import io.ringdaemon.node.Courier;
@@ -583,10 +584,16 @@ public final class Daemon implements Service {
     return answer.whenCompleteAsync((done, failure) -> timer.cancel(false), node.answers());
   }
 
+  private static Map<String, String> reasons(Map<String, JoinResult> results) {
+    Map<String, String> reasons = new LinkedHashMap<>();
+    results.forEach((seed, result) -> reasons.put(seed, result.reason()));
+    return reasons;
+  }
+
   @Override
   public CompletionStage<Map<String, String>> join(List<String> addresses) {
     return node.gossip()
-        .map(it -> node.offLoop(it.mesh().join(addresses)))
+        .map(it -> node.offLoop(it.mesh().join(addresses).thenApply(Daemon::reasons)))
         .orElseGet(
             () -> {
               Map<String, String> none = new LinkedHashMap<>();

@@ -127,7 +127,7 @@ final class RunCommand extends CliCommand {
     } catch (ConfigException refused) {
       throw refused;
     } catch (RuntimeException failure) {
-      throw new CommandFailure(ExitCode.NO, StartFailure.line(failure));
+      throw new CommandFailure(ExitCode.NO, StartFailure.line(failure, config.memberlist().bindPort()));
     }
   }
 }

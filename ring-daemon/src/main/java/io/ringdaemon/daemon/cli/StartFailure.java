@@ -1,31 +1,28 @@
 package io.ringdaemon.daemon.cli;
 
 import io.ringdaemon.daemon.local.PortOwner;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import io.ringdaemon.web.http.CannotListenException;
 
 /**
  * Says in one line why the daemon did not start. What can't be bound, locked or read names itself
  * and the remedy.
  */
 final class StartFailure {
-  private static final Pattern TAKEN = Pattern.compile("cannot listen on \\S+:(\\d{1,5}) .*in use");
-
   private StartFailure() {}
 
-  static String line(Throwable failure) {
+  static String line(Throwable failure, int gossipPort) {
     Throwable cause = failure.getCause();
     String text = failure.getMessage();
     if (cause != null && (text == null || text.equals(cause.toString()))) {
-      return line(cause);
+      return line(cause, gossipPort);
     }
     String line =
         "Can't start: " + (text == null ? failure.toString() : text).replaceAll("\\R\\s*", " ");
-    Matcher taken = TAKEN.matcher(line);
-    return taken.find()
-        ? PortOwner.describe(Integer.parseInt(taken.group(1)))
-            .map(owner -> line + ". " + owner)
-            .orElse(line)
-        : line;
+    if (!CannotListenException.isPortTaken(failure)) {
+      return line;
+    }
+    // All servers but that of gossip name their port.
+    int port = failure instanceof CannotListenException server ? server.port() : gossipPort;
+    return PortOwner.describe(port).map(owner -> line + ". " + owner).orElse(line);
   }
 }

@@ -7,6 +7,7 @@ import io.ringdaemon.daemon.config.ShorthandFlags;
 import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.daemon.local.NettyLoop;
+import io.ringdaemon.gossip.mesh.JoinResult;
 import io.ringdaemon.gossip.mesh.Mesh;
 import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.gossip.mesh.peers.PeerMemory;
@@ -24,7 +25,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -57,11 +57,13 @@ final class TrialJoin implements Mesh.Listener {
   private final Map<String, SharedOptions> answers = new ConcurrentSkipListMap<>(); // by name
   private final MessageCodec codec = new MessageCodec(List.of());
   private final NodeSetup node;
+  private final World world;
   private final Mesh mesh;
   private final Interruption interruption;
 
-  private TrialJoin(NodeSetup node, Mesh mesh, Interruption interruption) {
+  private TrialJoin(NodeSetup node, World world, Mesh mesh, Interruption interruption) {
     this.node = node;
+    this.world = world;
     this.mesh = mesh;
     this.interruption = interruption;
   }
@@ -87,7 +89,7 @@ final class TrialJoin implements Mesh.Listener {
           ScalecubeEngine.mesh(
               daemon.mesh(world.now().toEpochMilli(), ""), world, Metrics.noop(), PeerMemory.NONE);
       try {
-        return new TrialJoin(node, mesh, interruption).join();
+        return new TrialJoin(node, world, mesh, interruption).join();
       } finally {
         mesh.leave().toCompletableFuture().join();
       }
@@ -120,7 +122,7 @@ final class TrialJoin implements Mesh.Listener {
 
   private Optional<SharedOptions> askForOptions() {
     var question = new Message.Direct(SharedOptions.TOPIC, new byte[0]);
-    byte[] bytes = codec.encode(question, InstantSource.system().instant());
+    byte[] bytes = codec.encode(question, world.now());
     if (!interruption.await(
         ANSWER_TIMEOUT,
         () -> {
@@ -158,23 +160,23 @@ final class TrialJoin implements Mesh.Listener {
     if (seeds.isEmpty()) {
       throw refused("the token names no host but this one. Run this on another host.");
     }
-    Map<String, String> results = Map.of();
+    Map<String, JoinResult> results = Map.of();
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
       results = mesh.join(seeds).toCompletableFuture().join();
-      if (results.containsValue("")) {
+      if (results.containsValue(JoinResult.ANSWERED)) {
         return;
       }
       interruption.pause(PAUSE);
     }
     results.forEach(
-        (seed, why) -> {
-          if (why.contains("encrypt") || why.contains("belongs to cluster")) {
+        (seed, result) -> {
+          if (result.kind() == JoinResult.Kind.EXCLUDED) {
             throw otherKey(seed);
           }
         });
     throw notYet(
         results.entrySet().stream()
-            .map(result -> result.getKey() + " (" + result.getValue() + ")")
+            .map(result -> result.getKey() + " (" + result.getValue().reason() + ")")
             .collect(Collectors.joining(", ", "Tried ", ".")));
   }
 

@@ -41,6 +41,7 @@ import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;
+import io.ringdaemon.web.http.CannotListenException;
 import io.ringdaemon.web.http.Router;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
@@ -139,11 +140,13 @@ public final class Dns implements Feature {
                 .bind(address))) {
       if (!bound.awaitUninterruptibly().isSuccess()) {
         stop();
-        throw new IllegalStateException(
+        throw new CannotListenException(
             "cannot listen on %s for DNS: %s. Change dns.listen_port or dns.listen_address"
                 .formatted(
                     new HostPort(config.listenAddress(), config.listenPort()),
-                    Failures.message(bound.cause())));
+                    Failures.message(bound.cause())),
+            config.listenPort(),
+            bound.cause());
       }
     }
     if (wildcard) {

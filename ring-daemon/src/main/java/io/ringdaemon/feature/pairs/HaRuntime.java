@@ -11,6 +11,7 @@ import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.time.World;
 import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.http.CannotListenException;
 import io.ringdaemon.web.http.HttpLimits;
 import io.ringdaemon.web.http.HttpProblem;
 import io.ringdaemon.web.http.HttpServer;
@@ -149,9 +150,10 @@ final class HaRuntime implements PairSource {
         .start(address.host(), address.port())
         .exceptionally(
             failure -> {
-              throw new IllegalStateException(
+              throw new CannotListenException(
                   "cannot listen on %s for remote write: %s; choose another ha.listen_address"
                       .formatted(address, reason(Failures.unwrapped(failure))),
+                  address.port(),
                   failure);
             });
   }

@@ -1,5 +1,6 @@
 package io.ringdaemon.daemon.assembly;
 
+import io.ringdaemon.gossip.mesh.JoinResult;
 import io.ringdaemon.gossip.mesh.Mesh;
 import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.gossip.mesh.PeerState;
@@ -50,7 +51,7 @@ final class FakeMesh implements Mesh {
   }
 
   @Override
-  public CompletionStage<Map<String, String>> join(List<String> seeds) {
+  public CompletionStage<Map<String, JoinResult>> join(List<String> seeds) {
     return CompletableFuture.completedFuture(Map.of());
   }
 

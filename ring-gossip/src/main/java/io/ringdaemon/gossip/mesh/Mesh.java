@@ -110,10 +110,9 @@ public interface Mesh {
 
   /**
    * Contacts additional seeds ({@code host:port}, {@code dns+name:port}, {@code dnssrv+name}), and
-   * remembers them. Completes within 4 s with an entry for each seed: empty if a node answered,
-   * otherwise the reason. Never fails.
+   * remembers them. Completes within 4 s with a result for each seed. Never fails.
    */
-  CompletionStage<Map<String, String>> join(List<String> seeds);
+  CompletionStage<Map<String, JoinResult>> join(List<String> seeds);
 
   /** Removes a DEAD or LEFT peer from the list. Has no effect on other peers. */
   void forget(NodeLife peer);

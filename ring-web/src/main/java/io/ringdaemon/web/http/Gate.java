@@ -4,6 +4,7 @@ import io.ringdaemon.metrics.Metrics;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -95,12 +96,12 @@ public final class Gate {
     for (String header : TOKEN_HEADERS) {
       String token = request.header(header).orElse("").strip();
       if (!token.isEmpty()) { // clients without a token may send an empty header
-        return byToken(current, token, "token", request.caller().address());
+        return byToken(current, token, Credential.TOKEN, request.caller().address());
       }
     }
     if (ConsulDialect.appliesTo(request.path()) && !request.query().text("token").isEmpty()) {
       String token = request.query().text("token").strip();
-      return byToken(current, token, "token", request.caller().address());
+      return byToken(current, token, Credential.TOKEN, request.caller().address());
     }
     Optional<Identity> identity =
         current
@@ -143,16 +144,23 @@ public final class Gate {
         .ofType("role-required");
   }
 
+  /** How a client has signed in. In lower case, the reason of a refusal in metrics and the log. */
+  private enum Credential {
+    TOKEN,
+    PASSWORD,
+    OTHER
+  }
+
   private CompletionStage<Identity> byHeader(Accounts current, String header, String address) {
     int space = header.indexOf(' ');
     String scheme = space < 0 ? header : header.substring(0, space);
     String value = space < 0 ? "" : header.substring(space + 1).strip();
     if (scheme.equalsIgnoreCase("bearer")) {
-      return byToken(current, value, "token", address);
+      return byToken(current, value, Credential.TOKEN, address);
     }
     return scheme.equalsIgnoreCase("basic")
         ? byBasic(current, value, address)
-        : refuse("other", address);
+        : refuse(Credential.OTHER, address);
   }
 
   private CompletionStage<Identity> byBasic(Accounts current, String base64, String address) {
@@ -160,23 +168,24 @@ public final class Gate {
     try {
       pair = new String(Base64.getDecoder().decode(base64), StandardCharsets.UTF_8);
     } catch (IllegalArgumentException notBase64) {
-      return refuse("other", address);
+      return refuse(Credential.OTHER, address);
     }
     int colon = pair.indexOf(':');
     String password = colon < 0 ? "" : pair.substring(colon + 1);
-    return byToken(current, password, "password", address);
+    return byToken(current, password, Credential.PASSWORD, address);
   }
 
   private CompletionStage<Identity> byToken(
-      Accounts current, String token, String reason, String address) {
+      Accounts current, String token, Credential kind, String address) {
     return current
         .byToken(token)
         .<CompletionStage<Identity>>map(CompletableFuture::completedFuture)
-        .orElseGet(() -> refuse(reason, address));
+        .orElseGet(() -> refuse(kind, address));
   }
 
   /** Refuses a wrong credential after a delay, to slow down guessing. */
-  private CompletionStage<Identity> refuse(String reason, String address) {
+  private CompletionStage<Identity> refuse(Credential kind, String address) {
+    String reason = kind.name().toLowerCase(Locale.ROOT);
     counter(reason).increment();
     if (pendingRefusals.incrementAndGet() > MAX_PENDING_REFUSALS) {
       pendingRefusals.decrementAndGet();
@@ -189,7 +198,7 @@ public final class Gate {
           pendingRefusals.decrementAndGet();
           pendingByAddress.computeIfPresent(address, (key, count) -> count > 1 ? count - 1 : null);
           log.log(System.Logger.Level.DEBUG, "login refused reason={0}", reason);
-          throw challenge(reason.equals("password") ? UNKNOWN_PASSWORD : "Unknown token.");
+          throw challenge(kind == Credential.PASSWORD ? UNKNOWN_PASSWORD : "Unknown token.");
         },
         afterMillis.apply(delay));
   }

@@ -24,8 +24,8 @@ import io.netty.handler.timeout.WriteTimeoutHandler;
 import io.netty.util.NettyRuntime;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.ringdaemon.metrics.Metrics;
-import java.net.BindException;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -105,7 +105,8 @@ public final class HttpServer {
     CompletableFuture<InetSocketAddress> bound = new CompletableFuture<>();
     InetSocketAddress address = new InetSocketAddress(host, port);
     if (address.isUnresolved()) {
-      bound.completeExceptionally(cannotListen(host, port, "unknown host name", null));
+      bound.completeExceptionally(
+          cannotListen(host, port, new UnknownHostException("unknown host name")));
       return bound;
     }
     ChannelFuture binding = bootstrap().bind(address);
@@ -117,7 +118,7 @@ public final class HttpServer {
             shared.connections().add(listening);
             bound.complete((InetSocketAddress) listening.localAddress());
           } else {
-            bound.completeExceptionally(cannotListen(host, port, reason(cause), cause));
+            bound.completeExceptionally(cannotListen(host, port, cause));
           }
         });
     return bound;
@@ -220,23 +221,13 @@ public final class HttpServer {
     return new ServerChannelRecvByteBufAllocator().maxMessagesPerRead(MAX_ACCEPTED_AT_ONCE);
   }
 
-  private static String reason(Throwable cause) {
-    String message = String.valueOf(cause.getMessage());
-    return cause instanceof BindException && message.contains("already in use")
-        ? "address already in use"
-        : message;
-  }
-
-  private static CannotListenException cannotListen(
-      String host, int port, String why, @org.jspecify.annotations.Nullable Throwable cause) {
+  private static CannotListenException cannotListen(String host, int port, Throwable cause) {
+    String why =
+        CannotListenException.isPortTaken(cause)
+            ? "address already in use; choose another with --http or stop the other program"
+            : cause.getMessage() + "; choose another with --http";
     String printedHost = host.contains(":") ? "[" + host + "]" : host;
-    String advice =
-        why.equals("address already in use")
-            ? "choose another with --http or stop the other program"
-            : "choose another with --http";
-    RuntimeException inner = new IllegalStateException(why);
     return new CannotListenException(
-        "cannot listen on %s:%d for HTTP: %s; %s".formatted(printedHost, port, why, advice),
-        cause == null ? inner : cause);
+        "cannot listen on %s:%d for HTTP: %s".formatted(printedHost, port, why), port, cause);
   }
 }

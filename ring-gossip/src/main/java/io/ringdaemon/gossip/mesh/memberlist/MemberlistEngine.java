@@ -24,6 +24,7 @@ import io.ringdaemon.gossip.mesh.peers.Problems;
 import io.ringdaemon.gossip.mesh.security.ConnectionFailure;
 import io.ringdaemon.gossip.mesh.wire.Address;
 import io.ringdaemon.gossip.mesh.wire.HostNetwork;
+import io.ringdaemon.gossip.mesh.wire.Loss;
 import io.ringdaemon.gossip.mesh.wire.MeshMetrics;
 import io.ringdaemon.gossip.mesh.wire.TextCheck;
 import io.ringdaemon.gossip.mesh.wire.Wire;
@@ -73,7 +74,10 @@ public final class MemberlistEngine implements MeshEngine {
   }
 
   private static final Logger LOG = LoggerFactory.getLogger(MemberlistEngine.class);
+
+  /** An error of memberlist's protocol has only a text, so other daemons compare this one. */
   private static final String NOT_RUNNING = "this node is starting or leaving";
+
   private static final Duration STREAM_TIMEOUT = Duration.ofSeconds(2);
   private static final long MAX_WAITING = 8 << 20;
   private static final int MAX_PINGS = 1_000;
@@ -246,7 +250,7 @@ public final class MemberlistEngine implements MeshEngine {
                         () -> {},
                         why -> {
                           metrics.dropped(why);
-                          if (why.equals("unreachable")) {
+                          if (why == Loss.UNREACHABLE) {
                             onLoop(() -> onNoAnswer(send.to()));
                           }
                         })));
@@ -295,7 +299,7 @@ public final class MemberlistEngine implements MeshEngine {
   public void contact(String address, Wire.Delivery delivery) {
     Optional<Address> to = Address.canonical(address);
     if (to.isEmpty() || address.equals(mesh.self().address()) || joining.containsKey(address)) {
-      delivery.lost("unreachable");
+      delivery.lost(Loss.UNREACHABLE);
       return;
     }
     exchange(to.get(), true, delivery);
@@ -327,7 +331,7 @@ public final class MemberlistEngine implements MeshEngine {
                     } else {
                       mesh.onRefused(address, "refused us: " + why, true);
                     }
-                    delivery.lost("unreachable");
+                    delivery.lost(Loss.UNREACHABLE);
                   }
                 });
           }
@@ -342,7 +346,7 @@ public final class MemberlistEngine implements MeshEngine {
                   } else if (joins) {
                     mesh.onUnreachable(address, why);
                   }
-                  delivery.lost("unreachable");
+                  delivery.lost(Loss.UNREACHABLE);
                 });
           }
         };
@@ -430,7 +434,7 @@ public final class MemberlistEngine implements MeshEngine {
       return;
     }
     if (!swim().recognizes(nameOf(peer.get().peer()), now()) || (other && !knowsOthersValues())) {
-      metrics.dropped("unreachable");
+      metrics.dropped(Loss.UNREACHABLE);
       return;
     }
     ByteString content = ByteString.copyFrom(message);
@@ -622,7 +626,7 @@ public final class MemberlistEngine implements MeshEngine {
     }
     Member sender = reachable.get(message.get().sender());
     if (sender == null) {
-      metrics.dropped("unreachable");
+      metrics.dropped(Loss.UNREACHABLE);
       return;
     }
     peers.onMessage(sender.id());

@@ -34,6 +34,7 @@ import io.ringdaemon.gossip.mesh.security.TlsCredentials;
 import io.ringdaemon.gossip.mesh.security.TlsFailures;
 import io.ringdaemon.gossip.mesh.security.TlsPipeline;
 import io.ringdaemon.gossip.mesh.wire.Address;
+import io.ringdaemon.gossip.mesh.wire.Loss;
 import io.ringdaemon.gossip.mesh.wire.NettyNetwork;
 import io.ringdaemon.gossip.mesh.wire.Wire;
 import io.ringdaemon.gossip.wire.StateLimit;
@@ -108,8 +109,6 @@ final class NettyTransport extends NettyNetwork {
   private static final Duration LIFETIME = Duration.ofSeconds(10);
   private static final String NO_ANSWER =
       "closes the connection without an answer: memberlist.cluster_label or encryption differs there";
-
-  private static final Set<String> OWN_LIMITS = Set.of("limit", "memory");
 
   private final boolean overTcp;
 
@@ -228,7 +227,7 @@ final class NettyTransport extends NettyNetwork {
     if (overTcp) {
       write(to, DskitFrame.encode(sender, packet), delivery);
     } else if (udp == null) {
-      delivery.lost("unreachable");
+      delivery.lost(Loss.UNREACHABLE);
     } else {
       InetSocketAddress target = new InetSocketAddress(to.ip(), to.port());
       udp.writeAndFlush(new DatagramPacket(Unpooled.wrappedBuffer(packet), target))
@@ -237,7 +236,7 @@ final class NettyTransport extends NettyNetwork {
                 if (done.isSuccess()) {
                   delivery.written();
                 } else {
-                  delivery.lost("unreachable");
+                  delivery.lost(Loss.UNREACHABLE);
                 }
               });
     }
@@ -274,14 +273,11 @@ final class NettyTransport extends NettyNetwork {
             ChannelFuture unused = context.close();
           }
         },
-        (channel, why) -> {
-          if (channel == null) {
-            delivery.lost(OWN_LIMITS.contains(why) ? why : "unreachable");
-          } else {
-            delivery.written();
-            endOutput(channel);
-          }
-        });
+        channel -> {
+          delivery.written();
+          endOutput(channel);
+        },
+        (loss, why) -> delivery.lost(loss));
   }
 
   /**
@@ -309,10 +305,7 @@ final class NettyTransport extends NettyNetwork {
         stream(message),
         timeout,
         asking,
-        (channel, why) -> {
-          if (channel == null) {
-            asking.fail(why, false);
-          } else {
+        channel -> {
             ScheduledFuture<?> unused =
                 group
                     .next()
@@ -323,24 +316,25 @@ final class NettyTransport extends NettyNetwork {
                         },
                         timeout.toNanos(),
                         TimeUnit.NANOSECONDS);
-          }
-        });
+        },
+        (loss, why) -> asking.fail(why, false));
   }
 
-  /** Connects and writes. Then {@code written} gets the channel, or the reason of the failure. */
+  /** Connects and writes. Then calls {@code written}, or {@code failed} with the reason in words. */
   private void connect(
       Address to,
       byte[] bytes,
       Duration timeout,
       ChannelHandler handler,
-      BiConsumer<@Nullable Channel, String> written) {
+      Consumer<Channel> written,
+      BiConsumer<Loss, String> failed) {
     if (closing.get() || outgoing.size() >= MAX_CONNECTIONS) {
-      written.accept(null, "limit");
+      failed.accept(Loss.LIMIT, "limit");
       return;
     }
     if (held.addAndGet(bytes.length) > MAX_HELD) {
       held.addAndGet(-bytes.length);
-      written.accept(null, "memory");
+      failed.accept(Loss.MEMORY, "memory");
       return;
     }
     String host = to.ip().getHostAddress();
@@ -356,7 +350,7 @@ final class NettyTransport extends NettyNetwork {
         connected -> {
           if (!connected.isSuccess()) {
             held.addAndGet(-bytes.length);
-            written.accept(null, describe(connected.cause(), timeout));
+            failed.accept(Loss.UNREACHABLE, unreachable(connected.cause(), timeout).reason());
             return;
           }
           Channel channel = connecting.channel();
@@ -366,10 +360,10 @@ final class NettyTransport extends NettyNetwork {
                   done -> {
                     held.addAndGet(-bytes.length);
                     if (done.isSuccess()) {
-                      written.accept(channel, "");
+                      written.accept(channel);
                     } else {
                       channel.pipeline().fireExceptionCaught(done.cause()); // may be due to TLS
-                      written.accept(null, "closed the connection");
+                      failed.accept(Loss.UNREACHABLE, "closed the connection");
                     }
                   });
         });

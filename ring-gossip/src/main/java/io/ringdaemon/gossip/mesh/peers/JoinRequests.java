@@ -1,5 +1,6 @@
 package io.ringdaemon.gossip.mesh.peers;
 
+import io.ringdaemon.gossip.mesh.JoinResult;
 import io.ringdaemon.gossip.mesh.wire.Wire;
 import io.ringdaemon.time.Loop;
 import io.ringdaemon.time.World;
@@ -23,7 +24,7 @@ final class JoinRequests {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
   private static final int MAX_CALLS = 32;
   private static final int MAX_SEEDS = 100;
-  private static final String CONTACTED = "";
+  private static final JoinResult UNREACHABLE = JoinResult.failed("unreachable");
 
   private final World world;
   private final Resolver resolver;
@@ -37,11 +38,11 @@ final class JoinRequests {
     this.contact = contact;
   }
 
-  /** Completes with an entry for each seed: empty if a node answered, otherwise the reason. */
-  void join(List<String> seeds, CompletableFuture<Map<String, String>> answered) {
+  /** Completes with a result for each seed. */
+  void join(List<String> seeds, CompletableFuture<Map<String, JoinResult>> answered) {
     if (open.size() >= MAX_CALLS || seeds.size() > MAX_SEEDS) {
-      Map<String, String> refused = new LinkedHashMap<>();
-      seeds.forEach(seed -> refused.put(seed, "too many at once"));
+      Map<String, JoinResult> refused = new LinkedHashMap<>();
+      seeds.forEach(seed -> refused.put(seed, JoinResult.failed("too many at once")));
       answered.complete(refused);
       return;
     }
@@ -51,18 +52,18 @@ final class JoinRequests {
   }
 
   /** Reports why an address could not be contacted. */
-  void failed(String address, String why) {
+  void failed(String address, JoinResult why) {
     open.forEach(call -> call.why.computeIfPresent(address, (a, unknown) -> why));
   }
 
   private final class Call {
-    private final CompletableFuture<Map<String, String>> answered;
-    private final Map<String, String> outcome = new LinkedHashMap<>(); // by seed
-    private final Map<String, String> why = new LinkedHashMap<>(); // by address
+    private final CompletableFuture<Map<String, JoinResult>> answered;
+    private final Map<String, JoinResult> outcome = new LinkedHashMap<>(); // by seed
+    private final Map<String, JoinResult> why = new LinkedHashMap<>(); // by address
     private final Map<String, Integer> waiting = new LinkedHashMap<>(); // by seed: addresses
     private Loop.@Nullable Timer timer;
 
-    private Call(CompletableFuture<Map<String, String>> answered) {
+    private Call(CompletableFuture<Map<String, JoinResult>> answered) {
       this.answered = answered;
     }
 
@@ -71,15 +72,15 @@ final class JoinRequests {
       found.forEach(
           (seed, resolved) -> {
             if (resolved.addresses().isEmpty()) {
-              outcome.put(seed, resolved.problem());
+              outcome.put(seed, JoinResult.failed(resolved.problem()));
               return;
             }
             List<String> sampled =
                 Resolver.sample(resolved.addresses(), Resolver.SAMPLE, world.chance());
-            outcome.put(seed, "no answer within " + TIMEOUT.toSeconds() + " s");
+            outcome.put(seed, JoinResult.failed("no answer within " + TIMEOUT.toSeconds() + " s"));
             waiting.put(seed, sampled.size());
             selected.put(seed, sampled);
-            sampled.forEach(address -> why.put(address, "unreachable"));
+            sampled.forEach(address -> why.put(address, UNREACHABLE));
           });
       timer = world.loop().after(TIMEOUT, this::finish);
       selected.forEach((seed, sampled) -> sampled.forEach(address -> dial(seed, address)));
@@ -90,18 +91,20 @@ final class JoinRequests {
       contact.accept(
           address,
           Wire.Delivery.of(
-              () -> world.loop().execute(() -> complete(seed, CONTACTED)),
+              () -> world.loop().execute(() -> complete(seed, JoinResult.ANSWERED)),
               // later, because the reason in words is reported after the loss
-              label ->
-                  world.loop().execute(() -> complete(seed, why.getOrDefault(address, label)))));
+              loss ->
+                  world
+                      .loop()
+                      .execute(() -> complete(seed, why.getOrDefault(address, UNREACHABLE)))));
     }
 
-    private void complete(String seed, String result) {
+    private void complete(String seed, JoinResult result) {
       int left = waiting.merge(seed, -1, Integer::sum);
-      if (result.equals(CONTACTED) || !CONTACTED.equals(outcome.get(seed))) {
+      if (result.equals(JoinResult.ANSWERED) || !JoinResult.ANSWERED.equals(outcome.get(seed))) {
         outcome.put(seed, result);
       }
-      if (left <= 0 || result.equals(CONTACTED)) {
+      if (left <= 0 || result.equals(JoinResult.ANSWERED)) {
         waiting.remove(seed);
       }
       finishIfDone();

@@ -1,5 +1,6 @@
 package io.ringdaemon.gossip.mesh.peers;
 
+import io.ringdaemon.gossip.mesh.JoinResult;
 import io.ringdaemon.gossip.mesh.Mesh;
 import io.ringdaemon.gossip.mesh.MeshException;
 import io.ringdaemon.gossip.mesh.Peer;
@@ -284,8 +285,8 @@ public final class PeerMesh implements Mesh {
   }
 
   @Override
-  public CompletionStage<Map<String, String>> join(List<String> seeds) {
-    CompletableFuture<Map<String, String>> answered = new CompletableFuture<>();
+  public CompletionStage<Map<String, JoinResult>> join(List<String> seeds) {
+    CompletableFuture<Map<String, JoinResult>> answered = new CompletableFuture<>();
     List<String> wanted = seeds.stream().distinct().toList();
     onLoop(
         () -> {
@@ -293,8 +294,9 @@ public final class PeerMesh implements Mesh {
             rejoin.joined(wanted.stream().filter(seed -> Seed.parse(seed).isPresent()).toList());
             joins.join(wanted, answered);
           } else {
-            Map<String, String> refused = new LinkedHashMap<>();
-            wanted.forEach(seed -> refused.put(seed, "this node is starting or leaving"));
+            Map<String, JoinResult> refused = new LinkedHashMap<>();
+            wanted.forEach(
+                seed -> refused.put(seed, JoinResult.failed("this node is starting or leaving")));
             answered.complete(refused);
           }
         });
@@ -672,14 +674,16 @@ public final class PeerMesh implements Mesh {
     public void onUnreachable(String address, String why) {
       hasChanges = true;
       problems.unreachable(address, why);
-      joins.failed(address, why);
+      joins.failed(address, JoinResult.failed(why));
     }
 
     /** See {@link Problems#refused}. */
     public void onRefused(String address, String why, boolean excluded) {
       hasChanges = true;
       problems.refused(address, why, excluded);
-      joins.failed(address, why);
+      joins.failed(
+          address,
+          excluded ? new JoinResult(JoinResult.Kind.EXCLUDED, why) : JoinResult.failed(why));
     }
 
     /** Peers suspected this node, although it is alive. */
@@ -702,7 +706,7 @@ public final class PeerMesh implements Mesh {
     /** An address leads to this node. */
     public void onConnectedToSelf(String address) {
       rejoin.addOwnAddress(address);
-      joins.failed(address, "that is this node itself");
+      joins.failed(address, JoinResult.failed("that is this node itself"));
     }
 
     /** A member answers. Returns other members at the same address, which are now DEAD. */

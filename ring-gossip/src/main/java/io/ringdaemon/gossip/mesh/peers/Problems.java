@@ -1,6 +1,7 @@
 package io.ringdaemon.gossip.mesh.peers;
 
 import io.ringdaemon.collect.BoundedMap;
+import io.ringdaemon.gossip.mesh.JoinResult;
 import io.ringdaemon.gossip.mesh.wire.Address;
 import io.ringdaemon.time.World;
 import java.time.Duration;
@@ -23,7 +24,7 @@ public final class Problems {
   private static final String FIRST_NODE =
       ". If this is the first node of a new cluster, start it once with --bootstrap";
   public static final String DIAL_BACK = "dial-back ";
-  private static final String REFUSED = "refused";
+  private static final JoinResult EXCLUDED = new JoinResult(JoinResult.Kind.EXCLUDED, "refused");
   private static final long MIN_RETENTION = Duration.ofMinutes(2).toNanos();
   private static final Logger LOG = LoggerFactory.getLogger(Problems.class);
 
@@ -32,7 +33,7 @@ public final class Problems {
   private final World world;
   private final MeshConfig config;
   private final Map<String, String> seedOf = new LinkedHashMap<>(); // address → as written
-  private final Map<String, String> failures = new LinkedHashMap<>(); // seed as written → why
+  private final Map<String, JoinResult> failures = new LinkedHashMap<>(); // seed as written → why
   private final Map<String, Refused> refusals = BoundedMap.fifo(MAX_REFUSALS); // by address
   private final LogLimiter logLimiter = new LogLimiter();
   private volatile List<String> lines = List.of();
@@ -55,7 +56,7 @@ public final class Problems {
         (seed, resolved) -> {
           resolved.addresses().forEach(address -> seedOf.put(address, seed));
           if (resolved.addresses().isEmpty() && config.seeds().contains(seed)) {
-            failures.put(seed, resolved.problem());
+            failures.put(seed, JoinResult.failed(resolved.problem()));
           }
         });
     failures.keySet().retainAll(found.keySet());
@@ -63,6 +64,10 @@ public final class Problems {
 
   /** No node answered at this address. */
   public void unreachable(String address, String why) {
+    failed(address, JoinResult.failed(why));
+  }
+
+  private void failed(String address, JoinResult why) {
     String seed = seedOf.get(address);
     if (seed != null) {
       failures.put(seed, why);
@@ -89,12 +94,12 @@ public final class Problems {
       LOG.warn("peer={} {}", address, why);
     }
     store(address, "no connection with " + address + ": " + why);
-    unreachable(address, excluded ? REFUSED : why);
+    failed(address, excluded ? EXCLUDED : JoinResult.failed(why));
   }
 
   /** Whether a seed excluded this node when it was last contacted. */
   boolean excludedBySeed() {
-    return failures.containsValue(REFUSED);
+    return failures.containsValue(EXCLUDED);
   }
 
   /** Reports another problem; it is kept as long as a refusal. */
@@ -153,7 +158,7 @@ public final class Problems {
       return;
     }
     List<String> tried = new ArrayList<>();
-    failures.forEach((seed, why) -> tried.add(seed + " (" + why + ")"));
+    failures.forEach((seed, why) -> tried.add(seed + " (" + why.reason() + ")"));
     String line =
         "can't reach any seed node, tried "
             + String.join(", ", tried)

@@ -3,6 +3,7 @@ package io.ringdaemon.gossip.mesh.scalecube;
 import io.ringdaemon.gossip.mesh.peers.Member;
 import io.ringdaemon.gossip.mesh.scalecube.link.Link;
 import io.ringdaemon.gossip.mesh.scalecube.link.Links;
+import io.ringdaemon.gossip.mesh.wire.Loss;
 import io.ringdaemon.gossip.mesh.wire.MeshMetrics;
 import io.ringdaemon.gossip.mesh.wire.Wire;
 import io.ringdaemon.kv.Hashes;
@@ -158,7 +159,7 @@ final class MeshTransport implements Transport {
                         to,
                         message,
                         Wire.Delivery.of(
-                            sink::success, why -> sink.error(new UndeliveredException(to, why))))));
+                            sink::success, why -> sink.error(new UndeliveredException(to, why.label()))))));
   }
 
   @Override
@@ -305,7 +306,7 @@ final class MeshTransport implements Transport {
    */
   void contact(String to, Wire.Delivery delivery) {
     if (muted || to.equals(address)) {
-      delivery.lost("unreachable");
+      delivery.lost(Loss.UNREACHABLE);
       return;
     }
     Swim.Builder swim = Swim.newBuilder().setSender(address);
@@ -386,8 +387,8 @@ final class MeshTransport implements Transport {
         .build();
   }
 
-  private void fail(String correlation, String to, String why) {
-    pending.take(correlation).forEach(waiter -> waiter.error(new UndeliveredException(to, why)));
+  private void fail(String correlation, String to, Loss why) {
+    pending.take(correlation).forEach(waiter -> waiter.error(new UndeliveredException(to, why.label())));
   }
 
   private void forget(String correlation, Message request, MonoSink<Message> sink) {
@@ -413,7 +414,7 @@ final class MeshTransport implements Transport {
 
   private void transmit(String to, Message message, Wire.Delivery delivery) {
     if (muted) {
-      delivery.lost("muted");
+      delivery.lost(Loss.MUTED);
       return;
     }
     Swim swim = SwimCodec.encode(Message.with(message).sender(address).build());

@@ -397,10 +397,10 @@ public final class ScalecubeEngine implements MeshEngine {
     }
 
     @Override
-    public void unreachable(String address, String why) {
-      mesh.onUnreachable(address, why);
-      dialBack.failed(address, why);
-      if (why.equals(Wire.REFUSED)) {
+    public void unreachable(String address, Wire.Unreachable why) {
+      mesh.onUnreachable(address, why.reason());
+      dialBack.failed(address, why.reason());
+      if (why.portClosed()) {
         peers.reachableAt(address).ifPresent(member -> supervisor.onRefused(member.id()));
       }
     }

@@ -74,6 +74,10 @@ public final class MeshMetrics {
     counter(reason).increment();
   }
 
+  public void dropped(Loss loss) {
+    dropped(loss.label());
+  }
+
   private LongAdder counter(String reason) {
     return dropped.computeIfAbsent(
         reason,

@@ -84,17 +84,17 @@ public abstract class NettyNetwork implements NetworkServices {
     return closed;
   }
 
-  /** Why a connection couldn't be made, for operators. */
-  protected static String describe(Throwable cause, Duration timeout) {
+  /** Why a connection couldn't be made. */
+  protected static Wire.Unreachable unreachable(Throwable cause, Duration timeout) {
     if (cause instanceof ConnectTimeoutException) {
-      return "no answer within " + timeout.toMillis() + " ms";
+      return new Wire.Unreachable("no answer within " + timeout.toMillis() + " ms");
     }
     if (cause instanceof NoRouteToHostException) {
-      return "no route to host";
+      return new Wire.Unreachable("no route to host");
     }
     if (cause instanceof ConnectException) {
-      return Wire.REFUSED;
+      return Wire.Unreachable.PORT_CLOSED;
     }
-    return String.valueOf(cause.getMessage());
+    return new Wire.Unreachable(String.valueOf(cause.getMessage()));
   }
 }

@@ -20,9 +20,6 @@ public interface Wire extends NetworkServices {
   /** Maximum size of a frame before encryption. */
   int MAX_FRAME = 1 << 20;
 
-  /** Why {@link #dial} fails if the host answers, but no process listens at the port. */
-  String REFUSED = "connection refused";
-
   int WIRE_VERSION = 1;
   int OLDEST_WIRE_VERSION = 1;
 
@@ -41,10 +38,24 @@ public interface Wire extends NetworkServices {
       Address to,
       Duration timeout,
       Function<Pipe, PipeListener> connected,
-      Consumer<String> failed);
+      Consumer<Unreachable> failed);
 
   /** Runs {@code task} after {@code delay}, once the introduced pipes have been read again. */
   void later(Duration delay, Runnable task);
+
+  /**
+   * Why no connection was made.
+   *
+   * @param reason for operators
+   * @param portClosed the host answers, but no process listens at the port
+   */
+  record Unreachable(String reason, boolean portClosed) {
+    public static final Unreachable PORT_CLOSED = new Unreachable("connection refused", true);
+
+    public Unreachable(String reason) {
+      this(reason, false);
+    }
+  }
 
   /** One connection, as its owner sees it. */
   interface Pipe {
@@ -90,7 +101,7 @@ public interface Wire extends NetworkServices {
   interface Delivery {
     Delivery IGNORED = of(() -> {}, why -> {});
 
-    static Delivery of(Runnable written, Consumer<String> lost) {
+    static Delivery of(Runnable written, Consumer<Loss> lost) {
       return new Delivery() {
         @Override
         public void written() {
@@ -98,7 +109,7 @@ public interface Wire extends NetworkServices {
         }
 
         @Override
-        public void lost(String why) {
+        public void lost(Loss why) {
           lost.accept(why);
         }
       };
@@ -106,6 +117,6 @@ public interface Wire extends NetworkServices {
 
     void written();
 
-    void lost(String why);
+    void lost(Loss why);
   }
 }

@@ -2,6 +2,7 @@ package io.ringdaemon.gossip.mesh.peers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.gossip.mesh.JoinResult;
 import io.ringdaemon.gossip.mesh.PeerState;
 import io.ringdaemon.gossip.mesh.scalecube.DialBack;
 import io.ringdaemon.gossip.mesh.scalecube.Probes;
@@ -148,8 +149,8 @@ class CallsThatEndTest {
     assertThat(dialBack.unreachable("10.0.0.1:1")).isEmpty();
   }
 
-  private Map<String, String> join(JoinRequests joins, String seed, Duration wait) {
-    CompletableFuture<Map<String, String>> answer = new CompletableFuture<>();
+  private Map<String, JoinResult> join(JoinRequests joins, String seed, Duration wait) {
+    CompletableFuture<Map<String, JoinResult>> answer = new CompletableFuture<>();
     node.enter(() -> joins.join(List.of(seed), answer));
     time.runFor(wait);
     return answer.getNow(Map.of());
@@ -163,7 +164,7 @@ class CallsThatEndTest {
   void joinsThatHaveEndedMakeRoomForOthers() {
     JoinRequests joins = joins((address, delivery) -> delivery.written());
     for (int i = 0; i < 100; i++) {
-      assertThat(join(joins, address(i), Duration.ofMillis(1))).containsValue("");
+      assertThat(join(joins, address(i), Duration.ofMillis(1))).containsValue(JoinResult.ANSWERED);
     }
   }
 
@@ -172,7 +173,7 @@ class CallsThatEndTest {
     JoinRequests joins = joins((address, delivery) -> {});
     for (int i = 0; i < 100; i++) {
       assertThat(join(joins, address(i), Duration.ofSeconds(3)))
-          .containsValue("no answer within 3 s");
+          .containsValue(JoinResult.failed("no answer within 3 s"));
     }
   }
 

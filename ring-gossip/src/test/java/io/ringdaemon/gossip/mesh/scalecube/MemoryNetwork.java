@@ -5,6 +5,7 @@ import io.ringdaemon.gossip.mesh.security.Credentials;
 import io.ringdaemon.gossip.mesh.security.SealedSession;
 import io.ringdaemon.gossip.mesh.wire.Address;
 import io.ringdaemon.gossip.mesh.wire.DnsClient;
+import io.ringdaemon.gossip.mesh.wire.Loss;
 import io.ringdaemon.gossip.mesh.wire.Wire;
 import io.ringdaemon.proto.Frame;
 import io.ringdaemon.time.VirtualTime;
@@ -169,7 +170,7 @@ final class MemoryNetwork {
         Address to,
         Duration timeout,
         Function<Pipe, PipeListener> connected,
-        Consumer<String> failed) {
+        Consumer<Unreachable> failed) {
       String target = to.toString();
       dialed.add(target);
       callers.computeIfAbsent(target, any -> new LinkedHashSet<>()).add(address);
@@ -179,7 +180,9 @@ final class MemoryNetwork {
           || cut.test(target, address)
           || closed.equals(target)
           || poweredOff.contains(target)) {
-        time.after(timeout, () -> failed.accept("no answer within " + timeout.toMillis() + " ms"));
+        time.after(
+            timeout,
+            () -> failed.accept(new Unreachable("no answer within " + timeout.toMillis() + " ms")));
         return;
       }
       time.after(
@@ -187,7 +190,7 @@ final class MemoryNetwork {
           () -> {
             MemoryWire there = listening.get(target);
             if (there == null || there.acceptor == null) {
-              failed.accept("connection refused");
+              failed.accept(Unreachable.PORT_CLOSED);
               return;
             }
             End near = new End(this, target, target);
@@ -306,7 +309,7 @@ final class MemoryNetwork {
     @Override
     public void send(byte[] frame, Wire.Delivery delivery) {
       if (ended) {
-        delivery.lost("unreachable");
+        delivery.lost(Loss.UNREACHABLE);
         return;
       }
       tap(frame);

@@ -65,7 +65,7 @@ class PacketLossTest {
               connected.accept(pipe);
               return new Recorder(new ArrayList<>());
             },
-            failures::add);
+            why -> failures.add(why.reason()));
   }
 
   private record Recorder(List<Integer> received) implements Wire.PipeListener {

@@ -2,6 +2,7 @@ package io.ringdaemon.gossip.mesh.scalecube;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.gossip.mesh.JoinResult;
 import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.gossip.mesh.PeerState;
 import io.ringdaemon.gossip.mesh.peers.PeerMemory;
@@ -243,7 +244,7 @@ class ScalecubeMeshTest {
     cluster.start("n3");
     cluster.start("n4", VirtualCluster.address("n3"));
     cluster.time.runFor(Duration.ofSeconds(10));
-    Map<String, String> answered = new LinkedHashMap<>();
+    Map<String, JoinResult> answered = new LinkedHashMap<>();
     cluster
         .nodes
         .get("n4")
@@ -254,9 +255,9 @@ class ScalecubeMeshTest {
     cluster.time.runFor(Duration.ofSeconds(4));
     assertThat(answered)
         .containsOnly(
-            Map.entry(VirtualCluster.address("n2"), ""),
-            Map.entry("10.0.0.99:7946", "connection refused"),
-            Map.entry("nonsense", "not an address such as HOST:PORT"));
+            Map.entry(VirtualCluster.address("n2"), JoinResult.ANSWERED),
+            Map.entry("10.0.0.99:7946", JoinResult.failed("connection refused")),
+            Map.entry("nonsense", JoinResult.failed("not an address such as HOST:PORT")));
   }
 
   @Test
@@ -365,6 +366,19 @@ class ScalecubeMeshTest {
     full.set(false);
     cluster.time.runFor(Duration.ofSeconds(10));
     assertThat(file).containsExactly("10.0.0.2:7946");
+  }
+
+  @Test
+  void aJoinSaysWhetherTheSeedIsOfAnotherCluster() {
+    cluster.start("n1", config -> config.withClusterLabel("red"));
+    Node other = cluster.start("n2", config -> config.withClusterLabel("blue"));
+    cluster.time.runFor(Duration.ofSeconds(1));
+    Map<String, JoinResult> results = new LinkedHashMap<>();
+    other.mesh.join(List.of(SEED)).thenAccept(results::putAll);
+    cluster.time.runFor(Duration.ofSeconds(4));
+    assertThat(results.values())
+        .extracting(JoinResult::kind)
+        .containsExactly(JoinResult.Kind.EXCLUDED);
   }
 
   @Test

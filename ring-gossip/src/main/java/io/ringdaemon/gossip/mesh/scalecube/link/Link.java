@@ -1,6 +1,7 @@
 package io.ringdaemon.gossip.mesh.scalecube.link;
 
 import io.ringdaemon.gossip.mesh.wire.Address;
+import io.ringdaemon.gossip.mesh.wire.Loss;
 import io.ringdaemon.gossip.mesh.wire.Wire;
 import io.ringdaemon.proto.Frame;
 import io.ringdaemon.proto.Hello;
@@ -127,12 +128,12 @@ public final class Link {
       return;
     }
     if (state == State.CLOSED) {
-      delivery.lost("unreachable");
+      delivery.lost(Loss.UNREACHABLE);
       return;
     }
     boolean full = waiting.size() >= MAX_WAITING || waitingBytes + frame.length > Wire.MAX_FRAME;
     if (full && !waiting.isEmpty()) {
-      delivery.lost("not_writable");
+      delivery.lost(Loss.NOT_WRITABLE);
       return;
     }
     waiting.add(new Waiting(frame, delivery));
@@ -169,7 +170,7 @@ public final class Link {
     Wire.Pipe out = pipe;
     for (Waiting next = waiting.poll(); next != null; next = waiting.poll()) {
       if (out == null) {
-        next.delivery.lost("unreachable");
+        next.delivery.lost(Loss.UNREACHABLE);
       } else {
         out.send(next.frame, next.delivery);
       }
@@ -188,7 +189,7 @@ public final class Link {
       pipe.close();
     }
     for (Waiting next = waiting.poll(); next != null; next = waiting.poll()) {
-      next.delivery.lost("unreachable");
+      next.delivery.lost(Loss.UNREACHABLE);
     }
     return true;
   }

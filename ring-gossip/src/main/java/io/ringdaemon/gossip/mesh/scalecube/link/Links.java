@@ -6,6 +6,7 @@ import io.ringdaemon.gossip.mesh.security.ConnectionFailure;
 import io.ringdaemon.gossip.mesh.security.SealedSession;
 import io.ringdaemon.gossip.mesh.security.Side;
 import io.ringdaemon.gossip.mesh.wire.Address;
+import io.ringdaemon.gossip.mesh.wire.Loss;
 import io.ringdaemon.gossip.mesh.wire.MeshMetrics;
 import io.ringdaemon.gossip.mesh.wire.Wire;
 import io.ringdaemon.kv.MalformedValueException;
@@ -68,7 +69,7 @@ public final class Links {
     default void gossipConnectionLost(String address) {}
 
     /** Connecting to an address failed, or the handshake did. */
-    void unreachable(String address, String why);
+    void unreachable(String address, Wire.Unreachable why);
 
     /** We refused a node or it refused us, as {@code how} says. */
     void refused(String address, String how, Refusal refusal);
@@ -130,7 +131,7 @@ public final class Links {
     byte[] bytes = frame.toByteArray();
     if (bytes.length > Wire.MAX_FRAME) {
       metrics.dropped("oversized");
-      delivery.lost("oversized");
+      delivery.lost(Loss.OVERSIZED);
       return;
     }
     if (frame.getKindCase() != Frame.KindCase.GOSSIP) {
@@ -139,7 +140,7 @@ public final class Links {
     link(address, lane)
         .ifPresentOrElse(
             link -> link.send(bytes, counted(delivery), world.nanoTime()),
-            () -> counted(delivery).lost("unreachable"));
+            () -> counted(delivery).lost(Loss.UNREACHABLE));
   }
 
   /** Opens the connection of this lane to an address, or keeps it open, and sends nothing. */
@@ -300,13 +301,14 @@ public final class Links {
                   metrics.dropped("handshake_timeout");
                   failed(
                       link,
-                      "accepts connections but hasn't answered for "
-                          + HANDSHAKE_TIMEOUT.toSeconds()
-                          + " s: its process is frozen, or this is no gossip port");
+                      new Wire.Unreachable(
+                          "accepts connections but hasn't answered for "
+                              + HANDSHAKE_TIMEOUT.toSeconds()
+                              + " s: its process is frozen, or this is no gossip port"));
                 });
   }
 
-  private void failed(Link link, String why) {
+  private void failed(Link link, Wire.Unreachable why) {
     if (close(link) && link.outbound()) {
       events.unreachable(link.address, why);
     }
@@ -346,7 +348,7 @@ public final class Links {
             .execute(
                 () -> {
                   if (link.state != Link.State.OPEN) {
-                    failed(link, "closed the connection");
+                    failed(link, new Wire.Unreachable("closed the connection"));
                     return;
                   }
                   close(link);

@@ -14,6 +14,7 @@ import io.ringdaemon.gossip.mesh.security.ConnectionFailure;
 import io.ringdaemon.gossip.mesh.security.Credentials;
 import io.ringdaemon.gossip.mesh.security.TlsFailures;
 import io.ringdaemon.gossip.mesh.security.TlsPipeline;
+import io.ringdaemon.gossip.mesh.wire.Loss;
 import io.ringdaemon.gossip.mesh.wire.Wire;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -128,13 +129,13 @@ final class NettyPipe extends SimpleChannelInboundHandler<byte[]> implements Wir
   @Override
   public void send(byte[] frame, Wire.Delivery delivery) {
     if (!writable()) {
-      delivery.lost(channel.isActive() ? "not_writable" : "unreachable");
+      delivery.lost(channel.isActive() ? Loss.NOT_WRITABLE : Loss.UNREACHABLE);
       return;
     }
     int size = 4 + frame.length;
     if (unsent.addAndGet(size) > MAX_UNSENT && frame.length > FrameReader.SMALL) {
       unsent.addAndGet(-size);
-      delivery.lost("memory");
+      delivery.lost(Loss.MEMORY);
       return;
     }
     run(() -> write(frame, size, delivery), size);
@@ -151,7 +152,7 @@ final class NettyPipe extends SimpleChannelInboundHandler<byte[]> implements Wir
               if (done.isSuccess()) {
                 delivery.written();
               } else {
-                delivery.lost("unreachable");
+                delivery.lost(Loss.UNREACHABLE);
               }
             });
   }

@@ -100,9 +100,9 @@ public final class NettyWire extends NettyNetwork implements Wire {
       Address to,
       Duration timeout,
       Function<Pipe, PipeListener> connected,
-      Consumer<String> failed) {
+      Consumer<Unreachable> failed) {
     if (closing.get()) {
-      failed.accept("stopped");
+      failed.accept(new Unreachable("stopped"));
       return;
     }
     new Bootstrap()
@@ -117,7 +117,7 @@ public final class NettyWire extends NettyNetwork implements Wire {
         .addListener(
             done -> {
               if (!done.isSuccess()) {
-                failed.accept(describe(done.cause(), timeout));
+                failed.accept(unreachable(done.cause(), timeout));
               }
             });
   }

@@ -7,6 +7,7 @@ import io.ringdaemon.gossip.mesh.security.SealedSession;
 import io.ringdaemon.gossip.mesh.security.Side;
 import io.ringdaemon.gossip.mesh.wire.Address;
 import io.ringdaemon.gossip.mesh.wire.DnsClient;
+import io.ringdaemon.gossip.mesh.wire.Loss;
 import io.ringdaemon.gossip.mesh.wire.Wire;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -70,7 +71,7 @@ public final class SealedWire implements Wire {
       Address to,
       Duration timeout,
       Function<Pipe, PipeListener> connected,
-      Consumer<String> failed) {
+      Consumer<Unreachable> failed) {
     wire.dial(
         to, timeout, pipe -> new SealedPipe(pipe, Side.DIALER).greet().owned(connected), failed);
   }
@@ -140,14 +141,14 @@ public final class SealedWire implements Wire {
       } else if (waiting.size() < MAX_WAITING) {
         waiting.add(() -> sealAndSend(frame, delivery));
       } else {
-        delivery.lost("not_writable");
+        delivery.lost(Loss.NOT_WRITABLE);
       }
     }
 
     /** An encrypted frame must be sent, or the next ones can't be decrypted. */
     private void sealAndSend(byte[] frame, Delivery delivery) {
       if (!pipe.writable()) {
-        delivery.lost("not_writable");
+        delivery.lost(Loss.NOT_WRITABLE);
         return;
       }
       pipe.send(

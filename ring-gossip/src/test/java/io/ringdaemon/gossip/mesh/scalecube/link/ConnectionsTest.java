@@ -36,7 +36,7 @@ class ConnectionsTest {
     }
 
     @Override
-    public void unreachable(String address, String why) {
+    public void unreachable(String address, Wire.Unreachable why) {
       events.add("unreachable " + address);
     }
 
@@ -64,7 +64,7 @@ class ConnectionsTest {
                 PEER,
                 Link.Lane.MEMBERSHIP,
                 MESSAGE,
-                Wire.Delivery.of(() -> delivery.add("written"), delivery::add)));
+                Wire.Delivery.of(() -> delivery.add("written"), why -> delivery.add(why.label()))));
     settle();
     return delivery;
   }

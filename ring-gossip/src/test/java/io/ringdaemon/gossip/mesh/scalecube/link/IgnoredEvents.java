@@ -1,5 +1,6 @@
 package io.ringdaemon.gossip.mesh.scalecube.link;
 
+import io.ringdaemon.gossip.mesh.wire.Wire;
 import io.ringdaemon.proto.Frame;
 import io.ringdaemon.proto.Hello;
 import io.ringdaemon.proto.Refusal;
@@ -16,7 +17,7 @@ public interface IgnoredEvents extends Links.Events {
   default void connectionLost(String address) {}
 
   @Override
-  default void unreachable(String address, String why) {}
+  default void unreachable(String address, Wire.Unreachable why) {}
 
   @Override
   default void refused(String address, String how, Refusal refusal) {}

@@ -56,7 +56,7 @@ class LinksTest {
   void whatWaitsForAConnectionIsBoundedInBytes() {
     Link link = new Link(Link.Lane.GOSSIP, "10.0.0.1:1", Link.State.DIALING, 0, new AtomicLong());
     List<String> lost = new ArrayList<>();
-    Wire.Delivery delivery = Wire.Delivery.of(() -> {}, lost::add);
+    Wire.Delivery delivery = Wire.Delivery.of(() -> {}, why -> lost.add(why.label()));
     byte[] frame = new byte[Wire.MAX_FRAME / 4];
     for (int i = 0; i < 6; i++) {
       link.send(frame, delivery, 0);

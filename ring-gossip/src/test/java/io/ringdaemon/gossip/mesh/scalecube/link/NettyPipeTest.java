@@ -45,7 +45,8 @@ class NettyPipeTest {
     outcomes.clear();
     for (int i = 0; i < frames; i++) {
       pipe.send(
-          new byte[Wire.MAX_FRAME], Wire.Delivery.of(() -> outcomes.add("written"), outcomes::add));
+          new byte[Wire.MAX_FRAME],
+          Wire.Delivery.of(() -> outcomes.add("written"), why -> outcomes.add(why.label())));
     }
     return outcomes;
   }

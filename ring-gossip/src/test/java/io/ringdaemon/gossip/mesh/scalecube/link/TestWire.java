@@ -130,10 +130,10 @@ public final class TestWire implements Wire {
       Address to,
       Duration timeout,
       Function<Pipe, PipeListener> connected,
-      Consumer<String> failed) {
+      Consumer<Unreachable> failed) {
     dials++;
     if (refuses) {
-      failed.accept("connection refused");
+      failed.accept(Unreachable.PORT_CLOSED);
     } else {
       dialed.add(new TestPipe(to.toString()).owned(connected));
     }
