@@ -98,9 +98,9 @@ final class RunCommand extends CliCommand {
                     address.actual()));
     var stop = new StopOnSignal(System.getenv(), !resolved.restartGrace().isZero());
     stop.watch();
-    var reload = new ReloadOnSignal(configuration);
+    var reload = new ReloadOnSignal(configuration, resolved);
     reload.watch();
-    sources.file().ifPresent(file -> reload.watchFile(file, resolved));
+    sources.file().ifPresent(file -> new ConfigFileWatch(file, configuration).start(reload));
     Optional<DaemonConfig> next = Optional.of(resolved);
     while (next.isPresent()) {
       Daemon daemon = start(next.get(), bootstrap);
@@ -127,7 +127,8 @@ final class RunCommand extends CliCommand {
     } catch (ConfigException refused) {
       throw refused;
     } catch (RuntimeException failure) {
-      throw new CommandFailure(ExitCode.NO, StartFailure.line(failure, config.memberlist().bindPort()));
+      throw new CommandFailure(
+          ExitCode.NO, StartFailure.line(failure, config.memberlist().bindPort()));
     }
   }
 }

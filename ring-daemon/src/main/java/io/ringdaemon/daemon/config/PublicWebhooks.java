@@ -2,8 +2,10 @@ package io.ringdaemon.daemon.config;
 
 import io.ringdaemon.gossip.mesh.security.SecretFile;
 import io.ringdaemon.gossip.mesh.security.SecretFileException;
+import io.ringdaemon.web.Finding;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Chat services put their secret into a webhook's URL, so its file shouldn't be public. */
@@ -12,8 +14,20 @@ public final class PublicWebhooks {
 
   private PublicWebhooks() {}
 
-  /** Whether every user of this host can read a webhook's path or query in the file. Blocks. */
-  public static boolean areIn(Path file, DaemonConfig config) {
+  /** A notice if every user of this host can read a webhook's path or query in the file. Blocks. */
+  public static Optional<Finding> notice(Path file, DaemonConfig config) {
+    return areIn(file, config)
+        ? Optional.of(
+            new Finding(
+                Finding.Level.NOTICE,
+                "",
+                "Every user of this host can read the URL of a webhook in " + file + ".",
+                "It may contain a secret.",
+                "Give the file to the daemon's group, and chmod o-r it."))
+        : Optional.empty();
+  }
+
+  private static boolean areIn(Path file, DaemonConfig config) {
     List<String> urls =
         hooks(config)
             .map(HookConfig::webhook)

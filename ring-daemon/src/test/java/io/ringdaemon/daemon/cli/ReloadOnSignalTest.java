@@ -6,7 +6,10 @@ import io.ringdaemon.LoopbackConfig;
 import io.ringdaemon.daemon.assembly.Daemon;
 import io.ringdaemon.daemon.assembly.Startup;
 import io.ringdaemon.daemon.config.DaemonConfig;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,12 +20,38 @@ class ReloadOnSignalTest {
 
   @Test
   void aSignalDuringTheStartIsNotLost() {
-    ReloadOnSignal signal = new ReloadOnSignal(() -> config("changed-label"));
+    ReloadOnSignal signal =
+        new ReloadOnSignal(() -> config("changed-label"), config("first-label"));
     signal.reload();
     Daemon daemon = Startup.start(config("first-label"), false);
     try {
       signal.started(daemon);
       assertThat(daemon.configuration().toString()).contains("changed-label");
+    } finally {
+      daemon.leave();
+      daemon.awaitStop();
+    }
+  }
+
+  @Test
+  void anEditIsReportedUntilItIsReloaded() throws IOException {
+    Path file = folder.resolve("ring.yaml");
+    Supplier<DaemonConfig> source = () -> config(Files.exists(file) ? "edited" : "first-label");
+    var signal = new ReloadOnSignal(source, source.get());
+    var watch = new ConfigFileWatch(file, source);
+    Daemon daemon = Startup.start(source.get(), false);
+    try {
+      signal.started(daemon);
+      signal.withDaemon(watch::check);
+      assertThat(daemon.snapshot().toString()).doesNotContain("not reloaded");
+
+      Files.createFile(file);
+      signal.withDaemon(watch::check);
+      assertThat(daemon.snapshot().toString()).contains("was changed, but not reloaded");
+
+      signal.reload();
+      signal.withDaemon(watch::check);
+      assertThat(daemon.snapshot().toString()).doesNotContain("not reloaded");
     } finally {
       daemon.leave();
       daemon.awaitStop();

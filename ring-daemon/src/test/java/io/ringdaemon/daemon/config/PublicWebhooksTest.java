@@ -25,7 +25,7 @@ class PublicWebhooksTest {
     Files.writeString(file, "jobs: {on_failure: [{webhook: \"%s\"}]}".formatted(url));
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(mode));
 
-    assertThat(PublicWebhooks.areIn(file, ConfigSources.of(file).resolve(Map.of())))
+    assertThat(PublicWebhooks.notice(file, ConfigSources.of(file).resolve(Map.of())).isPresent())
         .isEqualTo(found);
   }
 }
