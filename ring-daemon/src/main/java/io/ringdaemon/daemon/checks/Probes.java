@@ -4,13 +4,13 @@ import io.ringdaemon.daemon.config.CheckConfig;
 import io.ringdaemon.daemon.config.HostPort;
 import io.ringdaemon.daemon.process.BoundedRun;
 import io.ringdaemon.daemon.process.HttpCall;
+import io.ringdaemon.daemon.process.HttpUrl;
 import io.ringdaemon.text.Printable;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
-import java.net.http.HttpRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -36,8 +36,8 @@ public final class Probes {
   }
 
   public static Probe http(URI url) {
-    HttpRequest request = HttpRequest.newBuilder(url).build();
-    return limit -> HttpCall.send(request, limit).thenApply(outcome -> shorten(outcome.failure()));
+    HttpUrl checked = HttpUrl.of(url);
+    return limit -> HttpCall.get(checked, limit).thenApply(ended -> shorten(ended.failure()));
   }
 
   public static Probe tcp(HostPort to) {

@@ -1,6 +1,8 @@
 package io.ringdaemon.daemon.config;
 
 import io.ringdaemon.daemon.config.KvStoreConfig.Store;
+import io.ringdaemon.daemon.process.HttpUrl;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,7 +42,7 @@ public record HaConfig(
     forwardTo = List.copyOf(forwardTo);
     for (String url : forwardTo) {
       InvalidSetting.unless(
-          HookConfig.isHttp(url),
+          HookConfig.isHttp(url) && !HttpUrl.of(URI.create(url)).hasUnderscore(),
           "forward_to",
           url,
           "http://HOST… or https://HOST… for each, without a password");

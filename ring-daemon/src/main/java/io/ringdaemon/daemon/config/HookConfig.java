@@ -1,5 +1,6 @@
 package io.ringdaemon.daemon.config;
 
+import io.ringdaemon.daemon.process.HttpUrl;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -41,10 +42,7 @@ public record HookConfig(
   /** Whether {@code text} is a URL to ask; one with a password would show it in logs and pages. */
   public static boolean isHttp(String text) {
     try {
-      URI uri = URI.create(text);
-      boolean http =
-          "http".equalsIgnoreCase(uri.getScheme()) || "https".equalsIgnoreCase(uri.getScheme());
-      return http && uri.getHost() != null && uri.getUserInfo() == null;
+      return HttpUrl.of(URI.create(text)).uri().getUserInfo() == null;
     } catch (IllegalArgumentException malformed) {
       return false;
     }

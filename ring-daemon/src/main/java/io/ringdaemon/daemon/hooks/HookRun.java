@@ -3,10 +3,12 @@ package io.ringdaemon.daemon.hooks;
 import io.ringdaemon.daemon.config.HookConfig;
 import io.ringdaemon.daemon.process.BoundedRun;
 import io.ringdaemon.daemon.process.HttpCall;
+import io.ringdaemon.daemon.process.HttpUrl;
+import io.ringdaemon.daemon.process.RetryAfter;
 import io.ringdaemon.text.Printable;
 import java.net.URI;
-import java.net.http.HttpRequest;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -26,14 +28,15 @@ final class HookRun {
    *
    * @param environment of a command
    * @param body of a webhook
+   * @param clock for a Retry-After that names a date
    */
-  static Result run(HookConfig hook, Map<String, String> environment, String body) {
-    return hook.webhook().isEmpty() ? command(hook, environment) : webhook(hook, body);
+  static Result run(HookConfig hook, Map<String, String> environment, String body, InstantSource clock) {
+    return hook.webhook().isEmpty() ? command(hook, environment) : webhook(hook, body, clock);
   }
 
   /** The same without repeating. */
-  static Result once(HookConfig hook, Map<String, String> environment, String body) {
-    return hook.webhook().isEmpty() ? command(hook, environment) : post(hook, body);
+  static Result once(HookConfig hook, Map<String, String> environment, String body, InstantSource clock) {
+    return hook.webhook().isEmpty() ? command(hook, environment) : post(hook, body, clock);
   }
 
   private static Result command(HookConfig hook, Map<String, String> environment) {
@@ -53,10 +56,10 @@ final class HookRun {
     return Printable.text(output.lines().findFirst().orElse(""), MAX_DETAIL, '?');
   }
 
-  private static Result webhook(HookConfig hook, String body) {
+  private static Result webhook(HookConfig hook, String body, InstantSource clock) {
     Duration pause = FIRST_PAUSE;
     for (int attempt = 0; ; attempt++) {
-      Result result = post(hook, body);
+      Result result = post(hook, body, clock);
       if (result.ok() || result.kind() == Result.Kind.CUT_SHORT || attempt >= hook.retries()) {
         return result;
       }
@@ -71,22 +74,18 @@ final class HookRun {
     }
   }
 
-  private static Result post(HookConfig hook, String body) {
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create(hook.webhook()))
-            .header("Content-Type", "application/json")
-            .POST(HttpRequest.BodyPublishers.ofString(body))
-            .build();
-    CompletableFuture<HttpCall.Outcome> call = HttpCall.sendOutward(request, hook.timeout());
+  private static Result post(HookConfig hook, String body, InstantSource clock) {
+    CompletableFuture<HttpCall.Ended> call =
+        HttpCall.post(HttpUrl.of(URI.create(hook.webhook())), body, hook.timeout());
     try {
-      HttpCall.Outcome outcome = call.get();
+      HttpCall.Ended outcome = call.get();
       if (outcome.failure().isEmpty()) {
         return new Result(Result.Kind.OK, "");
       }
       return new Result(
           outcome.timedOut() ? Result.Kind.TIMEOUT : Result.Kind.FAILED,
           firstLine(outcome.failure()),
-          outcome.retryAfter());
+          RetryAfter.parse(outcome.retryAfter(), clock.instant()));
     } catch (InterruptedException stopped) {
       call.cancel(true);
       return new Result(Result.Kind.CUT_SHORT, "");

@@ -41,7 +41,7 @@ public final class HookThread implements EventHooks {
 
   private Optional<Failure> run(Event event, HookConfig hook) {
     long began = world.nanoTime();
-    Result result = HookRun.once(hook, event.environment(), event.body());
+    Result result = HookRun.once(hook, event.environment(), event.body(), world.clock());
     Hooks.count(metrics, event.ring(), event.option(), result, world.nanoTime() - began);
     String line =
         "%s %s: %s%s"

@@ -141,7 +141,7 @@ public final class Hooks {
     try {
       for (HookConfig hook : run.start() ? hooks.onLeaderStart() : hooks.onLeaderStop()) {
         long began = world.nanoTime();
-        Result result = HookRun.run(hook, environment(run), body(run));
+        Result result = HookRun.run(hook, environment(run), body(run), world.clock());
         long took = world.nanoTime() - began;
         world.loop().execute(() -> report(run, hook, result, took));
         if (result.kind() == Result.Kind.CUT_SHORT) {

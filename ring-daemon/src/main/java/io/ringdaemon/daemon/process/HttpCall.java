@@ -14,11 +14,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
 import java.security.cert.CertificateException;
-import java.time.Clock;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -42,93 +38,91 @@ public final class HttpCall {
   }
 
   /**
-   * How it ended.
+   * How a request has ended.
    *
    * @param failure what went wrong; empty if it succeeded
    * @param timedOut there was no complete response in time
-   * @param retryAfter the pause that the server has asked for; zero if it hasn't
+   * @param retryAfter the response's header; empty without one. See {@link RetryAfter}
    */
-  public record Outcome(String failure, boolean timedOut, Duration retryAfter) {}
+  public record Ended(String failure, boolean timedOut, String retryAfter) {}
 
   private HttpCall() {}
 
-  /** Sends a request. Never fails; cancelling the result closes the connection. */
-  public static CompletableFuture<Outcome> send(HttpRequest request, Duration limit) {
-    AtomicReference<CompletableFuture<?>> running = new AtomicReference<>();
-    CompletableFuture<HttpResponse<Void>> response =
-        attempt(DIRECT, request, running)
-            .exceptionallyComposeAsync(refused -> elsewhere(request, running, refused));
-    return outcome(response, running, limit, "");
+  /** Sends a GET. Never fails; cancelling the result closes the connection. */
+  public static CompletableFuture<Ended> get(HttpUrl url, Duration limit) {
+    return send(url, HttpRequest.newBuilder(), limit);
   }
 
-  /** The same through the proxy that the environment names for this request, if there is one. */
-  public static CompletableFuture<Outcome> sendOutward(HttpRequest request, Duration limit) {
+  /** The same for a POST, through the proxy that the environment names for this URL, if any. */
+  public static CompletableFuture<Ended> post(HttpUrl url, String json, Duration limit) {
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder()
+            .header("Content-Type", "application/json")
+            .POST(HttpRequest.BodyPublishers.ofString(json));
     Optional<EnvironmentProxy.Server> proxy;
     try {
-      proxy = PROXY.of(request.uri());
+      proxy = url.hasUnderscore() ? Optional.empty() : PROXY.of(url.uri());
     } catch (IllegalArgumentException unusable) {
-      return CompletableFuture.completedFuture(
-          new Outcome(Failures.message(unusable), false, Duration.ZERO));
+      return CompletableFuture.completedFuture(new Ended(Failures.message(unusable), false, ""));
     }
     if (proxy.isEmpty()) {
-      return send(request, limit);
+      return send(url, request, limit);
     }
-    HttpRequest.Builder signed = HttpRequest.newBuilder(request, (name, value) -> true);
-    proxy.get().authorization().ifPresent(value -> signed.header("Proxy-Authorization", value));
+    proxy.get().authorization().ifPresent(value -> request.header("Proxy-Authorization", value));
     AtomicReference<CompletableFuture<?>> running = new AtomicReference<>();
     return outcome(
-        attempt(Proxied.CLIENT, signed.build(), running),
+        attempt(Proxied.CLIENT, request.uri(url.uri()).build(), running),
         running,
         limit,
         "through the proxy %s:%d: ".formatted(proxy.get().host(), proxy.get().port()));
   }
 
+  private static CompletableFuture<Ended> send(
+      HttpUrl url, HttpRequest.Builder request, Duration limit) {
+    AtomicReference<CompletableFuture<?>> running = new AtomicReference<>();
+    // A name with an underscore fails like an unknown one, and then each of its addresses is tried.
+    CompletableFuture<HttpResponse<Void>> byName =
+        url.hasUnderscore()
+            ? CompletableFuture.failedFuture(
+                new ConnectException().initCause(new UnknownHostException(url.host())))
+            : attempt(DIRECT, request.uri(url.uri()).build(), running);
+    return outcome(
+        byName.exceptionallyComposeAsync(refused -> elsewhere(url, request, running, refused)),
+        running,
+        limit,
+        "");
+  }
+
   /** {@code route} begins the text of a failure. */
-  private static CompletableFuture<Outcome> outcome(
+  private static CompletableFuture<Ended> outcome(
       CompletableFuture<HttpResponse<Void>> response,
       AtomicReference<CompletableFuture<?>> running,
       Duration limit,
       String route) {
-    CompletableFuture<Outcome> outcome =
+    CompletableFuture<Ended> outcome =
         response
             .copy()
             .orTimeout(limit.toNanos(), TimeUnit.NANOSECONDS) // the body too, if it never ends
             .handle(
                 (got, thrown) -> {
                   if (thrown == null) {
-                    return new Outcome(
+                    return new Ended(
                         got.statusCode() / 100 == 2 ? "" : route + "status " + got.statusCode(),
                         false,
-                        retryAfter(
-                            got.headers().firstValue("Retry-After").orElse(""),
-                            Clock.systemUTC().instant()));
+                        got.headers().firstValue("Retry-After").orElse(""));
                   }
                   Throwable cause = thrown.getCause() == null ? thrown : thrown.getCause();
-                  return new Outcome(
+                  return new Ended(
                       route + describe(cause, limit),
-                      cause instanceof TimeoutException,
-                      Duration.ZERO);
+                      cause instanceof TimeoutException, "");
                 });
     var unused =
         outcome.whenComplete(
             (ended, cancelled) -> {
               response.cancel(true);
-              Objects.requireNonNull(running.get()).cancel(true);
+              Optional.ofNullable(running.get()).ifPresent(sent -> sent.cancel(true));
             });
     return outcome;
-  }
-
-  /** The header has seconds or a date (RFC 9110, 10.2.3). Zero if it is missing or malformed. */
-  static Duration retryAfter(String header, Instant now) {
-    if (header.matches("\\d{1,9}")) {
-      return Duration.ofSeconds(Long.parseLong(header));
-    }
-    try {
-      Instant date = DateTimeFormatter.RFC_1123_DATE_TIME.parse(header, Instant::from);
-      return date.isAfter(now) ? Duration.between(now, date) : Duration.ZERO;
-    } catch (DateTimeParseException malformed) {
-      return Duration.ZERO;
-    }
   }
 
   private static CompletableFuture<HttpResponse<Void>> attempt(
@@ -144,15 +138,18 @@ public final class HttpCall {
    * the first. Not with https, where the certificate would be compared with the address.
    */
   private static CompletableFuture<HttpResponse<Void>> elsewhere(
-      HttpRequest request, AtomicReference<CompletableFuture<?>> running, Throwable refused) {
+      HttpUrl url, HttpRequest.Builder request, AtomicReference<CompletableFuture<?>> running, Throwable refused) {
     CompletableFuture<HttpResponse<Void>> response = CompletableFuture.failedFuture(refused);
-    if ("http".equalsIgnoreCase(request.uri().getScheme())) {
-      for (InetAddress address : addresses(request.uri().getHost()).stream().skip(1).toList()) {
+    if ("http".equalsIgnoreCase(url.uri().getScheme())) {
+      int tried = url.hasUnderscore() ? 0 : 1;
+      for (InetAddress address : addresses(url.host()).stream().skip(tried).toList()) {
+        HttpRequest next =
+            request.copy().uri(at(address, url.port(), url.uri())).header("Host", url.uri().getRawAuthority()).build();
         response =
             response.exceptionallyCompose(
                 failure ->
                     Failures.hasCause(failure, ConnectException.class)
-                        ? attempt(DIRECT, at(address, request), running)
+                        ? attempt(DIRECT, next, running)
                         : CompletableFuture.failedFuture(failure));
       }
     }
@@ -166,15 +163,6 @@ public final class HttpCall {
     } catch (UnknownHostException unknown) {
       return List.of();
     }
-  }
-
-  /** The same request for the same host, at {@code address}. */
-  private static HttpRequest at(InetAddress address, HttpRequest request) {
-    URI uri = request.uri();
-    return HttpRequest.newBuilder(request, (name, value) -> true)
-        .uri(at(address, uri.getPort(), uri))
-        .header("Host", uri.getRawAuthority())
-        .build();
   }
 
   /** The path and query of {@code uri} at {@code address}, with http. A negative port is 80. */

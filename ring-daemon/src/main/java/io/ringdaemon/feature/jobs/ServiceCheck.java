@@ -4,8 +4,8 @@ import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.daemon.console.Ticker;
 import io.ringdaemon.daemon.process.HttpCall;
+import io.ringdaemon.daemon.process.HttpUrl;
 import java.net.URI;
-import java.net.http.HttpRequest;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -19,12 +19,12 @@ final class ServiceCheck {
   private static final Duration INTERVAL = Duration.ofSeconds(1);
   private static final int MAX_FAILURES = 3;
 
-  private final HttpRequest request;
+  private final HttpUrl url;
   private final Duration startTime;
   private final Ticker ticker;
   private long started;
   private long sent;
-  private @Nullable CompletableFuture<HttpCall.Outcome> pending;
+  private @Nullable CompletableFuture<HttpCall.Ended> pending;
   private boolean passedOnce;
   private int failures;
   private String reason = "";
@@ -32,7 +32,7 @@ final class ServiceCheck {
   /** Failures count once the check has passed, or after {@code startTime}. */
   ServiceCheck(String url, Duration startTime, Ticker ticker) {
     try {
-      this.request = HttpRequest.newBuilder(URI.create(url)).build();
+      this.url = HttpUrl.of(URI.create(url));
     } catch (IllegalArgumentException invalid) {
       throw new CommandFailure(
           ExitCode.USAGE, "Invalid --check: use a URL such as http://127.0.0.1:8000/ready.");
@@ -64,8 +64,7 @@ final class ServiceCheck {
     if (pending == null && ticker.since(sent).compareTo(INTERVAL) >= 0) {
       sent = ticker.nanoTime();
       pending =
-          CompletableFuture.completedFuture(request)
-              .thenComposeAsync(it -> HttpCall.send(it, INTERVAL));
+          CompletableFuture.completedFuture(url).thenComposeAsync(it -> HttpCall.get(it, INTERVAL));
     }
     return failure();
   }

@@ -1,5 +1,6 @@
 package io.ringdaemon.feature.pairs;
 
+import io.ringdaemon.daemon.process.RetryAfter;
 import io.ringdaemon.feature.pairs.WriteRequest.Content;
 import io.ringdaemon.feature.pairs.WriteRequest.Source;
 import io.ringdaemon.gossip.wire.SnappyBlock;
@@ -23,9 +24,6 @@ import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZonedDateTime;
-import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeParseException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -407,7 +405,9 @@ final class RemoteWriteProxy implements HttpHandler {
           } else {
             Duration age =
                 Duration.between(Instant.ofEpochMilli(Math.max(0, arrival.newest())), now);
-            Duration pause = response == null ? Duration.ZERO : retryAfter(response, now);
+            String asked =
+                response == null ? "" : response.headers().getOrDefault("retry-after", "");
+            Duration pause = RetryAfter.parse(asked, now);
             tracker.failed(tenant, source.cluster(), source.replica(), age, pause, nanos);
           }
           tracker.delivered(
@@ -428,18 +428,6 @@ final class RemoteWriteProxy implements HttpHandler {
       health.failed(
           "%s answered %d %s".formatted(receivers.name(), response.status(), text).strip(),
           world.nanoTime());
-    }
-  }
-
-  /** The header has seconds or a date. Zero if it is missing or invalid. */
-  static Duration retryAfter(Response response, Instant now) {
-    String text = response.headers().getOrDefault("retry-after", "0");
-    try {
-      return text.matches("[0-9]{1,9}")
-          ? Duration.ofSeconds(Long.parseLong(text))
-          : Duration.between(now, ZonedDateTime.parse(text, DateTimeFormatter.RFC_1123_DATE_TIME));
-    } catch (DateTimeParseException invalid) {
-      return Duration.ZERO;
     }
   }
 

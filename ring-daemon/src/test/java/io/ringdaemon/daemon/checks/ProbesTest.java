@@ -19,6 +19,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real sockets and commands. */
 @Timeout(120)
@@ -61,13 +63,14 @@ class ProbesTest {
     assertThat(ask(nowhere, "", List.of(), LONG)).isEqualTo("connection refused");
   }
 
-  /** An application that listens on one of two addresses. */
-  @Test
+  /** An application that listens on one of two addresses, or has an underscore in its name. */
+  @ParameterizedTest
+  @ValueSource(strings = {TwoAddresses.HOST, TwoAddresses.UNDERSCORED})
   @Tag("slow")
-  void allAddressesOfAHostAreTried(@TempDir Path folder) throws Exception {
+  void allAddressesOfAHostAreTried(String host, @TempDir Path folder) throws Exception {
     HttpServer server =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    String at = TwoAddresses.HOST + ":" + server.getAddress().getPort();
+    String at = host + ":" + server.getAddress().getPort();
     server.createContext(
         "/",
         exchange -> {

@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +32,7 @@ class HookRunTest {
 
   private Result command(Duration timeout, String script) {
     HookConfig hook = new HookConfig("", List.of("sh", "-c", script), "", timeout, 0);
-    return HookRun.run(hook, Map.of("LEADER_EPOCH", "7"), "");
+    return HookRun.run(hook, Map.of("LEADER_EPOCH", "7"), "", InstantSource.system());
   }
 
   private Result command(String script) {
@@ -80,7 +81,7 @@ class HookRunTest {
   @Test
   void aCommandThatIsGoneFailsInWords() {
     HookConfig hook = new HookConfig("", List.of("/no/such/hook"), "", Duration.ofSeconds(30), 0);
-    Result result = HookRun.run(hook, Map.of(), "");
+    Result result = HookRun.run(hook, Map.of(), "", InstantSource.system());
     assertThat(result.kind()).isEqualTo(Kind.FAILED);
     assertThat(result.detail()).contains("/no/such/hook");
   }
@@ -114,7 +115,8 @@ class HookRunTest {
     server.start();
     try {
       HookConfig hook = new HookConfig("", List.of(), url(server), Duration.ofSeconds(30), 3);
-      assertThat(HookRun.run(hook, Map.of(), "{\"epoch\":7}")).isEqualTo(new Result(Kind.OK, ""));
+      assertThat(HookRun.run(hook, Map.of(), "{\"epoch\":7}", InstantSource.system()))
+          .isEqualTo(new Result(Kind.OK, ""));
       assertThat(posted.get()).isEqualTo("{\"epoch\":7}");
       assertThat(asked.get()).isEqualTo(2);
     } finally {
@@ -128,11 +130,13 @@ class HookRunTest {
     try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String url = "http://127.0.0.1:" + silent.getLocalPort() + "/hook";
       HookConfig hook = new HookConfig("", List.of(), url, Duration.ofMillis(300), 0);
-      assertThat(HookRun.run(hook, Map.of(), "{}").kind()).isEqualTo(Kind.TIMEOUT);
+      assertThat(HookRun.run(hook, Map.of(), "{}", InstantSource.system()).kind())
+          .isEqualTo(Kind.TIMEOUT);
     }
     String nowhere = "http://127.0.0.1:" + FreePorts.one() + "/hook";
     HookConfig hook = new HookConfig("", List.of(), nowhere, Duration.ofSeconds(30), 1);
-    assertThat(HookRun.run(hook, Map.of(), "{}").kind()).isEqualTo(Kind.FAILED);
+    assertThat(HookRun.run(hook, Map.of(), "{}", InstantSource.system()).kind())
+        .isEqualTo(Kind.FAILED);
   }
 
   private static HttpServer server() throws Exception {

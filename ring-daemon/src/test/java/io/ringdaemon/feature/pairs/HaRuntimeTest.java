@@ -17,7 +17,6 @@ import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.time.World;
-import io.ringdaemon.web.http.Response;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -27,7 +26,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Clock;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -261,15 +259,6 @@ class HaRuntimeTest {
     status = 204;
     assertThat(post(WriteFormat.V1, series("prod", "a"), standby).statusCode()).isEqualTo(204);
     check(post(WriteFormat.V1, standby), 202, "replica \"a\" is elected");
-  }
-
-  @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      value = {"120 | 120", "Thu, 01 Jan 1970 00:01:00 GMT | 60", "soon | 0"})
-  void retryAfterHasSecondsOrADate(String header, long seconds) {
-    Response response = Response.empty(429).with("retry-after", header);
-    assertThat(RemoteWriteProxy.retryAfter(response, Instant.EPOCH)).hasSeconds(seconds);
   }
 
   private Duration silence() {
