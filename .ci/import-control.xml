@@ -384,7 +384,7 @@
     <subpackage name="runtime">
       <allow pkg="io.ringdaemon.daemon.(hooks|checks|config|disk|local|process)" regex="true"/>
       <file name="RingValue">
-        <allow pkg="io.ringdaemon.(lock|job)" regex="true"/>
+        <allow pkg="io.ringdaemon.(lock|job|pool)" regex="true"/>
       </file>
     </subpackage>
     <subpackage name="work">

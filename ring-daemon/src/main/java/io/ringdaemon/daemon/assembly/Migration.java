@@ -102,6 +102,13 @@ public final class Migration {
         .toList();
   }
 
+  /** The names of the ring's pools, which are never copied. */
+  public static List<String> pools(Side from, String ring) {
+    return Objects.requireNonNull(from.rings.get(ring), ring).gossip().isEmpty()
+        ? List.of()
+        : from.read(ring, RingValue.POOLS).pools().stream().map(pool -> pool.name()).toList();
+  }
+
   /**
    * Tombstones count only if the other store has their entries, because stores keep few or none.
    */

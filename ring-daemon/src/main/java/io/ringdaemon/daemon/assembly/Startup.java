@@ -36,7 +36,6 @@ import io.ringdaemon.member.RingMember;
 import io.ringdaemon.model.ApplicationRingCodec;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.partition.PartitionRingCodec;
-import io.ringdaemon.pool.PoolCodec;
 import io.ringdaemon.registration.Registrar;
 import io.ringdaemon.time.World;
 import io.ringdaemon.vote.VoteStore;
@@ -94,7 +93,7 @@ public final class Startup {
               RingValue.ALL.stream().map(RingValue::codec),
               Stream.of(
                   ApplicationRingCodec.INSTANCE,
-                  PoolCodec.INSTANCE,
+                  RingValue.POOLS.codec(),
                   PartitionRingCodec.INSTANCE,
                   ElectedReplicasCodec.INSTANCE))
           .toList();

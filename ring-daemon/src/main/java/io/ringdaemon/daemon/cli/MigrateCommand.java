@@ -111,7 +111,15 @@ final class MigrateCommand extends CliCommand {
         progress.next("comparing " + ring);
         List<Entry> entries = Migration.compare(left, right, ring);
         var tables = Migration.compareTables(left, right, ring);
+        List<String> pools = Migration.pools(left, ring);
         progress.clear();
+        if (!pools.isEmpty()) {
+          err()
+              .println(
+                  "ring-daemon: Warning: The pools of %s aren't copied: %s. Pools exist only in gossip, so their work stops if the ring moves to etcd or Consul."
+                      .formatted(ring, String.join(", ", pools)));
+          err().flush();
+        }
         Table table = new Table("RING", "INSTANCE", "RESULT", "");
         for (Entry entry : entries) {
           String state = entry.state().name().toLowerCase(Locale.ROOT);

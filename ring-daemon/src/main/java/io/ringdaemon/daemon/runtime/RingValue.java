@@ -11,6 +11,8 @@ import io.ringdaemon.lock.LockTable;
 import io.ringdaemon.lock.LockTableCodec;
 import io.ringdaemon.model.RingCodec;
 import io.ringdaemon.model.RingDesc;
+import io.ringdaemon.pool.PoolCodec;
+import io.ringdaemon.pool.PoolTable;
 import java.util.List;
 
 /**
@@ -26,6 +28,9 @@ public record RingValue<V extends Mergeable<V>>(String name, Codec<V> codec) {
   public static final RingValue<LockTable> LOCKS =
       new RingValue<>("locks", LockTableCodec.INSTANCE);
   public static final RingValue<JobTable> JOBS = new RingValue<>("jobs", JobCodec.INSTANCE);
+
+  /** Only gossip can hold pools, so they are in none of the lists. */
+  public static final RingValue<PoolTable> POOLS = new RingValue<>("pools", PoolCodec.INSTANCE);
 
   public static final List<RingValue<?>> ALL = List.of(INSTANCES, LEADER, LOCKS, JOBS);
 

@@ -52,6 +52,11 @@ class MigrateIT {
           START,
           "a job has begun",
           () -> host.ask(begin).filter(it -> it.body().contains("its turn")).isPresent());
+      var pool = host.to("/api/v1/pools/cameras").PUT(BodyPublishers.ofString("{\"count\": 2}"));
+      cluster.until(
+          START,
+          "there is a pool",
+          () -> host.ask(pool).filter(it -> it.statusCode() / 100 == 2).isPresent());
       String gossip = "memberlist://127.0.0.1:" + cluster.nodes.get(0).gossipPort;
       Said before = migrate("--from", gossip, "--to", "etcd://" + etcd.endpoint(), "--check");
       assertThat(before.text())
@@ -62,12 +67,14 @@ class MigrateIT {
       for (String there : List.of("etcd://" + etcd.endpoint(), "consul://" + consul.endpoint())) {
         Said copied = migrate("--from", gossip, "--to", there);
         assertThat(copied.text())
-            .contains("default: copied 2 instances")
+            .contains("default: copied 2 instances", "The pools of default aren't copied: cameras.")
             .contains("default: 2 of 2 instances agree", "default: 1 of 1 entries of jobs agree");
         assertThat(copied.code()).isZero();
 
         Said checked = migrate("--from", there, "--to", gossip, "--check");
-        assertThat(checked.text()).contains("default: 2 of 2 instances agree");
+        assertThat(checked.text())
+            .contains("default: 2 of 2 instances agree")
+            .doesNotContain("pools");
         assertThat(checked.code()).isZero();
       }
     }
