@@ -143,7 +143,12 @@ public final class SortedTokens {
     return owned[ordinal];
   }
 
-  /** Whether another claims one of the instance's tokens too. */
+  /**
+   * Whether another instance claims one of this instance's tokens too.
+   *
+   * @deprecated Look for its tokens in {@link #disputed}.
+   */
+  @Deprecated
   public boolean contested(int ordinal) {
     return contestants.get(ordinal);
   }

@@ -1,6 +1,11 @@
 package io.ringdaemon.ring;
 
-/** Never thrown, because every ring has token ranges. It stays for programs that catch it. */
+/**
+ * A ring has no token ranges.
+ *
+ * @deprecated Never thrown, because every ring has token ranges. Remove the catch clause.
+ */
+@Deprecated
 public final class NoTokenRangesException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
