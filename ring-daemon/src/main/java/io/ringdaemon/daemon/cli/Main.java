@@ -26,7 +26,6 @@ import java.security.Security;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -54,47 +53,69 @@ import picocli.CommandLine.ParameterException;
       "A running daemon serves the manual: http://127.0.0.1:7980/README.md"
     })
 public final class Main extends CliCommand {
-  /** All commands, in the order of the help. */
-  private static final List<Class<? extends CliCommand>> COMMANDS =
-      List.of(
-          RunCommand.class,
-          AttachCommand.class,
-          JoinCommand.class,
-          LeaveCommand.class,
-          DrainCommand.class,
-          JobCommand.class,
-          WorkCommand.class,
-          RegisterCommand.class,
-          StatusCommand.class,
-          RingsCommand.class,
-          RingCommand.class,
-          PartitionsCommand.class,
-          MembersCommand.class,
-          OwnersCommand.class,
-          LeaderCommand.class,
-          JobsCommand.class,
-          EventsCommand.class,
-          ForgetCommand.class,
-          PoolCommand.class,
-          VotersCommand.class,
-          ResignCommand.class,
-          ReadOnlyCommand.class,
-          PartitionCommand.class,
-          LeadCommand.class,
-          InitCommand.class,
-          RotateCommand.class,
-          ConfigCommand.class,
-          KeygenCommand.class,
-          MigrateCommand.class,
-          DebugCommand.class,
-          CompletionCommand.class,
-          ManCommand.class,
-          HelpCommand.class,
-          VersionCommand.class);
+  /** The commands for one task, under one heading of the help. */
+  private record Group(String heading, List<Class<? extends CliCommand>> commands) {}
 
-  /** Headings in the list of commands, by the command that follows. */
-  private static final Map<String, String> HEADINGS =
-      Map.of("run", "Run", "status", "Look", "forget", "Change", "init", "Set up");
+  private static final List<Group> GROUPS =
+      List.of(
+          new Group(
+              "Set up",
+              List.of(
+                  InitCommand.class,
+                  RunCommand.class,
+                  ConfigCommand.class,
+                  KeygenCommand.class,
+                  JoinCommand.class)),
+          new Group(
+              "Divide keys among processes",
+              List.of(
+                  RegisterCommand.class,
+                  OwnersCommand.class,
+                  RingCommand.class,
+                  RingsCommand.class)),
+          new Group(
+              "Give each item of a list one worker", List.of(WorkCommand.class, PoolCommand.class)),
+          new Group(
+              "Run a program on one host",
+              List.of(JobCommand.class, JobsCommand.class, LeadCommand.class)),
+          new Group(
+              "Operate",
+              List.of(
+                  StatusCommand.class,
+                  MembersCommand.class,
+                  LeaderCommand.class,
+                  EventsCommand.class,
+                  DrainCommand.class,
+                  LeaveCommand.class,
+                  ForgetCommand.class,
+                  ResignCommand.class,
+                  VotersCommand.class,
+                  RotateCommand.class,
+                  DebugCommand.class)),
+          new Group(
+              "Advanced",
+              List.of(
+                  AttachCommand.class,
+                  MigrateCommand.class,
+                  ReadOnlyCommand.class,
+                  PartitionsCommand.class,
+                  PartitionCommand.class)),
+          new Group(
+              "Help",
+              List.of(
+                  HelpCommand.class,
+                  ManCommand.class,
+                  CompletionCommand.class,
+                  VersionCommand.class)));
+
+  /** All commands, in the order of the help. */
+  private static final List<Class<? extends CliCommand>> COMMANDS = new ArrayList<>();
+
+  static {
+    for (Group group : GROUPS) { // a stream would delay the start of every command
+      COMMANDS.addAll(group.commands());
+    }
+  }
 
   private final Ticker ticker;
 
@@ -245,13 +266,23 @@ public final class Main extends CliCommand {
     help.subcommands()
         .forEach(
             (name, command) -> {
-              String heading = HEADINGS.getOrDefault(name, "");
+              String heading = headingBefore(name);
               text.append(heading.isEmpty() ? "" : "%n%s%n".formatted(heading))
                   .append("  %-12s".formatted(name))
                   .append(command.commandSpec().usageMessage().description()[0])
                   .append(System.lineSeparator());
             });
     return text.toString();
+  }
+
+  /** The heading of the group that begins with this command; otherwise empty. */
+  static String headingBefore(String command) {
+    return GROUPS.stream()
+        .filter(
+            group -> group.commands().get(0).getAnnotation(Command.class).name().equals(command))
+        .map(Group::heading)
+        .findFirst()
+        .orElse("");
   }
 
   /** Without a command: the help, as an error. */

@@ -99,6 +99,10 @@ final class DocumentedCommandsTest {
             .map(line -> line.getCommandSpec())
             .map(
                 command ->
-                    "`" + command.name() + "` | " + command.usageMessage().description()[0]));
+                    "%s | `%s` | %s"
+                        .formatted(
+                            Main.headingBefore(command.name()),
+                            command.name(),
+                            command.usageMessage().description()[0])));
   }
 }

@@ -108,6 +108,13 @@ class UsageTest {
   }
 
   @Test
+  void theHelpBeginsWithSettingUp() {
+    assertThat(Outcome.of("--help").out())
+        .containsPattern("ZooKeeper.\n\nSet up\n  init ")
+        .containsPattern("\nRun a program on one host\n  job .*\n  jobs .*\n  lead .*\n\n");
+  }
+
+  @Test
   void versionAsksNobody() {
     assertThat(Outcome.of("version").out()).startsWith("ring-daemon ");
   }
