@@ -25,7 +25,7 @@ public interface Backend extends AutoCloseable {
   CompletionStage<Stored> read(String key);
 
   /** Writes if the key still has this revision; 0 means that the key doesn't exist. */
-  CompletionStage<Outcome> write(String key, byte[] value, long revision);
+  CompletionStage<WriteResult> write(String key, byte[] value, long revision);
 
   /** Deletes the key, whatever its revision. Completes with its new state. */
   CompletionStage<Stored> delete(String key);
@@ -50,7 +50,7 @@ public interface Backend extends AutoCloseable {
   void close();
 
   /** Whether a write succeeded, and the key's state after it. */
-  record Outcome(boolean written, Stored current) {}
+  record WriteResult(boolean written, Stored current) {}
 
   /**
    * Keys that begin with a prefix, and their values.

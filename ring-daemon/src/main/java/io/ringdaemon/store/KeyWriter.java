@@ -3,7 +3,7 @@ package io.ringdaemon.store;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.KvStore;
 import io.ringdaemon.kv.Mergeable;
-import io.ringdaemon.store.Backend.Outcome;
+import io.ringdaemon.store.Backend.WriteResult;
 import io.ringdaemon.store.StoreException.Reason;
 import io.ringdaemon.time.World;
 import java.time.Duration;
@@ -224,7 +224,7 @@ final class KeyWriter<V extends Mergeable<V>> {
   }
 
   /** Notifies watchers before a change completes, as {@link KvStore#cas} promises. */
-  private void answered(List<Change> changes, Outcome outcome) {
+  private void answered(List<Change> changes, WriteResult outcome) {
     value.applyState(outcome.current(), 0, world.now());
     contact.answered(value.valueProblem());
     contact.writeSucceeded();

@@ -1,7 +1,7 @@
 package io.ringdaemon.store;
 
 import io.ringdaemon.metrics.Latency;
-import io.ringdaemon.store.Backend.Outcome;
+import io.ringdaemon.store.Backend.WriteResult;
 import io.ringdaemon.time.World;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -47,7 +47,7 @@ final class Requests {
     return send(readAll, () -> backend.readAll(prefix));
   }
 
-  CompletionStage<Outcome> write(String key, byte[] value, long revision) {
+  CompletionStage<WriteResult> write(String key, byte[] value, long revision) {
     return send(write, () -> backend.write(key, value, revision));
   }
 

@@ -116,7 +116,7 @@ final class MemoryBackend implements Backend {
   }
 
   @Override
-  public CompletionStage<Outcome> write(String key, byte[] value, long expected) {
+  public CompletionStage<WriteResult> write(String key, byte[] value, long expected) {
     if (refusesWrites) {
       return CompletableFuture.failedFuture(
           new StoreException(StoreException.Reason.REFUSED, "writing is not permitted"));
@@ -125,14 +125,14 @@ final class MemoryBackend implements Backend {
         () -> {
           Stored held = now(key);
           if (held.revision() != expected) {
-            return new Outcome(false, held);
+            return new WriteResult(false, held);
           }
           writes++;
           revision++;
           Stored written = Stored.value(value, revision, revision);
           values.put(key, written);
           tell(key, written);
-          return new Outcome(true, written);
+          return new WriteResult(true, written);
         });
   }
 

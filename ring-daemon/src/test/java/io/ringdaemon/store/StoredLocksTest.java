@@ -196,7 +196,7 @@ class StoredLocksTest {
     }
 
     @Override
-    public CompletionStage<Outcome> write(String key, byte[] value, long revision) {
+    public CompletionStage<WriteResult> write(String key, byte[] value, long revision) {
       return ask(() -> backend.write(key, value, revision));
     }
 

@@ -14,7 +14,7 @@ public final class SealBench {
   private SealBench() {}
 
   /** Reads nothing but the length of what was opened. */
-  private static final class Opened implements SealedSession.Outcome {
+  private static final class Opened implements SealedSession.FrameHandler {
     private int length;
 
     @Override

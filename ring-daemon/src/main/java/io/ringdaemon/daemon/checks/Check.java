@@ -42,11 +42,11 @@ final class Check {
    *
    * @param wrong why it failed; empty if it succeeded
    */
-  record Answer(String wrong, boolean timedOut, long nanos) {}
+  record ProbeResult(String wrong, boolean timedOut, long nanos) {}
 
   private final World world;
   private final Rule rule;
-  private final Consumer<Answer> onAnswer;
+  private final Consumer<ProbeResult> onAnswer;
   private final Runnable onChange;
   private boolean asking;
   private boolean answered;
@@ -61,7 +61,7 @@ final class Check {
    * @param onAnswer called for each result
    * @param onChange called when {@link #failing} changes
    */
-  Check(World world, Rule rule, Consumer<Answer> onAnswer, Runnable onChange) {
+  Check(World world, Rule rule, Consumer<ProbeResult> onAnswer, Runnable onChange) {
     this.world = world;
     this.rule = rule;
     this.onAnswer = onAnswer;
@@ -109,7 +109,7 @@ final class Check {
 
   private void run() {
     if (asking) {
-      judge(new Answer("no answer yet", true, world.nanoTime() - asked));
+      judge(new ProbeResult("no answer yet", true, world.nanoTime() - asked));
       next();
       return;
     }
@@ -133,19 +133,19 @@ final class Check {
   private void late() {
     answered = true;
     String limit = "no answer within %d ms".formatted(rule.timeout().toMillis());
-    judge(new Answer(limit, true, world.nanoTime() - asked));
+    judge(new ProbeResult(limit, true, world.nanoTime() - asked));
     next();
   }
 
   private void ended(String wrong) {
     asking = false;
     if (!answered) {
-      judge(new Answer(wrong, false, world.nanoTime() - asked));
+      judge(new ProbeResult(wrong, false, world.nanoTime() - asked));
       next();
     }
   }
 
-  private void judge(Answer answer) {
+  private void judge(ProbeResult answer) {
     onAnswer.accept(answer);
     boolean good = answer.wrong().isEmpty();
     boolean passing = failing.isEmpty();

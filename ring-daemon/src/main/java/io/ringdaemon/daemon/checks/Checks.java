@@ -78,7 +78,7 @@ public final class Checks {
     return check;
   }
 
-  private static void count(Metrics metrics, String ring, String name, Check.Answer answer) {
+  private static void count(Metrics metrics, String ring, String name, Check.ProbeResult answer) {
     String result = answer.wrong().isEmpty() ? "pass" : answer.timedOut() ? "timeout" : "fail";
     metrics
         .counter(

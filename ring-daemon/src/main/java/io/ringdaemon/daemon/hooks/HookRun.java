@@ -30,17 +30,19 @@ final class HookRun {
    * @param body of a webhook
    * @param clock for a Retry-After that names a date
    */
-  static Result run(HookConfig hook, Map<String, String> environment, String body, InstantSource clock) {
+  static Result run(
+      HookConfig hook, Map<String, String> environment, String body, InstantSource clock) {
     return hook.webhook().isEmpty() ? command(hook, environment) : webhook(hook, body, clock);
   }
 
   /** The same without repeating. */
-  static Result once(HookConfig hook, Map<String, String> environment, String body, InstantSource clock) {
+  static Result once(
+      HookConfig hook, Map<String, String> environment, String body, InstantSource clock) {
     return hook.webhook().isEmpty() ? command(hook, environment) : post(hook, body, clock);
   }
 
   private static Result command(HookConfig hook, Map<String, String> environment) {
-    BoundedRun.Outcome outcome = BoundedRun.run(hook.command(), environment, hook.timeout());
+    BoundedRun.Ended outcome = BoundedRun.run(hook.command(), environment, hook.timeout());
     if (outcome.interrupted()) {
       return new Result(Result.Kind.CUT_SHORT, firstLine(outcome.output()));
     }

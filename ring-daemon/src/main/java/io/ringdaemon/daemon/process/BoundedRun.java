@@ -26,7 +26,7 @@ public final class BoundedRun {
    * @param timedOut it was killed because its time was over
    * @param interrupted it was killed because the thread was interrupted
    */
-  public record Outcome(int code, String output, boolean timedOut, boolean interrupted) {
+  public record Ended(int code, String output, boolean timedOut, boolean interrupted) {
     /** Why it failed, in one line; {@code limit} is the time it had. Empty if it succeeded. */
     public String failure(Duration limit) {
       if (timedOut) {
@@ -43,7 +43,7 @@ public final class BoundedRun {
   private BoundedRun() {}
 
   /** Runs {@code command} with {@code environment} added to ours, and without input. */
-  public static Outcome run(List<String> command, Map<String, String> environment, Duration limit) {
+  public static Ended run(List<String> command, Map<String, String> environment, Duration limit) {
     ProcessBuilder settings =
         new ProcessBuilder()
             .redirectErrorStream(true)
@@ -53,18 +53,18 @@ public final class BoundedRun {
     try {
       group = ProcessGroup.start(command, settings);
     } catch (IOException cannot) {
-      return new Outcome(-1, "can't be started: " + cannot.getMessage(), false, false);
+      return new Ended(-1, "can't be started: " + cannot.getMessage(), false, false);
     }
     Output output = new Output(group.process().getInputStream());
     try {
       if (group.process().waitFor(limit.toNanos(), TimeUnit.NANOSECONDS)) {
-        return new Outcome(group.process().exitValue(), output.text(), false, false);
+        return new Ended(group.process().exitValue(), output.text(), false, false);
       }
       group.end(GRACE);
-      return new Outcome(-1, output.text(), true, false);
+      return new Ended(-1, output.text(), true, false);
     } catch (InterruptedException stopped) {
       group.end(GRACE);
-      return new Outcome(-1, output.text(), false, true);
+      return new Ended(-1, output.text(), false, true);
     }
   }
 

@@ -100,7 +100,7 @@ final class PackageInstallation implements Installation {
     }
   }
 
-  private static BoundedRun.Outcome run(String... command) {
+  private static BoundedRun.Ended run(String... command) {
     return BoundedRun.run(List.of(command), Map.of(), TIMEOUT);
   }
 }

@@ -32,7 +32,8 @@ final class BlockingQuery<S> implements Backend.Following {
   private static final double JITTER = 0.1;
 
   /** Converts answers for a follower. */
-  record Reader<S>(Function<ConsulHttp.Answer, S> conversion, Backend.Follower<S> follower) {}
+  record Reader<S>(
+      Function<ConsulHttp.ConsulResponse, S> conversion, Backend.Follower<S> follower) {}
 
   private record State<S>(S now, long index) {}
 
@@ -88,7 +89,8 @@ final class BlockingQuery<S> implements Backend.Following {
     if (stopped) {
       return;
     }
-    CompletableFuture<ConsulHttp.Answer> request = http.await(path + "index=" + index + options);
+    CompletableFuture<ConsulHttp.ConsulResponse> request =
+        http.await(path + "index=" + index + options);
     pending = request;
     var unused =
         request

@@ -2,7 +2,7 @@ package io.ringdaemon.store.consul;
 
 import io.ringdaemon.store.Backend;
 import io.ringdaemon.store.Stored;
-import io.ringdaemon.store.consul.ConsulHttp.Answer;
+import io.ringdaemon.store.consul.ConsulHttp.ConsulResponse;
 import io.ringdaemon.time.World;
 import java.util.List;
 import java.util.Map;
@@ -64,9 +64,9 @@ public final class ConsulBackend implements Backend {
   }
 
   @Override
-  public CompletionStage<Outcome> write(String key, byte[] value, long revision) {
+  public CompletionStage<WriteResult> write(String key, byte[] value, long revision) {
     return http.put(ConsulHttp.keyPath(key) + "?cas=" + revision, value)
-        .thenCompose(answer -> read(key).thenApply(now -> new Outcome(answer.isTrue(), now)));
+        .thenCompose(answer -> read(key).thenApply(now -> new WriteResult(answer.isTrue(), now)));
   }
 
   @Override
@@ -110,7 +110,11 @@ public final class ConsulBackend implements Backend {
   }
 
   private <S> Following poll(
-      String key, String path, long asOf, Follower<S> follower, Function<Answer, S> conversion) {
+      String key,
+      String path,
+      long asOf,
+      Follower<S> follower,
+      Function<ConsulResponse, S> conversion) {
     PollLimit limit =
         limits.computeIfAbsent(key, name -> new PollLimit(config.watchRate(), world.nanoTime()));
     BlockingQuery<S> query =

@@ -43,7 +43,7 @@ final class ConsulHttp implements AutoCloseable {
   private static final int MAX_ANSWER = 16 << 20;
 
   /** Consul's answer. */
-  record Answer(int status, long index, String body) {
+  record ConsulResponse(int status, long index, String body) {
     boolean found() {
       return status == 200;
     }
@@ -110,24 +110,24 @@ final class ConsulHttp implements AutoCloseable {
     return "/v1/kv/" + PercentEncoding.encode(key).replace("%2F", "/");
   }
 
-  CompletableFuture<Answer> get(String path) {
+  CompletableFuture<ConsulResponse> get(String path) {
     return send("GET", path, BodyPublishers.noBody(), config.requestTimeout());
   }
 
   /** A read that Consul may answer only after a change. */
-  CompletableFuture<Answer> await(String path) {
+  CompletableFuture<ConsulResponse> await(String path) {
     return send("GET", path, BodyPublishers.noBody(), config.watchTimeout());
   }
 
-  CompletableFuture<Answer> put(String path, byte[] body) {
+  CompletableFuture<ConsulResponse> put(String path, byte[] body) {
     return send("PUT", path, BodyPublishers.ofByteArray(body), config.requestTimeout());
   }
 
-  CompletableFuture<Answer> delete(String path) {
+  CompletableFuture<ConsulResponse> delete(String path) {
     return send("DELETE", path, BodyPublishers.noBody(), config.requestTimeout());
   }
 
-  private CompletableFuture<Answer> send(
+  private CompletableFuture<ConsulResponse> send(
       String method, String path, BodyPublisher body, Duration limit) {
     String scheme = config.tls().isPresent() ? "https://" : "http://";
     HttpRequest.Builder request =
@@ -140,7 +140,7 @@ final class ConsulHttp implements AutoCloseable {
     Object id = new Object();
     pending.put(id, sent);
     // HttpRequest.timeout doesn't cover the body.
-    CompletableFuture<Answer> answer =
+    CompletableFuture<ConsulResponse> answer =
         sent.copy()
             .orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS)
             .handle((response, failure) -> read(response, failure, limit))
@@ -158,7 +158,7 @@ final class ConsulHttp implements AutoCloseable {
   }
 
   @SuppressWarnings("NullAway") // one of the two isn't null
-  private CompletionStage<Answer> read(
+  private CompletionStage<ConsulResponse> read(
       HttpResponse<byte[]> response, Throwable failure, Duration limit) {
     if (failure != null) {
       return CompletableFuture.failedFuture(ConsulFailure.of(config, failure, limit));
@@ -169,7 +169,7 @@ final class ConsulHttp implements AutoCloseable {
       return CompletableFuture.failedFuture(ConsulFailure.of(config, status, body.strip()));
     }
     long index = response.headers().firstValue("X-Consul-Index").map(ConsulHttp::index).orElse(0L);
-    return CompletableFuture.completedFuture(new Answer(status, index, body));
+    return CompletableFuture.completedFuture(new ConsulResponse(status, index, body));
   }
 
   private static long index(String text) {

@@ -2,7 +2,7 @@ package io.ringdaemon.store.consul;
 
 import io.ringdaemon.store.StoreException;
 import io.ringdaemon.store.StoreLock;
-import io.ringdaemon.store.consul.ConsulHttp.Answer;
+import io.ringdaemon.store.consul.ConsulHttp.ConsulResponse;
 import io.ringdaemon.time.World;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -83,7 +83,7 @@ public final class ConsulLock extends StoreLock {
     return world.nanoTime() - lastChangeAt > RENEWAL_TIMEOUT.toNanos();
   }
 
-  private CompletableFuture<Answer> sessionRequest(String operation) {
+  private CompletableFuture<ConsulResponse> sessionRequest(String operation) {
     return http.put("/v1/session/" + operation, new byte[0]);
   }
 

@@ -2,7 +2,7 @@ package io.ringdaemon.store.consul;
 
 import io.ringdaemon.store.Backend.Contents;
 import io.ringdaemon.store.Stored;
-import io.ringdaemon.store.consul.ConsulHttp.Answer;
+import io.ringdaemon.store.consul.ConsulHttp.ConsulResponse;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
@@ -20,7 +20,7 @@ record Entry(Stored stored, String session, long index) {
   private static final JsonMapper JSON = new JsonMapper();
 
   /** Fails with a {@link io.ringdaemon.store.StoreException} if the answer isn't Consul's. */
-  static Entry of(Answer answer) {
+  static Entry of(ConsulResponse answer) {
     if (answer.index() == 0) {
       throw ConsulFailure.notConsul("no X-Consul-Index");
     }
@@ -32,7 +32,7 @@ record Entry(Stored stored, String session, long index) {
   }
 
   /** All keys of an answer. Fails as {@link #of} does. */
-  static Contents contents(Answer answer) {
+  static Contents contents(ConsulResponse answer) {
     if (answer.index() == 0) {
       throw ConsulFailure.notConsul("no X-Consul-Index");
     }
@@ -57,7 +57,7 @@ record Entry(Stored stored, String session, long index) {
     return Stored.value(value, revision, revision);
   }
 
-  static JsonNode json(Answer answer) {
+  static JsonNode json(ConsulResponse answer) {
     try {
       return JSON.readTree(answer.body());
     } catch (JacksonException nonsense) {

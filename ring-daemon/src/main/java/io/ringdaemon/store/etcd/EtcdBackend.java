@@ -93,7 +93,7 @@ public final class EtcdBackend implements EtcdStore {
   }
 
   @Override
-  public CompletionStage<Outcome> write(String key, byte[] value, long revision) {
+  public CompletionStage<WriteResult> write(String key, byte[] value, long revision) {
     ByteSequence name = EtcdClient.bytes(key);
     return convert(
         client
@@ -106,11 +106,11 @@ public final class EtcdBackend implements EtcdStore {
         answer -> outcome(answer, value));
   }
 
-  private static Outcome outcome(TxnResponse answer, byte[] value) {
+  private static WriteResult outcome(TxnResponse answer, byte[] value) {
     long revision = answer.getHeader().getRevision();
     return answer.isSucceeded()
-        ? new Outcome(true, Stored.value(value, revision, revision))
-        : new Outcome(false, stored(answer.getGetResponses().get(0).getKvs(), revision));
+        ? new WriteResult(true, Stored.value(value, revision, revision))
+        : new WriteResult(false, stored(answer.getGetResponses().get(0).getKvs(), revision));
   }
 
   private static Stored stored(GetResponse answer) {

@@ -21,7 +21,7 @@ class CheckTest {
   private final List<CompletableFuture<String>> asked = new ArrayList<>();
   private final List<Long> askedAt = new ArrayList<>();
   private final List<String> changes = new ArrayList<>();
-  private final List<Check.Answer> answers = new ArrayList<>();
+  private final List<Check.ProbeResult> answers = new ArrayList<>();
   private String says = "";
   private boolean silent;
   private Check check;

@@ -25,7 +25,7 @@ class FencingIT {
         ProcessGroup.find("sqlite3", System.getenv("PATH")).isPresent(),
         "no sqlite3 here: apt-get install sqlite3");
     Path script = Files.writeString(folder.resolve("fence.sql"), Docs.block("elections.md", "sql"));
-    BoundedRun.Outcome outcome =
+    BoundedRun.Ended outcome =
         BoundedRun.run(
             List.of("sqlite3", "-bail", folder.resolve("db").toString(), ".read " + script),
             Map.of(),

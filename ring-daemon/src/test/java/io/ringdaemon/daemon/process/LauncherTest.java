@@ -29,7 +29,7 @@ class LauncherTest {
     assertThat(java.toFile().setExecutable(true)).isTrue();
   }
 
-  private BoundedRun.Outcome start(String locale, String folder) {
+  private BoundedRun.Ended start(String locale, String folder) {
     String script = SOURCE + "find_java ''; set_class_path '' \"$0\"; archive=; start";
     return BoundedRun.run(
         List.of("env", "LC_ALL=" + locale, "sh", "-euc", script, folder),
@@ -46,7 +46,7 @@ class LauncherTest {
   @ParameterizedTest
   @CsvSource({"POSIX, POSIX", "'', none"})
   void commandsHaveTheLocaleOfTheUser(String original, String expected) {
-    BoundedRun.Outcome command =
+    BoundedRun.Ended command =
         BoundedRun.run(
             List.of("sh", "-c", "echo ${LC_ALL-none}${RING_DAEMON_LC_ALL-}"),
             Map.of("LC_ALL", "C.UTF-8", "RING_DAEMON_LC_ALL", original),
@@ -60,7 +60,7 @@ class LauncherTest {
   void aJavaThatIsTooOldIsSkipped(String version, boolean taken) throws IOException {
     Files.writeString(home.resolve("release"), "JAVA_VERSION=\"" + version + "\"\n");
 
-    BoundedRun.Outcome found =
+    BoundedRun.Ended found =
         BoundedRun.run(
             List.of("sh", "-euc", SOURCE + "find_java ''; echo $java"),
             Map.of("JAVA_HOME", home.toString()),
@@ -70,7 +70,7 @@ class LauncherTest {
   }
 
   /** Runs {@code script} with the launcher's functions, and echo in place of Java. */
-  private BoundedRun.Outcome run(String script, Map<String, String> variables) {
+  private BoundedRun.Ended run(String script, Map<String, String> variables) {
     String before = SOURCE + "cd \"$0\"; java=echo; set_class_path '' .; ";
     return BoundedRun.run(
         List.of("sh", "-euc", before + script, home.toString()), variables, LIMIT);
@@ -108,7 +108,7 @@ class LauncherTest {
   @ParameterizedTest
   @CsvSource({"'', 0, Tier4", "small, 0, TieredStopAtLevel=1", "tiny, 2, use default or small"})
   void aProfileChoosesTheCompiler(String profile, int code, String printed) {
-    BoundedRun.Outcome outcome =
+    BoundedRun.Ended outcome =
         run(
             "archive=; (start run) >flags; grep -o -e Tier4 -e 'TieredStop[^ ]*' flags",
             Map.of("RING_DAEMON_PROFILE", profile, "JAVA_OPTS", ""));
@@ -142,7 +142,7 @@ class LauncherTest {
 
   @Test
   void aFolderWithAColonIsRefused() {
-    BoundedRun.Outcome refused = start("C.UTF-8", "/opt/a:b/lib");
+    BoundedRun.Ended refused = start("C.UTF-8", "/opt/a:b/lib");
 
     assertThat(refused.code()).isEqualTo(1);
     assertThat(refused.output()).contains("/opt/a:b/lib: Java can't load programs from a folder");

@@ -220,7 +220,7 @@ public final class Replica {
       NodeLife from, Update<V> update, EventTime at, List<Directive> todo) {
     Instant now = at.now();
     String key = update.key().name();
-    Slots.Outcome outcome = slots.merge(update, now);
+    Slots.Merged outcome = slots.merge(update, now);
     List<String> changed = outcome.changed();
     reportRefused(from, key, outcome.refused(), todo);
     List<String> received = new ArrayList<>(update.value().content());

@@ -125,21 +125,21 @@ final class Slots {
   }
 
   /** The result of a merge: ids of changed entries, and of those refused for their timestamp. */
-  record Outcome(List<String> changed, List<String> refused) {
-    private static final Outcome NOTHING = new Outcome(List.of(), List.of());
+  record Merged(List<String> changed, List<String> refused) {
+    private static final Merged NOTHING = new Merged(List.of(), List.of());
   }
 
   /** Merges an update from a peer. {@link #GENERATION} in the result stands for a deletion. */
-  <V extends Mergeable<V>> Outcome merge(Update<V> update, Instant now) {
+  <V extends Mergeable<V>> Merged merge(Update<V> update, Instant now) {
     if (update.generation() > DateLimit.millis(now)) {
-      return new Outcome(List.of(), List.of(GENERATION));
+      return new Merged(List.of(), List.of(GENERATION));
     }
     if (of(update.key()).isEmpty() && isExpiredDeletion(update, now)) {
-      return Outcome.NOTHING;
+      return Merged.NOTHING;
     }
     Optional<Slot<V>> found = getOrCreate(update.key(), now);
     if (found.isEmpty() || update.generation() < found.get().generation()) {
-      return Outcome.NOTHING;
+      return Merged.NOTHING;
     }
     Slot<V> slot = found.get();
     List<String> changed = new ArrayList<>();
@@ -162,7 +162,7 @@ final class Slots {
                 dropExpired(slot, before, changed, now);
               }
             });
-    return new Outcome(changed, checked.refused());
+    return new Merged(changed, checked.refused());
   }
 
   private long memory(Quota quota) {

@@ -91,14 +91,14 @@ final class OpenApi {
                       word(param, "description")));
             });
     List<ApiPage.Kind> body = kinds(operation.at("/requestBody/content"));
-    List<ApiPage.Answer> answers = new ArrayList<>();
+    List<ApiPage.DocumentedResponse> answers = new ArrayList<>();
     operation
         .path("responses")
         .forEachEntry(
             (status, given) -> {
               JsonNode answer = resolved(given);
               answers.add(
-                  new ApiPage.Answer(
+                  new ApiPage.DocumentedResponse(
                       status.equals("default") ? "others" : status,
                       word(answer, "description"),
                       kinds(answer.path("content"))));

@@ -24,13 +24,13 @@ public record ApiPage(Frame frame, String intro, List<Section> sections, List<Sh
       String role,
       List<Field> params,
       Kind body,
-      List<Answer> answers) {}
+      List<DocumentedResponse> answers) {}
 
   /** A type: text, and the name of the shape it links to; both may be empty. */
   public record Kind(String text, String shape) {}
 
   /** What may come back. */
-  public record Answer(String status, String about, List<Kind> kinds) {}
+  public record DocumentedResponse(String status, String about, List<Kind> kinds) {}
 
   /** A parameter, or a member of a shape. */
   public record Field(String name, Kind kind, boolean required, String about) {}

@@ -280,7 +280,7 @@ public final class MemberlistEngine implements MeshEngine {
                     address,
                     new Single(directive.ping()),
                     directive.timeout(),
-                    new NettyTransport.Answer() {
+                    new NettyTransport.ReplyHandler() {
                       @Override
                       public void answered(StreamMessage answer) {
                         if (answer instanceof Single one
@@ -312,8 +312,8 @@ public final class MemberlistEngine implements MeshEngine {
     if (join) {
       joining.put(address, request);
     }
-    NettyTransport.Answer answer =
-        new NettyTransport.Answer() {
+    NettyTransport.ReplyHandler answer =
+        new NettyTransport.ReplyHandler() {
           @Override
           public void answered(StreamMessage answer) {
             onLoop(

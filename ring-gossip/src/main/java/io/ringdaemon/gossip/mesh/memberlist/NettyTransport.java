@@ -90,7 +90,7 @@ final class NettyTransport extends NettyNetwork {
   }
 
   /** Receives the answer on a stream. Exactly one of the methods is called. */
-  interface Answer {
+  interface ReplyHandler {
     void answered(StreamMessage answer);
 
     /** {@code refused}: something answers, but it can't belong to this cluster as configured. */
@@ -298,7 +298,7 @@ final class NettyTransport extends NettyNetwork {
   }
 
   /** Sends a message on a stream, and waits for the answer. */
-  void ask(Address to, StreamMessage message, Duration timeout, Answer answer) {
+  void ask(Address to, StreamMessage message, Duration timeout, ReplyHandler answer) {
     Asking asking = new Asking(answer);
     connect(
         to,
@@ -306,21 +306,23 @@ final class NettyTransport extends NettyNetwork {
         timeout,
         asking,
         channel -> {
-            ScheduledFuture<?> unused =
-                group
-                    .next()
-                    .schedule(
-                        () -> {
-                          asking.fail("no answer within " + timeout.toMillis() + " ms", false);
-                          ChannelFuture unusedClose = channel.close();
-                        },
-                        timeout.toNanos(),
-                        TimeUnit.NANOSECONDS);
+          ScheduledFuture<?> unused =
+              group
+                  .next()
+                  .schedule(
+                      () -> {
+                        asking.fail("no answer within " + timeout.toMillis() + " ms", false);
+                        ChannelFuture unusedClose = channel.close();
+                      },
+                      timeout.toNanos(),
+                      TimeUnit.NANOSECONDS);
         },
         (loss, why) -> asking.fail(why, false));
   }
 
-  /** Connects and writes. Then calls {@code written}, or {@code failed} with the reason in words. */
+  /**
+   * Connects and writes. Then calls {@code written}, or {@code failed} with the reason in words.
+   */
   private void connect(
       Address to,
       byte[] bytes,
@@ -586,11 +588,11 @@ final class NettyTransport extends NettyNetwork {
   /** A stream on which an answer is expected. */
   private final class Asking extends ChannelInboundHandlerAdapter {
     private final StreamReader reader = new StreamReader(envelope(), false, MAX_BYTES);
-    private final Answer answer;
+    private final ReplyHandler answer;
     private long counted;
     private boolean done;
 
-    private Asking(Answer answer) {
+    private Asking(ReplyHandler answer) {
       this.answer = answer;
     }
 

@@ -28,10 +28,10 @@ import java.util.function.Consumer;
 public final class Probes {
   private static final int MAX_OPEN = 1_000;
 
-  private record Answer(Hello from, ProbeReply reply) {}
+  private record PeerReply(Hello from, ProbeReply reply) {}
 
   private record PendingProbe(
-      String address, Consumer<Optional<Answer>> answer, Loop.Timer timer) {}
+      String address, Consumer<Optional<PeerReply>> answer, Loop.Timer timer) {}
 
   private final World world;
   private final Links links;
@@ -62,7 +62,7 @@ public final class Probes {
         Link.Lane.MEMBERSHIP,
         "",
         timeout,
-        reply -> answer.accept(reply.map(Answer::from)));
+        reply -> answer.accept(reply.map(PeerReply::from)));
   }
 
   /**
@@ -106,7 +106,7 @@ public final class Probes {
         reply -> {
           links.drop(address, Link.Lane.SPARE);
           boolean forgotten = reply.isPresent() && old.isOpen() && old.framesReceived() == frames;
-          answer.accept(reply.map(Answer::from));
+          answer.accept(reply.map(PeerReply::from));
           if (forgotten) {
             links.drop(address);
             onReplaced.run();
@@ -134,7 +134,7 @@ public final class Probes {
       Link.Lane lane,
       String target,
       Duration timeout,
-      Consumer<Optional<Answer>> answer) {
+      Consumer<Optional<PeerReply>> answer) {
     if (open.size() >= MAX_OPEN) {
       answer.accept(Optional.empty());
       return;
@@ -173,7 +173,7 @@ public final class Probes {
     if (probe != null && probe.address.equals(from.getAddress())) {
       complete(
           reply.getId(),
-          reply.getRefused() ? Optional.empty() : Optional.of(new Answer(from, reply)));
+          reply.getRefused() ? Optional.empty() : Optional.of(new PeerReply(from, reply)));
     }
   }
 
@@ -183,7 +183,7 @@ public final class Probes {
     }
   }
 
-  private void complete(long id, Optional<Answer> answer) {
+  private void complete(long id, Optional<PeerReply> answer) {
     PendingProbe probe = open.remove(id);
     if (probe != null) {
       probe.timer.cancel();

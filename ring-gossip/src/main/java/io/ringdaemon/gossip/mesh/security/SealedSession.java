@@ -36,8 +36,8 @@ public final class SealedSession {
   private static final byte NO_COMMON_KEY = 3;
   private static final int RANDOM = KeyHints.LENGTH;
 
-  /** The result of a received frame. Exactly one method is called. */
-  public interface Outcome {
+  /** Is told what a received frame was. Exactly one method is called. */
+  public interface FrameHandler {
     /** The other side's random bytes have arrived, so {@link #seal} can be used. */
     void greeted();
 
@@ -125,7 +125,7 @@ public final class SealedSession {
   }
 
   /** Handles the next frame from the other side. */
-  public void received(byte[] frame, Outcome outcome) {
+  public void received(byte[] frame, FrameHandler outcome) {
     if (!marked(frame)) {
       outcome.refused(
           ConnectionFailure.plaintextInsteadOfKeys(side),
@@ -150,7 +150,7 @@ public final class SealedSession {
     }
   }
 
-  private void open(byte[] frame, byte[] random, Outcome outcome) {
+  private void open(byte[] frame, byte[] random, FrameHandler outcome) {
     boolean first = in == null;
     Optional<byte[]> plain = in == null ? openFirst(frame, random) : in.open(frame, 2);
     if (plain.isPresent()) {

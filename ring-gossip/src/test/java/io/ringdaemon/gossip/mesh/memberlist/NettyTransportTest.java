@@ -57,7 +57,7 @@ class NettyTransportTest {
         Address.of(HOST, port),
         STATE,
         Duration.ofMinutes(1),
-        new NettyTransport.Answer() {
+        new NettyTransport.ReplyHandler() {
           @Override
           public void answered(StreamMessage answer) {
             outcome.complete("answered");

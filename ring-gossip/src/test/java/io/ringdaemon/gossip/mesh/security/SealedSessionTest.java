@@ -21,7 +21,7 @@ class SealedSessionTest {
   private final KeyRing keys = ring(KeyRing.generate(256, chance));
 
   /** One end, and what came of the frames it got. */
-  private static final class End implements SealedSession.Outcome {
+  private static final class End implements SealedSession.FrameHandler {
     private final SealedSession session;
     private final List<String> opened = new ArrayList<>();
     private final List<String> refused = new ArrayList<>();

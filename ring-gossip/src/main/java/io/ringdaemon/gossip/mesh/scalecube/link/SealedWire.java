@@ -101,7 +101,7 @@ public final class SealedWire implements Wire {
     return wire.close();
   }
 
-  private final class SealedPipe implements Pipe, PipeListener, SealedSession.Outcome {
+  private final class SealedPipe implements Pipe, PipeListener, SealedSession.FrameHandler {
     private final Pipe pipe;
     private final Side side;
     private final SealedSession session; // guarded by this, as is waiting
