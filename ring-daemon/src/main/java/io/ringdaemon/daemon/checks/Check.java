@@ -44,17 +44,29 @@ final class Check {
    */
   record ProbeResult(String wrong, boolean timedOut, long nanos) {}
 
+  private enum ProbeState {
+    IDLE,
+    RUNNING,
+    /** The probe has counted as a failure, but hasn't ended. Its result will be ignored. */
+    TIMED_OUT
+  }
+
   private final World world;
   private final Rule rule;
   private final Consumer<ProbeResult> onAnswer;
   private final Runnable onChange;
-  private boolean asking;
-  private boolean answered;
-  private long asked;
+  private ProbeState probe = ProbeState.IDLE;
+  private long asked; // when the latest probe began
   private final CompletableFuture<Void> firstResult = new CompletableFuture<>();
   private boolean everPassed;
   private boolean everFailed;
+
+  /**
+   * The results in a row that contradict {@link #failing}. It is -1 while the check has never
+   * passed and the reason has been reported, so that further failures aren't reported again.
+   */
   private int inARow;
+
   private volatile String failing = "not checked yet";
 
   /**
@@ -108,13 +120,12 @@ final class Check {
   }
 
   private void run() {
-    if (asking) {
+    if (probe != ProbeState.IDLE) {
       judge(new ProbeResult("no answer yet", true, world.nanoTime() - asked));
       next();
       return;
     }
-    asking = true;
-    answered = false;
+    probe = ProbeState.RUNNING;
     asked = world.nanoTime();
     Loop.Timer timer = world.loop().after(rule.timeout(), this::late);
     rule.probe()
@@ -131,15 +142,16 @@ final class Check {
   }
 
   private void late() {
-    answered = true;
+    probe = ProbeState.TIMED_OUT;
     String limit = "no answer within %d ms".formatted(rule.timeout().toMillis());
     judge(new ProbeResult(limit, true, world.nanoTime() - asked));
     next();
   }
 
   private void ended(String wrong) {
-    asking = false;
-    if (!answered) {
+    boolean inTime = probe == ProbeState.RUNNING;
+    probe = ProbeState.IDLE;
+    if (inTime) {
       judge(new ProbeResult(wrong, false, world.nanoTime() - asked));
       next();
     }
@@ -152,7 +164,7 @@ final class Check {
     everFailed |= !good;
     everPassed |= good && passing;
     if (!everPassed && !good && inARow == 0) {
-      inARow = -1; // reports a failure from the start once
+      inARow = -1;
       become(answer.wrong());
     } else if (good == passing) {
       inARow = Math.min(inARow, 0);
