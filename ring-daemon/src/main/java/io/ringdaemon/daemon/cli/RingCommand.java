@@ -62,7 +62,8 @@ public final class RingCommand extends ListCommand {
         () -> daemon.get(ringPath(ring(daemon, ring)) + "?loaded=true").orFail().body(),
         output,
         watches(),
-        this);
+        this,
+        ticker());
   }
 
   @Override

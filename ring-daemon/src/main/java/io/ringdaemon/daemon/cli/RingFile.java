@@ -3,6 +3,7 @@ package io.ringdaemon.daemon.cli;
 import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.daemon.console.ListCommand;
+import io.ringdaemon.daemon.console.Ticker;
 import io.ringdaemon.daemon.process.BoundedRun;
 import io.ringdaemon.text.Printable;
 import io.ringdaemon.time.GoDuration;
@@ -11,7 +12,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
@@ -60,7 +60,12 @@ final class RingFile {
     return Stream.of(template, exec, hold, minMembers).anyMatch(Optional::isPresent);
   }
 
-  int write(Supplier<JsonNode> ring, Optional<Path> output, boolean watch, ListCommand command) {
+  int write(
+      Supplier<JsonNode> ring,
+      Optional<Path> output,
+      boolean watch,
+      ListCommand command,
+      Ticker ticker) {
     RingTemplate text =
         new RingTemplate(
             template.orElseThrow(
@@ -75,14 +80,14 @@ final class RingFile {
             minMembers);
     for (String trouble = "";
         !command.out().checkError();
-        LockSupport.parkNanos((trouble.isEmpty() ? POLL : RETRY).toNanos())) {
+        ticker.pause(trouble.isEmpty() ? POLL : RETRY)) {
       try {
         JsonNode now = ring.get();
         if (output.isPresent()) {
           OutputFile file = OutputFile.read(output.get());
-          update(text.render(now, file.text(), System.nanoTime()), file, command);
+          update(text.render(now, file.text(), ticker.nanoTime()), file, command);
         } else {
-          update(text.render(now, printed, System.nanoTime()), command);
+          update(text.render(now, printed, ticker.nanoTime()), command);
         }
         trouble = "";
         if (!watch) {
