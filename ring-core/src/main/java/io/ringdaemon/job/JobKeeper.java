@@ -196,8 +196,9 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
   }
 
   /**
-   * In a store, other nodes see a renewal only as a new version. In gossip, a leader stores the
-   * first one, to replace a mark that an earlier leader may have sent to only some nodes.
+   * In etcd and Consul each renewal is stored, because other nodes see it only as a new version. In
+   * gossip a leader stores only the first renewal that it gets. That version replaces a mark that
+   * an earlier leader may have sent to only some nodes.
    */
   private boolean mustStoreRenewal(Job job) {
     return shared.hasManyWriters() || (JobRules.hasLease(job) && renewed.add(job.getName()));

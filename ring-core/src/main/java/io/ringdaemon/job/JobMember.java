@@ -59,7 +59,7 @@ public final class JobMember {
   private volatile JobTable table = JobTable.EMPTY;
   private volatile Set<String> unconfirmed = Set.of(); // by job and epoch
   private long heardEpoch; // of the latest leader
-  private long heardSince; // that leader, after a time in which a service had none
+  private long heardSince; // when that leader was first heard, or heard again after a silence
   private boolean watching;
   private boolean stopped;
 
@@ -181,7 +181,11 @@ public final class JobMember {
             .collect(Collectors.toUnmodifiableSet());
   }
 
-  /** A mark counts too: each leader that restarts waits for the rest of the lease anew. */
+  /**
+   * Whether the run has had no known renewal for longer than a leader needs to end it. The age of
+   * its mark counts even while a leader answers, because a leader that keeps restarting never
+   * finishes waiting for the lease.
+   */
   private boolean isUnheard(Job job) {
     long silence =
         keeper.inStore() ? keeper.silence(job) : Math.max(contact.silence(), keeper.sinceMark(job));
@@ -189,8 +193,8 @@ public final class JobMember {
   }
 
   /**
-   * A leader that is heard again knows no more about the run than this node. It soon marks a run
-   * that nobody renews, and later ends it.
+   * Whether the run stays unconfirmed although a leader answers again. That leader needs a few
+   * seconds to notice a run that nobody renews. It then marks the run, and later ends it.
    */
   private boolean awaitsNewLeader(Job job) {
     return !keeper.inStore()

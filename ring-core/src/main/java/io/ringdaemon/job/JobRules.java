@@ -180,7 +180,7 @@ public final class JobRules {
     boolean known =
         job.getRunsList().stream()
             .anyMatch(it -> it.getEpoch() > last.getEpoch() && it.getNode().equals(run.getNode()));
-    // Each change of the job would put off the end of a run that is silent.
+    // Any change of a job counts as a renewal, so don't record this while its run is silent.
     return granted(known || silent || last.getSilent() ? next : next.addRuns(1, run));
   }
 

@@ -27,7 +27,9 @@ final class LeaderContact {
 
   private static final long MIN_INTERVAL = 5_000;
 
-  /** So that a leader gets at most 50 regular pings a second. */
+  /**
+   * The least pause between pings, for each node of the ring. So a leader gets at most 50 a second.
+   */
   private static final long INTERVAL_FOR_EACH_NODE = 20;
 
   private final World world;

@@ -107,7 +107,8 @@ sealed interface RunKind {
     }
 
     /**
-     * An older daemon may have held the run as one that is {@link Unleased}, which can be longer.
+     * An older leader may have treated the run as {@link Unleased}, which can last longer than its
+     * lease.
      */
     @Override
     public boolean isLost(Silence silence) {

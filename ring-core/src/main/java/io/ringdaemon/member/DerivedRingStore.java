@@ -94,7 +94,7 @@ final class DerivedRingStore implements KvStore {
     boolean byHost = options.hostsAreZones() || (options.zoneAware() && process.zone().isEmpty());
     InstanceDesc now =
         entry.withTokens(tokens).withZone(byHost ? entry.origin().node().name() : process.zone());
-    return before.filter(now::equals).orElse(now); // the earlier object has its hash already
+    return before.filter(now::equals).orElse(now); // reuse an equal object: its hash is cached
   }
 
   @Override

@@ -290,7 +290,7 @@ public final class InstanceDesc implements EntryMap.Entry<InstanceDesc> {
     return body.fields.versions().containsKey(RING_DAEMON);
   }
 
-  /** Whether a ring-daemon keeps it that knows neither restarts nor services' leases. */
+  /** Whether its daemon is too old to know announced restarts and the leases of services. */
   public boolean ofOlderDaemon() {
     return body.fields.versions().getOrDefault(RING_DAEMON, PROTOCOL) < 2;
   }

@@ -46,7 +46,8 @@ final class Balancer {
   private final Moves moves = new Moves(new LinkedHashMap<>(), new ArrayList<>());
 
   /**
-   * Listed items that are being released. They count for their next worker, or too many would move.
+   * Listed items that are being released. They already count for their next worker; otherwise more
+   * items would be recalled for it.
    */
   private int underWay;
 
@@ -120,7 +121,8 @@ final class Balancer {
       if (poor.isEmpty() || rich.isEmpty() || rich.get().load - poor.get().load < 2) {
         return;
       }
-      // An item that the poor worker has given up would go to a third one, and be recalled again.
+      // Skip items that the receiver has given up: they would go to a third worker, and be recalled
+      // again.
       String receiver = poor.get().worker.getId();
       Optional<String> item =
           rich.get().kept.stream().filter(it -> !receiver.equals(gaveUp.get(it))).findFirst();

@@ -189,7 +189,8 @@ final class PoolDraft {
     if (full.isPresent()) {
       return full.get();
     }
-    // A broken host stays the last choice when its lease has ended.
+    // A new incarnation inherits the pause, so that a worker that keeps failing stays the last
+    // choice.
     PoolWorker former = holder == null ? PoolWorker.getDefaultInstance() : holder;
     workers.put(
         asking.getId(),

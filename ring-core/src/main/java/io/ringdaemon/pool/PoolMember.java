@@ -26,7 +26,7 @@ import java.util.concurrent.CompletionStage;
 /**
  * One node's part in the pools of a ring. It passes requests to the leader's {@link PoolKeeper}.
  *
- * <p>A worker's request without news waits here for up to two seconds before it is passed on. If
+ * <p>A renewal that changes nothing waits here for up to two seconds before it is passed on. If
  * gossip shows a change for that worker meanwhile, it is passed on at once. So workers ask seldom,
  * and still hear of a change quickly.
  *
@@ -52,7 +52,10 @@ public final class PoolMember {
 
   private static final long CATCH_UP_TIME = 200;
 
-  /** Renewals without news are passed on together, because waking up costs more than a renewal. */
+  /**
+   * Renewals that change nothing are passed on together, because waking up costs more than a
+   * renewal.
+   */
   private static final long BATCH_INTERVAL = 1_000;
 
   private static final int MANY_WORKERS = 20;
@@ -135,7 +138,8 @@ public final class PoolMember {
 
   private void onTable(PoolTable value) {
     table = value;
-    // Voters get the empty table before the first pool, so that a lost disk shows.
+    // With voters, even an empty table is stored, so a voter without one is known to have lost its
+    // disk.
     if (!value.entries().isEmpty() || member.majority().isPresent()) {
       keeper.wake();
     }
@@ -221,7 +225,8 @@ public final class PoolMember {
       ask(renewal);
       return;
     }
-    // In a large pool each worker asks more seldom. A mark needs four seconds of silence.
+    // A large pool holds renewals twice as long. That is still less than LeaseTimes.SILENT, after
+    // which the leader would mark the worker.
     int intervals = table.pool(request.getPool()).workers().size() > MANY_WORKERS ? 2 : 1;
     long hold = intervals * BATCH_INTERVAL - Math.floorMod(millis(), BATCH_INTERVAL);
     long limit = Math.min(wait.toMillis(), request.getRenewal().getWorker().getLease() / 5);
@@ -255,8 +260,8 @@ public final class PoolMember {
                   && millis() - firstAsked < CATCH_UP_TIME) {
                 world.loop().after(CATCH_UP_PAUSE, () -> ask(renewal, firstAsked));
               } else {
-                // The leader counts the lease from after "sent". Both times are rounded, hence the
-                // 1.
+                // The leader starts the lease after "sent". Subtract 1 ms, because both times are
+                // rounded.
                 long delay = Math.max(0, sent - renewal.arrived - 1);
                 renewal.answer.complete(
                     done ? result.toBuilder().setLease(result.getLease() + delay).build() : result);

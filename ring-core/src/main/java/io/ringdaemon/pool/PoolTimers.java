@@ -40,8 +40,8 @@ final class PoolTimers {
   }
 
   /**
-   * A mark names its version. Otherwise a node that misses a mark's removal would take the next
-   * mark for the same.
+   * Identifies a mark by the version that stored it. A node that has missed the removal of one mark
+   * must not count the next from when it saw the first.
    */
   private record Mark(long term, long version) {
     static final Mark NONE = new Mark(0, 0);
@@ -75,7 +75,7 @@ final class PoolTimers {
   /** Whether {@link #expire} or {@link #mayAssign} has something new to do. */
   boolean isDue(Pool pool, long now) {
     boolean due = gatheringSince.isPresent() && now - gatheringSince.getAsLong() >= GATHERING;
-    for (PoolWorker worker : pool.workers()) { // no short cuts: the first question starts a timer
+    for (PoolWorker worker : pool.workers()) { // ask about all, because that starts their timers
       due |= isOver(worker, now) || needsMark(worker, now);
       due |= hasSatOutPause(worker, now);
     }

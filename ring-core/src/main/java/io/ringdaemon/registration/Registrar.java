@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A daemon's part in all rings of applications: it follows them, speaks for the processes of its
- * host, and removes entries that nobody stands behind. It stores nothing, because each request
- * contains all that is needed to register the process again.
+ * host, and removes entries whose process is gone. It stores nothing, because each request contains
+ * all that is needed to register the process again.
  *
  * <p><b>Guarantees:</b> among nodes that reach each other, an id ends up with one process. A new
  * process gets it only if the holder has expired or its node is down. If two have it after a race
@@ -220,7 +220,10 @@ public final class Registrar {
     return datedAfter(holder.registeredMillis(), request);
   }
 
-  /** A new process is later than the one that it replaces, even if that one's clock was ahead. */
+  /**
+   * Dates a new registration after the one that it replaces, even if that was dated by a clock that
+   * is ahead.
+   */
   private RegistrationRequest datedAfter(long millis, RegistrationRequest request) {
     return request.isReturning()
         ? request

@@ -11,7 +11,10 @@ import java.util.function.Function;
 public final class TableFile<V> implements TableDisk<V> {
   private static final long MAX_BYTES = 32 << 20;
 
-  /** A removed entry that returns does less harm than a yearly job that is forgotten. */
+  /**
+   * An older file is ignored. The limit is above a year, because forgetting a yearly job is worse
+   * than bringing back a removed one.
+   */
   private static final Duration MAX_AGE = Duration.ofDays(400);
 
   private final ValueFile<Copy<V>> file;

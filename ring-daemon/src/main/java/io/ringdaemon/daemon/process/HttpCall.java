@@ -113,8 +113,7 @@ public final class HttpCall {
                   }
                   Throwable cause = thrown.getCause() == null ? thrown : thrown.getCause();
                   return new Ended(
-                      route + describe(cause, limit),
-                      cause instanceof TimeoutException, "");
+                      route + describe(cause, limit), cause instanceof TimeoutException, "");
                 });
     var unused =
         outcome.whenComplete(
@@ -138,13 +137,20 @@ public final class HttpCall {
    * the first. Not with https, where the certificate would be compared with the address.
    */
   private static CompletableFuture<HttpResponse<Void>> elsewhere(
-      HttpUrl url, HttpRequest.Builder request, AtomicReference<CompletableFuture<?>> running, Throwable refused) {
+      HttpUrl url,
+      HttpRequest.Builder request,
+      AtomicReference<CompletableFuture<?>> running,
+      Throwable refused) {
     CompletableFuture<HttpResponse<Void>> response = CompletableFuture.failedFuture(refused);
     if ("http".equalsIgnoreCase(url.uri().getScheme())) {
       int tried = url.hasUnderscore() ? 0 : 1;
       for (InetAddress address : addresses(url.host()).stream().skip(tried).toList()) {
         HttpRequest next =
-            request.copy().uri(at(address, url.port(), url.uri())).header("Host", url.uri().getRawAuthority()).build();
+            request
+                .copy()
+                .uri(at(address, url.port(), url.uri()))
+                .header("Host", url.uri().getRawAuthority())
+                .build();
         response =
             response.exceptionallyCompose(
                 failure ->
@@ -194,7 +200,7 @@ public final class HttpCall {
   }
 
   private static String innermostMessage(Throwable thrown) {
-    // The system's words are lost only if the JDK may retry, which Main turns off.
+    // A refused connection has no message if the JDK retries it. Main turns such retries off.
     String message = "connection refused";
     for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
       message = Objects.requireNonNullElse(cause.getMessage(), message);

@@ -200,7 +200,7 @@ public final class ProcessGroup {
 
   /** Sends TERM to all its processes, also to a command that has no group yet. */
   public void terminate() {
-    // A slow signal also counts as failed, so look whether the group exists.
+    // signal() also fails if it was only slow. Check for the group, so that no TERM is sent twice.
     String id = "" + process.pid();
     if (!signal("TERM")
         && LivingProcess.read(id)

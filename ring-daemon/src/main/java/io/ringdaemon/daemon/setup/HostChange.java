@@ -95,7 +95,7 @@ final class HostChange {
    */
   void update(boolean joining) throws IOException {
     Optional<DaemonConfig> present = presentConfig();
-    // A repetition has nothing new for the file, even if its token has later voters and seeds.
+    // A repeated init keeps the voters and seeds that it wrote, even if the token has newer ones.
     NodeSetup repeated =
         node.with(files.shared().orElse(node.cluster().shared()))
             .withSeeds(files.seeds().isEmpty() ? node.cluster().seeds() : files.seeds());

@@ -274,7 +274,10 @@ public final class InitCommand extends CliCommand {
     }
   }
 
-  /** Finds a wrong key, and with {@code awaited} silent hosts, before the service is stopped. */
+  /**
+   * Fails if all seeds that answer lack the token's key, or with {@code awaited} if none answers.
+   * That needs no port, so the service keeps running.
+   */
   private static void greetSeeds(NodeSetup node, boolean awaited) {
     List<Address> others = node.otherHosts();
     List<Greetings.Reply> replies = Greetings.exchange(others);

@@ -16,7 +16,10 @@ import java.util.function.BooleanSupplier;
 final class Interruption {
   private static final Duration PAUSE = Duration.ofMillis(250);
 
-  /** They call {@link #check} or wait by this class wherever they can still be undone. */
+  /**
+   * The work. Wherever it can still be undone, it must call {@link #check}, or wait with the
+   * methods of this class.
+   */
   interface Steps {
     void run(Interruption interruption) throws IOException;
   }

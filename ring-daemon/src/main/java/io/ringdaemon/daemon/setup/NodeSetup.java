@@ -192,7 +192,8 @@ record NodeSetup(
                     .withVoters(daemon.voters(worker, "default").orElse(token.ring().voters())));
       }
     } catch (CommandFailure unanswered) {
-      // The files must do. A host that joins asks the running hosts for the voters anyway.
+      // Use the voters of the files. A host that joins asks the running hosts for the voters
+      // anyway.
     }
     List<String> hosts = new ArrayList<>(token.ring().voters());
     List<String> seeds = token.seeds();

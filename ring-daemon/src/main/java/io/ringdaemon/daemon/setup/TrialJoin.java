@@ -230,7 +230,7 @@ final class TrialJoin implements Mesh.Listener {
         SharedOptions.decode(direct.body()).ifPresent(options -> answers.put(from.name(), options));
       }
     } catch (MalformedValueException ofALaterRelease) {
-      // It isn't the answer, which is all that a trial reads.
+      // A trial reads only the answer to its question, and ignores other messages.
     }
   }
 }

@@ -17,7 +17,8 @@ import java.util.Map;
  * Runs a cron job if it is this host's turn. Once begun, the command runs to its end, whatever
  * happens to the daemon.
  *
- * @param byHand a refusal is an error; cron would mail every word
+ * @param byHand whether a refusal is an error. Otherwise it is silent, because cron mails all
+ *     output
  * @param maxTime the command is stopped after this time
  */
 record CronRun(JobClient job, LeasedWork work, boolean byHand, Duration maxTime) {

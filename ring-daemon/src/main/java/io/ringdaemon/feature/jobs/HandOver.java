@@ -39,7 +39,8 @@ enum HandOver {
   }
 
   /**
-   * A run that has ended is no help now, unless it lasted so long that the service was its host's.
+   * Whether this run shows that another host has taken the service over: it has started well, or it
+   * lasted for a long time before it ended.
    */
   private static boolean isTakeOver(JobView job, JobRun run) {
     return run.getState() == JobRun.State.RUNNING

@@ -233,7 +233,10 @@ public final class Replica {
     todo.addAll(antiEntropy.onEntries(key, received));
   }
 
-  /** {@code part} answers a request for so many entries. The others are probably as large. */
+  /**
+   * Whether the whole answer to a request is too large to relay. {@code part} may have only some of
+   * the {@code requestedEntries}, so the size of the others is estimated from it.
+   */
   private static <V extends Mergeable<V>> boolean isDownload(V part, int requestedEntries) {
     if (requestedEntries <= 1 || requestedEntries > MAX_RELAYED_REPLIES) {
       return requestedEntries > 1;

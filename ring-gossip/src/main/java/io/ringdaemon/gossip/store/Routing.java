@@ -34,7 +34,8 @@ final class Routing {
   private static final int MIN_RECEIVERS = 3;
 
   /**
-   * In a large cluster so many comparisons in a row go to one peer, which needs two connections.
+   * In a large cluster this number of comparisons in a row go to the same peer, because each
+   * further peer costs two connections.
    */
   private static final int COMPARISONS_WITH_ONE = 4;
 
@@ -47,7 +48,7 @@ final class Routing {
   private List<NodeLife> remoteBridges = List.of();
   private Map<NodeLife, String> zones = Map.of();
   private final Map<NodeLife, Boolean> knowsAllCodecs = BoundedMap.lru(Mesh.MAX_MEMBERS);
-  private List<NodeLife> upgraded = List.of(); // of zonePeers; empty unless one is known not to be
+  private List<NodeLife> upgraded = List.of(); // those of zonePeers; empty unless one is older
   private boolean outdated = true;
   private Optional<NodeLife> comparedWith = Optional.empty();
   private long comparisons;

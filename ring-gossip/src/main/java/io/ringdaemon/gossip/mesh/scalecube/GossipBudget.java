@@ -35,7 +35,7 @@ final class GossipBudget {
     return recent.add(Sent.of(HERE, record), now);
   }
 
-  /** Whether a record is new for this peer. Unlike a sent rumor, it stays news to this node. */
+  /** Whether this record wasn't sent to this peer lately. Notes it as sent to that peer only. */
   boolean isNewsTo(String to, SwimRecord record, long now) {
     return recent.add(Sent.of(to, record), now);
   }

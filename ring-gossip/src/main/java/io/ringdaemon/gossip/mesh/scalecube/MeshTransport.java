@@ -159,7 +159,8 @@ final class MeshTransport implements Transport {
                         to,
                         message,
                         Wire.Delivery.of(
-                            sink::success, why -> sink.error(new UndeliveredException(to, why.label()))))));
+                            sink::success,
+                            why -> sink.error(new UndeliveredException(to, why.label()))))));
   }
 
   @Override
@@ -210,7 +211,10 @@ final class MeshTransport implements Transport {
     }
   }
 
-  /** In a large cluster the accuser has told only a few, so these tell the next ones. */
+  /**
+   * In a large cluster the first node to suspect a member tells only a few peers, so each that
+   * confirms the suspicion passes it on.
+   */
   private void onConfirmed(Swim suspicion) {
     acceptValid(suspicion);
     if (fanout.large()) {
@@ -388,7 +392,9 @@ final class MeshTransport implements Transport {
   }
 
   private void fail(String correlation, String to, Loss why) {
-    pending.take(correlation).forEach(waiter -> waiter.error(new UndeliveredException(to, why.label())));
+    pending
+        .take(correlation)
+        .forEach(waiter -> waiter.error(new UndeliveredException(to, why.label())));
   }
 
   private void forget(String correlation, Message request, MonoSink<Message> sink) {

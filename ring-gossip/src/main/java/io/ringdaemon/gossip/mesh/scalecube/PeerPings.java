@@ -60,11 +60,11 @@ final class PeerPings implements FailureDetector {
   /** A node pings each peer itself at least once in so many rounds. */
   private static final int OWN_ROUNDS = 5;
 
-  // Of the members that a peer's table lacks, so many are pinged, unless that was just done.
+  // How many members are pinged because a peer's table lacks them, and how soon that is repeated.
   private static final int MAX_MISSING = 32;
   private static final long MISSING_AGAIN = Duration.ofSeconds(10).toNanos();
 
-  /** The turns of all members are drawn again when so many were added. */
+  /** The order of all pings is drawn again after this number of new members. */
   private static final int ADDED_UNTIL_SHUFFLE = 8;
 
   /** A member to ping. Times are on the scale of {@link World#nanoTime}. */

@@ -16,10 +16,10 @@ import java.util.function.Consumer;
  * failed. If the suspect answers, only the suspect is told, so that it refutes. Otherwise a node
  * that was cut off would return with suspicions of healthy hosts, and these would doubt each other.
  *
- * <p>In a large cluster all nodes would call a host that has only paused. So there gossip counts
- * unchecked if its sender has it from a third node, and has therefore checked it. That exception
- * ends for two minutes when another member is suspected too: the sender may have been on the other
- * side of a cut.
+ * <p>In a large cluster, that rule would make all nodes call a host that has only paused. So there
+ * a node doesn't probe if the sender only relays the suspicion of a third node: the sender has
+ * confirmed it already. But while another member has been suspected within two minutes, the node
+ * probes anyway, because the sender may have been on the other side of a cut.
  *
  * <p>Confined to the loop. <b>Bounds:</b> one suspicion for each reachable member, and 128 probes
  * at once.
@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 final class SuspicionCheck {
   private static final int MAX_PROBES = 128;
 
-  /** TCP may deliver what was sent during a cut so much later. */
+  /** How long after a cut TCP may still deliver the suspicions that were sent during it. */
   private static final long AFTER_A_CUT = Duration.ofMinutes(2).toNanos();
 
   /** A suspicion, and a message that has no other record. */
