@@ -42,26 +42,38 @@ final class Check {
    *
    * @param wrong why it failed; empty if it succeeded
    */
-  record Answer(String wrong, boolean timedOut, long nanos) {}
+  record ProbeResult(String wrong, boolean timedOut, long nanos) {}
+
+  private enum ProbeState {
+    IDLE,
+    RUNNING,
+    /** The probe has counted as a failure, but hasn't ended. Its result will be ignored. */
+    TIMED_OUT
+  }
 
   private final World world;
   private final Rule rule;
-  private final Consumer<Answer> onAnswer;
+  private final Consumer<ProbeResult> onAnswer;
   private final Runnable onChange;
-  private boolean asking;
-  private boolean answered;
-  private long asked;
+  private ProbeState probe = ProbeState.IDLE;
+  private long asked; // when the latest probe began
   private final CompletableFuture<Void> firstResult = new CompletableFuture<>();
   private boolean everPassed;
   private boolean everFailed;
+
+  /**
+   * The results in a row that contradict {@link #failing}. It is -1 while the check has never
+   * passed and the reason has been reported, so that further failures aren't reported again.
+   */
   private int inARow;
+
   private volatile String failing = "not checked yet";
 
   /**
    * @param onAnswer called for each result
    * @param onChange called when {@link #failing} changes
    */
-  Check(World world, Rule rule, Consumer<Answer> onAnswer, Runnable onChange) {
+  Check(World world, Rule rule, Consumer<ProbeResult> onAnswer, Runnable onChange) {
     this.world = world;
     this.rule = rule;
     this.onAnswer = onAnswer;
@@ -108,13 +120,12 @@ final class Check {
   }
 
   private void run() {
-    if (asking) {
-      judge(new Answer("no answer yet", true, world.nanoTime() - asked));
+    if (probe != ProbeState.IDLE) {
+      judge(new ProbeResult("no answer yet", true, world.nanoTime() - asked));
       next();
       return;
     }
-    asking = true;
-    answered = false;
+    probe = ProbeState.RUNNING;
     asked = world.nanoTime();
     Loop.Timer timer = world.loop().after(rule.timeout(), this::late);
     rule.probe()
@@ -131,28 +142,29 @@ final class Check {
   }
 
   private void late() {
-    answered = true;
+    probe = ProbeState.TIMED_OUT;
     String limit = "no answer within %d ms".formatted(rule.timeout().toMillis());
-    judge(new Answer(limit, true, world.nanoTime() - asked));
+    judge(new ProbeResult(limit, true, world.nanoTime() - asked));
     next();
   }
 
   private void ended(String wrong) {
-    asking = false;
-    if (!answered) {
-      judge(new Answer(wrong, false, world.nanoTime() - asked));
+    boolean inTime = probe == ProbeState.RUNNING;
+    probe = ProbeState.IDLE;
+    if (inTime) {
+      judge(new ProbeResult(wrong, false, world.nanoTime() - asked));
       next();
     }
   }
 
-  private void judge(Answer answer) {
+  private void judge(ProbeResult answer) {
     onAnswer.accept(answer);
     boolean good = answer.wrong().isEmpty();
     boolean passing = failing.isEmpty();
     everFailed |= !good;
     everPassed |= good && passing;
     if (!everPassed && !good && inARow == 0) {
-      inARow = -1; // reports a failure from the start once
+      inARow = -1;
       become(answer.wrong());
     } else if (good == passing) {
       inARow = Math.min(inARow, 0);

@@ -220,7 +220,7 @@ public final class Replica {
       NodeLife from, Update<V> update, EventTime at, List<Directive> todo) {
     Instant now = at.now();
     String key = update.key().name();
-    Slots.Outcome outcome = slots.merge(update, now);
+    Slots.Merged outcome = slots.merge(update, now);
     List<String> changed = outcome.changed();
     reportRefused(from, key, outcome.refused(), todo);
     List<String> received = new ArrayList<>(update.value().content());
@@ -233,7 +233,10 @@ public final class Replica {
     todo.addAll(antiEntropy.onEntries(key, received));
   }
 
-  /** {@code part} answers a request for so many entries. The others are probably as large. */
+  /**
+   * Whether the whole answer to a request is too large to relay. {@code part} may have only some of
+   * the {@code requestedEntries}, so the size of the others is estimated from it.
+   */
   private static <V extends Mergeable<V>> boolean isDownload(V part, int requestedEntries) {
     if (requestedEntries <= 1 || requestedEntries > MAX_RELAYED_REPLIES) {
       return requestedEntries > 1;

@@ -34,6 +34,7 @@ import io.ringdaemon.gossip.mesh.security.TlsCredentials;
 import io.ringdaemon.gossip.mesh.security.TlsFailures;
 import io.ringdaemon.gossip.mesh.security.TlsPipeline;
 import io.ringdaemon.gossip.mesh.wire.Address;
+import io.ringdaemon.gossip.mesh.wire.Loss;
 import io.ringdaemon.gossip.mesh.wire.NettyNetwork;
 import io.ringdaemon.gossip.mesh.wire.Wire;
 import io.ringdaemon.gossip.wire.StateLimit;
@@ -89,7 +90,7 @@ final class NettyTransport extends NettyNetwork {
   }
 
   /** Receives the answer on a stream. Exactly one of the methods is called. */
-  interface Answer {
+  interface ReplyHandler {
     void answered(StreamMessage answer);
 
     /** {@code refused}: something answers, but it can't belong to this cluster as configured. */
@@ -108,8 +109,6 @@ final class NettyTransport extends NettyNetwork {
   private static final Duration LIFETIME = Duration.ofSeconds(10);
   private static final String NO_ANSWER =
       "closes the connection without an answer: memberlist.cluster_label or encryption differs there";
-
-  private static final Set<String> OWN_LIMITS = Set.of("limit", "memory");
 
   private final boolean overTcp;
 
@@ -228,7 +227,7 @@ final class NettyTransport extends NettyNetwork {
     if (overTcp) {
       write(to, DskitFrame.encode(sender, packet), delivery);
     } else if (udp == null) {
-      delivery.lost("unreachable");
+      delivery.lost(Loss.UNREACHABLE);
     } else {
       InetSocketAddress target = new InetSocketAddress(to.ip(), to.port());
       udp.writeAndFlush(new DatagramPacket(Unpooled.wrappedBuffer(packet), target))
@@ -237,7 +236,7 @@ final class NettyTransport extends NettyNetwork {
                 if (done.isSuccess()) {
                   delivery.written();
                 } else {
-                  delivery.lost("unreachable");
+                  delivery.lost(Loss.UNREACHABLE);
                 }
               });
     }
@@ -274,14 +273,11 @@ final class NettyTransport extends NettyNetwork {
             ChannelFuture unused = context.close();
           }
         },
-        (channel, why) -> {
-          if (channel == null) {
-            delivery.lost(OWN_LIMITS.contains(why) ? why : "unreachable");
-          } else {
-            delivery.written();
-            endOutput(channel);
-          }
-        });
+        channel -> {
+          delivery.written();
+          endOutput(channel);
+        },
+        (loss, why) -> delivery.lost(loss));
   }
 
   /**
@@ -302,45 +298,45 @@ final class NettyTransport extends NettyNetwork {
   }
 
   /** Sends a message on a stream, and waits for the answer. */
-  void ask(Address to, StreamMessage message, Duration timeout, Answer answer) {
+  void ask(Address to, StreamMessage message, Duration timeout, ReplyHandler answer) {
     Asking asking = new Asking(answer);
     connect(
         to,
         stream(message),
         timeout,
         asking,
-        (channel, why) -> {
-          if (channel == null) {
-            asking.fail(why, false);
-          } else {
-            ScheduledFuture<?> unused =
-                group
-                    .next()
-                    .schedule(
-                        () -> {
-                          asking.fail("no answer within " + timeout.toMillis() + " ms", false);
-                          ChannelFuture unusedClose = channel.close();
-                        },
-                        timeout.toNanos(),
-                        TimeUnit.NANOSECONDS);
-          }
-        });
+        channel -> {
+          ScheduledFuture<?> unused =
+              group
+                  .next()
+                  .schedule(
+                      () -> {
+                        asking.fail("no answer within " + timeout.toMillis() + " ms", false);
+                        ChannelFuture unusedClose = channel.close();
+                      },
+                      timeout.toNanos(),
+                      TimeUnit.NANOSECONDS);
+        },
+        (loss, why) -> asking.fail(why, false));
   }
 
-  /** Connects and writes. Then {@code written} gets the channel, or the reason of the failure. */
+  /**
+   * Connects and writes. Then calls {@code written}, or {@code failed} with the reason in words.
+   */
   private void connect(
       Address to,
       byte[] bytes,
       Duration timeout,
       ChannelHandler handler,
-      BiConsumer<@Nullable Channel, String> written) {
+      Consumer<Channel> written,
+      BiConsumer<Loss, String> failed) {
     if (closing.get() || outgoing.size() >= MAX_CONNECTIONS) {
-      written.accept(null, "limit");
+      failed.accept(Loss.LIMIT, "limit");
       return;
     }
     if (held.addAndGet(bytes.length) > MAX_HELD) {
       held.addAndGet(-bytes.length);
-      written.accept(null, "memory");
+      failed.accept(Loss.MEMORY, "memory");
       return;
     }
     String host = to.ip().getHostAddress();
@@ -356,7 +352,7 @@ final class NettyTransport extends NettyNetwork {
         connected -> {
           if (!connected.isSuccess()) {
             held.addAndGet(-bytes.length);
-            written.accept(null, describe(connected.cause(), timeout));
+            failed.accept(Loss.UNREACHABLE, unreachable(connected.cause(), timeout).reason());
             return;
           }
           Channel channel = connecting.channel();
@@ -366,10 +362,10 @@ final class NettyTransport extends NettyNetwork {
                   done -> {
                     held.addAndGet(-bytes.length);
                     if (done.isSuccess()) {
-                      written.accept(channel, "");
+                      written.accept(channel);
                     } else {
                       channel.pipeline().fireExceptionCaught(done.cause()); // may be due to TLS
-                      written.accept(null, "closed the connection");
+                      failed.accept(Loss.UNREACHABLE, "closed the connection");
                     }
                   });
         });
@@ -592,11 +588,11 @@ final class NettyTransport extends NettyNetwork {
   /** A stream on which an answer is expected. */
   private final class Asking extends ChannelInboundHandlerAdapter {
     private final StreamReader reader = new StreamReader(envelope(), false, MAX_BYTES);
-    private final Answer answer;
+    private final ReplyHandler answer;
     private long counted;
     private boolean done;
 
-    private Asking(Answer answer) {
+    private Asking(ReplyHandler answer) {
       this.answer = answer;
     }
 
