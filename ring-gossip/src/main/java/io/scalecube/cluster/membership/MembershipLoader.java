@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.lang.invoke.MethodHandles;
 import java.nio.charset.StandardCharsets;
+import java.util.ServiceLoader;
 
 /**
  * Loads scalecube's {@code MembershipProtocolImpl} with one change: it doesn't look up the name of
@@ -17,6 +18,11 @@ public final class MembershipLoader {
   private static final String LOOKUP = "\u0001\u0000\u000cgetLocalHost";
   private static final String REPLACEMENT = "\u0001\u0000\u0012getLoopbackAddress";
 
+  /** A further change of the class file. Only the tests register one, to seed its randomness. */
+  interface Patch {
+    String apply(String code);
+  }
+
   static {
     try (InputStream in = MembershipLoader.class.getResourceAsStream(CLASS)) {
       if (in == null) {
@@ -25,6 +31,9 @@ public final class MembershipLoader {
       String code = new String(in.readAllBytes(), StandardCharsets.ISO_8859_1);
       if (!code.contains(LOOKUP)) {
         throw new IllegalStateException("another version of scalecube: adapt MembershipLoader");
+      }
+      for (Patch patch : ServiceLoader.load(Patch.class, Patch.class.getClassLoader())) {
+        code = patch.apply(code);
       }
       MethodHandles.lookup()
           .defineClass(code.replace(LOOKUP, REPLACEMENT).getBytes(StandardCharsets.ISO_8859_1));

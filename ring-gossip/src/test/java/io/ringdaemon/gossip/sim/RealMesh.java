@@ -20,8 +20,7 @@ import java.util.logging.Logger;
 import java.util.stream.Collectors;
 
 /**
- * Connects the nodes of a simulation by the real membership layer, over connections in memory. A
- * seed doesn't repeat a run exactly, because scalecube draws its own random numbers.
+ * Connects the nodes of a simulation by the real membership layer, over connections in memory.
  *
  * <p>Use {@link #kill} and {@link #powerOff} instead of {@link SimNode#kill}. Nodes can't be
  * frozen, and of the {@link Conditions} only the loss applies, to packets.
@@ -52,7 +51,7 @@ final class RealMesh implements Network {
   RealMesh(Simulation sim, Collection<String> seeds) {
     MESH_LOG.setLevel(Level.SEVERE); // each node would log each change of each peer
     this.sim = sim;
-    hosts = new VirtualHosts(sim.time());
+    hosts = new VirtualHosts(sim.time(), sim.seed());
     defaultSeeds = Set.copyOf(seeds);
     chance = new SplittableRandom(sim.seed() ^ 0x1055);
   }
@@ -88,6 +87,11 @@ final class RealMesh implements Network {
   /** How many exceptions the meshes have caught and logged, including those of their listeners. */
   long failures() {
     return metrics.counter("ring_daemon_mesh_failures_total", "").sum();
+  }
+
+  /** Of all frames so far. Two runs with the same seed have the same. */
+  long checksum() {
+    return hosts.checksum();
   }
 
   /** kill -9: its connections close, and new ones are refused. */

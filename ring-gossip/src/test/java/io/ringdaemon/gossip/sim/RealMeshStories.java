@@ -60,6 +60,7 @@ final class RealMeshStories {
           plot.accept(story);
           sim.endsWell();
           assertThat(story.mesh.failures()).as("exceptions in the meshes; see the log").isZero();
+          sim.tell("the checksum of all frames is %08x".formatted(story.mesh.checksum()));
         });
   }
 

@@ -1,5 +1,7 @@
 package io.ringdaemon.gossip.sim;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ringdaemon.Sample;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -18,6 +20,21 @@ class ScenarioTest {
   @MethodSource("scenarios")
   void holdsForEachSeed(Scenario scenario) throws Throwable {
     Seeds.all(scenario, scenario.nodes());
+  }
+
+  static List<Scenario> realMesh() {
+    return Sample.of(RealMeshStories.ALL, Integer.getInteger("scenarios.step", 1), 0);
+  }
+
+  @ParameterizedTest
+  @MethodSource("realMesh")
+  void aSeedRepeatsEachFrameOfTheRealMesh(Scenario scenario) {
+    long seed = Seeds.few().findFirst().orElseThrow();
+    assertThat(checksum(scenario, seed)).as("seed %d", seed).isEqualTo(checksum(scenario, seed));
+  }
+
+  private static long checksum(Scenario scenario, long seed) {
+    return ((RealMesh) scenario.run(seed, scenario.nodes()).network).checksum();
   }
 
   /** With this seed, the next leader restarts two seconds after the first has returned. */

@@ -11,6 +11,7 @@ import io.ringdaemon.time.VirtualTime;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -27,6 +28,7 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +53,7 @@ final class MemoryNetwork {
   private BiPredicate<String, String> cut = (from, to) -> false;
   private String closed = "";
   private final Set<String> poweredOff = new LinkedHashSet<>();
+  private final CRC32 sent = new CRC32();
 
   /** Every frame that was sent, for tests that look at the wire. */
   @Nullable Consumer<Frame> tap;
@@ -65,6 +68,11 @@ final class MemoryNetwork {
 
   MemoryWire wire(VirtualTime.Node loop) {
     return new MemoryWire(loop);
+  }
+
+  /** Of all frames so far, with their times, senders and receivers. Equal if a run was repeated. */
+  long checksum() {
+    return sent.getValue();
   }
 
   /** What becomes of a frame: how much later each copy of it arrives; none: it is lost. */
@@ -309,6 +317,7 @@ final class MemoryNetwork {
         delivery.lost("unreachable");
         return;
       }
+      addToChecksum(frame);
       tap(frame);
       byte[] copy = frame.clone();
       End to = other;
@@ -326,6 +335,12 @@ final class MemoryNetwork {
         }
       }
       delivery.written();
+    }
+
+    private void addToChecksum(byte[] frame) {
+      ByteBuffer header = ByteBuffer.allocate(16).putLong(time.nanoTime());
+      sent.update(header.putInt(owner.address.hashCode()).putInt(remote.hashCode()).flip());
+      sent.update(frame);
     }
 
     private boolean lost(End to) {

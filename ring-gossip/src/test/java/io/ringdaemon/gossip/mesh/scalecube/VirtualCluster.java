@@ -22,7 +22,6 @@ import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import reactor.core.scheduler.Schedulers;
 
 /** Nodes of a {@link ScalecubeEngine} each, on one network in virtual time. */
 final class VirtualCluster implements AutoCloseable {
@@ -53,7 +52,7 @@ final class VirtualCluster implements AutoCloseable {
   VirtualCluster(long seed) {
     time = new VirtualTime(seed);
     network = new MemoryNetwork(time, schedulers);
-    Schedulers.setFactory(schedulers);
+    schedulers.install(seed);
   }
 
   /** A node's process. */
@@ -222,6 +221,6 @@ final class VirtualCluster implements AutoCloseable {
 
   @Override
   public void close() {
-    Schedulers.resetFactory();
+    VirtualSchedulers.uninstall();
   }
 }

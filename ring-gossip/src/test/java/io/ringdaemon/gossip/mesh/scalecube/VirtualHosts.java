@@ -13,29 +13,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ThreadFactory;
 import java.util.random.RandomGenerator;
-import reactor.core.scheduler.Scheduler;
-import reactor.core.scheduler.Schedulers;
 
 /**
  * Makes meshes of a {@link ScalecubeEngine} on a {@link MemoryNetwork}, for simulations in other
- * packages. Unlike {@link VirtualCluster} it leaves their start to the caller, and each thread may
- * have one. A host is known by its gossip address.
+ * packages. Unlike {@link VirtualCluster} it leaves their start to the caller. A host is known by
+ * its gossip address.
  */
 public final class VirtualHosts {
-  private static final ThreadLocal<VirtualSchedulers> OF_THREAD = new ThreadLocal<>();
-
-  /** Reactor has one factory for the whole JVM. */
-  private static final Schedulers.Factory BY_THREAD =
-      new Schedulers.Factory() {
-        @Override
-        public Scheduler newSingle(ThreadFactory threads) {
-          VirtualSchedulers own = OF_THREAD.get();
-          return own == null ? Schedulers.Factory.super.newSingle(threads) : own.newSingle(threads);
-        }
-      };
-
   /** Keeps the machine's own interfaces out of the simulation. */
   private static final HostNetwork NO_INTERFACES =
       new HostNetwork() {
@@ -68,11 +53,10 @@ public final class VirtualHosts {
   private final Map<String, MemoryNetwork.MemoryWire> wires = new HashMap<>();
   private final Map<String, PeersFile> files = new HashMap<>();
 
-  public VirtualHosts(VirtualTime time) {
+  public VirtualHosts(VirtualTime time, long seed) {
     VirtualSchedulers schedulers = new VirtualSchedulers();
     network = new MemoryNetwork(time, schedulers);
-    OF_THREAD.set(schedulers);
-    Schedulers.setFactory(BY_THREAD);
+    schedulers.install(seed);
   }
 
   /**
@@ -109,6 +93,11 @@ public final class VirtualHosts {
   /** From now on nothing passes between these hosts and all others. */
   public void cutOff(Set<String> addresses) {
     network.cut((from, to) -> addresses.contains(from) != addresses.contains(to));
+  }
+
+  /** See {@link MemoryNetwork#checksum}. */
+  public long checksum() {
+    return network.checksum();
   }
 
   /** See {@link PacketLoss}. */

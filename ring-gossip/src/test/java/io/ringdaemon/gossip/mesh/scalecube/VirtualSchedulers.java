@@ -1,6 +1,7 @@
 package io.ringdaemon.gossip.mesh.scalecube;
 
 import io.ringdaemon.time.Loop;
+import io.scalecube.cluster.membership.SeededScalecube;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,11 +16,35 @@ import reactor.core.scheduler.Schedulers;
 
 /**
  * Runs scalecube in virtual time: each cluster's scheduler uses the loop on which the cluster was
- * started. Affects the whole JVM, so these tests must not run in parallel.
+ * started. Each thread can run one simulation at a time.
  */
-final class VirtualSchedulers implements Schedulers.Factory {
+final class VirtualSchedulers {
+  private static final ThreadLocal<VirtualSchedulers> OF_THREAD = new ThreadLocal<>();
+
+  static {
+    Schedulers.setFactory( // Reactor has one for the whole JVM
+        new Schedulers.Factory() {
+          @Override
+          public Scheduler newSingle(ThreadFactory threads) {
+            VirtualSchedulers own = OF_THREAD.get();
+            return own == null ? Schedulers.Factory.super.newSingle(threads) : own.newScheduler();
+          }
+        });
+  }
+
   private final List<OnLoop> made = new ArrayList<>();
   private @Nullable Loop starting;
+
+  /** From now on scalecube, on this thread, uses these schedulers and draws from this seed. */
+  void install(long seed) {
+    OF_THREAD.set(this);
+    SeededScalecube.seed(seed);
+  }
+
+  /** Clusters that this thread starts from now on get real threads. */
+  static void uninstall() {
+    OF_THREAD.remove();
+  }
 
   /** Runs {@code task}; schedulers made meanwhile live on {@code loop}. */
   void on(Loop loop, Runnable task) {
@@ -31,8 +56,7 @@ final class VirtualSchedulers implements Schedulers.Factory {
     }
   }
 
-  @Override
-  public Scheduler newSingle(ThreadFactory threads) {
+  private Scheduler newScheduler() {
     if (starting == null) {
       throw new IllegalStateException("a scheduler outside any node");
     }
