@@ -138,10 +138,17 @@ final class RealMeshStories {
     await(MINUTE, "all agree", sim::converged);
   }
 
-  /** Each as soon as the last one is ready. */
+  /**
+   * Each as soon as the last one is ready. Without voters, the leader also waits until all have
+   * heard of that one's return: nodes with different views may choose different successors, and
+   * only voters keep both from leading.
+   */
   private void restartOneByOne(List<String> restarted) {
     Runnable endCheck = sim.afterEachEvent(noKeyMoves());
     for (String name : restarted) {
+      if (sim.voters.isEmpty() && sim.node(name).leads()) {
+        sim.runUntil(SOON, "all know who is back", sim::settled);
+      }
       sim.steadyLead().disturbed();
       RestartStories.stop(sim, List.of(name));
       sim.runFor(Duration.ofMillis(sim.chance().nextInt(200, 1_000)));
