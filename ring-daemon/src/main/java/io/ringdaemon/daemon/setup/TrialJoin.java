@@ -140,7 +140,7 @@ final class TrialJoin implements Mesh.Listener {
                   Collectors.joining(
                       ", ",
                       "the hosts have different voters: ",
-                      ". First give all the same list.")));
+                      ". If they are being changed, try again. Otherwise give all the same list.")));
     }
     return answers.values().stream().findFirst();
   }

@@ -130,8 +130,8 @@ public final class HostChanges implements Feature {
   public Optional<Summary> summary() {
     List<Finding> notices = new ArrayList<>();
     votes.forEach((ring, vote) -> VoterNotices.outdatedFile(ring, vote).ifPresent(notices::add));
-    // An operator who has given voters to one ring knows what they are for.
-    unvoted.values().stream()
+    // Only about the ring that has the jobs, and not if the operator has given voters to any ring.
+    Stream.concat(Stream.ofNullable(unvoted.get("jobs")), unvoted.values().stream())
         .filter(any -> votes.isEmpty())
         .findFirst()
         .flatMap(ring -> VoterNotices.noVoters(ring.member.ring(), members.get()))

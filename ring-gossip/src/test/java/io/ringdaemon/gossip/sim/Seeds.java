@@ -1,5 +1,6 @@
 package io.ringdaemon.gossip.sim;
 
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import java.util.stream.LongStream;
 
 /** Runs a scenario for many seeds, as many at once as there are processors. */
@@ -85,12 +87,14 @@ public final class Seeds {
 
   /**
    * For {@link MutationTest}, which calls it in a class loader of its own: the first of seeds 0 to
-   * {@code last} that fails, a space, and why, in a line; empty if none does within two minutes.
+   * {@code last} that fails, a space, and why, in a line; empty if none does within two minutes of
+   * processor time.
    */
   public static String firstFailing(String scenario, long last) {
     Scenario story = Scenarios.named(scenario);
-    long deadline = System.nanoTime() + Duration.ofMinutes(2).toNanos();
-    for (long seed = 0; seed <= last && System.nanoTime() < deadline; seed++) {
+    LongSupplier worked = ManagementFactory.getThreadMXBean()::getCurrentThreadCpuTime;
+    long deadline = worked.getAsLong() + Duration.ofMinutes(2).toNanos();
+    for (long seed = 0; seed <= last && worked.getAsLong() < deadline; seed++) {
       try {
         story.run(seed, story.nodes());
       } catch (SimulationFailure caught) {
