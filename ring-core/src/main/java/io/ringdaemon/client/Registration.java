@@ -462,24 +462,31 @@ public final class Registration implements AutoCloseable {
       return this;
     }
 
+    /**
+     * Adds a daemon. The process registers at the first one, which should be that of this host.
+     * Others only supply the view while it can't be reached.
+     */
     @Override
     public Builder daemon(String url) {
       finder.daemon(url);
       return this;
     }
 
+    /** The token of an account with the role worker. */
     @Override
     public Builder token(String token) {
       finder.token(token);
       return this;
     }
 
+    /** Trusts the certificates in this PEM file instead of those that the JVM trusts. */
     @Override
     public Builder caFile(Path pem) throws IOException {
       finder.caFile(pem);
       return this;
     }
 
+    /** How to connect to https, for example with a client certificate. */
     @Override
     public Builder sockets(SSLSocketFactory factory) {
       finder.sockets(factory);

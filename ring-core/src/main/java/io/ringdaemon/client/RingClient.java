@@ -120,24 +120,31 @@ public final class RingClient implements AutoCloseable {
       this.timing = timing;
     }
 
+    /**
+     * Adds a daemon. The first one should be that of this host. Others are used while it can't be
+     * reached.
+     */
     @Override
     public Builder daemon(String url) {
       finder.daemon(url);
       return this;
     }
 
+    /** The token of an account of the daemon. */
     @Override
     public Builder token(String token) {
       finder.token(token);
       return this;
     }
 
+    /** Trusts the certificates in this PEM file instead of those that the JVM trusts. */
     @Override
     public Builder caFile(Path pem) throws IOException {
       finder.caFile(pem);
       return this;
     }
 
+    /** How to connect to https, for example with a client certificate. */
     @Override
     public Builder sockets(SSLSocketFactory factory) {
       finder.sockets(factory);

@@ -156,24 +156,28 @@ public final class Worker implements AutoCloseable {
       return this;
     }
 
+    /** The URL of the daemon. */
     @Override
     public Builder daemon(String url) {
       finder.daemon(url);
       return this;
     }
 
+    /** The token of an account with the role worker. */
     @Override
     public Builder token(String token) {
       finder.token(token);
       return this;
     }
 
+    /** Trusts the certificates in this PEM file instead of those that the JVM trusts. */
     @Override
     public Builder caFile(Path pem) throws IOException {
       finder.caFile(pem);
       return this;
     }
 
+    /** How to connect to https, for example with a client certificate. */
     @Override
     public Builder sockets(SSLSocketFactory factory) {
       finder.sockets(factory);
