@@ -26,7 +26,7 @@ public final class DaemonFinder {
   private final ClientKind kind;
   private final Map<String, String> variables;
   private final Path tokenDirectory;
-  private final List<String> urls = new ArrayList<>();
+  private final List<DaemonUrl> urls = new ArrayList<>();
   private List<String> tokenFiles = List.of(WORKER_FILE, OPERATOR_FILE);
   private Optional<AccessToken> token = Optional.empty();
   private Optional<TrustManager> trust = Optional.empty();
@@ -44,7 +44,7 @@ public final class DaemonFinder {
   }
 
   public void daemon(String url) {
-    urls.add(url);
+    urls.add(parse("a daemon's URL", url));
   }
 
   public void token(String value) {
@@ -92,7 +92,7 @@ public final class DaemonFinder {
         ownTls || certificate.isPresent() ? certificate : clientCertificate();
     Optional<TrustManager> authority = ownTls || trust.isPresent() ? trust : authority();
     List<DaemonAddress> daemons = new ArrayList<>();
-    for (DaemonUrl url : urls()) {
+    for (DaemonUrl url : urls.isEmpty() ? List.of(urlOfEnvironment()) : urls) {
       daemons.add(
           new DaemonAddress(kind, url, tokenFor(url, own.isPresent()), tls(url, authority, own)));
     }
@@ -113,14 +113,6 @@ public final class DaemonFinder {
     return authority.isEmpty() && own.isEmpty()
         ? Optional.empty()
         : Optional.of(() -> Certificates.sockets(authority, own));
-  }
-
-  private List<DaemonUrl> urls() {
-    List<DaemonUrl> all = new ArrayList<>();
-    for (String text : urls) {
-      all.add(parse("a daemon's URL", text));
-    }
-    return all.isEmpty() ? List.of(urlOfEnvironment()) : all;
   }
 
   private DaemonUrl urlOfEnvironment() {
