@@ -203,12 +203,12 @@ final class EngineSupervisor {
   }
 
   /**
-   * A peer has sent gossip. In a large cluster it may know this node only from a third one, and
-   * gets no answers unless it is a member here. If the news of its start don't follow soon, this
-   * node has missed them, and asks for its table. Waits for one such peer at a time.
+   * A peer has sent gossip. It may know this node only from a third one, and gets no answers unless
+   * it is a member here. If the news of its start don't follow soon, this node has missed them, and
+   * asks for its table. Waits for one such peer at a time.
    */
   void onGossip(String memberId, String address) {
-    if (awaitsStranger || !parts.fanout.large() || parts.peers.knows(memberId)) {
+    if (awaitsStranger || !parts.rules.largeClusters() || parts.peers.knows(memberId)) {
       return;
     }
     awaitsStranger = true;

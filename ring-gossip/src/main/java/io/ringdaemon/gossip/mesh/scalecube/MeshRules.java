@@ -5,7 +5,8 @@ package io.ringdaemon.gossip.mesh.scalecube;
  * upgrade mix it with those of older releases.
  *
  * @param checksSuspicions whether {@link SuspicionCheck} applies
- * @param largeClusters whether docs/dev/reference/gossip.md, "Large clusters", applies
+ * @param largeClusters whether docs/dev/reference/gossip.md, "Large clusters", applies, and whether
+ *     a node asks for the news of a start that it has missed
  */
 record MeshRules(boolean checksSuspicions, boolean largeClusters) {
   static final MeshRules CURRENT = new MeshRules(true, true);

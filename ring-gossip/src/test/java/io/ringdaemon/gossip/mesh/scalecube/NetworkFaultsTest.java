@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
@@ -36,6 +37,26 @@ class NetworkFaultsTest {
   @AfterEach
   void end() {
     cluster.close();
+  }
+
+  @Test
+  void aNodeThatMissedAStartAsksThePeerWhoseGossipArrives() {
+    cluster.gather(3); // so few that the newcomer starts no CatchUp
+    Node missed = cluster.nodes.get("n3");
+    String absent = VirtualCluster.address("n3");
+    AtomicBoolean isNews = new AtomicBoolean(); // the frame that is being sent
+    cluster.network.tap = frame -> isNews.set(frame.getSwim().hasGossip());
+    cluster.network.weather(
+        (from, to, hello) ->
+            to.equals(absent) && isNews.get() ? List.of() : List.of(Duration.ZERO));
+    Node started = cluster.start("n4", SEED);
+    cluster.time.runFor(Duration.ofSeconds(1));
+    assertThat(missed.in(PeerState.ALIVE)).doesNotContain("n4");
+
+    started.mesh.send(missed.id(), new byte[1]);
+    cluster.time.runFor(Duration.ofMillis(2_500));
+
+    assertThat(missed.in(PeerState.ALIVE)).contains("n4");
   }
 
   /** Who has which seeds; c: all have n1; x: each side has one of the other; p: a file of peers. */
