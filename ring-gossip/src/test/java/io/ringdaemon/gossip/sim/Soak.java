@@ -5,6 +5,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 /** {@code scripts/soak} without {@code --real}. */
 public final class Soak {
@@ -47,7 +48,8 @@ public final class Soak {
       }
       String value = words.next();
       switch (option) {
-        case "--scenario" -> scenarios = List.of(Scenarios.named(value));
+        case "--scenario" ->
+            scenarios = Stream.of(value.split(",", -1)).map(Scenarios::named).toList();
         case "--nodes" -> nodes = Integer.parseInt(value);
         case "--minutes" ->
             deadline = System.nanoTime() + Duration.ofMinutes(Long.parseLong(value)).toNanos();
