@@ -73,7 +73,7 @@ class RegisterCommandTest {
   @Test
   @Tag("slow")
   void itChecksTheAddressThatTheDaemonPublishes() throws Exception {
-    try (var onLocalhost = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
+    try (var onLocalhost = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       int port = onLocalhost.getLocalPort();
       String answer = "{'registeredAt':'then','validMillis':10000,'address':'127.0.0.2:%d'}";
       daemon.answer("PUT " + PATH, 200, answer.formatted(port)).answer("DELETE " + PATH, 204, "");
