@@ -39,7 +39,8 @@ import java.util.stream.Stream;
 public final class Drain implements Feature {
   private static final String FILE = "drained";
 
-  private record Status(boolean drained, List<String> remaining, List<String> warnings) {}
+  private record Status(
+      boolean drained, List<String> remaining, List<String> warnings, List<String> unconfirmed) {}
 
   /**
    * The rings of applications: how to drain this host's instances, and how far they have come after
@@ -171,13 +172,15 @@ public final class Drain implements Feature {
         }
       }
     }
+    List<String> unconfirmed = List.of();
     if (drained) {
       Handovers handovers =
           applications.handovers.apply(Duration.ofNanos(world.nanoTime() - asked));
       remaining.addAll(handovers.remaining());
       warnings.addAll(handovers.warnings());
+      unconfirmed = handovers.unconfirmed();
     }
-    return Json.response(200, new Status(drained, remaining, warnings));
+    return Json.response(200, new Status(drained, remaining, warnings, unconfirmed));
   }
 
   /** The nodes that are restarting or drained. Older voters don't say so in their answers. */

@@ -52,18 +52,24 @@ public final class DrainCommand extends ClientCommand {
     }
     boolean drained = status.path("drained").asBoolean(false);
     boolean safe = drained && status.path("warnings").isEmpty();
+    say("", status.path("unconfirmed"), said);
     if (json()) {
       printJson(status);
+    } else if (drained) {
+      out().println(outcome(status) + ". To end that: ring-daemon drain --undo");
     } else {
-      out()
-          .println(
-              !drained
-                  ? "This host takes work again."
-                  : "This host is drained"
-                      + (safe ? " and may be turned off" : ", but it isn't safe to turn it off")
-                      + ". To end that: ring-daemon drain --undo");
+      out().println("This host takes work again.");
     }
     return undo || safe ? ExitCode.OK : ExitCode.NO;
+  }
+
+  private static String outcome(JsonNode status) {
+    if (!status.path("warnings").isEmpty()) {
+      return "This host is drained, but it isn't safe to turn it off";
+    }
+    return status.path("unconfirmed").isEmpty()
+        ? "This host is drained and may be turned off"
+        : "This host is drained, but not all of its processes have confirmed a hand-over";
   }
 
   private void say(String prefix, JsonNode lines, Set<String> said) {

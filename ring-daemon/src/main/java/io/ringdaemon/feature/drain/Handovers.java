@@ -13,8 +13,9 @@ import java.util.List;
  *
  * @param remaining what is worth waiting for
  * @param warnings why it isn't safe, and waiting won't help or has taken too long
+ * @param unconfirmed the processes that don't report. They may have no data, so the drain succeeds
  */
-record Handovers(List<String> remaining, List<String> warnings) {
+record Handovers(List<String> remaining, List<String> warnings, List<String> unconfirmed) {
   /** The client libraries wait as long when a process leaves. */
   static final Duration MAX_WAIT = Duration.ofSeconds(60);
 
@@ -24,7 +25,7 @@ record Handovers(List<String> remaining, List<String> warnings) {
    */
   static Handovers of(
       List<Ring> rings, List<UnfinishedHandover> unfinished, boolean starting, Duration waited) {
-    var found = new Handovers(new ArrayList<>(), new ArrayList<>());
+    var found = new Handovers(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     boolean overdue = waited.compareTo(MAX_WAIT) >= 0;
     if (starting) {
       (overdue ? found.warnings : found.remaining)
@@ -45,12 +46,15 @@ record Handovers(List<String> remaining, List<String> warnings) {
 
   private void add(UnfinishedHandover handover, boolean overdue) {
     String process = "The process %s of the ring %s ".formatted(handover.id(), handover.ring());
-    if (handover.expired()) {
+    if (handover.progress() == HandoverProgress.UNKNOWN) {
+      String silent = process + "doesn't report whether it has handed over its data";
+      if (overdue || handover.expired()) {
+        unconfirmed.add(silent + ". If it has any, stop it first, or upgrade its client library.");
+      } else {
+        remaining.add(silent + ", so it gets %d s.".formatted(MAX_WAIT.toSeconds()));
+      }
+    } else if (handover.expired()) {
       warnings.add(process + "has died or hangs, and may not have handed over its data.");
-    } else if (handover.progress() == HandoverProgress.UNKNOWN) {
-      warnings.add(
-          process
-              + "doesn't report whether it has handed over its data. Stop it, so that it leaves the ring, or upgrade its client library.");
     } else if (!overdue) {
       remaining.add(process + "still hands over its data.");
     } else if (handover.progress() == HandoverProgress.FAILING) {

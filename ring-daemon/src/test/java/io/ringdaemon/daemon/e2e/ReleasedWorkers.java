@@ -118,8 +118,8 @@ final class ReleasedWorkers implements AutoCloseable {
   }
 
   /**
-   * A drain names these programs unless their libraries report hand-overs, but never the released
-   * {@code register}, which moves no data.
+   * A drain succeeds. It names these programs unless their libraries report hand-overs, but never
+   * the released {@code register}, which moves no data.
    */
   void checkDrain(Path released, boolean reportHandovers) throws IOException {
     DaemonProcess other = cluster.others(node).get(0);
@@ -131,7 +131,8 @@ final class ReleasedWorkers implements AutoCloseable {
         () -> MixedPools.serving(node, "clients").contains("other"));
     String printed = programs.run(node, "ring-daemon drain");
     assertThat(programs.run(node, "ring-daemon drain --undo")).startsWith("0 ");
-    assertThat(printed).doesNotContain("process kept ");
+    assertThat(printed).startsWith("0 ").doesNotContain("process kept ");
+    assertThat(printed.contains("may be turned off")).as(printed).isEqualTo(reportHandovers);
     for (String id : workers.keySet()) {
       assertThat(printed.contains(id + " of the ring clients doesn't report"))
           .as(printed)

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 public class DrainTest {
   private static final Drain.Applications NO_APPLICATIONS =
-      new Drain.Applications(on -> {}, waited -> new Handovers(List.of(), List.of()));
+      new Drain.Applications(on -> {}, waited -> new Handovers(List.of(), List.of(), List.of()));
 
   public static Feature feature(LoneNode node) {
     return new Drain(

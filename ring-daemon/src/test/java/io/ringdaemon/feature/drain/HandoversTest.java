@@ -27,15 +27,16 @@ class HandoversTest {
     assertThat(of("a:LEAVING:1 b:ACTIVE:2", progress, false, 59))
         .isEqualTo(
             new Handovers(
-                List.of("The process a of the ring cache still hands over its data."), List.of()));
+                List.of("The process a of the ring cache still hands over its data."),
+                List.of(),
+                List.of()));
   }
 
   @ParameterizedTest
   @CsvSource({
     "PENDING, false, 60, within 60 s",
     "FAILING, false, 60, fails to hand over",
-    "PENDING, true,   0, has died or hangs",
-    "UNKNOWN, false,  0, upgrade its client library"
+    "PENDING, true,   0, has died or hangs"
   })
   void otherwiseTheProcessIsNamed(
       HandoverProgress progress, boolean expired, int seconds, String why) {
@@ -48,12 +49,26 @@ class HandoversTest {
         .contains("process a of the ring cache", why);
   }
 
+  /** Released clients report nothing, and scripts rely on the exit code 0. */
+  @ParameterizedTest
+  @CsvSource({"false, 59, 1, 0", "false, 60, 0, 1", "true, 0, 0, 1"})
+  void aProcessThatReportsNothingGetsTimeAndDoesNotFailTheDrain(
+      boolean expired, int seconds, int remaining, int unconfirmed) {
+    Handovers found = of("a:LEAVING:1 b:ACTIVE:2", HandoverProgress.UNKNOWN, expired, seconds);
+
+    assertThat(found.remaining()).hasSize(remaining);
+    assertThat(found.unconfirmed()).hasSize(unconfirmed);
+    assertThat(found.warnings()).isEmpty();
+  }
+
   @Test
   void nobodyWaitsIfNoInstanceCanTakeTheData() {
     assertThat(of("a:LEAVING:1", HandoverProgress.PENDING, false, 0))
         .isEqualTo(
             new Handovers(
-                List.of(), List.of("No other instance of the ring cache can take over.")));
+                List.of(),
+                List.of("No other instance of the ring cache can take over."),
+                List.of()));
   }
 
   @Test
