@@ -125,10 +125,13 @@ final class ReleasedWorkers implements AutoCloseable {
     DaemonProcess other = cluster.others(node).get(0);
     programs.start(
         other, "exec '%s' register clients --id=other -- sleep 3600".formatted(released));
+    programs.start(other, "exec '%s' work clients --id=other -- sleep 3600".formatted(released));
     cluster.until(
         LIMIT,
-        "another host has an instance",
-        () -> MixedPools.serving(node, "clients").contains("other"));
+        "another host has an instance and a worker",
+        () ->
+            MixedPools.serving(node, "clients").contains("other")
+                && node.json("/api/v1/pools/clients").path("workers").size() > workers.size());
     String printed = programs.run(node, "ring-daemon drain");
     assertThat(programs.run(node, "ring-daemon drain --undo")).startsWith("0 ");
     assertThat(printed).startsWith("0 ").doesNotContain("process kept ");
