@@ -4,15 +4,19 @@ import io.ringdaemon.member.ApplicationRing;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.InstanceDesc.Origin;
 import io.ringdaemon.model.InstanceDesc.ReadOnly;
+import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.time.Loop;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the entry of one process of this host in its ring.
+ * Keeps the entry of one instance of this host in its ring. The instance is one process, or several
+ * that share it.
  *
  * <pre>
  *   renewed ──no renewal for the ttl, or a second after an aborted one──▶ expired ──a minute──▶ ended
@@ -24,12 +28,12 @@ import org.jspecify.annotations.Nullable;
  * While it is renewed, it restores its entry if others remove or change it. Once it has expired it
  * touches only an entry that is still its own, and once it has ended it writes nothing.
  *
- * <p><b>Threading:</b> confined to the loop. <b>Bounds:</b> three timers and one waiting renewal.
+ * <p>A shared instance is renewed while any of its processes is, and ends when the last one leaves.
+ * Its entry shows the process that serves best: see {@link #SERVES_BETTER}.
+ *
+ * <p><b>Threading:</b> confined to the loop. <b>Bounds:</b> two timers, and those of its processes.
  */
 final class LocalRegistration {
-  /** Proxies and connection limits close connections too, so the process may try again. */
-  private static final Duration AFTER_ABORT = Duration.ofSeconds(1);
-
   /** How long an expired entry stays, so that operators see what has died. */
   static final Duration KEPT_EXPIRED = Duration.ofMinutes(1);
 
@@ -38,36 +42,83 @@ final class LocalRegistration {
 
   private static final String NOT_RENEWED = "its process has stopped renewing its registration";
 
+  private static final List<InstanceState> WORST_TO_BEST =
+      List.of(InstanceState.LEAVING, InstanceState.JOINING, InstanceState.ACTIVE);
+
+  /** Among equals the newest process counts, so that a reload brings its labels and weight. */
+  private static final Comparator<RegistrationRequest> SERVES_BETTER =
+      Comparator.<RegistrationRequest>comparingInt(one -> WORST_TO_BEST.indexOf(one.state()))
+          .thenComparing(one -> one.failing().isEmpty());
+
   private enum State {
     /** Its first request is about to be handled, and its entry isn't written yet. */
     NEW,
-    /** The process has renewed in time. {@code expiry} leads to EXPIRED. */
+    /** It has at least one process. */
     RENEWED,
-    /** The entry says that the process has stopped renewing. {@code expiry} removes the entry. */
+    /** It has no process, and the entry says so. {@code removal} removes the entry. */
     EXPIRED,
-    /** The registrar has forgotten it. No renewal waits, and {@code expiry} is cancelled. */
+    /** The registrar has forgotten it. No renewal waits, and {@code removal} is cancelled. */
     ENDED
   }
-
-  /** A renewal that isn't answered yet, so that a closed connection shows the process's death. */
-  private record Waiting(CompletableFuture<Confirmation> answer, long arrived, Loop.Timer timer) {}
 
   private final Host host;
   private final ApplicationRing ring;
   private final Runnable onEnd;
-  private RegistrationRequest request;
+
+  /** Those that renew in time, by {@link RegistrationRequest#sharedAs}, the oldest first. */
+  private final Map<String, LocalProcess> processes = new LinkedHashMap<>();
+
+  /** Whether it is shared, and other processes than the first may have had it before. */
+  private final boolean resumed;
+
+  /** Whether it has found an ACTIVE entry of its incarnation. */
+  private final boolean wasActive;
+
+  private RegistrationRequest request; // of the process that serves best, or else of the last one
   private HandoverProgress handover = HandoverProgress.UNKNOWN;
-  private long renewed; // elapsed time at the last renewal
   private State state = State.NEW;
   private boolean repairPaused; // the entry was restored within the last REPAIR_INTERVAL
-  private Loop.Timer expiry = () -> {};
-  private @Nullable Waiting waiting;
+  private Loop.Timer removal = () -> {};
 
-  LocalRegistration(Host host, ApplicationRing ring, RegistrationRequest request, Runnable onEnd) {
+  LocalRegistration(
+      Host host,
+      ApplicationRing ring,
+      RegistrationRequest request,
+      boolean returning,
+      Runnable onEnd) {
     this.host = host;
     this.ring = ring;
     this.request = request;
     this.onEnd = onEnd;
+    this.resumed = returning && request.isShared();
+    this.wasActive =
+        entry()
+            .filter(this::hasOwnIncarnation)
+            .filter(it -> it.state() == InstanceState.ACTIVE)
+            .isPresent();
+  }
+
+  /** Whether {@code next} comes from a process of this instance, or from one that may join it. */
+  boolean admits(RegistrationRequest next) {
+    boolean joins = next.isShared() && !isExpired() && next.address().equals(request.address());
+    return next.isShared() == request.isShared()
+        && (joins || next.process().incarnation().equals(request.process().incarnation()));
+  }
+
+  boolean has(String process) {
+    return processes.containsKey(process);
+  }
+
+  int processCount() {
+    return processes.size();
+  }
+
+  /**
+   * After a daemon's restart, the processes of a shared instance return one by one. Until all have
+   * had time for that, the first must neither lower the instance's state nor remove it.
+   */
+  boolean awaitsProcesses() {
+    return resumed && !host.clientsReturned;
   }
 
   RegistrationRequest request() {
@@ -95,79 +146,66 @@ final class LocalRegistration {
   }
 
   /**
-   * Answers at once if the renewal changes the entry, otherwise after {@code wait}. The caller
-   * cancels the answer, on any thread, if the client disconnects.
+   * Answers at once if the renewal changes anything, otherwise as {@link LocalProcess#renew} does.
+   * The request must be one that this registration {@link #admits}.
    */
-  CompletableFuture<Confirmation> renew(RegistrationRequest next, Duration wait) {
-    boolean changes = state != State.RENEWED || !next.equals(request);
-    request = next;
-    renewed = host.world.nanoTime();
-    state = State.RENEWED;
-    expireAfter(next.ttl());
+  CompletableFuture<Confirmation> renew(RegistrationRequest sent, Duration wait) {
+    String name = sent.sharedAs();
+    LocalProcess known = processes.get(name);
+    RegistrationRequest before = known != null ? known.request() : sent.isShared() ? sent : request;
+    RegistrationRequest next = sent.within(request.process()).notBefore(before.state());
+    boolean changes = known == null || !next.equals(before);
+    CompletableFuture<Confirmation> answer =
+        processes
+            .computeIfAbsent(name, unused -> new LocalProcess(host, next, () -> expire(name)))
+            .renew(next, changes ? Duration.ZERO : wait);
     if (changes) {
+      state = State.RENEWED;
+      removal.cancel();
+      chooseRequest();
       publish();
     }
-    if (changes || wait.isZero()) {
-      return CompletableFuture.completedFuture(confirmation(renewed));
-    }
-    answerWaiting();
-    var answer = new CompletableFuture<Confirmation>();
-    Duration longest = next.ttl().dividedBy(3); // the answer must arrive while the last one holds
-    Loop loop = host.world.loop();
-    Waiting mine =
-        new Waiting(
-            answer,
-            renewed,
-            loop.after(wait.compareTo(longest) < 0 ? wait : longest, this::answerWaiting));
-    waiting = mine;
-    var unused =
-        answer.whenComplete(
-            (sent, failure) -> {
-              if (answer.isCancelled()) {
-                loop.execute(() -> onAborted(mine));
-              }
-            });
     return answer;
   }
 
-  private Confirmation confirmation(long arrived) {
-    long until = host.validUntil.orElse(renewed + request.ttl().toNanos());
-    boolean givesUpKeys = host.stopping() && host.restart.isEmpty();
-    return new Confirmation(
-        request, Duration.ofNanos(givesUpKeys ? 0 : Math.max(0, until - arrived)));
+  private void chooseRequest() {
+    request =
+        processes.values().stream()
+            .map(LocalProcess::request)
+            .reduce((older, newer) -> SERVES_BETTER.compare(older, newer) > 0 ? older : newer)
+            .orElse(request);
   }
 
-  /** Answers a waiting renewal now. */
+  /** Answers the waiting renewals now. */
   void answerWaiting() {
-    takeWaiting().ifPresent(it -> it.answer.complete(confirmation(it.arrived)));
+    processes.values().forEach(LocalProcess::answerWaiting);
   }
 
-  private Optional<Waiting> takeWaiting() {
-    Optional<Waiting> taken = Optional.ofNullable(waiting);
-    waiting = null;
-    taken.ifPresent(it -> it.timer.cancel());
-    return taken;
-  }
-
-  private void onAborted(Waiting aborted) {
-    if (aborted.equals(waiting)) {
-      var unused = takeWaiting();
-      expireAfter(AFTER_ABORT);
-    }
-  }
-
-  private void expireAfter(Duration time) {
-    expiry.cancel();
-    expiry = host.world.loop().after(time, this::expire);
-  }
-
-  private void expire() {
+  private void expire(String process) {
     if (host.restart.isPresent()) {
       return; // the process was promised the grace, and this daemon ends in a moment
     }
-    state = State.EXPIRED;
-    expiry = host.world.loop().after(KEPT_EXPIRED, this::remove);
+    drop(process);
+    if (processes.isEmpty()) {
+      state = State.EXPIRED;
+      removal = host.world.loop().after(KEPT_EXPIRED, this::remove);
+    }
     update();
+  }
+
+  /** Removes the instance, unless other processes still share it. */
+  void leave(String process) {
+    drop(process);
+    if (processes.isEmpty()) {
+      remove();
+    } else {
+      update();
+    }
+  }
+
+  private void drop(String process) {
+    Optional.ofNullable(processes.remove(process)).ifPresent(LocalProcess::stop);
+    chooseRequest();
   }
 
   /** Writes the entry again after something has changed on this host. */
@@ -212,7 +250,7 @@ final class LocalRegistration {
       end(); // in the second case, the process has turned to another daemon
     } else if (winner.isPresent()) {
       var refusal = RegistrationRefusedException.takenBy(winner.get());
-      takeWaiting().ifPresent(it -> it.answer.completeExceptionally(refusal));
+      processes.values().forEach(process -> process.refuseWaiting(refusal));
       end();
       ring.note(
           "conflict",
@@ -224,7 +262,7 @@ final class LocalRegistration {
   }
 
   /** Takes the instance out of the ring, unless the entry has become another process's. */
-  void remove() {
+  private void remove() {
     boolean own = isOwn(entry());
     end();
     if (own) {
@@ -235,12 +273,12 @@ final class LocalRegistration {
   /** Stops without a write. */
   void end() {
     state = State.ENDED;
-    expiry.cancel();
-    answerWaiting();
+    removal.cancel();
+    processes.values().forEach(LocalProcess::stop);
     onEnd.run();
   }
 
-  private boolean isExpired() {
+  boolean isExpired() {
     return state == State.EXPIRED;
   }
 
@@ -270,7 +308,7 @@ final class LocalRegistration {
     String failing =
         isExpired() ? NOT_RENEWED : host.problem.isEmpty() ? request.failing() : host.problem;
     return InstanceDesc.of(request.id(), request.address(), "")
-        .withState(request.state())
+        .withState(wasActive && awaitsProcesses() ? InstanceState.ACTIVE : request.state())
         .withRegistered(request.process().registeredMillis() / 1_000)
         .withReadOnly(entry().map(InstanceDesc::readOnly).orElse(ReadOnly.NEVER))
         .withVersions(Map.of(InstanceDesc.RING_DAEMON, InstanceDesc.PROTOCOL))

@@ -43,12 +43,18 @@ import org.jspecify.annotations.Nullable;
  * or a partition, the later registration keeps it. <b>Not guaranteed:</b> one holder during a
  * partition.
  *
+ * <p>Processes that register here as shared, with the same id and address, are one instance. They
+ * all get the incarnation of the first, so other nodes see no difference from a single process.
+ *
  * <p><b>Threading:</b> confined to the loop. <b>Bounds:</b> {@link #MAX_RINGS}, {@link
- * #MAX_REGISTRATIONS} and {@link Quota#APPLICATIONS}.
+ * #MAX_REGISTRATIONS}, {@link #MAX_PROCESSES} and {@link Quota#APPLICATIONS}.
  */
 public final class Registrar {
   public static final int MAX_RINGS = 200;
   public static final int MAX_REGISTRATIONS = 256;
+
+  /** Of all registrations together. Only shared ones can reach it. */
+  static final int MAX_PROCESSES = 1_024;
 
   /** How long after a start the processes of this host get to register again. */
   private static final Duration RETURN_TIME = Duration.ofSeconds(3);
@@ -61,7 +67,12 @@ public final class Registrar {
 
   private record Name(String ring, String id) {}
 
-  private record Incarnation(Name name, String incarnation) {}
+  /** A process that shares an instance is known by its own name, any other by its incarnation. */
+  private record ProcessId(Name name, String incarnation, String sharedAs) {
+    ProcessId {
+      incarnation = sharedAs.isEmpty() ? incarnation : "";
+    }
+  }
 
   private final Host host;
   private final KvStore store;
@@ -73,7 +84,7 @@ public final class Registrar {
   private final List<Consumer<ApplicationRing>> ringListeners = new ArrayList<>();
 
   /** Those that have left lately. A renewal that was under way must not bring them back. */
-  private final Set<Incarnation> left =
+  private final Set<ProcessId> left =
       Collections.newSetFromMap(BoundedMap.fifo(4 * MAX_REGISTRATIONS));
 
   private final CompletableFuture<Void> loaded = new CompletableFuture<>();
@@ -112,6 +123,9 @@ public final class Registrar {
             RETURN_TIME,
             () -> {
               host.clientsReturned = true;
+              registrations().stream()
+                  .filter(one -> one.request().isShared())
+                  .forEach(LocalRegistration::update);
               loaded.complete(null);
             });
   }
@@ -167,18 +181,27 @@ public final class Registrar {
     assert host.world.loop().inside() : "outside the loop";
     Name name = new Name(request.ring(), request.id());
     LocalRegistration before = local.get(name);
-    if (before != null && isSameProcess(before.request().process(), request)) {
-      RegistrationRequest known = before.request();
+    if (before != null && before.admits(request)) {
+      if (request.isShared() && !before.has(request.sharedAs())) {
+        checkNewProcess(name, request);
+      }
       checkMemory(request);
-      return before.renew(
-          request.dated(known.process().registeredMillis()).notBefore(known.state()), wait);
+      return before.renew(request, wait);
+    }
+    checkNewProcess(name, request);
+    if (before != null
+        && !before.isExpired()
+        && (request.isShared() || before.request().isShared())
+        && !winsAgainst(before.request().process(), request)) {
+      throw RegistrationRefusedException.notSharedWith(before.request());
     }
     RegistrationRequest accepted = accept(name, request);
     if (before != null) {
       before.end();
     }
     var registration =
-        new LocalRegistration(host, follow(name.ring), accepted, () -> local.remove(name));
+        new LocalRegistration(
+            host, follow(name.ring), accepted, request.isReturning(), () -> local.remove(name));
     local.put(name, registration);
     return registration.renew(accepted, wait);
   }
@@ -187,11 +210,17 @@ public final class Registrar {
     return process.incarnation().equals(request.process().incarnation());
   }
 
-  /** Decides about a process that has no registration here, and dates it. */
-  private RegistrationRequest accept(Name name, RegistrationRequest request) {
-    if (left.contains(new Incarnation(name, request.process().incarnation()))) {
+  /** Whether the request comes from a later registration that a race or partition has allowed. */
+  private static boolean winsAgainst(Registrant holder, RegistrationRequest request) {
+    return request.isReturning() && request.process().outranks(holder);
+  }
+
+  private void checkNewProcess(Name name, RegistrationRequest request) {
+    if (left.contains(new ProcessId(name, request.process().incarnation(), request.sharedAs()))) {
       throw new RegistrationRefusedException(
-          Reason.ID_TAKEN, "This incarnation has left the ring. Register with a new one.");
+          Reason.ID_TAKEN,
+          "This %s has left the ring. Register with a new one."
+              .formatted(request.isShared() ? "process" : "incarnation"));
     }
     if (host.stopping() || !(clusterKnown || request.isReturning())) {
       throw new RegistrationRefusedException(
@@ -199,6 +228,17 @@ public final class Registrar {
           "This daemon is %s. Try again in a moment."
               .formatted(host.stopping() ? "stopping" : "starting"));
     }
+    if (request.isShared()
+        && local.values().stream().mapToInt(LocalRegistration::processCount).sum()
+            >= MAX_PROCESSES) {
+      throw tooMany(
+          "This daemon has %d registered processes, which is the limit. Use fewer workers."
+              .formatted(MAX_PROCESSES));
+    }
+  }
+
+  /** Decides about a process that has no registration here, and dates it. */
+  private RegistrationRequest accept(Name name, RegistrationRequest request) {
     RegistrationRequest dated =
         entry(name)
             .map(entry -> succeeding(entry, request))
@@ -211,10 +251,10 @@ public final class Registrar {
   private RegistrationRequest succeeding(InstanceDesc entry, RegistrationRequest request) {
     Registrant holder = entry.registrant().orElseThrow();
     if (isSameProcess(holder, request)) {
-      return request.dated(holder.registeredMillis()).notBefore(entry.state());
+      RegistrationRequest dated = request.dated(holder.registeredMillis());
+      return request.isShared() ? dated : dated.notBefore(entry.state());
     }
-    if (host.isHeld(entry, follow(request.ring()).ring())
-        && !(request.isReturning() && request.process().outranks(holder))) {
+    if (host.isHeld(entry, follow(request.ring()).ring()) && !winsAgainst(holder, request)) {
       throw RegistrationRefusedException.takenBy(entry);
     }
     return datedAfter(holder.registeredMillis(), request);
@@ -277,29 +317,54 @@ public final class Registrar {
     return new RegistrationRefusedException(Reason.TOO_MANY, message);
   }
 
-  /**
-   * Removes the instance of a process that leaves. Does nothing if it is gone already.
-   *
-   * @throws RegistrationRefusedException the id belongs to another process
-   */
+  /** {@link #delete(String, String, String, String)} for a process that doesn't share. */
   public void delete(String ring, String id, String incarnation) {
+    delete(ring, id, incarnation, "");
+  }
+
+  /**
+   * Removes the instance of a process that leaves, unless others still share it. Does nothing if it
+   * is gone already.
+   *
+   * @param sharedAs see {@link RegistrationRequest#sharedAs}
+   * @throws RegistrationRefusedException the id belongs to another process, or the daemon has only
+   *     just started
+   */
+  public void delete(String ring, String id, String incarnation, String sharedAs) {
     assert host.world.loop().inside() : "outside the loop";
     Name name = new Name(ring, id);
+    boolean shared = !sharedAs.isEmpty();
     LocalRegistration registration = local.get(name);
     Optional<InstanceDesc> entry = entry(name);
     if (registration != null
-        && registration.request().process().incarnation().equals(incarnation)) {
-      registration.remove();
+        && ((shared && registration.has(sharedAs))
+            || registration.request().process().incarnation().equals(incarnation))) {
+      if (shared != registration.request().isShared()) {
+        throw RegistrationRefusedException.notSharedWith(registration.request());
+      }
+      if (registration.awaitsProcesses()
+          && registration.processCount() == 1
+          && registration.has(sharedAs)) {
+        throw starting();
+      }
+      registration.leave(sharedAs);
     } else if (entry.isPresent()) { // this daemon has restarted, or the process has moved
       if (!entry.get().registrant().orElseThrow().incarnation().equals(incarnation)) {
         throw RegistrationRefusedException.takenBy(entry.get());
       }
+      if (shared && !host.clientsReturned) { // its other processes may be about to return
+        throw starting();
+      }
       follow(ring).write(InstanceDesc.tombstone(id, 0));
     } else if (!clusterKnown) {
-      throw new RegistrationRefusedException(
-          Reason.UNAVAILABLE, "This daemon is starting. Try again in a moment.");
+      throw starting();
     }
-    left.add(new Incarnation(name, incarnation));
+    left.add(new ProcessId(name, incarnation, sharedAs));
+  }
+
+  private static RegistrationRefusedException starting() {
+    return new RegistrationRefusedException(
+        Reason.UNAVAILABLE, "This daemon is starting. Try again in a moment.");
   }
 
   private void check(String name, ApplicationRing ring) {

@@ -30,6 +30,16 @@ public final class RegistrationRefusedException extends RuntimeException {
             .formatted(holder.id(), holder.addr(), holder.origin().node().name()));
   }
 
+  /** For a process that can't share the instance which {@code holder} has on this host. */
+  static RegistrationRefusedException notSharedWith(RegistrationRequest holder) {
+    return new RegistrationRefusedException(
+        Reason.ID_TAKEN,
+        (holder.isShared()
+                ? "The ID \"%s\" belongs to processes that share it, at %s on this host. Register as shared with the same address, or use another ID."
+                : "The ID \"%s\" belongs to a process that doesn't share it, at %s on this host. Stop that process, or use another ID.")
+            .formatted(holder.id(), holder.address()));
+  }
+
   public Reason reason() {
     return reason;
   }

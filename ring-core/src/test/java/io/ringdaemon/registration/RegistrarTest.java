@@ -266,6 +266,160 @@ final class RegistrarTest {
     assertThat(put(request("w-200", "a", InstanceState.LEAVING))).isNotNull();
   }
 
+  /** The first request of a process that shares the instance "w". */
+  private static RegistrationRequest worker(String name, InstanceState state) {
+    return worker(name, state, "10.0.0.1:1", Map.of());
+  }
+
+  private static RegistrationRequest worker(
+      String name, InstanceState state, String address, Map<String, String> labels) {
+    var process = new Registrant("of-" + name, 0, "", 1, 1, Spread.HOSTS, labels, false);
+    return new RegistrationRequest("cache", "w", state, address, process, "", TTL, name);
+  }
+
+  /** Registers, and returns the request for renewals. */
+  private RegistrationRequest join(String name, InstanceState state) {
+    return put(worker(name, state)).registration();
+  }
+
+  private void leave(RegistrationRequest worker) {
+    loop.enter(
+        () -> registrar.delete("cache", "w", worker.process().incarnation(), worker.sharedAs()));
+  }
+
+  private InstanceDesc entry() {
+    return rings.get("cache").value().instance("w").orElseThrow();
+  }
+
+  @Test
+  void sharingProcessesAreOneInstanceInTheBestOfTheirStates() {
+    RegistrationRequest first = join("a", InstanceState.JOINING);
+    RegistrationRequest second = join("b", InstanceState.ACTIVE);
+    assertThat(second.process()).isEqualTo(first.process());
+    assertThat(entry().state()).isEqualTo(InstanceState.ACTIVE);
+    assertThat(put(first).registration().state()).isEqualTo(InstanceState.JOINING);
+
+    join("b", InstanceState.LEAVING);
+    assertThat(put(second).registration().state())
+        .as("a late request")
+        .isEqualTo(InstanceState.LEAVING);
+    assertThat(entry().state()).isEqualTo(InstanceState.JOINING);
+    leave(first);
+    assertThat(entry().state()).isEqualTo(InstanceState.LEAVING);
+    assertRefused(Reason.ID_TAKEN, () -> put(first));
+    leave(first);
+    assertThat(status("w")).isEqualTo("healthy");
+    leave(second);
+    assertThat(status("w")).isEqualTo("absent");
+  }
+
+  @Test
+  void aKilledWorkerDisturbsNoOtherAndTheLastOneExpiresTheInstance() {
+    RegistrationRequest killed = join("a", InstanceState.ACTIVE);
+    RegistrationRequest survivor = join("b", InstanceState.ACTIVE);
+    InstanceDesc before = entry();
+
+    CompletableFuture<Confirmation> waiting = put(survivor, TTL);
+    put(killed, TTL).cancel(false);
+    time.runFor(Duration.ofSeconds(2));
+    assertThat(waiting).isNotDone();
+    assertThat(entry()).isEqualTo(before);
+
+    time.runFor(TTL);
+    assertThat(status("w")).isEqualTo("failing");
+    assertThat(join("c", InstanceState.ACTIVE).process().incarnation()).isEqualTo("of-c");
+    assertThat(put(survivor).registration().process().incarnation())
+        .as("it was only frozen")
+        .isEqualTo("of-c");
+  }
+
+  @Test
+  void aReloadReplacesAllWorkersWhileTheInstanceStaysActive() {
+    List<RegistrationRequest> old =
+        List.of(join("a", InstanceState.ACTIVE), join("b", InstanceState.ACTIVE));
+    InstanceDesc before = entry();
+    Map<String, String> labels = Map.of("version", "2");
+
+    put(worker("c", InstanceState.JOINING, "10.0.0.1:1", labels));
+    assertThat(entry()).isEqualTo(before);
+    put(worker("c", InstanceState.ACTIVE, "10.0.0.1:1", labels));
+    InstanceDesc reloaded = entry();
+    for (RegistrationRequest one : old) {
+      put(one);
+      join(one.sharedAs(), InstanceState.LEAVING);
+      leave(one);
+    }
+
+    assertThat(entry()).isEqualTo(reloaded);
+    assertThat(entry().registrant().orElseThrow())
+        .extracting(Registrant::incarnation, Registrant::labels)
+        .containsExactly("of-a", labels);
+  }
+
+  @Test
+  void theFirstWorkerToReturnAfterARestartDoesNotSpeakForTheOthers() {
+    RegistrationRequest active = join("a", InstanceState.ACTIVE);
+    RegistrationRequest leaving = join("b", InstanceState.LEAVING);
+    loop.enter(registrar::stop);
+    registrar = start(2);
+
+    assertRefused(Reason.UNAVAILABLE, () -> leave(leaving));
+    assertThat(put(leaving).registration()).isEqualTo(leaving);
+    assertThat(entry().state()).isEqualTo(InstanceState.ACTIVE);
+    assertRefused(Reason.UNAVAILABLE, () -> leave(leaving));
+    assertThat(put(active).registration()).isEqualTo(active);
+    leave(leaving);
+    assertThat(join("new", InstanceState.JOINING).process()).isEqualTo(active.process());
+
+    time.runFor(Duration.ofSeconds(5));
+    assertThat(status("w")).isEqualTo("healthy");
+    assertThat(entry().state()).isEqualTo(InstanceState.ACTIVE);
+  }
+
+  @Test
+  void aWorkerThatDoesNotReturnAfterARestartStopsCounting() {
+    join("a", InstanceState.ACTIVE);
+    RegistrationRequest joining = join("b", InstanceState.JOINING);
+    loop.enter(registrar::stop);
+    registrar = start(2);
+
+    assertThat(put(joining).registration().state()).isEqualTo(InstanceState.JOINING);
+    time.runFor(Duration.ofSeconds(4));
+
+    assertThat(entry().state()).isEqualTo(InstanceState.JOINING);
+    leave(joining);
+    assertThat(status("w")).isEqualTo("absent");
+  }
+
+  @Test
+  void onlySharingProcessesWithOneAddressShareAnId() {
+    RegistrationRequest worker = join("a", InstanceState.ACTIVE);
+    assertThatThrownBy(() -> put(request("w", "rival"))).hasMessageContaining("that share it");
+    assertRefused(Reason.ID_TAKEN, () -> put(request("w", "of-a")));
+    assertRefused(Reason.ID_TAKEN, () -> loop.enter(() -> registrar.delete("cache", "w", "of-a")));
+    assertRefused(
+        Reason.ID_TAKEN, () -> put(worker("b", InstanceState.ACTIVE, "10.0.0.1:2", Map.of())));
+    leave(worker);
+
+    put(request("w", "of-c"));
+    assertThatThrownBy(() -> join("c", InstanceState.ACTIVE))
+        .hasMessageContaining("doesn't share it");
+    time.runFor(TTL.plus(SECOND));
+    join("d", InstanceState.ACTIVE);
+    assertRefused(Reason.ID_TAKEN, () -> put(request("w", "of-c")));
+  }
+
+  @Test
+  void beyondTheLimitOfProcessesOnlyNewWorkersAreRefused() {
+    for (int i = 0; i < Registrar.MAX_PROCESSES; i++) {
+      join("p" + i, InstanceState.ACTIVE);
+    }
+    assertRefused(Reason.TOO_MANY, () -> join("one-more", InstanceState.ACTIVE));
+
+    leave(join("p0", InstanceState.LEAVING));
+    assertThat(join("one-more", InstanceState.ACTIVE).process().incarnation()).isEqualTo("of-p0");
+  }
+
   private void report(String id, HandoverProgress progress) {
     put(request(id, "a"));
     loop.enter(() -> registrar.onHandover(request(id, "a"), progress));

@@ -48,7 +48,8 @@ final class RegistrationBody {
           "spread",
           "ttl",
           "failing",
-          "registeredAt");
+          "registeredAt",
+          "process");
 
   /** What a registration gets if it doesn't say otherwise. */
   record Defaults(String host, String zone) {}
@@ -71,7 +72,8 @@ final class RegistrationBody {
         body.address(defaults.host),
         body.process(defaults.zone, now),
         Printable.text(body.text("failing").orElse(""), MAX_TEXT, '?'),
-        body.ttl());
+        body.ttl(),
+        body.text("process").map(RegistrationBody::sharedAs).orElse(""));
   }
 
   static void checkNames(String ring, String id) {
@@ -92,6 +94,16 @@ final class RegistrationBody {
       throw invalid(
           "incarnation",
           "Give an \"incarnation\" of 1 to 64 letters, digits, dots, dashes and underscores. Choose it at random when the process starts.");
+    }
+    return text;
+  }
+
+  /** The name of a process that shares its instance. */
+  static String sharedAs(String text) {
+    if (!INCARNATION.matcher(text).matches()) {
+      throw invalid(
+          "process",
+          "Give a \"process\" of 1 to 64 letters, digits, dots, dashes and underscores. Choose it at random in each process that shares the instance.");
     }
     return text;
   }

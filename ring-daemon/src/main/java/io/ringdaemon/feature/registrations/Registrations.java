@@ -31,7 +31,7 @@ import java.util.function.Supplier;
 /**
  * The routes by which a process registers, renews and leaves. {@link Registrar} has the rules.
  *
- * <p><b>Threading:</b> any thread. <b>Bounds:</b> one waiting request for each registration.
+ * <p><b>Threading:</b> any thread. <b>Bounds:</b> one waiting request for each process.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // the response carries every failure
 public final class Registrations implements Feature {
@@ -165,9 +165,12 @@ public final class Registrations implements Feature {
   private CompletionStage<Response> delete(Request request, DaemonState state) {
     Registrar registrar = registrar(request, state);
     String incarnation = RegistrationBody.incarnation(request.query().text("incarnation"));
+    String sharedAs = request.query().first("process").map(RegistrationBody::sharedAs).orElse("");
     RegistrationBody.checkNames(request.pathParam("name"), request.pathParam("id"));
     return CompletableFuture.runAsync(
-            () -> registrar.delete(request.pathParam("name"), request.pathParam("id"), incarnation),
+            () ->
+                registrar.delete(
+                    request.pathParam("name"), request.pathParam("id"), incarnation, sharedAs),
             world.loop())
         .handleAsync(
             (done, failure) -> failure == null ? Response.empty(204) : refuse(failure), answers);

@@ -139,6 +139,8 @@ public final class RegistrationsTest {
           'labels':{'a':'x\\r\\ny'}              | labels       | printable
           'registeredAt':'2999-01-01T00:00:00Z'  | registeredAt | last answer
           'registeredAt':'today'                 | registeredAt | last answer
+          'process':'a b'                        | process      | 1 to 64 letters
+          'process':7                            | process      | a text
           'wieght':2                             | wieght       | Unknown field
           """)
   void badInputIsRefusedWithItsCauseAndChangesNothing(String fields, String field, String cause) {
@@ -173,6 +175,21 @@ public final class RegistrationsTest {
 
     assertThat(site.ask("PUT", path("w"), Map.of(), "{\"incarnation\":\"b\"}").body())
         .contains("\"status\":409", "/problems/id-taken", "at 192.0.2.1:9000 on host");
+  }
+
+  @Test
+  void sharingProcessesGetOneIncarnationAndLeaveOneByOne() {
+    put("w", "'port':9000,'process':'p1'");
+    String second = "{'incarnation':'b','port':9000,'process':'p2','state':'JOINING'}";
+
+    assertThat(site.ask("PUT", path("w"), Map.of(), second.replace('\'', '"')).body())
+        .contains("\"incarnation\":\"a\"", "\"state\":\"JOINING\"");
+    String leave = path("w") + "?incarnation=a&process=";
+    assertThat(site.ask("DELETE", leave + "a%20b", Map.of(), "").status()).isEqualTo(400);
+    assertThat(site.ask("DELETE", leave + "p1", Map.of(), "").status()).isEqualTo(204);
+    assertThat(stored().instance("w")).isPresent();
+    assertThat(site.ask("DELETE", leave + "p2", Map.of(), "").status()).isEqualTo(204);
+    assertThat(stored().instance("w")).isEmpty();
   }
 
   @Test
