@@ -150,7 +150,7 @@
     <allow pkg="io.ringdaemon.(job|lease|text|metrics|time|node|kv|ring|election|command|member|table|proto)" regex="true"/>
   </subpackage>
   <subpackage name="pool">
-    <allow pkg="io.ringdaemon.(pool|lease|text|time|node|kv|ring|command|member|table|proto)" regex="true"/>
+    <allow pkg="io.ringdaemon.(pool|lease|text|time|node|kv|token|model|ring|command|member|table|proto)" regex="true"/>
     <allow class="com.google.protobuf.ByteString"/>
   </subpackage>
   <subpackage name="registration">

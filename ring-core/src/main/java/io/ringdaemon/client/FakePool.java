@@ -17,13 +17,20 @@ import java.util.concurrent.TimeoutException;
 public final class FakePool implements AutoCloseable {
   private static final Duration STOP_TIME = Duration.ofSeconds(10);
 
-  private record Call(Item item, FutureTask<Item> result) {}
+  private record Call(Item item, FutureTask<Item> result, Thread thread) {}
 
   private final ItemTask task;
+  private final boolean interrupts;
   private final Map<String, Call> calls = new HashMap<>();
   private long epoch;
 
   public FakePool(ItemTask task) {
+    this(task, false);
+  }
+
+  /** {@code interrupts}: whether a task is interrupted when its item is taken away. */
+  FakePool(ItemTask task, boolean interrupts) {
+    this.interrupts = interrupts;
     this.task = task;
   }
 
@@ -39,12 +46,17 @@ public final class FakePool implements AutoCloseable {
               try {
                 task.run(item);
                 return item;
+              } catch (Exception failure) {
+                if (item.wasStoppedBy(failure)) {
+                  return item;
+                }
+                throw failure;
               } finally {
                 item.stop();
               }
             });
-    calls.put(name, new Call(item, result));
     Thread thread = new Thread(result, "ring-worker-item");
+    calls.put(name, new Call(item, result, thread));
     thread.setDaemon(true);
     thread.start();
     return item;
@@ -62,14 +74,21 @@ public final class FakePool implements AutoCloseable {
     if (call == null) {
       throw new IllegalStateException(name + " isn't granted");
     }
-    call.item.stop();
+    stop(call);
     call.result.get(STOP_TIME.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** Takes all items away, without waiting for their tasks. */
   @Override
   public void close() {
-    calls.values().forEach(call -> call.item.stop());
+    calls.values().forEach(this::stop);
     calls.clear();
+  }
+
+  private void stop(Call call) {
+    call.item.stop();
+    if (interrupts) {
+      call.thread.interrupt();
+    }
   }
 }

@@ -45,7 +45,7 @@ import java.util.function.UnaryOperator;
  * }</pre>
  *
  * <p>A change has reached all clients when its method returns. Time stands still, so nothing
- * expires. The ring has no leader.
+ * expires. Of the registrations that call {@link Registration#lead}, one leads within a moment.
  *
  * <p><b>Threading:</b> any thread. Hand-over listeners run on their own threads, as always. Other
  * listeners run on the thread that made the change, while the ring is locked.
@@ -61,6 +61,7 @@ public final class FakeRing implements AutoCloseable {
   private final Spread spread;
   private final Map<String, InstanceDesc> entries = new TreeMap<>(); // guarded by this
   private final List<Follower> followers = new CopyOnWriteArrayList<>();
+  private final FakeElectionApi election = new FakeElectionApi(this::showLeader);
   private long added; // guarded by this; numbers the incarnations of added instances
   private Ring view; // guarded by this
   private boolean closed; // guarded by this
@@ -190,7 +191,9 @@ public final class FakeRing implements AutoCloseable {
             name,
             DaemonFinder.ofApplication(),
             STANDING_STILL,
-            () -> new Registration.Link(new FakeApi(host), this::client, Duration.ZERO))
+            () ->
+                new Registration.Link(
+                    new FakeApi(host), this::client, () -> election, Duration.ZERO))
         .id(id);
   }
 
@@ -305,8 +308,12 @@ public final class FakeRing implements AutoCloseable {
     return new Health(failure.isEmpty(), reason, Instant.EPOCH, failure);
   }
 
+  private synchronized void showLeader() {
+    followers.forEach(this::show);
+  }
+
   private void show(Follower follower) {
-    RingState state = new RingState(view, Optional.empty(), follower.selfId, Duration.ZERO);
+    RingState state = new RingState(view, election.leader(), follower.selfId, Duration.ZERO);
     follower.client.views().update(state, false);
   }
 

@@ -51,6 +51,21 @@ public final class Item {
     return Duration.ofMillis(Math.max(0, leaseLeft.getAsLong()));
   }
 
+  /**
+   * Whether a task has thrown only because it was interrupted after the item was taken away. Clears
+   * the interrupt, which would close a log that writes to a channel.
+   */
+  boolean wasStoppedBy(Throwable failure) {
+    boolean interrupted =
+        Thread.interrupted() || Causes.any(failure, InterruptedException.class::isInstance);
+    return interrupted && !held();
+  }
+
+  /** Waits until the item is no longer held. */
+  void awaitEnd() throws InterruptedException {
+    stopped.await();
+  }
+
   void stop() {
     stopped.countDown();
   }

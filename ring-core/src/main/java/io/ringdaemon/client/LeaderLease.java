@@ -1,14 +1,18 @@
 package io.ringdaemon.client;
 
 import io.ringdaemon.client.internal.Json;
+import io.ringdaemon.text.Failures;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Lets one process at a time do the work of a ring's leader, as {@code ring-daemon lead} does for
- * commands. It holds the lease while the daemon's node leads.
+ * commands. It holds the lease while the daemon's node leads. So nobody works while that host has
+ * no such process; to elect one of the processes, use {@link Candidate}.
  *
  * <pre>{@code
  * try (LeaderLease lease = ring.lead()) {
@@ -27,6 +31,7 @@ import java.util.concurrent.TimeUnit;
  * <p><b>Threading:</b> any thread. The lease is renewed by a thread of its own.
  */
 public final class LeaderLease implements AutoCloseable {
+  private static final System.Logger LOG = System.getLogger("io.ringdaemon.client");
   private static final Duration TIMEOUT = Duration.ofMillis(600);
   private static final Duration RENEWAL = Duration.ofMillis(400);
   private static final Duration LOOK = Duration.ofSeconds(10);
@@ -48,6 +53,8 @@ public final class LeaderLease implements AutoCloseable {
   private final Thread thread;
   private volatile Held held = Held.NOTHING;
   private volatile boolean closed;
+  private volatile String problem =
+      "no daemon has answered yet"; // empty while the lease is granted
 
   LeaderLease(RingClient client) {
     this.client = client;
@@ -71,6 +78,15 @@ public final class LeaderLease implements AutoCloseable {
     return isHeld();
   }
 
+  /**
+   * Why this process doesn't hold the lease; empty while it does. Each new reason is also logged.
+   */
+  public Optional<String> problem() {
+    return isHeld()
+        ? Optional.empty()
+        : Optional.of(closed ? "it is closed" : problem.isEmpty() ? "it has expired" : problem);
+  }
+
   /** The number of the leadership; 0 if the lease isn't held. */
   public long epoch() {
     Held now = held;
@@ -82,7 +98,9 @@ public final class LeaderLease implements AutoCloseable {
     return held.validUntil;
   }
 
-  /** Lets another process do the work. Call it when the work has ended. */
+  /**
+   * Lets another process on the leading daemon's host do the work. Call it when the work has ended.
+   */
   @Override
   public void close() {
     closed = true;
@@ -107,11 +125,38 @@ public final class LeaderLease implements AutoCloseable {
         if (leads || held.valid()) {
           TimeUnit.MILLISECONDS.sleep(request().toMillis());
         } else {
+          explain(state);
           client.awaitChange(state, LOOK);
         }
       }
     } catch (InterruptedException e) {
       held = Held.NOTHING; // closed
+    }
+  }
+
+  private void explain(RingState state) {
+    if (state.ring().options().isOfApplications()) {
+      report(
+          Level.ERROR,
+          "this is a ring of applications, which no daemon leads. Use Registration.lead instead");
+    } else if (client.views().latest().hasArrived()) {
+      report(
+          Level.INFO,
+          state
+              .leader()
+              .map(
+                  leader ->
+                      "the daemon "
+                          + leader.id()
+                          + " leads, and only a process on its host gets the lease. To elect any live process, use Candidate")
+              .orElse("no daemon leads the ring. See \"ring-daemon status\""));
+    }
+  }
+
+  private void report(Level level, String why) {
+    if (!why.equals(problem) && !closed) {
+      problem = why;
+      LOG.log(level, "lead() in ring {0} isn''t granted: {1}", client.ring().name(), why);
     }
   }
 
@@ -122,13 +167,15 @@ public final class LeaderLease implements AutoCloseable {
       Json.Fields answer = Json.object(client.request("POST", path, TIMEOUT));
       if (!answer.flag("granted")) {
         held = Held.NOTHING;
+        report(Level.INFO, answer.optional("reason"));
         long wait = answer.number("waitMillis");
         return wait > 0 && wait < RENEWAL.toMillis() ? Duration.ofMillis(wait) : RENEWAL;
       }
       Duration lease = Duration.ofMillis(answer.number("leaseMillis")).minus(MARGIN);
       hold(new Held(answer.number("epoch"), asked + lease.toNanos()));
-    } catch (IOException unheard) {
-      // the lease stays valid until it expires
+      problem = "";
+    } catch (IOException unheard) { // the lease stays valid until it expires
+      report(Level.WARNING, Failures.message(unheard));
     }
     return RENEWAL;
   }

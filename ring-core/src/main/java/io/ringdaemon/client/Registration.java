@@ -2,6 +2,7 @@ package io.ringdaemon.client;
 
 import io.ringdaemon.client.ClientViews.Latest;
 import io.ringdaemon.client.internal.DaemonAddress;
+import io.ringdaemon.client.internal.DaemonCaller;
 import io.ringdaemon.client.internal.DaemonFinder;
 import io.ringdaemon.client.internal.DaemonTransport;
 import io.ringdaemon.client.internal.HttpRegistrationApi;
@@ -32,6 +33,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSocketFactory;
+import org.jspecify.annotations.Nullable;
 
 /**
  * This process as an instance of a ring of applications. The daemon of its host speaks for it, and
@@ -66,12 +68,15 @@ public final class Registration implements AutoCloseable {
   private final Optional<HandoverRunner> handover;
   private final AtomicBoolean leaving = new AtomicBoolean();
   private final CountDownLatch left = new CountDownLatch(1);
+  private final Supplier<DaemonCaller> daemon;
+  private volatile Optional<Candidate> candidate = Optional.empty(); // set while this is locked
 
   private Registration(Link link, Renewer renewer, Optional<HandoverListener> listener) {
     this.client = link.follow.get();
     this.views = client.views();
     this.own = OwnKeys.ofRegistration(renewer.request().id(), renewer.request().incarnation());
     this.renewer = renewer;
+    this.daemon = link.daemon;
     // Until the others have heard of this process, they don't send it their writes. If it fetched
     // its ranges earlier, it would miss those.
     Duration delay = link.propagationTime;
@@ -81,6 +86,7 @@ public final class Registration implements AutoCloseable {
   private void start() {
     // Without views this process can't know its keys, so it must not keep them.
     client.onClose(renewer::stop);
+    client.onClose(() -> candidate.ifPresent(Candidate::leave));
     renewer.start(views.name(), this::handoverProgress, new RenewalLog());
     handover.ifPresent(client::start);
   }
@@ -99,6 +105,7 @@ public final class Registration implements AutoCloseable {
     @Override
     public void onLost(IOException why) {
       LOG.log(Level.ERROR, explain(why));
+      candidate.ifPresent(Candidate::leave);
       views.wakeAll();
     }
   }
@@ -145,6 +152,7 @@ public final class Registration implements AutoCloseable {
           ClientViews views = new ClientViews(ring, timing);
           return new RingClient(views, RingSubscription.start(daemons, views, MAX_STREAM_PAUSE));
         },
+        () -> new DaemonTransport(daemons.get(0)),
         Duration.ofSeconds(1));
   }
 
@@ -167,12 +175,18 @@ public final class Registration implements AutoCloseable {
     return client;
   }
 
-  /** Why the registration, its listener or its view of the ring doesn't work; otherwise empty. */
+  /**
+   * Why the registration, its listener, its candidate or its view of the ring doesn't work;
+   * otherwise empty.
+   */
   public Optional<String> problem() {
     if (views.isClosed() && !renewer.isLost()) {
       return Optional.of(id() + " is no longer registered in ring " + views.name());
     }
-    return renewalProblem().or(this::whyUnhealthy).or(client::problem);
+    return renewalProblem()
+        .or(this::whyUnhealthy)
+        .or(client::problem)
+        .or(() -> candidate.flatMap(Candidate::problem));
   }
 
   private Optional<String> whyUnhealthy() {
@@ -209,6 +223,80 @@ public final class Registration implements AutoCloseable {
   /** The instances to which a write of {@code key} must go; see {@link RingClient#holders}. */
   public List<Instance> holders(String key) {
     return client.holders(key);
+  }
+
+  /**
+   * Calls {@code local} if this process owns {@code key}, and otherwise {@code remote} with its
+   * owner. {@link Router#route} has the rules for trying again.
+   */
+  public <T extends @Nullable Object> T route(
+      String key, Router.Local<T> local, Router.Remote<T> remote)
+      throws IOException, InterruptedException {
+    return router().route(key, local, remote);
+  }
+
+  /** The same for all {@link #holders} of {@code key}: see {@link Router#routeAll}. */
+  public void routeAll(String key, Router.LocalWrite local, Router.RemoteWrite remote)
+      throws IOException, InterruptedException {
+    router().routeAll(key, local, remote);
+  }
+
+  /** For {@link #route} and {@link #routeAll} with other options. */
+  public Router router() {
+    return new Router(this, views);
+  }
+
+  /**
+   * Makes this process a candidate for the leader of its ring, in the background. It can lead while
+   * it is ACTIVE, and {@link #leave} ends its term first.
+   *
+   * @throws IllegalStateException it has called this before, or is leaving
+   */
+  public Candidate lead(LeaderTask task) throws IOException {
+    return stand(options -> options.start(task));
+  }
+
+  /** The same without a task: see {@link Candidate.Builder#start()}. */
+  public Candidate lead() throws IOException {
+    return stand(Candidate.Builder::start);
+  }
+
+  private interface Starter {
+    Candidate start(Candidate.Builder options) throws IOException;
+  }
+
+  private synchronized Candidate stand(Starter starter) throws IOException {
+    if (candidate.isPresent() || leaving.get() || views.isClosed()) {
+      throw new IllegalStateException(
+          candidate.isPresent()
+              ? id()
+                  + " is a candidate already. For a second task, use Candidate.of with another name."
+              : id() + " is leaving ring " + views.name() + ", or has left");
+    }
+    Candidate started =
+        starter.start(
+            Candidate.of(views.name())
+                .id(candidateId())
+                .instance(id())
+                .onlyWhile(() -> renewer.request().state() == InstanceState.ACTIVE)
+                .ofRegistration(daemon));
+    candidate = Optional.of(started);
+    return started;
+  }
+
+  /**
+   * With the process ID, so that a restarted process needn't wait for the lease of the last one.
+   */
+  private String candidateId() {
+    String instance = id().replaceAll("[^!-~]", "_");
+    return instance.substring(0, Math.min(100, instance.length()))
+        + "-"
+        + ProcessHandle.current().pid();
+  }
+
+  /** Waits for a candidate that another thread is starting. */
+  private synchronized Optional<Candidate> startedCandidate() {
+    return candidate;
   }
 
   /** {@link #ready(Duration)} with 60 s. */
@@ -282,8 +370,9 @@ public final class Registration implements AutoCloseable {
   }
 
   /**
-   * Gives up all keys, waits until the listener has sent them to their new holders, and removes the
-   * registration. The registration ends even if this throws. Further calls only wait for the first.
+   * Ends its term if it leads, gives up all keys, waits until the listener has sent them to their
+   * new holders, and removes the registration. The registration ends even if this throws. Further
+   * calls only wait for the first.
    *
    * @throws TimeoutException the listener hasn't finished; the message says why
    * @throws IOException the daemon couldn't be told; it removes the instance later by itself
@@ -301,6 +390,7 @@ public final class Registration implements AutoCloseable {
     Optional<IOException> notRemoved;
     try {
       views.wakeAll();
+      startedCandidate().ifPresent(Candidate::close);
       advanceTo(InstanceState.LEAVING);
       if (!views.await(
           () -> renewer.isLost() || hasFinished(one -> one.state() == InstanceState.LEAVING),
@@ -356,9 +446,14 @@ public final class Registration implements AutoCloseable {
    * The way to the daemon, or to a fake.
    *
    * @param follow makes a new client of the ring
+   * @param daemon connects a candidate
    * @param propagationTime how long other processes may need to hear of a registration
    */
-  record Link(RegistrationApi api, Supplier<RingClient> follow, Duration propagationTime) {}
+  record Link(
+      RegistrationApi api,
+      Supplier<RingClient> follow,
+      Supplier<DaemonCaller> daemon,
+      Duration propagationTime) {}
 
   interface Connector {
     Link connect() throws IOException;

@@ -309,8 +309,8 @@ public final class RingClient implements AutoCloseable {
   }
 
   /**
-   * Takes part in doing the leader's work, while the first daemon leads. Close the result to let
-   * another process do it.
+   * Takes part in doing the leader's work, while the first daemon leads. To elect one of the
+   * application's processes, wherever they run, use {@link Candidate}.
    */
   public LeaderLease lead() {
     return new LeaderLease(this);

@@ -4,18 +4,24 @@ import io.ringdaemon.client.internal.DaemonCaller;
 import io.ringdaemon.client.internal.DaemonFinder;
 import io.ringdaemon.client.internal.DaemonTransport;
 import io.ringdaemon.client.internal.Json;
+import io.ringdaemon.client.internal.RefusedException;
 import io.ringdaemon.text.Failures;
+import io.ringdaemon.text.PercentEncoding;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
@@ -30,8 +36,9 @@ import javax.net.ssl.SSLSocketFactory;
  * });
  * }</pre>
  *
- * <p>The worker keeps trying while its daemon is away. {@link FakePool} runs a task without a
- * daemon. <b>Threading:</b> any thread.
+ * <p>The worker keeps trying while its daemon is away. In the background it also waits for a pool
+ * that doesn't exist yet. {@link FakePool} runs a task without a daemon. <b>Threading:</b> any
+ * thread.
  */
 public final class Worker implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger("io.ringdaemon.client");
@@ -52,17 +59,34 @@ public final class Worker implements AutoCloseable {
   }
 
   public static Builder of(String pool) {
-    return new Builder(pool);
+    return new Builder(PoolRoutes.Kind.POOL, pool);
   }
 
-  private void run(Runnable cleanUp) {
-    try {
+  private void run(PoolRoutes routes) {
+    try (routes) {
       loop.run();
       ended.complete(null);
     } catch (Throwable failure) { // await throws it
+      if (!(failure instanceof RefusedException)) { // the loop reports those
+        LOG.log(
+            Level.ERROR, "The " + routes.kind().member() + " in " + routes + " has ended", failure);
+      }
       ended.completeExceptionally(failure);
+    }
+  }
+
+  /** Why the worker is refused, or can't reach the leader; otherwise empty. */
+  public Optional<String> problem() {
+    return loop.problem();
+  }
+
+  /** Waits until the JVM shuts down, and leaves before that. */
+  void awaitShutdown() throws IOException, InterruptedException {
+    try {
+      Runtime.getRuntime().addShutdownHook(new Thread(this::close, "ring-worker-leave"));
+      await();
     } finally {
-      cleanUp.run();
+      close();
     }
   }
 
@@ -72,11 +96,13 @@ public final class Worker implements AutoCloseable {
   }
 
   /**
-   * Waits until the worker has left, or has given up on a task as in {@link #close}.
+   * Waits until the worker has left, or has given up on a task as in {@link #close}. Once this has
+   * been called, a refusal ends the worker.
    *
    * @throws IOException the daemon has refused it, for example because there is no such pool
    */
   public void await() throws IOException, InterruptedException {
+    loop.onAwaited();
     try {
       ended.get();
     } catch (ExecutionException e) {
@@ -99,19 +125,36 @@ public final class Worker implements AutoCloseable {
 
   /** The options of a worker. Without any, it finds the daemon of this host as the commands do. */
   public static final class Builder implements ConnectionOptions<Builder> {
+    private final PoolRoutes.Kind kind;
     private final String pool;
     private final DaemonFinder finder = DaemonFinder.ofApplication();
     private final Map<String, Object> fields = new HashMap<>();
     private Optional<String> id = Optional.empty();
-    private Optional<PoolTransport> transport = Optional.empty();
+    private Optional<List<String>> items = Optional.empty();
+    private Connector connector;
     private Duration stopTime = Duration.ofSeconds(2);
     private BiConsumer<Level, String> log = LOG::log;
 
-    private Builder(String pool) {
+    private interface Connector {
+      PoolRoutes connect() throws IOException;
+    }
+
+    Builder(PoolRoutes.Kind kind, String pool) {
       if (pool.isEmpty()) {
-        throw new IllegalArgumentException("a pool's name can't be empty");
+        throw new IllegalArgumentException("a name can't be empty");
       }
+      this.kind = kind;
       this.pool = pool;
+      this.connector = () -> new PoolRoutes(kind, pool, new DaemonTransport(finder.find().get(0)));
+    }
+
+    /**
+     * Creates the pool with this list if there is none. An existing list stays as it is. The daemon
+     * needs {@code pools.workers_may_create}, or an operator's token.
+     */
+    public Builder items(Collection<String> list) {
+      items = Optional.of(List.copyOf(list));
+      return this;
     }
 
     /** Default: {@code HOSTNAME-PID}. */
@@ -124,8 +167,8 @@ public final class Worker implements AutoCloseable {
     }
 
     /** The most items that the worker takes. Default: any number. */
-    public Builder max(int items) {
-      fields.put("max", items);
+    public Builder max(int count) {
+      fields.put("max", count);
       return this;
     }
 
@@ -186,8 +229,20 @@ public final class Worker implements AutoCloseable {
 
     /** Sends the requests with your own HTTP client. Then the four options above don't apply. */
     public Builder transport(PoolTransport value) {
-      transport = Optional.of(value);
+      connector = () -> new PoolRoutes(kind, pool, value);
       return this;
+    }
+
+    void connect(Supplier<DaemonCaller> daemon) {
+      connector = () -> new PoolRoutes(kind, pool, daemon.get());
+    }
+
+    PoolRoutes connect() throws IOException {
+      return connector.connect();
+    }
+
+    void field(String name, String value) {
+      fields.put(name, value);
     }
 
     /** Gets the worker's messages. Default: the logger {@code io.ringdaemon.client}. */
@@ -196,65 +251,81 @@ public final class Worker implements AutoCloseable {
       return this;
     }
 
-    /** Starts the worker in the background. {@link Worker#await} reports a refusal. */
+    /**
+     * Starts the worker in the background. If the daemon refuses it, for example because there is
+     * no such pool yet, it logs that and keeps trying.
+     */
     public Worker start(ItemTask task) throws IOException {
-      if (transport.isPresent()) {
-        return start(task, transport.get(), () -> {});
-      }
-      DaemonTransport daemon = new DaemonTransport(finder.find().get(0));
-      return start(task, over(daemon), daemon::close);
+      return start(task, () -> true, WorkerLoop.Stop.AFTER_STOP_TIME, true);
     }
 
-    private static PoolTransport over(DaemonCaller daemon) {
-      return (method, path, json, timeout) ->
-          new PoolTransport.Response(200, daemon.call(method, path, json, timeout));
-    }
-
-    private Worker start(ItemTask task, PoolTransport used, Runnable cleanUp) throws IOException {
+    /** {@code keepsJvmAlive}: whether the JVM goes on running for the worker's sake. */
+    Worker start(
+        ItemTask task, BooleanSupplier eligible, WorkerLoop.Stop stop, boolean keepsJvmAlive)
+        throws IOException {
       Map<String, Object> all = new HashMap<>(fields);
       all.put("stopTime", stopTime.toMillis() + "ms");
       String name =
           id.isPresent()
               ? id.get()
               : Registration.Builder.hostName() + "-" + ProcessHandle.current().pid();
+      PoolRoutes routes = connect();
       Worker worker =
           new Worker(
-              new WorkerLoop(new WorkerLoop.Settings(pool, name, stopTime, all), used, task, log));
-      new Thread(() -> worker.run(cleanUp), "ring-worker").start();
+              new WorkerLoop(
+                  new WorkerLoop.Settings(name, stopTime, all, items, eligible, stop),
+                  routes,
+                  task,
+                  log));
+      Thread thread = new Thread(() -> worker.run(routes), "ring-worker");
+      thread.setDaemon(!keepsJvmAlive);
+      thread.start();
       return worker;
+    }
+
+    Duration stopTime() {
+      return stopTime;
     }
 
     /**
      * Works until the JVM shuts down, for example after SIGTERM, and leaves the pool before that.
      */
     public void work(ItemTask task) throws IOException, InterruptedException {
-      try (Worker worker = start(task)) {
-        Runtime.getRuntime().addShutdownHook(new Thread(worker::close, "ring-worker-leave"));
-        worker.await();
-      }
+      start(task).awaitShutdown();
     }
 
     /** Asks the daemon who holds an item. Empty while nobody does. */
     public Optional<Assignment> find(String item) throws IOException {
-      if (transport.isPresent()) {
-        return find(item, transport.get());
-      }
-      try (DaemonTransport daemon = new DaemonTransport(finder.find().get(0))) {
-        return find(item, over(daemon));
+      try (PoolRoutes routes = connect()) {
+        Json.Fields found = routes.get("/items/" + PercentEncoding.encode(item));
+        return found.has("worker")
+            ? Optional.of(
+                new Assignment(
+                    found.text("worker"),
+                    found.text("host"),
+                    found.optional("address"),
+                    found.number("epoch")))
+            : Optional.empty();
       }
     }
 
-    private Optional<Assignment> find(String item, PoolTransport used) throws IOException {
-      Json.Fields found =
-          Json.object(WorkerLoop.call(used, "GET", WorkerLoop.path(pool, "items", item), ""));
-      return found.has("worker")
-          ? Optional.of(
-              new Assignment(
-                  found.text("worker"),
-                  found.text("host"),
-                  found.optional("address"),
-                  found.number("epoch")))
-          : Optional.empty();
+    /** Creates the pool, or replaces its list. Needs an operator's token, like the next two. */
+    public void setItems(Collection<String> list) throws IOException {
+      change("PUT", "items", list);
+    }
+
+    public void addItems(Collection<String> list) throws IOException {
+      change("PATCH", "add", list);
+    }
+
+    public void removeItems(Collection<String> list) throws IOException {
+      change("PATCH", "remove", list);
+    }
+
+    private void change(String method, String field, Collection<String> list) throws IOException {
+      try (PoolRoutes routes = connect()) {
+        routes.sendItems(method, field, List.copyOf(list));
+      }
     }
   }
 }

@@ -1,11 +1,10 @@
 package io.ringdaemon.client;
 
+import io.ringdaemon.client.PoolRoutes.Kind;
 import io.ringdaemon.client.WorkerSession.Action;
 import io.ringdaemon.client.WorkerSession.Request;
-import io.ringdaemon.client.internal.Json;
 import io.ringdaemon.client.internal.RefusedException;
 import io.ringdaemon.text.Failures;
-import io.ringdaemon.text.PercentEncoding;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.security.SecureRandom;
@@ -25,29 +24,46 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Does what a {@link WorkerSession} says: sends its requests, and runs a thread for each item.
+ * Does what a {@link WorkerSession} says: sends its requests, and runs a thread for each item. It
+ * serves the workers of pools and the candidates of elections.
  *
  * <p><b>Threading:</b> only the thread of {@link #run} changes the session; others post events.
  * <b>Bounds:</b> one event for each item and request.
  */
 final class WorkerLoop {
-  /** Without a leader, a daemon answers after up to 6 s. */
-  static final Duration TIMEOUT = Duration.ofSeconds(8);
-
   /** Timers don't count the time for which the host is suspended. */
   private static final long MAX_SLEEP = 500;
 
-  /** {@code fields} are sent with each request. */
-  record Settings(String pool, String id, Duration stopTime, Map<String, Object> fields) {}
+  /**
+   * @param fields are sent with each request
+   * @param items the list with which to create the pool if there is none
+   * @param eligible whether it takes items at the moment
+   */
+  record Settings(
+      String id,
+      Duration stopTime,
+      Map<String, Object> fields,
+      Optional<List<String>> items,
+      BooleanSupplier eligible,
+      Stop stop) {}
+
+  /** When the thread of a task that must stop is interrupted. */
+  enum Stop {
+    AT_ONCE,
+    AFTER_STOP_TIME,
+    /** The task only waits for the stop time to pass. */
+    NEVER
+  }
 
   /** A call of the task that hasn't returned. */
   private record Call(Item item, Thread thread) {}
 
   private final Settings settings;
-  private final PoolTransport transport;
+  private final PoolRoutes routes;
   private final ItemTask task;
   private final BiConsumer<Level, String> log;
   private final LeaseClock clock = new LeaseClock(System::nanoTime, System::currentTimeMillis);
@@ -59,20 +75,26 @@ final class WorkerLoop {
   private final Map<String, Call> running = new ConcurrentHashMap<>(); // by item
   private final List<Request> underWay = new ArrayList<>();
   private volatile long leaseEnd;
+  private volatile boolean created; // the request that creates the pool has succeeded
+  private volatile boolean awaited; // a thread waits for the end, so it can be told of a refusal
+  private volatile String problem = ""; // of the last request
   private boolean accepted; // a request has succeeded
-  private String problem = ""; // of the last request
+  private boolean eligible; // as the last request said
   private @Nullable RefusedException refusal; // why the worker can't go on
 
-  WorkerLoop(
-      Settings settings, PoolTransport transport, ItemTask task, BiConsumer<Level, String> log) {
+  WorkerLoop(Settings settings, PoolRoutes routes, ItemTask task, BiConsumer<Level, String> log) {
     this.settings = settings;
-    this.transport = transport;
+    this.routes = routes;
     this.task = task;
     this.log = log;
     byte[] random = new byte[12];
     new SecureRandom().nextBytes(random);
+    String name = HexFormat.of().formatHex(random);
+    long stopTime = settings.stopTime.toMillis();
     this.session =
-        new WorkerSession(HexFormat.of().formatHex(random), settings.stopTime.toMillis());
+        routes.kind() == Kind.POOL
+            ? new WorkerSession(name, stopTime)
+            : WorkerSession.ofCandidate(name, stopTime);
   }
 
   private static Thread daemonThread(Runnable work, String name) {
@@ -89,6 +111,19 @@ final class WorkerLoop {
   /** Any thread. */
   void leave() {
     events.add(session::leave);
+  }
+
+  /**
+   * From now on a refusal ends the worker. Until then it is logged, and the worker keeps trying.
+   * Any thread.
+   */
+  void onAwaited() {
+    awaited = true;
+  }
+
+  /** Why the last request has failed. Any thread. */
+  Optional<String> problem() {
+    return Optional.of(problem).filter(it -> !it.isEmpty());
   }
 
   /**
@@ -112,27 +147,31 @@ final class WorkerLoop {
     if (session.hasGivenUp()) {
       log.accept(
           Level.ERROR,
-          "The work on %s still runs. The worker stops renewing its lease, and its items move when that ends."
-              .formatted(String.join(", ", running.keySet())));
+          "%s still runs. The %s stops renewing its lease, and others take over when that ends."
+              .formatted(work(String.join(", ", running.keySet())), routes.kind().member()));
     }
     if (refusal != null) {
-      throw refusal.withMessage(
-          "%s can't work in the pool %s: %s"
-              .formatted(settings.id, settings.pool, refusal.getMessage()));
+      throw refusal.withMessage(problem);
     }
     if (session.hasLeft()) {
       delete();
     }
   }
 
+  /** The subject of a message about the task. */
+  private String work(String item) {
+    return routes.kind() == Kind.POOL ? "The work on " + item : "The leader's task in " + routes;
+  }
+
   private void delete() {
     try {
-      call(transport, "DELETE", path() + "?incarnation=" + session.incarnation(), "");
+      routes.leave(settings.id, session.incarnation());
     } catch (IOException e) {
       if (accepted) {
         log.accept(
             Level.WARNING,
-            "Can't leave the pool, so the items move when the lease ends: " + Failures.message(e));
+            "Can't leave %s, so others take over when the lease ends: %s"
+                .formatted(routes, Failures.message(e)));
       }
     }
   }
@@ -145,18 +184,31 @@ final class WorkerLoop {
       switch (action.kind()) {
         case START ->
             start(new Item(action.item(), action.epoch(), () -> leaseEnd - clock.millis()));
-        case STOP -> Objects.requireNonNull(running.get(action.item())).item.stop();
-        case OVERDUE -> {
-          log.accept(
-              Level.WARNING,
-              "The work on %s has outlasted the stop time. While the lease lasts, the item moves only when the work has ended."
-                  .formatted(action.item()));
-          Objects.requireNonNull(running.get(action.item())).thread.interrupt();
-        }
+        case STOP -> stop(Objects.requireNonNull(running.get(action.item())));
+        case OVERDUE -> onOverdue(Objects.requireNonNull(running.get(action.item())));
       }
     }
     if (!incarnation.equals(session.incarnation())) {
-      log.accept(Level.WARNING, "The worker has lost its lease and its items, and joins again.");
+      log.accept(
+          Level.WARNING,
+          "%s has lost its lease in %s, and joins again.".formatted(settings.id, routes));
+    }
+  }
+
+  private void stop(Call call) {
+    call.item.stop();
+    if (settings.stop == Stop.AT_ONCE) {
+      call.thread.interrupt();
+    }
+  }
+
+  private void onOverdue(Call call) {
+    if (settings.stop != Stop.NEVER) {
+      log.accept(
+          Level.WARNING,
+          "%s has outlasted the stop time. While the lease lasts, nobody takes over before it has ended."
+              .formatted(work(call.item.name())));
+      call.thread.interrupt();
     }
   }
 
@@ -184,16 +236,14 @@ final class WorkerLoop {
       task.run(item);
       return "";
     } catch (Throwable failure) { // an Error too, or the item would be held without any work
-      // Clears the interrupt, which would close a log that writes to a channel.
-      boolean interrupted = Thread.interrupted() || failure instanceof InterruptedException;
-      if (interrupted && !item.held()) {
+      if (item.wasStoppedBy(failure)) {
         return "";
       }
       String why =
           Optional.ofNullable(failure.getMessage())
               .filter(it -> !it.isEmpty())
               .orElse(failure.toString());
-      log.accept(Level.ERROR, "The work on %s has failed: %s".formatted(item.name(), why));
+      log.accept(Level.ERROR, "%s has failed: %s".formatted(work(item.name()), why));
       return why;
     }
   }
@@ -203,6 +253,9 @@ final class WorkerLoop {
    * request for seconds, so a release is sent in a second request beside it.
    */
   private long askIfDue() {
+    if (eligible != settings.eligible.getAsBoolean() && accepted) {
+      session.onNews();
+    }
     boolean mayAsk =
         underWay.isEmpty()
             || (session.hasNews() && underWay.size() == 1 && underWay.get(0).waits());
@@ -214,33 +267,27 @@ final class WorkerLoop {
     }
     Request request = session.request(clock.millis());
     underWay.add(request);
-    requests.execute(() -> events.add(exchange(request)));
+    eligible = settings.eligible.getAsBoolean();
+    Map<String, Object> body = body(request);
+    requests.execute(() -> events.add(exchange(request, body)));
     return WorkerSession.NEVER;
   }
 
   /** Sends a request, and returns the event of its outcome. */
-  private Runnable exchange(Request request) {
+  private Runnable exchange(Request request, Map<String, Object> body) {
     try {
-      Json.Fields body =
-          Json.object(
-              call(
-                  transport,
-                  "POST",
-                  path() + (request.waits() ? "?wait=3s" : "?wait=0s"),
-                  json(request)));
-      var answer =
-          new WorkerSession.Answer(
-              body.number("version"),
-              body.millis("leaseMillis").toMillis(),
-              body.object("hold").numbers(),
-              body.object("release").numbers());
+      if (!created && settings.items.isPresent()) {
+        routes.sendItems("POST", "items", settings.items.get());
+        created = true;
+      }
+      WorkerSession.Answer answer = routes.renew(settings.id, request.waits(), body);
       return () -> onAnswer(request, answer);
     } catch (IOException | RuntimeException e) {
       return () -> onFailure(request, e);
     }
   }
 
-  private String json(Request request) {
+  private Map<String, Object> body(Request request) {
     Map<String, Object> body = new HashMap<>(settings.fields);
     body.putAll(
         Map.of(
@@ -255,16 +302,17 @@ final class WorkerLoop {
     if (!request.previous().isEmpty()) {
       body.put("previous", request.previous());
     }
-    if (request.leaving()) {
+    if (request.leaving() || !eligible) {
       body.put("max", 0);
     }
-    return Json.write(body);
+    return body;
   }
 
   private void onAnswer(Request request, WorkerSession.Answer answer) {
     underWay.remove(request);
     if (!accepted || !problem.isEmpty()) {
-      log.accept(Level.INFO, "%s works in the pool %s.".formatted(settings.id, settings.pool));
+      log.accept(
+          Level.INFO, "%s is a %s in %s.".formatted(settings.id, routes.kind().member(), routes));
     }
     accepted = true;
     problem = "";
@@ -273,25 +321,26 @@ final class WorkerLoop {
 
   private void onFailure(Request request, Exception failure) {
     underWay.remove(request);
+    if (failure instanceof RefusedException refused && isRefusal(refused)) {
+      onRefusal(request, refused);
+      return;
+    }
     boolean ended = failure instanceof RefusedException refused && refused.status() == 410;
     session.onFailure(request, ended, clock.millis());
-    if (failure instanceof RefusedException refused && isFinal(refused)) {
-      refusal = refused;
-      session.leave();
-    } else if (!ended && problem.isEmpty()) {
-      problem = Failures.message(failure);
-      log.accept(
-          Level.WARNING,
-          "Can't %s, and will keep trying: %s"
-              .formatted(accepted ? "renew the worker's lease" : "join the pool", problem));
+    if (!ended && problem.isEmpty()) {
+      problem =
+          "Can't %s %s, and will keep trying: %s"
+              .formatted(
+                  accepted ? "renew the lease in" : "join", routes, Failures.message(failure));
+      log.accept(Level.WARNING, problem);
     }
   }
 
   /**
-   * Whether the worker must give up. Once it has been accepted, it retries after 401, 403 and an
+   * Whether the work must stop. Once the worker has been accepted, it goes on after 401, 403 and an
    * unknown route: its token may be in rotation, or its daemon downgraded for a short time.
    */
-  private boolean isFinal(RefusedException refused) {
+  private boolean isRefusal(RefusedException refused) {
     return Set.of(400, 409, 422).contains(refused.status())
         || refused.type().equals("/problems/unknown-pool")
         || (!accepted
@@ -300,38 +349,18 @@ final class WorkerLoop {
             && refused.status() != 429);
   }
 
-  private String path() {
-    return path(settings.pool, "workers", settings.id);
-  }
-
-  static String path(String pool, String kind, String name) {
-    return "/api/v1/pools/"
-        + PercentEncoding.encode(pool)
-        + "/"
-        + kind
-        + "/"
-        + PercentEncoding.encode(name);
-  }
-
-  /**
-   * Returns the body of a success. A user's transport returns a refusal, and a {@link DaemonCaller}
-   * throws it.
-   */
-  static String call(PoolTransport transport, String method, String path, String json)
-      throws IOException {
-    try {
-      PoolTransport.Response response = transport.send(method, path, json, TIMEOUT);
-      if (response.status() / 100 == 2) {
-        return response.json();
-      }
-      Json.Fields problem = Json.object(response.json());
-      throw new RefusedException(
-          response.status(), problem.optional("type"), problem.optional("detail"));
-    } catch (RefusedException e) {
-      boolean unknownRoute =
-          (e.status() == 404 || e.status() == 405)
-              && !e.type().matches("/problems/unknown-(pool|item)");
-      throw unknownRoute ? e.withMessage("This daemon knows no pools. Upgrade it.") : e;
+  private void onRefusal(Request request, RefusedException refused) {
+    String before = problem;
+    problem =
+        "%s can't be a %s in %s: %s"
+            .formatted(settings.id, routes.kind().member(), routes, refused.getMessage());
+    session.onRefusal(request, clock.millis());
+    if (awaited || refused.status() == 400) {
+      refusal = refused;
+      session.leave();
+    }
+    if (!awaited && !problem.equals(before)) {
+      log.accept(Level.ERROR, refusal == null ? problem + " It keeps trying." : problem);
     }
   }
 }

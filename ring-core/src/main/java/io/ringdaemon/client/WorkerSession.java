@@ -25,7 +25,7 @@ public final class WorkerSession {
   public static final long NEVER = Long.MAX_VALUE;
 
   private static final int MAX_RELEASED = 256;
-  private static final int MAX_FAILURES = 3;
+  private static final int ATTEMPTS = 3;
   private static final int MAX_REASON = 100;
 
   /** The pause between requests that are answered at once. */
@@ -101,13 +101,13 @@ public final class WorkerSession {
       return items.getOrDefault(name, -1L) == epoch;
     }
 
-    private void fail(String why, long now) {
+    private void fail(String why, long now, int attempts) {
       failures = now - started >= MINUTE ? 0 : failures;
       long pauseEnd = now + (SECOND << failures);
-      if (++failures < MAX_FAILURES) {
+      if (++failures < attempts) {
         enter(State.WAITING, pauseEnd);
       } else {
-        giveUp(why, pauseEnd);
+        giveUp(why, attempts == 1 ? started + SECOND : pauseEnd);
       }
     }
 
@@ -119,6 +119,7 @@ public final class WorkerSession {
 
   private final String randomName;
   private final long stopTime;
+  private final int attempts; // for each grant
   private final Map<String, Task> tasks = new TreeMap<>();
 
   /** Finished tasks whose release the leader hasn't confirmed yet. */
@@ -142,6 +143,16 @@ public final class WorkerSession {
   private long retryAt; // even if there is news
 
   public WorkerSession(String randomName, long stopTime) {
+    this(randomName, stopTime, ATTEMPTS);
+  }
+
+  /** A leader's task isn't tried again, because another candidate is waiting. */
+  static WorkerSession ofCandidate(String randomName, long stopTime) {
+    return new WorkerSession(randomName, stopTime, 1);
+  }
+
+  private WorkerSession(String randomName, long stopTime, int attempts) {
+    this.attempts = attempts;
     this.randomName = randomName;
     this.incarnation = randomName;
     this.stopTime = stopTime;
@@ -237,13 +248,18 @@ public final class WorkerSession {
       // Work that ends at once must not keep the leader busy.
       task.enter(State.FINISHED, task.started + SECOND);
     } else {
-      task.fail(failure, now);
+      task.fail(failure, now, attempts);
     }
   }
 
   public void leave() {
     hasNews |= !leaving;
     leaving = true;
+  }
+
+  /** The next request differs from the last in a way that this session doesn't know of. */
+  void onNews() {
+    hasNews = true;
   }
 
   /** Whether only the DELETE remains. */
@@ -320,6 +336,12 @@ public final class WorkerSession {
   public void onFailure(Request request, boolean workerEnded, long now) {
     ended |= workerEnded && request.incarnation.equals(incarnation);
     retryAt = now + RETRY_PAUSE;
+  }
+
+  /** The daemon has refused the worker for a reason that may pass. Its work stops until then. */
+  void onRefusal(Request request, long now) {
+    onFailure(request, leaseEnd != 0, now);
+    retryAt = now + SECOND;
   }
 
   private void checkLease(long now) {

@@ -110,7 +110,7 @@ final class Turns {
         since >= 0
             && last.getNode().equals(request.getRun().getNode())
             && !last.getHolder().equals(request.getRun().getHolder());
-    return asksAgain || since > Math.max(request.getEvery() / 6, MINUTE)
+    return !request.getPolling() && (asksAgain || since > Math.max(request.getEvery() / 6, MINUTE))
         ? skip(
             Cause.TOO_SOON,
             "The job has had its turn on %s %s earlier. With --every=%s, a turn lasts %s."

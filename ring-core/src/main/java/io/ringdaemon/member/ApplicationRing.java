@@ -24,8 +24,8 @@ import java.util.function.LongSupplier;
 
 /**
  * One node's view of a ring of applications, with its events and the changes that operators make.
- * Every daemon follows every such ring. It has no leader, so each node executes the changes that it
- * is asked for. The entries are written by {@code registration.Registrar}.
+ * Every daemon follows every such ring. No daemon leads it, so each node executes the changes that
+ * it is asked for. The entries are written by {@code registration.Registrar}.
  *
  * <p><b>Threading:</b> confined to the loop, except for methods that say otherwise.
  */
@@ -100,7 +100,8 @@ public final class ApplicationRing {
     }
   }
 
-  private void announce() {
+  /** Raises the index and tells the listeners, for example because the ring has another leader. */
+  public void announce() {
     index = nextIndex.getAsLong();
     List.copyOf(listeners).forEach(Runnable::run);
   }
@@ -110,7 +111,7 @@ public final class ApplicationRing {
     return ring;
   }
 
-  /** Increases when instances, their states or their health change. Any thread. */
+  /** Increases when instances, their states, their health or the leader change. Any thread. */
   public long index() {
     return index;
   }

@@ -83,9 +83,10 @@ public final class InstanceDesc implements EntryMap.Entry<InstanceDesc> {
   /**
    * The value of {@link #RING_DAEMON}. Daemons with 1 know neither restarts nor services' leases,
    * those with 2 can't read abridged entries, those with 3 are never caretakers, those with 4 know
-   * no pools, and those with 5 no stamped lists of voters.
+   * no pools, those with 5 no stamped lists of voters, and those with 6 no elections of
+   * applications.
    */
-  public static final long PROTOCOL = 6;
+  public static final long PROTOCOL = 7;
 
   /**
    * Component id in {@code versions} whose value is the election policy of the instance's node:

@@ -68,6 +68,11 @@ public record Registrant(
    * any restart. This sequence is part of the formats (docs/dev/formats.md) and must never change.
    */
   public Tokens tokens(String ring, String id) {
+    return tokens(ring, id, weight);
+  }
+
+  /** The same for any weight. */
+  public static Tokens tokens(String ring, String id, int weight) {
     String prefix = ring + "/" + id + "/";
     return Tokens.ofInts(
         IntStream.range(0, weight * TOKENS_PER_WEIGHT).map(i -> Hashes.scattered(prefix + i)));

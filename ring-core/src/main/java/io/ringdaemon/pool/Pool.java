@@ -123,6 +123,12 @@ public final class Pool {
     return record.toBuilder().clearTerm().clearIndex().clearTimestamp().build();
   }
 
+  /** The epoch of the latest grant; 0 if there has been none. */
+  public long lastEpoch() {
+    // Older leaders don't write the field.
+    return record.getEpochsList().stream().reduce(record.getGranted(), Math::max);
+  }
+
   /** Also true for a pool that never existed. */
   public boolean isRemoved() {
     return record.getRemoved();
@@ -160,6 +166,17 @@ public final class Pool {
   /** By item. Includes items that are no longer listed. */
   public Map<String, Grant> grants() {
     return Collections.unmodifiableMap(grants);
+  }
+
+  /** Empty unless a responsive worker has the item, and may keep it. */
+  public Optional<Holder> holder(String item) {
+    return Optional.ofNullable(grants.get(item))
+        .filter(grant -> !grant.recalled())
+        .flatMap(
+            grant ->
+                worker(grant.worker())
+                    .filter(Pool::isResponsive)
+                    .map(it -> new Holder(it, grant.epoch())));
   }
 
   public Map<String, Grant> grantsOf(String worker) {
@@ -207,6 +224,15 @@ public final class Pool {
   /** Whether a worker can be given items: it hears answers, and renews its lease. */
   public static boolean isResponsive(PoolWorker worker) {
     return worker.getReady() && worker.getMark() == 0 && !worker.getEvicted();
+  }
+
+  public static boolean canTakeItems(PoolWorker worker) {
+    return isResponsive(worker) && capacity(worker) > 0;
+  }
+
+  /** The name by which a candidate appears in the ring that has the election's name. */
+  public static String instanceOrId(PoolWorker worker) {
+    return worker.getInstance().isEmpty() ? worker.getId() : worker.getInstance();
   }
 
   @Override

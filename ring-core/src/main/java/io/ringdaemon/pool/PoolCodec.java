@@ -123,7 +123,7 @@ public final class PoolCodec implements Codec<PoolTable> {
           case EDIT ->
               request.getEdit().getVerb() != PoolEdit.Verb.UNRECOGNIZED
                   && request.getEdit().getItemsList().stream().allMatch(PoolLimits::isItem);
-          case REMOVE -> true;
+          case REMOVE, RESIGN, OUTDATED -> true;
           case KIND_NOT_SET -> false;
         };
   }

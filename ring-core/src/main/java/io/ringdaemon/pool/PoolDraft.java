@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -26,8 +27,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules of a pool. A draft begins as a copy of one version, takes requests and expired timers,
- * and is built into the next version. Pure.
+ * The rules of a pool or an election. A draft begins as a copy of one version, takes requests and
+ * expired timers, and is built into the next version. Pure.
  *
  * <p><b>Guarantees:</b> an item becomes free only if its holder releases it with its epoch, or the
  * holder's incarnation is {@linkplain #drop dropped}. That also holds for items that are taken off
@@ -37,6 +38,7 @@ final class PoolDraft {
   private static final long FIRST_PAUSE = Duration.ofMinutes(1).toMillis();
   private static final long MAX_PAUSE = Duration.ofHours(1).toMillis();
 
+  private final PoolKind kind;
   private final Pool before;
   private final long term;
   private final long version;
@@ -51,9 +53,11 @@ final class PoolDraft {
   private List<String> known; // begins with the listed items
   private boolean exists;
   private boolean closing;
+  private long lastEpoch;
 
   /** {@code room}: the bytes that the other pools leave for this one. */
-  PoolDraft(Pool before, long term, long version, int room) {
+  PoolDraft(PoolKind kind, Pool before, long term, long version, int room) {
+    this.kind = kind;
     this.before = before;
     this.term = term;
     this.version = version;
@@ -67,6 +71,7 @@ final class PoolDraft {
     this.known = before.known();
     this.exists = !before.isRemoved();
     this.closing = before.isClosing();
+    this.lastEpoch = before.lastEpoch();
   }
 
   static PoolResult result(Decision decision, String reason) {
@@ -81,15 +86,17 @@ final class PoolDraft {
       case EVICT -> evict(request.getEvict());
       case EDIT -> edit(request.getEdit());
       case REMOVE -> remove();
+      case RESIGN -> resign(request.getResign());
+      case OUTDATED -> recallBelow(request.getOutdated().getEpochsMap());
       case KIND_NOT_SET -> throw new IllegalArgumentException("a request without a kind");
     };
   }
 
   /** What a worker is told by a version that the voters have stored. */
-  static PoolResult answer(Pool pool, PoolWorker asking) {
+  static PoolResult answer(PoolKind kind, Pool pool, PoolWorker asking) {
     Optional<PoolWorker> worker = pool.incarnationOf(asking);
     if (worker.isEmpty() || worker.get().getEvicted()) {
-      return pool.isRemoved() ? noPool(pool.name()) : ended();
+      return pool.isRemoved() && kind == PoolKind.POOL ? noPool(pool.name()) : ended();
     }
     PoolResult.Builder answer =
         PoolResult.newBuilder()
@@ -126,9 +133,14 @@ final class PoolDraft {
     workers.put(asking.getId(), renewed(stored, renewal));
     for (String item : renewal.getReleasedMap().keySet()) {
       if (releases(renewal, item, grants.get(item))) {
-        grants.remove(item);
+        Grant ended = Objects.requireNonNull(grants.remove(item));
         if (renewal.containsFailed(item)) {
-          giveUp(item, asking.getId(), renewal.getFailedOrThrow(item));
+          noteFailure(item, asking.getId(), renewal.getFailedOrThrow(item));
+        }
+        if (kind == PoolKind.ELECTION && !ended.recalled()) { // its task has returned or failed
+          change(asking.getId(), worker -> worker.setPaused(version).setPause(FIRST_PAUSE));
+        } else if (renewal.containsFailed(item)) {
+          pause(asking.getId());
         }
       }
     }
@@ -160,11 +172,11 @@ final class PoolDraft {
     if (holder != null && holder.getIncarnation().equals(renewal.getPrevious())) {
       drop(holder.getId());
     }
-    if (!exists && before.version() == 0 && renewal.getSeen() > 0) {
+    if (kind == PoolKind.POOL && !exists && before.version() == 0 && renewal.getSeen() > 0) {
       // Without voters, a leader that has lost its disk may not have got the pool back yet.
       return result(Decision.WAIT, "The leader doesn't know the pool %s.".formatted(before.name()));
     }
-    if (!exists || closing) {
+    if (kind == PoolKind.POOL && (!exists || closing)) {
       return noPool(before.name());
     }
     if (renewal.getSeen() > 0) {
@@ -173,21 +185,18 @@ final class PoolDraft {
     if (holder != null && workers.containsKey(holder.getId())) {
       return result(
           Decision.ID_TAKEN,
-          "Another process on %s has the ID %s in the pool %s."
+          "Another process on %s has the ID %s in %s."
               .formatted(holder.getNode(), holder.getId(), before.name()));
     }
-    if (workers.size() >= PoolLimits.MAX_WORKERS) {
-      return result(
-          Decision.FULL,
-          "The pool %s has %d workers, which is the limit. Give each worker more items."
-              .formatted(before.name(), workers.size()));
-    }
     Optional<PoolResult> full =
-        lackOfRoom(
-            PoolLimits.poolBytes(known, workers.values()) + PoolLimits.workerBytes(asking),
-            "Use shorter IDs for its workers, or shorter names for its items.");
+        kind == PoolKind.POOL ? noRoomForWorker(asking) : noRoomForCandidate(asking);
     if (full.isPresent()) {
       return full.get();
+    }
+    if (!exists) { // an election, which its first candidate creates
+      exists = true;
+      listed = List.of(PoolKind.LEAD);
+      known = listed;
     }
     // A new incarnation inherits the pause, so that a worker that keeps failing stays the last
     // choice.
@@ -198,10 +207,47 @@ final class PoolDraft {
     return result(Decision.DONE, "");
   }
 
-  private void giveUp(String item, String id, String reason) {
+  private Optional<PoolResult> noRoomForWorker(PoolWorker asking) {
+    if (workers.size() >= PoolLimits.MAX_WORKERS) {
+      return Optional.of(
+          result(
+              Decision.FULL,
+              "The pool %s has %d workers, which is the limit. Give each worker more items."
+                  .formatted(before.name(), workers.size())));
+    }
+    return lackOfRoom(
+        bytesWith(asking), "Use shorter IDs for its workers, or shorter names for its items.");
+  }
+
+  /** An election has enough candidates long before it is full, so a further one just waits. */
+  private Optional<PoolResult> noRoomForCandidate(PoolWorker asking) {
+    if (workers.size() < PoolLimits.MAX_WORKERS
+        && bytesWith(asking) <= Math.min(room, PoolLimits.MAX_POOL_BYTES)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        workers.isEmpty()
+            ? result(
+                Decision.FULL,
+                "The cluster has no room for another election: the limit is %d, or 1 MiB. Use fewer names. An election is removed 10 minutes after its last candidate."
+                    .formatted(PoolLimits.MAX_ELECTIONS))
+            : result(
+                Decision.WAIT,
+                "The election %s is full, with %d candidates. This one joins when another leaves."
+                    .formatted(before.name(), workers.size())));
+  }
+
+  private int bytesWith(PoolWorker asking) {
+    return PoolLimits.poolBytes(known, workers.values()) + PoolLimits.workerBytes(asking);
+  }
+
+  private void noteFailure(String item, String id, String reason) {
     failing.add(item);
     failures.removeIf(failure -> failure.getItem().equals(item));
     failures.add(0, PoolFailure.newBuilder().setItem(item).setWorker(id).setReason(reason).build());
+  }
+
+  private void pause(String id) {
     change(
         id,
         worker ->
@@ -231,14 +277,40 @@ final class PoolDraft {
     return result(Decision.DONE, "");
   }
 
+  /** Does nothing if that lead has already ended, so a request can be repeated. */
+  private PoolResult resign(long epoch) {
+    Grant lead = grants.get(PoolKind.LEAD);
+    if (lead != null && lead.epoch() == epoch) {
+      recall(PoolKind.LEAD);
+      change(lead.worker(), worker -> worker.setPassedOver(true));
+    }
+    return result(Decision.DONE, "");
+  }
+
+  /** See {@link HighestEpochs}. */
+  private PoolResult recallBelow(Map<String, Long> epochs) {
+    List.copyOf(grants.entrySet()).stream()
+        .filter(grant -> grant.getValue().epoch() < epochs.getOrDefault(grant.getKey(), 0L))
+        .forEach(grant -> recall(grant.getKey()));
+    return result(Decision.DONE, "");
+  }
+
+  private void recall(String item) {
+    grants.computeIfPresent(item, (same, grant) -> new Grant(grant.worker(), grant.epoch(), true));
+  }
+
   private PoolResult edit(PoolEdit edit) {
     boolean open = exists && !closing;
-    if (!open && edit.getVerb() != PoolEdit.Verb.SET) {
+    boolean replaces =
+        edit.getVerb() == PoolEdit.Verb.SET || edit.getVerb() == PoolEdit.Verb.CREATE;
+    if (!open && !replaces) {
       return noPool(before.name());
     }
+    if (open && edit.getVerb() == PoolEdit.Verb.CREATE) {
+      return result(Decision.DONE, "");
+    }
     Set<String> old = Set.copyOf(listed);
-    Set<String> next =
-        new LinkedHashSet<>(edit.getVerb() == PoolEdit.Verb.SET ? List.of() : listed);
+    Set<String> next = new LinkedHashSet<>(replaces ? List.of() : listed);
     if (edit.getVerb() == PoolEdit.Verb.REMOVE) {
       edit.getItemsList().forEach(next::remove);
     } else {
@@ -304,7 +376,7 @@ final class PoolDraft {
     return List.copyOf(all);
   }
 
-  private PoolResult remove() {
+  PoolResult remove() {
     if (!exists) {
       return noPool(before.name());
     }
@@ -351,24 +423,30 @@ final class PoolDraft {
     workers.computeIfPresent(id, (same, worker) -> change.apply(worker.toBuilder()).build());
   }
 
-  /** Whether some worker could get items, and none has any. */
+  /** Whether some worker could get items, and none has ever had any. */
   boolean isBeforeFirstAssignment() {
-    return grants.isEmpty()
+    return lastEpoch == 0
         && !listed.isEmpty()
         && workers.values().stream().anyMatch(Pool::isResponsive);
   }
 
   void assign() {
+    Balancer.Moves moves = plan();
+    moves.grants().forEach((item, worker) -> grants.put(item, new Grant(worker, version, false)));
+    moves.recalls().forEach(this::recall);
+    if (!moves.grants().isEmpty()) {
+      lastEpoch = version;
+      workers.replaceAll((id, worker) -> worker.toBuilder().clearPassedOver().build());
+    }
+  }
+
+  private Balancer.Moves plan() {
+    if (kind == PoolKind.ELECTION) {
+      return Succession.plan(before.name(), workers.values(), grants.get(PoolKind.LEAD));
+    }
     Map<String, String> gaveUp = new HashMap<>();
     failures.forEach(failure -> gaveUp.put(failure.getItem(), failure.getWorker()));
-    Balancer.Moves moves = Balancer.plan(listed, workers.values(), grants, gaveUp);
-    moves.grants().forEach((item, worker) -> grants.put(item, new Grant(worker, version, false)));
-    moves
-        .recalls()
-        .forEach(
-            item ->
-                grants.computeIfPresent(
-                    item, (same, grant) -> new Grant(grant.worker(), grant.epoch(), true)));
+    return Balancer.plan(listed, workers.values(), grants, gaveUp);
   }
 
   /** {@code timestamp}: Unix seconds. */
@@ -392,7 +470,7 @@ final class PoolDraft {
       }
     }
     return Pool.of(
-        head.setClosing(closing).setListed(listed.size()),
+        head.setClosing(closing).setGranted(lastEpoch).setListed(listed.size()),
         withUnlisted(listed),
         workers.values(),
         grants,

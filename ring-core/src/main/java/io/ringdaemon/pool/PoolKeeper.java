@@ -28,7 +28,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Keeps the table of pools, and passes requests and time to the {@link PoolWriter} of each pool.
+ * Keeps the table of pools or of elections, and passes requests and time to the {@link PoolWriter}
+ * of each pool.
  *
  * <p><b>Threading:</b> confined to the loop. <b>Bounds:</b> {@link PoolLimits}. A writer for a pool
  * that doesn't exist is dropped at the next tick.
@@ -38,6 +39,7 @@ final class PoolKeeper implements CommandForwarder.Executor<LeaderRequest, PoolR
   private static final int MAX_POOLS = 1_000;
 
   private final World world;
+  private final PoolKind kind;
   private final KvStore store;
   private final Key<PoolTable> key;
   private final RingMember member;
@@ -48,6 +50,7 @@ final class PoolKeeper implements CommandForwarder.Executor<LeaderRequest, PoolR
   private boolean stopped;
 
   PoolKeeper(
+      PoolKind kind,
       World world,
       KvStore store,
       Key<PoolTable> key,
@@ -55,6 +58,7 @@ final class PoolKeeper implements CommandForwarder.Executor<LeaderRequest, PoolR
       RingMember member,
       Courier courier,
       TableDisk<PoolTable> disk) {
+    this.kind = kind;
     this.world = world;
     this.store = store;
     this.key = key;
@@ -66,7 +70,7 @@ final class PoolKeeper implements CommandForwarder.Executor<LeaderRequest, PoolR
         SharedTable.open(
             context,
             courier,
-            "pools",
+            kind.plural(),
             key,
             disk,
             () -> writers.values().forEach(PoolWriter::restart));
@@ -124,22 +128,21 @@ final class PoolKeeper implements CommandForwarder.Executor<LeaderRequest, PoolR
   private CompletionStage<PoolResult> submit(PoolRequest request, PoolTable table) {
     Pool pool = table.pool(request.getPool());
     Set<String> silent = shared.silentNodes();
-    if (request.hasEdit()
-        && pool.isRemoved()
+    if (PoolMember.creates(kind, request, pool)
         && member.majority().isPresent()
         && !silent.isEmpty()) {
       return CompletableFuture.completedFuture(
           PoolDraft.result(
               Decision.WAIT,
-              "The voter %s doesn't answer about pools. If it runs an older release, upgrade it."
-                  .formatted(Collections.min(silent))));
+              "The voter %s doesn't answer about %s. If it runs an older release, upgrade it."
+                  .formatted(Collections.min(silent), kind.plural())));
     }
     return writerOf(pool).submit(request, pool);
   }
 
   private PoolWriter writerOf(Pool pool) {
     return writers.computeIfAbsent(
-        pool.name(), name -> new PoolWriter(world, shared, versions, name));
+        pool.name(), name -> new PoolWriter(world, shared, versions, kind, name));
   }
 
   /** Starts the timer. A ring without pools and voters has none, and sends no messages. */

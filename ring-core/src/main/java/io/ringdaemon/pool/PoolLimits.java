@@ -18,6 +18,8 @@ public final class PoolLimits {
   public static final int MAX_ITEM_BYTES = 200;
   public static final int MAX_ID_BYTES = 128;
 
+  public static final int MAX_ELECTIONS = 200;
+
   /** Items that a worker may release in one request. */
   public static final int MAX_RELEASED = 256;
 
@@ -26,6 +28,7 @@ public final class PoolLimits {
 
   static final int MAX_POOL_BYTES = 64 << 10;
   static final int MAX_TABLE_BYTES = 256 << 10;
+  static final int MAX_ELECTIONS_BYTES = 1 << 20;
 
   /** Leaves room for {@link #MAX_WORKERS} with names of the usual length. */
   private static final int MAX_LIST_BYTES = 44 << 10;
@@ -106,6 +109,7 @@ public final class PoolLimits {
   static int workerBytes(PoolWorker worker) {
     return WORKER_STATE_BYTES
         + bytes(worker.getId() + worker.getIncarnation() + worker.getNode() + worker.getAddress())
+        + bytes(worker.getInstance())
         + 16; // tags and lengths
   }
 }

@@ -7,6 +7,8 @@ import io.ringdaemon.member.RingMember;
 import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.pool.PoolCodec.LeaderRequest;
+import io.ringdaemon.proto.PoolEdit;
+import io.ringdaemon.proto.PoolEpochs;
 import io.ringdaemon.proto.PoolRequest;
 import io.ringdaemon.proto.PoolResult;
 import io.ringdaemon.proto.PoolResult.Decision;
@@ -16,15 +18,20 @@ import io.ringdaemon.table.TableDisk;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.time.World;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
- * One node's part in the pools of a ring. It passes requests to the leader's {@link PoolKeeper}.
+ * One node's part in the pools, or in the elections, of a ring. It passes requests to the leader's
+ * {@link PoolKeeper}.
  *
  * <p>A renewal that changes nothing waits here for up to two seconds before it is passed on. If
  * gossip shows a change for that worker meanwhile, it is passed on at once. So workers ask seldom,
@@ -35,9 +42,6 @@ import java.util.concurrent.CompletionStage;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // the answers carry every failure
 public final class PoolMember {
-  /** The first {@link io.ringdaemon.model.InstanceDesc#PROTOCOL} with pools. */
-  private static final long KNOWS_POOLS = 5;
-
   /** A request is repeated this long, which outlasts a planned change of leader. */
   private static final long PATIENCE = 2_000;
 
@@ -59,7 +63,11 @@ public final class PoolMember {
   private static final long BATCH_INTERVAL = 1_000;
 
   private static final int MANY_WORKERS = 20;
+  private static final int MAX_NAMES = 10;
 
+  private static final Duration REPORT_INTERVAL = Duration.ofSeconds(2);
+
+  private final PoolKind kind;
   private final World world;
   private final NodeLife self;
   private final RingMember member;
@@ -67,6 +75,11 @@ public final class PoolMember {
   private final LeaderCommands<LeaderRequest, PoolResult> commands;
   private final KvStore.Watch watch;
   private final Set<Renewal> held = new LinkedHashSet<>();
+  private final LocalLeads leads = new LocalLeads();
+  private final HighestEpochs epochs = new HighestEpochs();
+  private final List<Consumer<List<String>>> listeners = new ArrayList<>();
+  private boolean reporting; // outdated grants were reported, and will be looked for again
+  private boolean stopped;
   private volatile PoolTable table = PoolTable.EMPTY;
 
   /** A worker's request. */
@@ -115,17 +128,19 @@ public final class PoolMember {
 
   /** Starts to take part. */
   public PoolMember(
+      PoolKind kind,
       World world,
       KvStore store,
       NodeLife self,
       RingMember member,
       Courier courier,
       TableDisk<PoolTable> disk) {
-    Key<PoolTable> key = new Key<>(member.config().key() + "/pools", PoolCodec.INSTANCE);
+    Key<PoolTable> key = new Key<>(member.config().key() + "/" + kind.plural(), PoolCodec.INSTANCE);
+    this.kind = kind;
     this.world = world;
     this.self = self;
     this.member = member;
-    this.keeper = new PoolKeeper(world, store, key, self, member, courier, disk);
+    this.keeper = new PoolKeeper(kind, world, store, key, self, member, courier, disk);
     this.commands =
         member.deciderCommands(
             key.name(),
@@ -137,6 +152,7 @@ public final class PoolMember {
   }
 
   private void onTable(PoolTable value) {
+    PoolTable before = table;
     table = value;
     // With voters, even an empty table is stored, so a voter without one is known to have lost its
     // disk.
@@ -148,9 +164,61 @@ public final class PoolMember {
           .loop()
           .execute(() -> held.stream().filter(Renewal::hasNews).toList().forEach(this::passOn));
     }
+    if (member.majority().isEmpty()) {
+      epochs.see(value);
+      reportOutdated();
+    }
+    List<String> changed =
+        Stream.concat(before.entries().stream(), value.entries().stream())
+            .map(PoolEntry::id)
+            .distinct()
+            .filter(name -> !before.pool(name).isSameVersion(value.pool(name)))
+            .toList();
+    listeners.forEach(listener -> listener.accept(changed));
+  }
+
+  private void reportOutdated() {
+    Map<String, Map<String, Long>> outdated = epochs.outdated();
+    if (reporting || stopped || outdated.isEmpty()) {
+      return;
+    }
+    reporting = true;
+    world
+        .loop()
+        .execute(
+            () ->
+                outdated.forEach(
+                    (pool, items) ->
+                        send(
+                            PoolRequest.newBuilder()
+                                .setPool(pool)
+                                .setOutdated(PoolEpochs.newBuilder().putAllEpochs(items))
+                                .build())));
+    world
+        .loop()
+        .after(
+            REPORT_INTERVAL,
+            () -> {
+              reporting = false;
+              reportOutdated();
+            });
+  }
+
+  /**
+   * Calls {@code listener} on the loop with the names whose entry or {@link #localLeader} may have
+   * changed.
+   */
+  public void listen(Consumer<List<String>> listener) {
+    listeners.add(listener);
+  }
+
+  /** The leader of an election, if it has its lease from this daemon. Any thread. */
+  public Optional<Holder> localLeader(String election) {
+    return leads.of(table.pool(election), millis());
   }
 
   public void stop() {
+    stopped = true;
     watch.cancel();
     commands.stop();
     keeper.stop();
@@ -167,13 +235,45 @@ public final class PoolMember {
   }
 
   /**
-   * The instances of daemons that know no pools. If one of them leads, all work stops. Any thread.
+   * The instances of daemons that don't know this kind. If one of them leads, all work stops. Any
+   * thread.
    */
   public List<String> olderDaemons() {
+    return olderThan(kind.firstProtocol());
+  }
+
+  private List<String> olderThan(long protocol) {
     return member.ring().instances().stream()
-        .filter(one -> one.desc().protocol() > 0 && one.desc().protocol() < KNOWS_POOLS)
+        .filter(one -> one.desc().protocol() > 0 && one.desc().protocol() < protocol)
         .map(Instance::id)
         .toList();
+  }
+
+  /** Whether a request may create {@code pool}. */
+  static boolean creates(PoolKind kind, PoolRequest request, Pool pool) {
+    return pool.isRemoved()
+        && (kind == PoolKind.POOL
+            ? request.hasEdit()
+            : request.hasRenewal() && request.getRenewal().getSeen() == 0);
+  }
+
+  /** Refuses to create what some daemon couldn't keep if it led. */
+  private Optional<PoolResult> refusal(PoolRequest request) {
+    if (!creates(kind, request, table.pool(request.getPool()))) {
+      return Optional.empty();
+    }
+    // The release that brought elections also brought CREATE.
+    boolean byProgram = request.getEdit().getVerb() == PoolEdit.Verb.CREATE;
+    List<String> older = byProgram ? olderThan(PoolKind.ELECTION.firstProtocol()) : olderDaemons();
+    return older.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            PoolDraft.result(
+                Decision.REFUSED,
+                "These daemons run an older release without %s: %s. Upgrade all daemons first, or forget those that are gone."
+                    .formatted(
+                        byProgram ? "pools that programs create" : kind.plural(),
+                        String.join(", ", older.stream().limit(MAX_NAMES).toList()))));
   }
 
   /**
@@ -181,16 +281,23 @@ public final class PoolMember {
    * seconds.
    */
   public void submit(PoolRequest request, CompletableFuture<PoolResult> answer) {
-    List<String> older = olderDaemons();
-    if (request.hasEdit() && table.pool(request.getPool()).isRemoved() && !older.isEmpty()) {
-      answer.complete(
-          PoolDraft.result(
-              Decision.REFUSED,
-              "%s runs an older release without pools. Upgrade all daemons first, or forget those that are gone."
-                  .formatted(older.get(0))));
-    } else {
-      attempt(request, millis(), answer);
+    onRequest(request);
+    refusal(request).ifPresentOrElse(answer::complete, () -> attempt(request, millis(), answer));
+  }
+
+  private void onRequest(PoolRequest request) {
+    if (kind == PoolKind.ELECTION) {
+      leads.onRequest(request);
+      listeners.forEach(listener -> listener.accept(List.of(request.getPool())));
     }
+  }
+
+  private void answer(Renewal renewal, PoolResult result) {
+    if (kind == PoolKind.ELECTION) {
+      leads.onAnswer(renewal.request(), result, renewal.arrived);
+      listeners.forEach(listener -> listener.accept(List.of(renewal.asked.getPool())));
+    }
+    renewal.answer.complete(result);
   }
 
   private void attempt(PoolRequest request, long began, CompletableFuture<PoolResult> answer) {
@@ -212,6 +319,12 @@ public final class PoolMember {
    * counts from now. A renewal whose answer is cancelled isn't passed on.
    */
   public void renew(PoolRequest request, Duration wait, CompletableFuture<PoolResult> answer) {
+    onRequest(request);
+    Optional<PoolResult> refusal = refusal(request);
+    if (refusal.isPresent()) {
+      answer.complete(refusal.get());
+      return;
+    }
     Renewal renewal = new Renewal(request, answer);
     // An earlier request that still waits would undo this one. It gets the same answer instead.
     for (Renewal earlier : held.stream().filter(renewal::isOfSameWorker).toList()) {
@@ -263,7 +376,8 @@ public final class PoolMember {
                 // The leader starts the lease after "sent". Subtract 1 ms, because both times are
                 // rounded.
                 long delay = Math.max(0, sent - renewal.arrived - 1);
-                renewal.answer.complete(
+                answer(
+                    renewal,
                     done ? result.toBuilder().setLease(result.getLease() + delay).build() : result);
               }
             });

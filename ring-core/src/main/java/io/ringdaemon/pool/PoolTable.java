@@ -3,7 +3,10 @@ package io.ringdaemon.pool;
 import io.ringdaemon.kv.EntryMap;
 import io.ringdaemon.kv.SharedList;
 import io.ringdaemon.proto.PoolRecord;
+import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** All pools, and the tombstones of removed ones. Immutable. */
@@ -37,9 +40,43 @@ public final class PoolTable extends EntryMap<PoolEntry, PoolTable> {
         .orElseGet(() -> new Pool(PoolRecord.newBuilder().setName(name).setRemoved(true).build()));
   }
 
-  /** How large the pool {@code name} may become beside the others. */
-  int roomFor(String name) {
-    return PoolLimits.MAX_TABLE_BYTES
-        - pools().stream().filter(pool -> !pool.name().equals(name)).mapToInt(Pool::bytes).sum();
+  /** How large the pool or election {@code name} may become beside the others. */
+  int roomFor(String name, PoolKind kind) {
+    List<Pool> others = pools().stream().filter(pool -> !pool.name().equals(name)).toList();
+    int used = others.stream().mapToInt(Pool::bytes).sum();
+    return switch (kind) {
+      case POOL -> PoolLimits.MAX_TABLE_BYTES - used;
+      case ELECTION ->
+          others.size() < PoolLimits.MAX_ELECTIONS ? PoolLimits.MAX_ELECTIONS_BYTES - used : 0;
+    };
+  }
+
+  /** No pool has had a higher version or epoch, not even one whose tombstone is gone. */
+  long highestVersion() {
+    return entries().stream().mapToLong(entry -> entry.pool().version()).max().orElse(0);
+  }
+
+  /**
+   * Keeps the tombstone with the highest version for ever. A pool that is created again then goes
+   * on with higher epochs, even if the clock of the leader is behind that of an earlier one.
+   */
+  @Override
+  public Purged<PoolTable> withoutTombstones(Instant before, int limit) {
+    Optional<PoolEntry> kept =
+        entries().stream()
+            .filter(PoolEntry::isTombstone)
+            .max(Comparator.comparingLong(entry -> entry.pool().version()));
+    if (kept.isEmpty()) {
+      return super.withoutTombstones(before, limit);
+    }
+    Purged<PoolTable> rest = without(kept.get().id()).purge(before, Math.max(0, limit - 1));
+    return new Purged<>(
+        rest.expired() + rest.pushedOut() == 0 ? this : rest.value().with(kept.get()),
+        rest.expired(),
+        rest.pushedOut());
+  }
+
+  private Purged<PoolTable> purge(Instant before, int limit) {
+    return super.withoutTombstones(before, limit);
   }
 }

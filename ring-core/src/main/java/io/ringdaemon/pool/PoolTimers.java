@@ -31,6 +31,9 @@ final class PoolTimers {
   /** The time beyond the stop time for a recall to reach a worker, and its release to come back. */
   private static final long STUCK_MARGIN = 2_000;
 
+  /** An election is removed when it has had no candidate for this long. */
+  private static final long ABANDONED = 600_000;
+
   private static final int MAX_TIMERS = 4 * PoolLimits.MAX_WORKERS;
 
   private record Incarnation(String id, String name) {
@@ -55,7 +58,13 @@ final class PoolTimers {
   /** When each process first asked for an ID that was taken. */
   private final Map<Incarnation, Long> rivals = BoundedMap.lru(MAX_TIMERS);
 
+  private final LeaseTimers<String, Long> vacancies = new LeaseTimers<>(1);
+  private final PoolKind kind;
   private OptionalLong gatheringSince = OptionalLong.empty();
+
+  PoolTimers(PoolKind kind) {
+    this.kind = kind;
+  }
 
   /** Another leader may have just renewed any lease that has no mark. */
   void countAnew() {
@@ -79,7 +88,7 @@ final class PoolTimers {
       due |= isOver(worker, now) || needsMark(worker, now);
       due |= hasSatOutPause(worker, now);
     }
-    due |= !newlyStuck(pool, now).isEmpty();
+    due |= !newlyStuck(pool, now).isEmpty() || isAbandoned(pool, now);
     return !recovered(pool, now).isEmpty() || due;
   }
 
@@ -96,6 +105,15 @@ final class PoolTimers {
     }
     recovered(pool, now).forEach(draft::recover);
     newlyStuck(pool, now).forEach(draft::markStuck);
+    if (isAbandoned(pool, now) && draft.workers().isEmpty()) {
+      draft.remove();
+    }
+  }
+
+  private boolean isAbandoned(Pool pool, long now) {
+    return kind == PoolKind.ELECTION
+        && pool.workers().isEmpty()
+        && vacancies.sinceMark(pool.name(), pool.version(), now) > ABANDONED;
   }
 
   boolean mayAssign(PoolDraft draft, long now) {

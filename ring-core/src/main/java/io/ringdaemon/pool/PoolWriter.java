@@ -20,8 +20,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes one pool while this node leads. It collects requests, and writes them as one version at
- * most four times a second.
+ * Changes one pool or election while this node leads. It collects requests, and writes them as one
+ * version at most four times a second.
  *
  * <p><b>Guarantees:</b> with voters, no two workers hold an item at once. Besides the rules of
  * {@link PoolDraft} and {@link io.ringdaemon.lease.Lease}, that takes three things:
@@ -51,7 +51,8 @@ final class PoolWriter {
   private final SharedTable<PoolTable> shared;
   private final VersionNumbers versions;
   private final String name;
-  private final PoolTimers timers = new PoolTimers();
+  private final PoolKind kind;
+  private final PoolTimers timers;
 
   /** Requests that are answered once the next version is stored. */
   private final List<Waiting> waiting = new ArrayList<>();
@@ -70,7 +71,14 @@ final class PoolWriter {
   private boolean writing; // or waiting for its turn to write
   private long wroteAt;
 
-  PoolWriter(World world, SharedTable<PoolTable> shared, VersionNumbers versions, String name) {
+  PoolWriter(
+      World world,
+      SharedTable<PoolTable> shared,
+      VersionNumbers versions,
+      PoolKind kind,
+      String name) {
+    this.kind = kind;
+    this.timers = new PoolTimers(kind);
     this.world = world;
     this.shared = shared;
     this.versions = versions;
@@ -120,7 +128,7 @@ final class PoolWriter {
           answered.put(worker.getId(), request);
           writeSoon();
         }
-        return CompletableFuture.completedFuture(PoolDraft.answer(stored, worker));
+        return CompletableFuture.completedFuture(PoolDraft.answer(kind, stored, worker));
       }
     }
     if (waitingBytes > MAX_WAITING_BYTES) {
@@ -178,10 +186,14 @@ final class PoolWriter {
     Instant now = world.now();
     PoolDraft draft =
         new PoolDraft(
+            kind,
             before,
             Math.max(state.votedEpoch(), before.record().getTerm()),
-            versions.next(name, before.version(), now.toEpochMilli()),
-            state.table().roomFor(name));
+            versions.next(
+                name,
+                before.isRemoved() ? state.table().highestVersion() : before.version(),
+                now.toEpochMilli()),
+            state.table().roomFor(name, kind));
     renewals.forEach(draft::apply);
     List<PoolResult> decisions = batch.stream().map(it -> draft.apply(it.request)).toList();
     timers.expire(before, draft, millis());
@@ -229,7 +241,7 @@ final class PoolWriter {
     return switch (decision.getDecision()) {
       case DONE ->
           request.hasRenewal()
-              ? PoolDraft.answer(stored, asking)
+              ? PoolDraft.answer(kind, stored, asking)
               : request.hasLeave() || request.hasEvict()
                   ? decision
                   : decision.toBuilder().setPool(stored.record()).build();

@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,6 +90,7 @@ public final class Registrar {
 
   private final CompletableFuture<Void> loaded = new CompletableFuture<>();
   private @Nullable PeriodicTask sweeps; // runs while there are rings
+  private Predicate<String> kept = name -> false;
   private long index;
   private boolean clusterKnown;
   private boolean drained;
@@ -148,7 +150,13 @@ public final class Registrar {
     ApplicationRingCodec.ringAt(key).ifPresent(this::follow);
   }
 
-  private ApplicationRing follow(String name) {
+  /** Goes on following the rings with these names while they are empty. */
+  public void keepFollowing(Predicate<String> names) {
+    kept = names;
+  }
+
+  /** Begins to follow a ring, unless this node does already. */
+  public ApplicationRing follow(String name) {
     ApplicationRing known = rings.get(name);
     if (known != null) {
       return known;
@@ -390,6 +398,7 @@ public final class Registrar {
       String name = ring.ring().name();
       forgetAbandoned(name, ring);
       if (ring.value().entries().isEmpty()
+          && !kept.test(name)
           && local.keySet().stream().noneMatch(one -> one.ring.equals(name))) {
         rings.remove(name);
         ring.stop();

@@ -27,13 +27,17 @@ class WorkerTest {
     }
   }
 
-  private final WorkerSession session = new WorkerSession("w", 2_000);
+  private WorkerSession session = new WorkerSession("w", 2_000);
   private Request last;
 
   @ParameterizedTest
   @MethodSource("cases")
   void followsTheProtocol(String text) {
     for (String line : text.strip().lines().skip(1).toList()) {
+      if (line.equals("election")) {
+        session = WorkerSession.ofCandidate("w", 2_000);
+        continue;
+      }
       String[] sides = line.split(" =", 2);
       String[] words = sides[0].split(" ", -1);
       long now = Math.round(Double.parseDouble(words[0]) * 1_000);

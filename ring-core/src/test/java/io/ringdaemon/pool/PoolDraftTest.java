@@ -28,7 +28,7 @@ class PoolDraftTest {
   private int room = PoolLimits.MAX_TABLE_BYTES;
 
   private PoolResult apply(PoolRequest.Builder request) {
-    PoolDraft draft = new PoolDraft(pool, 1_800_000_000, ++version, room);
+    PoolDraft draft = new PoolDraft(PoolKind.POOL, pool, 1_800_000_000, ++version, room);
     PoolResult result = draft.apply(request.build());
     draft.assign();
     pool = draft.build(1_800_000_000);

@@ -12,6 +12,11 @@ public interface DaemonState {
   /** One ring of the snapshot. Cheaper than a whole snapshot. */
   Optional<RingStatus> ring(String name);
 
+  /** The same, but an election of applications without a ring counts as an empty ring. */
+  default Optional<RingStatus> ringOrElection(String name) {
+    return ring(name);
+  }
+
   /** One partition ring of the snapshot. Cheaper than a whole snapshot. */
   Optional<PartitionRingStatus> partitionRing(String name);
 

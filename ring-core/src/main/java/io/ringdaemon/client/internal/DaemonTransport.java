@@ -119,16 +119,18 @@ public final class DaemonTransport implements DaemonCaller {
   private RefusedException refusal(Response response, String prefix) {
     int status = response.head.status();
     String type = "";
+    boolean skipped = false;
     String detail = "status " + status;
     try {
       Json.Fields problem = Json.object(new String(response.body, StandardCharsets.UTF_8));
       type = problem.optional("type");
       detail = problem.text("detail");
+      skipped = problem.has("skipped") && problem.flag("skipped");
     } catch (IOException unexplained) {
       // the status must do
     }
     String advice = status == 401 ? " " + daemon.token().advice() : "";
-    return new RefusedException(status, type, prefix + detail + advice);
+    return new RefusedException(status, type, prefix + detail + advice, skipped);
   }
 
   private Begun begin(Call call) throws IOException {

@@ -122,6 +122,9 @@ public final class Json {
           .map(field -> write(field.getKey()) + ":" + write(field.getValue()))
           .collect(Collectors.joining(",", "{", "}"));
     }
+    if (value instanceof List<?> list) {
+      return list.stream().map(Json::write).collect(Collectors.joining(",", "[", "]"));
+    }
     if (value instanceof Number) {
       return value.toString();
     }

@@ -9,10 +9,16 @@ public final class RefusedException extends IOException {
 
   private final int status;
   private final String type;
+  private final boolean skipped;
 
   /** {@code type} is that of the problem in the response; empty if it has none. */
   public RefusedException(int status, String type, String detail) {
+    this(status, type, detail, false);
+  }
+
+  RefusedException(int status, String type, String detail, boolean skipped) {
     super(detail);
+    this.skipped = skipped;
     this.status = status;
     this.type = type;
   }
@@ -23,6 +29,11 @@ public final class RefusedException extends IOException {
 
   public String type() {
     return type;
+  }
+
+  /** Whether the refusal of a cron job means that nobody runs it in this turn. */
+  public boolean isSkipped() {
+    return skipped;
   }
 
   /** Whether another process has the id of a registration. */
@@ -36,6 +47,6 @@ public final class RefusedException extends IOException {
   }
 
   public RefusedException withMessage(String message) {
-    return new RefusedException(status, type, message);
+    return new RefusedException(status, type, message, skipped);
   }
 }

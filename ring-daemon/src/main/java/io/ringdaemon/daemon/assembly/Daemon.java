@@ -403,6 +403,11 @@ public final class Daemon implements Service {
   }
 
   @Override
+  public Optional<RingStatus> ringOrElection(String name) {
+    return ring(name).or(() -> applications.withElection(name));
+  }
+
+  @Override
   public Optional<PartitionRingStatus> partitionRing(String name) {
     return Optional.ofNullable(partitionRings.get(name)).map(PartitionRuntime::status);
   }
@@ -522,9 +527,7 @@ public final class Daemon implements Service {
                         ? known(ring)
                             .member()
                             .change(change, terms.id(), terms.baseVersions(), terms.actor())
-                        : applications
-                            .known(ring)
-                            .change(change, terms.id(), terms.baseVersions(), terms.actor()),
+                        : applications.change(ring, change, terms),
                 changes)
             .thenCompose(result -> result));
   }

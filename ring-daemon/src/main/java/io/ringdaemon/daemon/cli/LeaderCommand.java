@@ -38,13 +38,15 @@ final class LeaderCommand extends ClientCommand {
   @Parameters(
       paramLabel = "NAME",
       arity = "0..1",
-      description = "The ring. Default: the first one.")
+      description = "The ring or election. Default: the first one.")
   private Optional<String> name = Optional.empty();
 
   @Option(names = "--watch", description = "Print a line now and at each change until Ctrl-C.")
   private boolean watch;
 
-  @Option(names = "--self", description = "Print nothing, and exit with 0 only if this node leads.")
+  @Option(
+      names = "--self",
+      description = "Print nothing, and exit with 0 only if this node, or a process of it, leads.")
   private boolean self;
 
   private String ring = "";

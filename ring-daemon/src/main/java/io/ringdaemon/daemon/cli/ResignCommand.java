@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.cli;
 
 import io.ringdaemon.daemon.console.Answer;
 import io.ringdaemon.daemon.console.ClientCommand;
+import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.DaemonClient;
 import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.daemon.console.Table;
@@ -10,6 +11,7 @@ import io.ringdaemon.text.Printable;
 import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 
@@ -19,7 +21,7 @@ import tools.jackson.databind.JsonNode;
     description = {
       "Ask the leader to step down",
       "",
-      "It can take over again 5 s after another instance has become the leader, or after 30 s."
+      "A daemon can take over again 5 s after another has become the leader, or after 30 s. A process of an application is passed over once."
     },
     footer = {
       "",
@@ -36,11 +38,22 @@ final class ResignCommand extends ClientCommand {
   @Parameters(
       paramLabel = "NAME",
       arity = "0..1",
-      description = "The ring. Default: the only ring of daemons.")
+      description = "The ring or election. Default: the only ring of daemons.")
   private Optional<String> name = Optional.empty();
+
+  @Option(
+      names = "--force",
+      description = "Evict an application's leader that is stuck. Its task may then run twice.")
+  private boolean force;
 
   @Override
   protected int ask(DaemonClient daemon) {
+    if (force) {
+      return evict(
+          daemon,
+          name.orElseThrow(
+              () -> new CommandFailure(ExitCode.USAGE, "--force needs the NAME of an election.")));
+    }
     String path = ringPath(ringToChange(daemon, name)) + "/leader";
     JsonNode answer = daemon.change("POST", path + "/resign", null).orFail().body();
     if (json()) {
@@ -48,23 +61,49 @@ final class ResignCommand extends ClientCommand {
       return ExitCode.OK;
     }
     String old = Table.field(answer, "resignedId");
-    String leader = next(daemon, path, old);
+    String leader = next(daemon, path, answer.path("epoch").asLong());
     out()
         .println(
             Printable.text(
                 leader.isEmpty()
                     ? old + " stepped down. There is no new leader yet."
-                    : "%s stepped down. %s is the leader now. %s can take over again in 5 s."
-                        .formatted(old, leader, old)));
+                    : "%s stepped down. %s is the leader now.".formatted(old, leader)));
     return ExitCode.OK;
   }
 
-  /** The leader after {@code old}; empty if there is none after three changes of the ring. */
-  private static String next(DaemonClient daemon, String path, String old) {
+  private int evict(DaemonClient daemon, String election) {
+    String path = "/api/v1/elections/" + PercentEncoding.encode(election);
+    String id =
+        daemon
+            .get(path)
+            .orFail()
+            .body()
+            .path("candidates")
+            .valueStream()
+            .filter(it -> Table.field(it, "status").equals("stuck"))
+            .map(it -> Table.field(it, "id"))
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    new CommandFailure(ExitCode.NO, "The leader isn't stuck. Leave out --force."));
+    daemon
+        .change("POST", path + "/candidates/" + PercentEncoding.encode(id) + "/evict", null)
+        .orFail();
+    err()
+        .println(
+            Printable.text(id + " is evicted. Another candidate leads when its lease has ended."));
+    return ExitCode.OK;
+  }
+
+  /**
+   * The leader after the one with {@code epoch}; empty if there is none after three changes of the
+   * ring.
+   */
+  private static String next(DaemonClient daemon, String path, long epoch) {
     Answer now = daemon.get(path).orFail();
     for (int i = 0; i < 3; i++) {
       String leader = Table.field(now.body(), "leaderId");
-      if (!leader.isEmpty() && !leader.equals(old)) {
+      if (!leader.isEmpty() && now.body().path("epoch").asLong() > epoch) {
         return leader;
       }
       String index = PercentEncoding.encode(now.index());

@@ -18,7 +18,7 @@ public final class TableFile<V> implements TableDisk<V> {
   private static final Duration MAX_AGE = Duration.ofDays(400);
 
   private final ValueFile<Copy<V>> file;
-  private final Optional<Copy<V>> atStart;
+  private Optional<Copy<V>> atStart;
   private final Optional<Reserve> reserve;
 
   /** Reads the file, so it blocks. {@code awaited}: whether changes will wait for this disk. */
@@ -37,6 +37,14 @@ public final class TableFile<V> implements TableDisk<V> {
   @Override
   public Optional<Copy<V>> atStart() {
     return atStart;
+  }
+
+  /** Begins with this copy if there was no usable file, and writes it. Before any other use. */
+  public void createIfMissing(Copy<V> first) {
+    if (atStart.isEmpty()) {
+      atStart = Optional.of(first);
+      var unused = flush(first); // failure() reports it
+    }
   }
 
   @Override

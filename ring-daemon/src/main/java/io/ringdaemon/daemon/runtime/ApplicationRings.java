@@ -1,17 +1,25 @@
 package io.ringdaemon.daemon.runtime;
 
+import io.ringdaemon.change.Change;
+import io.ringdaemon.change.Effect;
+import io.ringdaemon.command.Result;
 import io.ringdaemon.daemon.config.KvStoreConfig;
+import io.ringdaemon.election.LeaderRecord;
+import io.ringdaemon.election.Leadership;
 import io.ringdaemon.gossip.store.GossipKvStore;
 import io.ringdaemon.kv.Quota;
 import io.ringdaemon.member.ApplicationRing;
 import io.ringdaemon.member.Event;
 import io.ringdaemon.model.ApplicationRingCodec;
+import io.ringdaemon.model.RingDesc;
 import io.ringdaemon.registration.Registrar;
 import io.ringdaemon.ring.Ring;
+import io.ringdaemon.web.Changes;
 import io.ringdaemon.web.RingStatus;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
@@ -19,16 +27,39 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
 
 /**
  * The rings of applications in a daemon, as pages, routes and commands see them. A ring is shown
  * while it has an instance. Clients that already follow it keep following while it is empty, so
- * they hear of its next instance at once.
+ * they hear of its next instance at once. A ring's leader is that of the election with its name. An
+ * election without a ring is followed as an empty one, so that the same routes show its leader.
  *
  * <p><b>Threading:</b> any thread, unless a method says otherwise.
  */
 public final class ApplicationRings {
   private static final System.Logger LOG = System.getLogger("io.ringdaemon");
+
+  /** The elections of applications. */
+  public interface Leaders {
+    /**
+     * Calls {@code listener} on the loop with the names whose leader may have changed, at first
+     * with all.
+     */
+    void listen(Consumer<List<String>> listener);
+
+    /** Empty if there is no such election. Any thread. */
+    Optional<Leadership> of(String name);
+
+    /**
+     * Asks the leader with this epoch to step down. Completes with the reason if that fails. On the
+     * loop.
+     */
+    CompletionStage<Optional<String>> resign(String name, long epoch);
+  }
+
+  /** What those who wait for a change were last told of an election. */
+  private record Announced(Optional<Leadership.Leader> leader, String selfId) {}
 
   private record Followed(ApplicationRing ring, LongPolls<String, RingStatus> polls) {
     boolean isInUse() {
@@ -39,6 +70,8 @@ public final class ApplicationRings {
   private final NodeContext node;
   private final Optional<Registrar> registrar;
   private final Map<String, Followed> rings = new ConcurrentSkipListMap<>();
+  private final Map<String, Announced> announced = new HashMap<>(); // on the loop
+  private volatile Optional<Leaders> leaders = Optional.empty();
   private volatile Duration restartGrace;
 
   /** On the loop. Without gossip there are no such rings. */
@@ -90,6 +123,60 @@ public final class ApplicationRings {
         });
   }
 
+  /** On the loop. */
+  public void showLeaders(Leaders elections) {
+    leaders = Optional.of(elections);
+    registrar.orElseThrow().keepFollowing(announced::containsKey);
+    elections.listen(names -> names.forEach(this::onElection));
+  }
+
+  private Optional<Leadership> leadership(String name) {
+    return leaders.flatMap(it -> it.of(name));
+  }
+
+  private void onElection(String name) {
+    Optional<Announced> now =
+        leadership(name)
+            .map(it -> new Announced(it.leaderAt(node.world().nanoTime()), it.selfId()));
+    Optional<Announced> before =
+        Optional.ofNullable(
+            now.isPresent() ? announced.put(name, now.get()) : announced.remove(name));
+    if (now.equals(before)) {
+      return;
+    }
+    ApplicationRing ring = registrar.orElseThrow().follow(name);
+    Optional<Long> epochBefore = before.flatMap(Announced::leader).map(Leadership.Leader::epoch);
+    now.flatMap(Announced::leader)
+        .filter(leader -> !epochBefore.equals(Optional.of(leader.epoch())))
+        .ifPresent(
+            leader ->
+                ring.note(
+                    "leader", leader.instanceId(), "is the leader, with epoch " + leader.epoch()));
+    ring.announce();
+  }
+
+  /** Changes a ring, or has its leader step down. On the loop. */
+  public CompletionStage<Result<Effect>> change(String name, Change change, Changes.Terms terms) {
+    ApplicationRing ring = known(name);
+    if (!(change instanceof Change.Resign resign) || leaders.isEmpty()) {
+      return ring.change(change, terms.id(), terms.baseVersions(), terms.actor());
+    }
+    String version = ring.ring().version();
+    if (!terms.baseVersions().isEmpty() && !terms.baseVersions().contains(version)) {
+      return CompletableFuture.completedFuture(Result.stale(version));
+    }
+    ring.note("resign", resign.leaderId(), "was asked to step down by " + terms.actor());
+    return leaders
+        .orElseThrow()
+        .resign(name, resign.epoch())
+        .thenApply(
+            failure ->
+                failure
+                    .map(why -> Result.<Effect>refused(version, why))
+                    .orElseGet(
+                        () -> Result.done(version, Effect.of(RingDesc.EMPTY, LeaderRecord.EMPTY))));
+  }
+
   /** Empty without gossip. It must be used on the loop. */
   public Optional<Registrar> registrar() {
     return registrar;
@@ -117,6 +204,13 @@ public final class ApplicationRings {
     return inUse(name).map(this::status);
   }
 
+  /** The status of a ring that has an election, even if it has no instance. */
+  public Optional<RingStatus> withElection(String name) {
+    return Optional.ofNullable(rings.get(name))
+        .map(it -> status(it.ring))
+        .filter(it -> it.leadership().isPresent());
+  }
+
   private Optional<ApplicationRing> inUse(String name) {
     return Optional.ofNullable(rings.get(name)).filter(Followed::isInUse).map(Followed::ring);
   }
@@ -128,11 +222,12 @@ public final class ApplicationRings {
     Ring view = ring.ring();
     Gossip gossip = node.gossip().orElseThrow();
     String key = ApplicationRingCodec.key(view.name()).name();
+    Optional<Leadership> leadership = leadership(view.name());
     return new RingStatus(
         view,
         now,
-        Optional.empty(),
-        Optional.empty(),
+        leadership,
+        leadership.flatMap(it -> it.leaderAt(node.world().nanoTime())),
         Optional.empty(),
         List.of(),
         "",

@@ -143,6 +143,9 @@ record NodeSetup(
     lines.add("  cluster_label: " + quoted(cluster.label()));
     lines.add("  encryption_keys_file: " + quoted(dir.resolve(KEYS)));
     lines.add("");
+    lines.add("pools:");
+    lines.add("  workers_may_create: true");
+    lines.add("");
     lines.add("rings:");
     lines.add("  default:");
     lines.add(witness ? "    register: false" : "    num_tokens: " + ring.numTokens());

@@ -118,8 +118,7 @@ record Zone(DaemonState state) {
   private DnsResponseCode findRing(
       DnsQuestion question, String name, boolean leader, List<Entry> entries) {
     RingStatus ring =
-        state
-            .ring(name)
+        (leader ? state.ringOrElection(name) : state.ring(name))
             .or(() -> ringNames().filter(name::equalsIgnoreCase).findFirst().flatMap(state::ring))
             .orElse(null);
     if (state.loading(ring == null ? name : ring.name())) {
@@ -132,7 +131,7 @@ record Zone(DaemonState state) {
     }
     Stream<String> addresses =
         leader
-            ? ring.leader().map(Leadership.Leader::addr).stream()
+            ? ring.leader().map(Leadership.Leader::addr).filter(it -> !it.isEmpty()).stream()
             : ring.ring().instances().stream()
                 .filter(one -> one.serves(Operation.LIVE))
                 .map(Instance::address);

@@ -162,7 +162,8 @@ record JobApi(JobRings rings, JobErrors errors) {
             .setWaited(millis(query, "waited", "0s", YEAR))
             .setRetry(flag(query, "retry"))
             .setNow(flag(query, "now"))
-            .setByHand(flag(query, "by_hand"));
+            .setByHand(flag(query, "by_hand"))
+            .setPolling(flag(query, "polling"));
     long now = rings.world().now().toEpochMilli();
     begin.setShift(DaylightSaving.shift(ZoneId.systemDefault(), now, begin.getEvery()));
     long stopTime = millis(query, "stop_time", "0s", "1h");

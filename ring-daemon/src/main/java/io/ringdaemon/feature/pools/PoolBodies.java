@@ -1,7 +1,9 @@
 package io.ringdaemon.feature.pools;
 
+import io.ringdaemon.daemon.config.DaemonConfig;
 import io.ringdaemon.daemon.config.HostPort;
 import io.ringdaemon.pool.Pool;
+import io.ringdaemon.pool.PoolKind;
 import io.ringdaemon.pool.PoolLimits;
 import io.ringdaemon.proto.PoolEdit;
 import io.ringdaemon.proto.PoolRenewal;
@@ -18,6 +20,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -41,6 +44,12 @@ final class PoolBodies {
           "port",
           "address");
 
+  private static final List<String> OF_CANDIDATE =
+      Stream.concat(OF_WORKER.stream(), Stream.of("instance")).toList();
+
+  /** As for the ID of a registration. */
+  private static final int MAX_INSTANCE = 256;
+
   private final JsonNode body;
 
   private PoolBodies(String json, List<String> fields) {
@@ -55,7 +64,13 @@ final class PoolBodies {
     }
   }
 
-  static String poolName(String name) {
+  static String name(PoolKind kind, String name) {
+    if (kind == PoolKind.ELECTION && !DaemonConfig.RING.matcher(name).matches()) {
+      throw HttpProblem.invalidParameter(
+          "election",
+          "Invalid name \"%s\" for an election: use 1 to 128 letters, digits, dots, dashes and underscores, beginning and ending with a letter or digit."
+              .formatted(shown(name)));
+    }
     if (!PoolLimits.isPoolName(name)) {
       throw HttpProblem.invalidParameter(
           "pool",
@@ -111,13 +126,17 @@ final class PoolBodies {
             .build();
   }
 
-  static PoolRenewal renewal(String id, String json, Supplier<String> defaultHost) {
-    var body = new PoolBodies(json, OF_WORKER);
+  static PoolRenewal renewal(PoolKind kind, String id, String json, Supplier<String> defaultHost) {
+    var body = new PoolBodies(json, kind == PoolKind.POOL ? OF_WORKER : OF_CANDIDATE);
     PoolWorker.Builder worker =
         worker(id, body.text("incarnation"))
             .setLease(body.millis("lease", LeaseTimes.DEFAULT, LeaseTimes.MIN, LeaseTimes.MAX))
             .setStopTime(body.millis("stopTime", DEFAULT_STOP_TIME, Duration.ZERO, MAX_STOP_TIME))
-            .setAddress(body.address(defaultHost));
+            .setAddress(body.address(defaultHost))
+            .setInstance(body.text("instance"));
+    if (!Printable.text(worker.getInstance(), MAX_INSTANCE, '?').equals(worker.getInstance())) {
+      throw body.wrong("instance", "the ID of an instance");
+    }
     if (body.has("max")) {
       worker.setMax((int) body.number("max", 0, Integer.MAX_VALUE));
     }

@@ -71,13 +71,16 @@ final class PoolProblems {
     return text.matches("[\\w.@:-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
   }
 
-  private static List<Finding> ofRing(PoolRing ring) {
+  /** What concerns all pools, or all elections. */
+  static List<Finding> ofRing(PoolRing ring) {
+    String kind = ring.kind().plural();
     List<Finding> problems = new ArrayList<>();
     if (!ring.hasLeader()) {
       problems.add(
           warning(
               "no leader",
-              "This node sees no leader for pools, so what it shows of them may be out of date.",
+              "This node sees no leader for %s, so what it shows of them may be out of date."
+                  .formatted(kind),
               "Its workers stop when their leases end.",
               "Check the ring's leader and its voters, and this host's network."));
     }
@@ -86,7 +89,7 @@ final class PoolProblems {
       problems.add(
           warning(
               "older release",
-              "These daemons run a release without pools: %s.".formatted(Wording.names(older)),
+              "These daemons run a release without %s: %s.".formatted(kind, Wording.names(older)),
               "Their hosts have no workers, and if one of them leads, all workers stop.",
               "Upgrade them."));
     }
@@ -95,9 +98,10 @@ final class PoolProblems {
       problems.add(
           warning(
               "not saved",
-              unsaved
-                  .map("Pools can't be saved: %s."::formatted)
-                  .orElse("Pools couldn't be saved, so the space reserved for them is used up."),
+              Wording.capital(kind)
+                  + unsaved
+                      .map(" can't be saved: %s."::formatted)
+                      .orElse(" couldn't be saved, so the space reserved for them is used up."),
               "No item moves unless most voters can save it.",
               "Fix data_dir, and restart the daemon."));
     }
@@ -108,13 +112,13 @@ final class PoolProblems {
                 problems.add(
                     warning(
                         "waiting",
-                        "Pools wait, because " + why + ".",
+                        Wording.capital(kind) + " wait, because " + why + ".",
                         "No item moves until then, and workers may stop.",
                         "Start the missing voters, and check their data_dir: see docs/voters.md.")));
     return problems;
   }
 
-  private static Finding warning(String label, String what, String effect, String action) {
+  static Finding warning(String label, String what, String effect, String action) {
     return new Finding(Finding.Level.WARNING, label, what, effect, action);
   }
 }

@@ -8,69 +8,103 @@ import io.ringdaemon.daemon.runtime.RingStore;
 import io.ringdaemon.member.RingMember;
 import io.ringdaemon.node.Courier;
 import io.ringdaemon.pool.PoolCodec;
+import io.ringdaemon.pool.PoolKind;
 import io.ringdaemon.pool.PoolMember;
 import io.ringdaemon.pool.PoolTable;
+import io.ringdaemon.table.TableDisk;
 import io.ringdaemon.text.Printable;
 import io.ringdaemon.time.World;
+import io.ringdaemon.web.health.Wording;
 import io.ringdaemon.web.http.HttpProblem;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /**
- * All that a daemon runs for pools. They belong to the same ring as jobs.
+ * All that a daemon runs for pools, or for elections. They belong to the same ring as jobs.
  *
- * <p><b>Threading:</b> any thread, except for {@link #stop}. <b>Bounds:</b> one view for each pool.
+ * <p><b>Threading:</b> any thread. <b>Bounds:</b> one view for each pool.
  */
 final class PoolRing {
   /** A table, and the views of its pools. */
   private record Views(PoolTable table, List<PoolView> pools) {}
 
+  private final PoolKind kind;
   private final World world;
   private final RingMember ring;
   private final PoolMember member;
   private final TableFile<PoolTable> file;
   private volatile Views views = new Views(PoolTable.EMPTY, List.of());
 
-  PoolRing(World world, RingMember ring, PoolMember member, TableFile<PoolTable> file) {
+  PoolRing(
+      PoolKind kind, World world, RingMember ring, PoolMember member, TableFile<PoolTable> file) {
+    this.kind = kind;
     this.world = world;
     this.ring = ring;
     this.member = member;
     this.file = file;
   }
 
-  /** Why a daemon can't have pools in this ring; empty if it can. */
-  static Optional<String> obstacle(Optional<RingRuntime> runtime) {
+  /** Why a daemon can't have pools or elections in this ring; empty if it can. */
+  static Optional<String> obstacle(PoolKind kind, Optional<RingRuntime> runtime) {
     if (runtime
         .filter(it -> it.member().election().isPresent() || it.member().majority().isPresent())
         .isEmpty()) {
       return Optional.of(
-          "This node has no pools. They belong to the ring \"jobs\", or else the first, which needs register and leader_election.enabled.");
+          "This node has no %s. They belong to the ring \"jobs\", or else the first, which needs register and leader_election.enabled."
+              .formatted(kind.plural()));
     }
     RingStore place = runtime.orElseThrow().store();
     return place.kvstore().store() == KvStoreConfig.Store.MEMBERLIST
         ? Optional.empty()
         : Optional.of(
-            "Pools need a ring in gossip, but the ring %s is kept in etcd or Consul. Add a ring \"jobs\" with kvstore.store: memberlist."
-                .formatted(place.ring()));
+            "%s need a ring in gossip, but the ring %s is kept in etcd or Consul. Add a ring \"jobs\" with kvstore.store: memberlist."
+                .formatted(Wording.capital(kind.plural()), place.ring()));
   }
 
-  /** Reads the saved pools, so it blocks. */
-  static PoolRing start(NodeContext node, RingRuntime runtime) {
+  /** Reads the saved table, so it blocks. Elections must be started before pools. */
+  static PoolRing start(PoolKind kind, NodeContext node, RingRuntime runtime) {
     RingMember ring = runtime.member();
     RingStore place = runtime.store();
+    boolean hasVoters = ring.majority().isPresent();
+    // A voter without a file may have lost its disk. But one that has only that of pools comes from
+    // a release without elections, so it has lost none. To keep the two apart, the file of
+    // elections is always written first.
+    boolean upgraded =
+        hasFile(node, place, PoolKind.POOL) && !hasFile(node, place, PoolKind.ELECTION);
     TableFile<PoolTable> file =
         new TableFile<>(
             node.world(),
             node.dataDir(),
-            place.ring() + ".pools",
+            fileName(place, kind),
             PoolCodec::encodeCopy,
             PoolCodec::decodeCopy,
-            ring.majority().isPresent());
+            hasVoters);
     Courier courier = place.gossip().orElseThrow().courier();
     PoolMember member =
         node.create(
-            () -> new PoolMember(place.world(), place.store(), node.self(), ring, courier, file));
-    return new PoolRing(place.world(), ring, member, file);
+            () -> {
+              if (kind == PoolKind.ELECTION && hasVoters) {
+                file.createIfMissing(new TableDisk.Copy<>(PoolTable.EMPTY, upgraded));
+              }
+              return new PoolMember(
+                  kind, place.world(), place.store(), node.self(), ring, courier, file);
+            });
+    return new PoolRing(kind, place.world(), ring, member, file);
+  }
+
+  private static String fileName(RingStore place, PoolKind kind) {
+    return place.ring() + "." + kind.plural();
+  }
+
+  private static boolean hasFile(NodeContext node, RingStore place, PoolKind kind) {
+    return Files.exists(node.dataDir().resolve(fileName(place, kind)));
+  }
+
+  PoolKind kind() {
+    return kind;
   }
 
   World world() {
@@ -115,20 +149,28 @@ final class PoolRing {
   }
 
   PoolView named(String name) {
+    String shown = Printable.text(name, 128, '?');
     return pools().stream()
         .filter(pool -> pool.name().equals(name))
         .findFirst()
         .orElseThrow(
             () ->
-                HttpProblem.notFound(
-                        "There is no pool %s. \"ring-daemon pool\" lists all."
-                            .formatted(Printable.text(name, 128, '?')))
-                    .ofType("unknown-pool"));
+                kind == PoolKind.POOL
+                    ? HttpProblem.notFound(
+                            "There is no pool %s. \"ring-daemon pool\" lists all.".formatted(shown))
+                        .ofType("unknown-pool")
+                    : HttpProblem.notFound(
+                            "There is no election %s, because it has no candidate."
+                                .formatted(shown))
+                        .ofType("unknown-election"));
   }
 
-  /** On the loop. */
-  void stop() {
-    member.stop();
-    file.stop();
+  CompletionStage<Void> stop() {
+    return CompletableFuture.runAsync(
+        () -> {
+          member.stop();
+          file.stop();
+        },
+        world.loop());
   }
 }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** A pool as people see it: the status of each item and worker. Immutable. */
 final class PoolView {
@@ -165,6 +166,16 @@ final class PoolView {
       return worker.getDrained() ? "drained" : "leaving";
     }
     return worker.getPaused() == 0 ? "active" : "failed";
+  }
+
+  Stream<PoolWorker> workersOn(String node) {
+    return pool.workers().stream().filter(worker -> worker.getNode().equals(node));
+  }
+
+  /** Whether {@code node} is drained and has a worker, and some items have none. */
+  boolean isHandedOverBy(String node) {
+    return workersOn(node).anyMatch(PoolWorker::getDrained)
+        && !pool.grants().keySet().containsAll(pool.items());
   }
 
   /** Whether the responsive workers have room for all items. */

@@ -5,7 +5,7 @@ import io.prometheus.metrics.model.snapshots.Labels;
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.feature.pools.PoolView.Status;
-import io.ringdaemon.proto.PoolWorker;
+import io.ringdaemon.pool.PoolKind;
 import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.api.Gauges;
@@ -24,13 +24,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** Pools, whose items each have one worker (docs/pools.md). */
 public final class Pools implements Feature {
   private final Optional<PoolRing> ring;
   private final String refusal;
   private final String self;
+  private final WorkerApi workers;
   private final PoolApi api;
 
   /** {@code refusal}: why there is no {@code ring}. */
@@ -39,23 +39,28 @@ public final class Pools implements Feature {
       String refusal,
       String self,
       Supplier<String> host,
-      Executor answers) {
+      Executor answers,
+      boolean workersMayCreate) {
     this.ring = ring;
     this.refusal = refusal;
     this.self = self;
-    this.api = new PoolApi(this::ring, host, answers);
+    this.workers = new WorkerApi(PoolKind.POOL, this::ring, host, answers);
+    this.api = new PoolApi(this::ring, workers, workersMayCreate);
   }
 
   /** Reads the saved pools, so it blocks. */
   public static Feature start(NodeContext node, Map<String, RingRuntime> rings) {
     Optional<RingRuntime> runtime = node.config().jobRing().map(rings::get);
-    Optional<String> obstacle = PoolRing.obstacle(runtime);
+    Optional<String> obstacle = PoolRing.obstacle(PoolKind.POOL, runtime);
     return new Pools(
-        runtime.filter(any -> obstacle.isEmpty()).map(it -> PoolRing.start(node, it)),
+        runtime
+            .filter(any -> obstacle.isEmpty())
+            .map(it -> PoolRing.start(PoolKind.POOL, node, it)),
         obstacle.orElse(""),
         node.self().name(),
         node::host,
-        node.answers());
+        node.answers(),
+        node.config().pools().workersMayCreate());
   }
 
   private PoolRing ring() {
@@ -88,12 +93,17 @@ public final class Pools implements Feature {
         .get("/api/v1/pools", HttpHandler.now(request -> api.list(pools())))
         .get(pool, HttpHandler.now(api::one))
         .get(pool + "/items/{item}", HttpHandler.now(api::item))
+        .on("POST", pool, Access.WORK, api::create)
         .on("PUT", pool, api::put)
         .on("PATCH", pool, api::patch)
         .on("DELETE", pool, api::remove)
-        .on("POST", pool + "/workers/{id}/evict", api::evict)
-        .on("POST", pool + "/workers/{id}", Access.WORK, api::renew)
-        .on("DELETE", pool + "/workers/{id}", Access.WORK, api::leave);
+        .on("POST", pool + "/workers/{id}/evict", workers::evict)
+        .on(
+            "POST",
+            pool + "/workers/{id}",
+            Access.WORK,
+            request -> workers.renew(request, workers.renewal(request)))
+        .on("DELETE", pool + "/workers/{id}", Access.WORK, workers::leave);
   }
 
   private FeaturePage page(Request request) {
@@ -135,12 +145,12 @@ public final class Pools implements Feature {
   public List<String> work() {
     List<String> work = new ArrayList<>();
     for (PoolView pool : pools()) {
-      int here = ownWorkers(pool).mapToInt(pool::count).sum();
+      int here = pool.workersOn(self).mapToInt(pool::count).sum();
       if (here > 0) {
         work.add(
             "Workers of this host still hold %s of the pool %s."
                 .formatted(Wording.count(here, "item", "items"), pool.name()));
-      } else if (isHandingOver(pool) && pool.hasRoom()) {
+      } else if (pool.isHandedOverBy(self) && pool.hasRoom()) {
         work.add("Items of the pool %s have no other worker yet.".formatted(pool.name()));
       }
     }
@@ -150,7 +160,7 @@ public final class Pools implements Feature {
   @Override
   public List<String> strandedWork() {
     return pools().stream()
-        .filter(pool -> isHandingOver(pool) && !pool.hasRoom())
+        .filter(pool -> pool.isHandedOverBy(self) && !pool.hasRoom())
         .map(
             pool ->
                 "No other worker has room for the items of the pool %s. Start one on another host."
@@ -158,18 +168,8 @@ public final class Pools implements Feature {
         .toList();
   }
 
-  private boolean isHandingOver(PoolView pool) {
-    return ownWorkers(pool).anyMatch(PoolWorker::getDrained)
-        && !pool.pool().grants().keySet().containsAll(pool.pool().items());
-  }
-
-  private Stream<PoolWorker> ownWorkers(PoolView pool) {
-    return pool.pool().workers().stream().filter(worker -> worker.getNode().equals(self));
-  }
-
   @Override
   public CompletionStage<Void> stop() {
-    return ring.map(it -> CompletableFuture.runAsync(it::stop, it.world().loop()))
-        .orElseGet(() -> CompletableFuture.completedFuture(null));
+    return ring.map(PoolRing::stop).orElseGet(() -> CompletableFuture.completedFuture(null));
   }
 }

@@ -1,5 +1,7 @@
 package io.ringdaemon.feature.registrations;
 
+import io.ringdaemon.client.Candidate;
+import io.ringdaemon.client.PoolTransport;
 import io.ringdaemon.client.internal.HttpRegistrationApi;
 import io.ringdaemon.client.internal.RefusedException;
 import io.ringdaemon.client.internal.RegistrationRequest;
@@ -16,9 +18,11 @@ import io.ringdaemon.daemon.console.DaemonClient;
 import io.ringdaemon.daemon.console.DaemonOptions;
 import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.daemon.work.LeasedWork;
+import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.model.Spread;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.text.Printable;
+import io.ringdaemon.time.LeaseTimes;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -52,6 +56,7 @@ import picocli.CommandLine.Parameters;
       "",
       "Examples:",
       "  ring-daemon register cache --port=9000 -- ./server",
+      "  ring-daemon register api --port=8080 --lead -- ./server",
       "  ring-daemon register web --port=8080 --check=http://127.0.0.1:8080/ready --label=version=7",
       "",
       "Exit codes: 0 to 255 from COMMAND. Or 1 refused or another process has taken the ID, 2 wrong",
@@ -115,6 +120,12 @@ public final class RegisterCommand extends CliCommand {
       description = "How long the instance keeps its keys if this command hangs (default: 10s).")
   private Optional<String> ttl;
 
+  @Option(
+      names = "--lead",
+      description =
+          "Also stand for the ring's leader, for proxies and DNS. The program runs whether it leads or not.")
+  private boolean lead;
+
   @Parameters(index = "0", paramLabel = "NAME", description = "The ring.")
   private String ring;
 
@@ -167,7 +178,37 @@ public final class RegisterCommand extends CliCommand {
           }
         });
     Optional<Probe> probe = byUrl.or(() -> port.map(unused -> tcp(renewer)));
-    return new RegisteredProgram(ring, renewer, probe, command, ticker(), this::say).run();
+    Optional<Candidate> candidate =
+        lead ? Optional.of(candidate(renewer, client)) : Optional.empty();
+    return new RegisteredProgram(ring, renewer, candidate, probe, command, ticker(), this::say)
+        .run();
+  }
+
+  /**
+   * It leads while the instance owns keys. A lease as long as the ttl moves both at about the same
+   * time.
+   */
+  private Candidate candidate(Renewer renewer, DaemonClient client) throws IOException {
+    String instance = renewer.request().id();
+    return Candidate.of(ring)
+        .instance(instance)
+        .onlyWhile(
+            () ->
+                renewer.request().state() == InstanceState.ACTIVE
+                    && renewer.request().failing().isEmpty())
+        .lease(ttl().compareTo(LeaseTimes.MIN) < 0 ? LeaseTimes.MIN : ttl())
+        .transport(
+            (method, path, json, timeout) ->
+                new PoolTransport.Response(200, client.call(method, path, json, timeout)))
+        .log((level, text) -> say(text))
+        .start(
+            term -> {
+              say("%s leads the ring %s, with epoch %d.".formatted(instance, ring, term.epoch()));
+              while (term.await(Duration.ofHours(1))) {
+                // the program doesn't know of the term
+              }
+              say("%s no longer leads the ring %s.".formatted(instance, ring));
+            });
   }
 
   /** The ticker makes each pause, so none is left for the library. */

@@ -1,5 +1,6 @@
 package io.ringdaemon.feature.registrations;
 
+import io.ringdaemon.client.Candidate;
 import io.ringdaemon.client.internal.Renewer;
 import io.ringdaemon.daemon.checks.Probe;
 import io.ringdaemon.daemon.console.CommandFailure;
@@ -50,6 +51,7 @@ final class RegisteredProgram {
 
   private final String ring;
   private final Renewer renewer;
+  private final Optional<Candidate> candidate;
   private final Optional<Probe> probe;
   private final List<String> command;
   private final Ticker ticker;
@@ -65,12 +67,14 @@ final class RegisteredProgram {
   RegisteredProgram(
       String ring,
       Renewer renewer,
+      Optional<Candidate> candidate,
       Optional<Probe> probe,
       List<String> command,
       Ticker ticker,
       Consumer<String> say) {
     this.ring = ring;
     this.renewer = renewer;
+    this.candidate = candidate;
     this.probe = probe;
     this.command = command;
     this.ticker = ticker;
@@ -126,6 +130,7 @@ final class RegisteredProgram {
       }
       boolean ends = signal.matches(program.isPresent() ? "TERM|INT" : "TERM|INT|HUP");
       if (ends && state() != InstanceState.LEAVING) {
+        candidate.ifPresent(Candidate::leave);
         change(InstanceState.LEAVING, renewer.request().failing());
         long began = ticker.nanoTime();
         while (ticker.since(began).compareTo(LEAVING_TIME) < 0) {
@@ -188,6 +193,7 @@ final class RegisteredProgram {
     try {
       if (!removed) {
         removed = true;
+        candidate.ifPresent(Candidate::close);
         renewer.remove();
       }
     } catch (IOException failure) {

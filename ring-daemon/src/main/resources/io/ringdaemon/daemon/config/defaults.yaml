@@ -452,6 +452,11 @@ jobs:
   # Hooks to run when such a job is healthy again.
   on_recovery: []
 
+# Lists whose items each have one worker. See docs/pools.md.
+pools:
+  # Whether a program with a worker's token may create a pool that doesn't exist. Only operators can change a list.
+  workers_may_create: false
+
 # Sessions and locks with Consul's HTTP API, so that Consul clients can elect a leader. See docs/locks.md.
 locks:
   # Whether this node serves Consul's lock API below /v1/ on its HTTP port. All nodes of the ring must agree.

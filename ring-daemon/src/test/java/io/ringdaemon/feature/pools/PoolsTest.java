@@ -19,6 +19,7 @@ import io.ringdaemon.kv.Key;
 import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.pool.PoolCodec;
+import io.ringdaemon.pool.PoolKind;
 import io.ringdaemon.pool.PoolMember;
 import io.ringdaemon.pool.PoolTable;
 import io.ringdaemon.proto.PoolList;
@@ -76,6 +77,7 @@ public class PoolsTest {
         node.create(
             () ->
                 new PoolMember(
+                    PoolKind.POOL,
                     node.world,
                     node.store,
                     LoneMember.NODE,
@@ -83,11 +85,12 @@ public class PoolsTest {
                     alone,
                     TableDisk.none(PoolTable.EMPTY)));
     return new Pools(
-        Optional.of(new PoolRing(node.world, node.member, member, file)),
+        Optional.of(new PoolRing(PoolKind.POOL, node.world, node.member, member, file)),
         "",
         LoneMember.NODE.name(),
         () -> "192.0.2.1",
-        Runnable::run);
+        Runnable::run,
+        false);
   }
 
   /** Stores the pool "stuck", whose worker w has a stuck item. A real one takes seconds. */

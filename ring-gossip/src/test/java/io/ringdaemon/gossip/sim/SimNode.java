@@ -29,6 +29,7 @@ import io.ringdaemon.model.RingDesc;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.partition.PartitionRingCodec;
 import io.ringdaemon.pool.PoolCodec;
+import io.ringdaemon.pool.PoolKind;
 import io.ringdaemon.pool.PoolMember;
 import io.ringdaemon.registration.Registrar;
 import io.ringdaemon.ring.Instance;
@@ -300,6 +301,7 @@ public final class SimNode {
           () ->
               pools =
                   new PoolMember(
+                      PoolKind.POOL,
                       store.world(),
                       store,
                       mesh.self().id(),

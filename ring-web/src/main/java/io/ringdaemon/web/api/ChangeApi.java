@@ -89,7 +89,7 @@ final class ChangeApi {
 
   /** Asks the leader to step down until another instance has led, for at most 30 s. */
   CompletionStage<Response> resign(Request request) {
-    RingStatus status = poll.ring(request);
+    RingStatus status = poll.ringOrElection(request);
     Change.Resign resign = resignation(status, key(request));
     Resigned answer = new Resigned(status.name(), resign.leaderId(), resign.epoch());
     return change(request, status, resign).thenApply(effect -> Json.response(200, answer));

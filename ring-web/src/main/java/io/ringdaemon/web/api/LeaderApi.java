@@ -65,13 +65,14 @@ final class LeaderApi {
 
   /** As JSON, after a change if the client waits for one, or as a stream of changes. */
   CompletionStage<Response> leader(Request request) {
-    RingStatus now = poll.ring(request);
+    RingStatus now = poll.ringOrElection(request);
     leadership(now);
     if (request.accepts("text/event-stream")) {
       String lastId = request.header("last-event-id").orElse("");
       return Response.events(sink -> follow(now, lastId, sink)).now();
     }
-    return poll.answer(request, status -> Json.response(200, json(status)).with(headers(status)));
+    return poll.answer(
+        request, now, status -> Json.response(200, json(status)).with(headers(status)));
   }
 
   /** Sends the leader now and at each change, but not what the client already has. */
@@ -98,11 +99,15 @@ final class LeaderApi {
   }
 
   private static LeaderJson json(RingStatus status) {
-    Leadership leadership = leadership(status);
+    // An election of applications can be removed while a client follows it.
+    Leadership leadership =
+        status
+            .leadership()
+            .orElseGet(() -> Leadership.nobody(Leadership.Rules.DEFAULTS, "", status.now()));
     return new LeaderJson(
         status.name(),
         status.leaderId().orElse(null),
-        status.leader().map(Leadership.Leader::addr).orElse(null),
+        status.leader().map(Leadership.Leader::addr).map(Json::orNull).orElse(null),
         Json.orNull(leadership.selfId()),
         status.selfLeads(),
         leadership.epoch(),
@@ -171,7 +176,13 @@ final class LeaderApi {
 
   /** The ring, if this node can be its leader. */
   private RingStatus standing(Request request) {
-    RingStatus status = poll.ring(request);
+    RingStatus status = poll.ringOrElection(request);
+    if (status.ring().options().isOfApplications()) {
+      throw HttpProblem.notFound(
+              "No daemon leads \"%s\", because it belongs to an application. Let its processes stand for election, with me.lead or \"ring-daemon register --lead\". See docs/leader.md."
+                  .formatted(status.name()))
+          .ofType("no-election");
+    }
     if (leadership(status).selfId().isEmpty()) {
       throw new HttpProblem(
               409,
@@ -188,14 +199,21 @@ final class LeaderApi {
         .orElseThrow(
             () ->
                 HttpProblem.notFound(
-                        "Leader election is off for the ring \"%s\". See leader_election.enabled."
+                        (status.ring().options().isOfApplications()
+                                ? "No process of the ring \"%s\" stands for election. See docs/leader.md."
+                                : "Leader election is off for the ring \"%s\". See leader_election.enabled.")
                             .formatted(status.name()))
                     .ofType("no-election"));
   }
 
-  /** For load balancers: 200 if this node leads, 503 if not. */
+  /** For load balancers: 200 if this node or one of its processes leads, 503 if not. */
   Response leading(Request request) {
-    RingStatus status = poll.namedOrFirst(request);
+    RingStatus status =
+        request
+            .query()
+            .first("ring")
+            .flatMap(service::ringOrElection)
+            .orElseGet(() -> poll.namedOrFirst(request));
     Leadership leadership = leadership(status);
     return Json.response(
             status.selfLeads() ? 200 : 503,

@@ -13,6 +13,7 @@ import io.prometheus.metrics.instrumentation.jvm.ProcessMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.ringdaemon.metrics.Latency;
 import io.ringdaemon.metrics.Metrics;
+import io.ringdaemon.web.RingStatus;
 import io.ringdaemon.web.Service;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -27,6 +28,9 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Metrics for Prometheus. What is counted stays in {@link LongAdder}s and {@link Latency}s, so that
@@ -43,6 +47,9 @@ public final class PrometheusMetrics implements Metrics {
   private static final class Family<T> {
     private final List<String> labelNames;
     private final Map<List<String>, T> series = new ConcurrentSkipListMap<>(Family::compare);
+
+    /** Further series, whose labels come and go. */
+    private volatile Supplier<Map<List<String>, T>> passing = Map::of;
 
     Family(List<String> labelNames) {
       this.labelNames = labelNames;
@@ -101,6 +108,26 @@ public final class PrometheusMetrics implements Metrics {
     registry.register(new RingMetrics(service));
     registry.register(new DskitMetrics(this, service));
     service.features().forEach(feature -> feature.metrics().ifPresent(registry::register));
+    addApplicationRings("ring_daemon_leader", service, ring -> ring.selfLeads() ? 1 : 0);
+    addApplicationRings(
+        "ring_daemon_leader_epoch", service, ring -> ring.leadership().orElseThrow().epoch());
+  }
+
+  /** Extends a gauge of the rings of daemons to the rings of applications that have an election. */
+  private void addApplicationRings(
+      String name, Service service, ToDoubleFunction<RingStatus> value) {
+    Family<DoubleSupplier> family = gauges.get(name);
+    if (family != null) {
+      family.passing =
+          () ->
+              service.snapshot().rings().stream()
+                  .filter(
+                      ring ->
+                          ring.ring().options().isOfApplications() && ring.leadership().isPresent())
+                  .collect(
+                      Collectors.toMap(
+                          ring -> List.of(ring.name()), ring -> () -> value.applyAsDouble(ring)));
+    }
   }
 
   /** All durations called {@code name}, by the values of their labels; empty if there is none. */
@@ -152,8 +179,12 @@ public final class PrometheusMetrics implements Metrics {
         .labelNames(array(labels))
         .callback(
             callback ->
-                family.series.forEach(
-                    (values, value) -> callback.call(value.getAsDouble(), array(values))))
+                Stream.of(family.series, family.passing.get())
+                    .forEach(
+                        series ->
+                            series.forEach(
+                                (values, value) ->
+                                    callback.call(value.getAsDouble(), array(values)))))
         .register(registry);
     return family;
   }

@@ -37,6 +37,11 @@ final class RingPoll {
     return state.ring(name).orElseThrow(() -> PageRoutes.unknownRing(state.snapshot(), name));
   }
 
+  /** The same for routes about the leader, for which an election is enough. */
+  RingStatus ringOrElection(Request request) {
+    return state.ringOrElection(request.pathParam("name")).orElseGet(() -> ring(request));
+  }
+
   /** What that ring looks like; 404 without it, 503 until it is known after a start. */
   Ring view(Request request) {
     String name = request.pathParam("name");
@@ -56,7 +61,12 @@ final class RingPoll {
   }
 
   CompletionStage<Response> answer(Request request, Function<RingStatus, Response> toResponse) {
-    RingStatus status = ring(request);
+    return answer(request, ring(request), toResponse);
+  }
+
+  /** Answers with {@code status}, or with a later one if the request waits for a change. */
+  CompletionStage<Response> answer(
+      Request request, RingStatus status, Function<RingStatus, Response> toResponse) {
     String given = request.query().text("index");
     if (given.isEmpty()) {
       return withIndex(status, toResponse).now();

@@ -22,6 +22,9 @@ final class RingTag {
         && !status.leaderId().equals(status.leadership().get().lowestTokenOwner())) {
       seen.append('\0').append(status.leaderId().orElse(""));
     }
+    if (ring.options().isOfApplications()) { // its leader doesn't follow from its tokens
+      status.leader().ifPresent(leader -> seen.append('\0').append(leader.epoch()));
+    }
     String suffix = seen.isEmpty() ? "" : "+%08x".formatted(seen.toString().hashCode());
     return '"' + ring.version() + suffix + '"';
   }

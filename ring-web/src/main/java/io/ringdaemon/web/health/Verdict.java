@@ -311,7 +311,8 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
     }
 
     private void leader() {
-      if (status.leadership().isEmpty() || status.leaderId().isPresent()) {
+      // The elections of applications report their own problems.
+      if (ofApplications || status.leadership().isEmpty() || status.leaderId().isPresent()) {
         return;
       }
       Leadership leadership = status.leadership().get();

@@ -145,12 +145,15 @@ public record RingPage(
   }
 
   private static Tile leader(RingStatus status) {
+    boolean ofApplications = status.ring().options().isOfApplications();
     if (status.leadership().isEmpty()) {
-      return new Tile("Leader", "Off", "This ring doesn't elect a leader.", "");
+      return ofApplications
+          ? new Tile("Leader", "None", "No process stands for election.", "")
+          : new Tile("Leader", "Off", "This ring doesn't elect a leader.", "");
     }
     String age = "for " + When.of(status.leadership().get().since(), status.now()).age();
     if (status.leaderId().isEmpty()) {
-      return new Tile("Leader", "None", age, "alarm");
+      return new Tile("Leader", "None", age, ofApplications ? "" : "alarm");
     }
     String before =
         status

@@ -1,0 +1,75 @@
+package io.ringdaemon.client;
+
+import io.ringdaemon.client.internal.DaemonCaller;
+import io.ringdaemon.client.internal.Json;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Answers the candidates of a {@link FakeRing} as a daemon would. A vacancy goes to the first one
+ * that asks. Any thread.
+ */
+final class FakeElectionApi implements DaemonCaller {
+  private static final long LEASE = Duration.ofDays(1).toMillis();
+
+  private final Runnable onChange;
+  private volatile Optional<Leader> leader = Optional.empty();
+  private String incarnation = ""; // of the leader
+  private long version = 1;
+
+  /** {@code onChange} runs after the leader has changed, without this object's lock. */
+  FakeElectionApi(Runnable onChange) {
+    this.onChange = onChange;
+  }
+
+  Optional<Leader> leader() {
+    return leader;
+  }
+
+  @Override
+  public String call(String method, String path, String json, Duration timeout) throws IOException {
+    Optional<Leader> before = leader;
+    String answer = method.equals("DELETE") ? leave(path) : renew(Json.object(json));
+    if (!leader.equals(before)) {
+      onChange.run();
+    }
+    return answer;
+  }
+
+  private synchronized String leave(String path) {
+    if (path.endsWith("?incarnation=" + incarnation)) {
+      leader = Optional.empty();
+    }
+    return "";
+  }
+
+  private synchronized String renew(Json.Fields request) throws IOException {
+    boolean eligible = !request.has("max");
+    boolean asksAsLeader = request.text("incarnation").equals(incarnation);
+    if (asksAsLeader && request.object("released").numbers().containsValue(version)) {
+      leader = Optional.empty();
+    } else if (leader.isEmpty() && eligible) {
+      leader = Optional.of(new Leader(request.text("instance"), ++version));
+      incarnation = request.text("incarnation");
+    }
+    Map<String, Long> lead =
+        leader.isPresent() && request.text("incarnation").equals(incarnation)
+            ? Map.of("leader", version)
+            : Map.of();
+    return Json.write(
+        Map.of(
+            "version",
+            version,
+            "leaseMillis",
+            LEASE,
+            "hold",
+            eligible ? lead : Map.of(),
+            "release",
+            eligible ? Map.of() : lead));
+  }
+
+  @Override
+  public void close() {} // all candidates share it
+}
