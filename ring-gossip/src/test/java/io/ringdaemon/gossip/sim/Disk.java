@@ -5,6 +5,7 @@ import io.ringdaemon.job.JobTable;
 import io.ringdaemon.lifecycle.SavedInstance;
 import io.ringdaemon.lifecycle.TokenStore;
 import io.ringdaemon.model.InstanceDesc.ReadOnly;
+import io.ringdaemon.pool.PoolKind;
 import io.ringdaemon.pool.PoolTable;
 import io.ringdaemon.table.TableDisk;
 import io.ringdaemon.time.Loop;
@@ -12,7 +13,9 @@ import io.ringdaemon.token.Tokens;
 import io.ringdaemon.vote.VoteStore;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -29,7 +32,7 @@ public final class Disk {
   private Optional<String> cluster = Optional.empty();
   private Optional<VoteStore.Saved> vote = Optional.empty();
   private Optional<TableDisk.Copy<JobTable>> jobs = Optional.empty();
-  private Optional<TableDisk.Copy<PoolTable>> pools = Optional.empty();
+  private final Map<PoolKind, TableDisk.Copy<PoolTable>> pools = new EnumMap<>(PoolKind.class);
   private final Set<String> peers = new TreeSet<>();
   private boolean broken;
   private boolean refusesTables;
@@ -82,7 +85,7 @@ public final class Disk {
     broken = false;
     lost = true;
     jobs = Optional.empty();
-    pools = Optional.empty();
+    pools.clear();
     vote = Optional.empty();
   }
 
@@ -105,7 +108,9 @@ public final class Disk {
 
   /** Those of the pool of {@link SimPool}. */
   List<String> items() {
-    return pools.map(copy -> copy.table().pool(SimPool.POOL).items()).orElse(List.of());
+    return Optional.ofNullable(pools.get(PoolKind.POOL))
+        .map(copy -> copy.table().pool(SimPool.POOL).items())
+        .orElse(List.of());
   }
 
   public boolean broken() {
@@ -212,8 +217,8 @@ public final class Disk {
     return tableDisk(jobs, copy -> jobs = Optional.of(copy));
   }
 
-  TableDisk<PoolTable> poolDisk() {
-    return tableDisk(pools, copy -> pools = Optional.of(copy));
+  TableDisk<PoolTable> poolDisk(PoolKind kind) {
+    return tableDisk(Optional.ofNullable(pools.get(kind)), copy -> pools.put(kind, copy));
   }
 
   private <V> TableDisk<V> tableDisk(

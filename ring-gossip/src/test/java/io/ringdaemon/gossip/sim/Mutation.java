@@ -549,6 +549,30 @@ record Mutation(String name, String source, String text, String replacement, Str
               "if (false) {",
               "pool-moves-little"),
           new Mutation(
+              "elections: a daemon's leader outlasts its lease",
+              CORE + "pool/LocalLeads.java",
+              ".filter(lead -> now < lead.until)",
+              "",
+              "candidates-cut-off"),
+          new Mutation(
+              "elections: every vacancy waits for more candidates",
+              CORE + "pool/PoolDraft.java",
+              "return lastEpoch == 0",
+              "return grants.isEmpty()",
+              "candidates-take-turns"),
+          new Mutation(
+              "elections: a leader that resigns isn't passed over",
+              CORE + "pool/PoolDraft.java",
+              "worker.setPassedOver(true)",
+              "worker",
+              "candidates-take-turns"),
+          new Mutation(
+              "elections: a term below that of the losing side stays",
+              CORE + "pool/PoolMember.java",
+              "epochs.see(value);",
+              "",
+              "candidates-on-two-hosts"),
+          new Mutation(
               "mesh: another node's suspicion counts unchecked",
               GOSSIP + "mesh/scalecube/MeshRules.java",
               "new MeshRules(true, true)",

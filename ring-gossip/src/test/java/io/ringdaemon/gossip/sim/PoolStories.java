@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.gossip.sim.SimPool.SimWorker;
 import io.ringdaemon.pool.Pool;
+import io.ringdaemon.pool.PoolKind;
 import io.ringdaemon.proto.PoolRequest;
 import io.ringdaemon.proto.PoolResult.Decision;
 import java.time.Duration;
@@ -23,8 +24,12 @@ import java.util.stream.IntStream;
 final class PoolStories {
   static final List<Scenario> ALL =
       List.of(
-          new Scenario("pool-storm-with-voters", 3, (sim, count) -> storm(sim, count, true)),
-          new Scenario("pool-storm-without-voters", 3, (sim, count) -> storm(sim, count, false)),
+          new Scenario(
+              "pool-storm-with-voters", 3, (sim, count) -> storm(sim, count, true, PoolKind.POOL)),
+          new Scenario(
+              "pool-storm-without-voters",
+              3,
+              (sim, count) -> storm(sim, count, false, PoolKind.POOL)),
           new Scenario("pool-moves-little", 3, PoolStories::movesLittle),
           new Scenario("pool-outlasts-its-daemons", 3, PoolStories::outlastsItsDaemons),
           new Scenario("pool-fails-over-while-busy", 3, PoolStories::failsOverWhileBusy),
@@ -36,13 +41,18 @@ final class PoolStories {
 
   private PoolStories() {}
 
-  private static SimPool created(Simulation sim, int count, boolean voters, int items) {
+  static SimPool started(Simulation sim, int count, boolean voters, PoolKind kind) {
     sim.voters = voters ? Simulation.names(3) : List.of();
     sim.restartGrace = Duration.ofSeconds(30);
-    SimPool pool = new SimPool(sim);
+    SimPool pool = new SimPool(sim, kind);
     Simulation.names(count).forEach(pool::startDaemon);
     sim.runUntil(MINUTE, "somebody leads", () -> !sim.leading().isEmpty());
     sim.runFor(Duration.ofSeconds(5));
+    return pool;
+  }
+
+  private static SimPool created(Simulation sim, int count, boolean voters, int items) {
+    SimPool pool = started(sim, count, voters, PoolKind.POOL);
     list(sim, pool, items);
     return pool;
   }
@@ -74,8 +84,9 @@ final class PoolStories {
    * All faults at once. Without voters each side of a partition takes all items, so there only the
    * end is checked: one worker for each item, evenly.
    */
-  private static void storm(Simulation sim, int count, boolean voters) {
-    SimPool pool = created(sim, count, voters, 8);
+  static void storm(Simulation sim, int count, boolean voters, PoolKind kind) {
+    boolean election = kind == PoolKind.ELECTION;
+    SimPool pool = election ? started(sim, count, voters, kind) : created(sim, count, voters, 8);
     pool.exclusive = voters;
     pool.hangs = item -> sim.chance().nextInt(10) == 0 ? sim.chance().nextInt(40_000) : 0;
     List<String> names = Simulation.names(count);
@@ -110,7 +121,11 @@ final class PoolStories {
       }
       SimNode daemon = sim.node(host);
       sim.tell("fault %d at %s or w%d for %s".formatted(fault, host, i, lasts));
-      switch (fault) {
+      switch (election && fault >= 12 && fault != 14 ? -1 : fault) {
+        case -1 -> { // an election has no list
+          long epoch = daemon.pools(kind).table().pool(SimPool.POOL).lastEpoch();
+          var unused = pool.submit(host, PoolRequest.newBuilder().setResign(epoch));
+        }
         case 0 -> daemon.announceRestart();
         case 1, 2 -> daemon.kill();
         case 3 -> daemon.freeze(lasts);
@@ -172,7 +187,9 @@ final class PoolStories {
     }
     pool.hangs = item -> 0;
     sim.runFor(MINUTE.plusSeconds(30));
-    list(sim, pool, 8);
+    if (!election) {
+      list(sim, pool, 8);
+    }
     for (int round = 0; round < 2; round++) {
       replaceDead(team, hire);
       team.forEach(worker -> worker.lateness = 0);
@@ -181,7 +198,7 @@ final class PoolStories {
     int starts = pool.starts();
     sim.runFor(Duration.ofSeconds(10));
     assertThat(pool.starts()).as("starts at rest").isEqualTo(starts);
-    assertAtRest(pool, team, 8);
+    assertAtRest(pool, team, election ? 1 : 8);
   }
 
   /**

@@ -42,6 +42,7 @@ import io.ringdaemon.vote.Vote;
 import io.ringdaemon.vote.VoterList;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -94,7 +95,7 @@ public final class SimNode {
   private Registrar registrar;
   private final Map<String, ApplicationRing> applications = new HashMap<>();
   private JobMember jobs;
-  private PoolMember pools;
+  private final Map<PoolKind, PoolMember> pools = new EnumMap<>(PoolKind.class);
   private RingDesc seen = RingDesc.EMPTY;
   private boolean left;
   private boolean leaving;
@@ -296,20 +297,25 @@ public final class SimNode {
 
   /** Takes part in the ring's pools. */
   PoolMember pools() {
-    if (pools == null) {
+    return pools(PoolKind.POOL);
+  }
+
+  PoolMember pools(PoolKind kind) {
+    if (!pools.containsKey(kind)) {
       loop.enter(
           () ->
-              pools =
+              pools.put(
+                  kind,
                   new PoolMember(
-                      PoolKind.POOL,
+                      kind,
                       store.world(),
                       store,
                       mesh.self().id(),
                       member,
                       store.courier(),
-                      disk.poolDisk()));
+                      disk.poolDisk(kind))));
     }
-    return pools;
+    return pools.get(kind);
   }
 
   Registrar registrar() {

@@ -2,8 +2,11 @@ package io.ringdaemon.gossip.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.client.Candidates;
 import io.ringdaemon.client.WorkerSession;
 import io.ringdaemon.client.WorkerSession.Action;
+import io.ringdaemon.pool.Holder;
+import io.ringdaemon.pool.PoolKind;
 import io.ringdaemon.pool.PoolMember;
 import io.ringdaemon.proto.PoolEdit;
 import io.ringdaemon.proto.PoolRenewal;
@@ -19,26 +22,30 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
- * The workers of one pool, each with the real {@link WorkerSession}. A watchdog that never fails
- * ends their work at the end of the lease plus the stop time, also if they are frozen or killed.
- * Work that {@link #hangs} has no watchdog, but counts only until then: afterwards the epoch
- * protects.
+ * The workers of one pool or election, each with the real {@link WorkerSession}. A watchdog that
+ * never fails ends their work at the end of the lease plus the stop time, also if they are frozen
+ * or killed. Work that {@link #hangs} has no watchdog, but counts only until then: afterwards the
+ * epoch protects.
  *
  * <p><b>Invariants:</b> no item is worked on twice at once, and each start of an item has a higher
- * epoch than the last, except for another try after a failure.
+ * epoch than the last, except for another try after a failure. When a leader starts, no daemon says
+ * that it has another one.
  */
 final class SimPool {
   static final String POOL = "cameras";
 
   private final Simulation sim;
+  private final PoolKind kind;
   private final List<SimWorker> processes = new ArrayList<>();
   private final Map<String, Work> latest = new HashMap<>();
+  private final Set<String> hosts = new TreeSet<>();
   private int starts;
 
   /** Whether the invariants are checked. Without voters they don't hold in a partition. */
@@ -74,13 +81,19 @@ final class SimPool {
   }
 
   SimPool(Simulation sim) {
+    this(sim, PoolKind.POOL);
+  }
+
+  SimPool(Simulation sim, PoolKind kind) {
+    this.kind = kind;
     this.sim = sim;
   }
 
   /** Starts a host's daemon with the pools on its disk. */
   SimNode startDaemon(String host) {
     SimNode node = sim.start(host);
-    node.pools();
+    node.pools(kind);
+    hosts.add(host);
     return node;
   }
 
@@ -108,10 +121,24 @@ final class SimPool {
     CompletableFuture<PoolResult> answer = new CompletableFuture<>();
     SimNode daemon = sim.node(host);
     if (daemon.running()) {
-      PoolMember pools = daemon.pools();
+      PoolMember pools = daemon.pools(kind);
       daemon.loop().execute(() -> pools.submit(request.setPool(POOL).build(), answer));
     }
     return answer;
+  }
+
+  /** The leaders for which some daemon would answer /leader with 200. */
+  List<Holder> localLeaders() {
+    return hosts.stream()
+        .map(sim::node)
+        .filter(SimNode::running)
+        .flatMap(node -> node.pools(kind).localLeader(POOL).stream())
+        .toList();
+  }
+
+  /** The epoch with which an item was started last. */
+  long epoch(String item) {
+    return latest.get(item).epoch;
   }
 
   /** How often work has been started that doesn't fail. */
@@ -156,7 +183,11 @@ final class SimPool {
       this.host = host;
       this.stopTime = stopTime;
       this.max = max;
-      this.session = new WorkerSession("p" + processes.size(), stopTime);
+      String name = "p" + processes.size();
+      this.session =
+          kind == PoolKind.POOL
+              ? new WorkerSession(name, stopTime)
+              : Candidates.session(name, stopTime);
     }
 
     boolean isDead() {
@@ -260,7 +291,8 @@ final class SimPool {
         assertThat(last.until)
             .as("two workers for %s: %s and %s", item, last.process.id, id)
             .isLessThanOrEqualTo(now());
-        boolean again = last.process == this && fails.test(id, item);
+        assertThat(localLeaders()).as("leaders of daemons").allMatch(it -> it.epoch() == epoch);
+        boolean again = kind == PoolKind.POOL && last.process == this && fails.test(id, item);
         assertThat(epoch)
             .as("the epoch of %s", item)
             .isGreaterThan(again ? last.epoch - 1 : last.epoch);
@@ -329,7 +361,7 @@ final class SimPool {
         answer.complete(PoolResult.getDefaultInstance());
         return;
       }
-      PoolMember pools = daemon.pools();
+      PoolMember pools = daemon.pools(kind);
       daemon
           .loop()
           .execute(() -> pools.renew(renewal, Duration.ofSeconds(request.waits() ? 3 : 0), answer));

@@ -1,0 +1,111 @@
+package io.ringdaemon.pool;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringdaemon.proto.PoolRecord;
+import io.ringdaemon.proto.PoolRenewal;
+import io.ringdaemon.proto.PoolRequest;
+import io.ringdaemon.proto.PoolResult;
+import io.ringdaemon.proto.PoolResult.Decision;
+import io.ringdaemon.proto.PoolWorker;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/**
+ * The limits of elections, and the rare orders of events. The cluster simulation tests the rest.
+ */
+class ElectionRulesTest {
+  private static final Pool UNKNOWN = PoolTable.EMPTY.pool("billing");
+
+  private PoolTable table = PoolTable.EMPTY;
+  private long version = 1_800_000_000_000L;
+
+  private static PoolWorker.Builder candidate(int number) {
+    return PoolWorker.newBuilder()
+        .setId("web-%d-4711".formatted(number))
+        .setIncarnation("%024d".formatted(number))
+        .setNode("web-" + number);
+  }
+
+  private static PoolRequest renewal(String election, PoolRenewal.Builder renewal) {
+    return PoolRequest.newBuilder().setPool(election).setRenewal(renewal).build();
+  }
+
+  private PoolResult join(String election, int number) {
+    PoolKind kind = PoolKind.ELECTION;
+    var draft =
+        new PoolDraft(kind, table.pool(election), 1, ++version, table.roomFor(election, kind));
+    PoolResult result =
+        draft.apply(renewal(election, PoolRenewal.newBuilder().setWorker(candidate(number))));
+    table = table.with(new PoolEntry(draft.build(1_800_000_000)));
+    return result;
+  }
+
+  @Test
+  void thereIsRoomFor200ElectionsAndACandidateBeyondTheLimitWaits() {
+    for (int election = 0; election < 200; election++) {
+      for (int number = 0; number < (election == 0 ? 100 : 10); number++) {
+        assertThat(join("e" + election, number).getDecision()).isEqualTo(Decision.DONE);
+      }
+    }
+    assertThat(join("e0", 100).getDecision()).isEqualTo(Decision.WAIT);
+    PoolResult refused = join("one-more", 0);
+    assertThat(refused.getDecision()).isEqualTo(Decision.FULL);
+    assertThat(refused.getReason()).contains("the limit is 200");
+    assertThat(table.pools()).hasSize(200);
+    assertThat(PoolCodec.INSTANCE.decode(PoolCodec.INSTANCE.encode(table))).isEqualTo(table);
+  }
+
+  private static Pool removed(String name, long version) {
+    return new Pool(
+        PoolRecord.newBuilder()
+            .setName(name)
+            .setRemoved(true)
+            .setIndex(version)
+            .setTimestamp(1)
+            .build());
+  }
+
+  @Test
+  void aTableKeepsItsHighestVersionAfterTheTombstonesHaveExpired() {
+    var purged =
+        PoolTable.of(List.of(removed("a", 5), removed("b", 9), removed("c", 7)))
+            .withoutTombstones(Instant.ofEpochSecond(100), 0);
+    assertThat(purged.expired()).isEqualTo(2);
+    assertThat(purged.value().highestVersion()).isEqualTo(9);
+    assertThat(purged.value().withoutTombstones(Instant.ofEpochSecond(100), 0).expired()).isZero();
+  }
+
+  @Test
+  void aDaemonNamesItsLeaderOnlyUntilItHearsOfAReleaseEvenIfAnAnswerIsLate() {
+    PoolRequest asked = renewal("billing", PoolRenewal.newBuilder().setWorker(candidate(1)));
+    PoolResult granted =
+        PoolResult.newBuilder()
+            .setDecision(Decision.DONE)
+            .setLease(15_000)
+            .putHold("leader", 7)
+            .build();
+    List<PoolRequest> releases =
+        List.of(
+            renewal(
+                "billing",
+                PoolRenewal.newBuilder().setWorker(candidate(1)).putReleased("leader", 7)),
+            renewal(
+                "billing",
+                PoolRenewal.newBuilder()
+                    .setWorker(candidate(1).setIncarnation("next"))
+                    .setPrevious(candidate(1).getIncarnation())),
+            PoolRequest.newBuilder().setPool("billing").setLeave(candidate(1)).build());
+    for (PoolRequest release : releases) {
+      LocalLeads leads = new LocalLeads();
+      leads.onAnswer(asked, granted, 1_000);
+      assertThat(leads.of(UNKNOWN, 15_999).map(Holder::epoch)).contains(7L);
+      assertThat(leads.of(UNKNOWN, 16_000)).isEmpty();
+      leads.onRequest(release);
+      assertThat(leads.of(UNKNOWN, 2_000)).isEmpty();
+      leads.onAnswer(asked, granted, 1_500);
+      assertThat(leads.of(UNKNOWN, 2_000)).isEmpty();
+    }
+  }
+}
