@@ -631,7 +631,10 @@ final class TableProtocol {
       return todo;
     }
     if (answer.hasRefused()) {
-      if (answer.getEpoch() >= current.epoch) {
+      // A refusal names the epoch that its sender has promised. If a message of an earlier term
+      // arrives late, that can be the epoch of this very term.
+      boolean ofThisTerm = answer.getId() >= current.prepareId;
+      if (answer.getEpoch() > current.epoch || (answer.getEpoch() == current.epoch && ofThisTerm)) {
         refused = current.epoch;
         endTerm(todo);
       }

@@ -1,0 +1,104 @@
+package io.ringdaemon.table;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringdaemon.election.Majority;
+import io.ringdaemon.node.NodeLife;
+import io.ringdaemon.proto.TableMessage;
+import io.ringdaemon.table.TableProtocol.Directive;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Orders of messages that the contract of tables rarely meets. */
+class TableProtocolTest {
+  private static final NodeLife A = new NodeLife("a", 1);
+  private static final NodeLife B = new NodeLife("b", 1);
+  private static final NodeLife C = new NodeLife("c", 1);
+
+  /** A node without voters, whose only peer is C. */
+  private static final class View implements TableProtocol.View {
+    private long epoch;
+
+    @Override
+    public long epoch() {
+      return epoch;
+    }
+
+    @Override
+    public long maxEpoch() {
+      return 100;
+    }
+
+    @Override
+    public List<NodeLife> others() {
+      return List.of(C);
+    }
+
+    @Override
+    public Optional<TableProtocol.Quorum> quorum() {
+      return Optional.empty();
+    }
+
+    @Override
+    public Optional<Majority.Transfer> transfer() {
+      return Optional.empty();
+    }
+
+    @Override
+    public List<NodeLife> formerWriters() {
+      return List.of();
+    }
+
+    @Override
+    public long digest() {
+      return 0;
+    }
+
+    @Override
+    public boolean isBlank() {
+      return false;
+    }
+
+    @Override
+    public boolean isEmpty() {
+      return true;
+    }
+
+    @Override
+    public boolean missesInstance(Set<NodeLife> silent) {
+      return false;
+    }
+  }
+
+  private final View view = new View();
+  private final TableProtocol leader = new TableProtocol(B, view);
+  private final TableProtocol follower = new TableProtocol(C, new View());
+
+  private static TableMessage sent(List<Directive> todo) {
+    return ((Directive.Send) todo.get(todo.size() - 1)).message();
+  }
+
+  private TableMessage lead(long epoch) {
+    view.epoch = epoch;
+    return sent(leader.checkLead(0));
+  }
+
+  @Test
+  void theRefusalOfALateMessageDoesNotEndItsSendersNextTerm() {
+    TableMessage late = lead(5);
+    follower.onMessage(B, lead(6), 0);
+    TableMessage refusal = sent(follower.onMessage(B, late, 0));
+    assertThat(refusal.getRefused()).isTrue();
+    leader.onMessage(C, refusal, 0);
+    assertThat(leader.epoch()).isEqualTo(6);
+  }
+
+  @Test
+  void aTermEndsIfAnotherLeaderWithItsEpochIsPreferred() {
+    follower.onMessage(A, TableProtocol.message(6, 1).setClaim(0).build(), 0);
+    leader.onMessage(C, sent(follower.onMessage(B, lead(6), 0)), 0);
+    assertThat(leader.epoch()).isZero();
+  }
+}
