@@ -78,6 +78,7 @@
     <allow pkg="java.io"/>
     <allow pkg="java.net"/>
     <allow pkg="java.nio.file"/>
+    <allow class="java.nio.channels.ClosedByInterruptException"/>
     <allow pkg="javax.net.ssl"/>
     <!-- What the library shares with the commands. It doesn't know the library. -->
     <subpackage name="internal">

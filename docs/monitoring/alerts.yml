@@ -15,7 +15,7 @@ groups:
           runbook: "docs/runbooks.md#ringdaemondown"
 
       - alert: RingNobodyLeads
-        expr: max by (job, name) (ring_daemon_leader_known) == 0
+        expr: max by (job, name) (ring_daemon_leader_known) == 0 unless on (job, name) ring_daemon_election_candidates
         for: 1m
         labels:
           severity: critical
@@ -35,7 +35,7 @@ groups:
           runbook: "docs/runbooks.md#ringtwoleaders"
 
       - alert: RingLeaderFlaps
-        expr: max by (job, name) (changes(ring_daemon_leader_epoch[15m])) > 4
+        expr: max by (job, name) (changes(ring_daemon_leader_epoch[15m])) > 4 unless on (job, name) ring_daemon_election_candidates
         labels:
           severity: warning
         annotations:
@@ -247,6 +247,26 @@ groups:
           summary: "pool {{ $labels.name }} has stuck items: {{ $value }}"
           description: "The page /pools of any daemon names the items and their workers."
           runbook: "docs/runbooks.md#ringpoolstuck"
+
+      - alert: RingElectionVacant
+        expr: min by (job, name) (ring_daemon_election_vacant) > 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "election {{ $labels.name }} has no leader"
+          description: "The page /elections of any daemon shows why."
+          runbook: "docs/runbooks.md#ringelectionvacant"
+
+      - alert: RingElectionFailing
+        expr: min by (job, name) (ring_daemon_election_failing) > 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "the task of election {{ $labels.name }} fails"
+          description: "The page /elections of any daemon shows why."
+          runbook: "docs/runbooks.md#ringelectionfailing"
 
       - alert: RingTargetsUnscraped
         expr: ring_daemon_targets_unscraped > 0

@@ -402,6 +402,55 @@ tests:
               description: "The page /pools of any daemon names the items and their workers."
               runbook: "docs/runbooks.md#ringpoolstuck"
 
+  - name: election billing has no leader
+    interval: 1m
+    input_series:
+      - series: 'ring_daemon_election_vacant{job="r", name="billing"}'
+        values: 0x4 1x20
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: RingElectionVacant
+      - eval_time: 20m
+        alertname: RingElectionVacant
+        exp_alerts:
+          - exp_labels: {severity: warning, job: r, name: billing}
+            exp_annotations:
+              summary: "election billing has no leader"
+              description: "The page /elections of any daemon shows why."
+              runbook: "docs/runbooks.md#ringelectionvacant"
+
+  - name: the task of election billing fails
+    interval: 1m
+    input_series:
+      - series: 'ring_daemon_election_failing{job="r", name="billing"}'
+        values: 0x4 1x20
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: RingElectionFailing
+      - eval_time: 20m
+        alertname: RingElectionFailing
+        exp_alerts:
+          - exp_labels: {severity: warning, job: r, name: billing}
+            exp_annotations:
+              summary: "the task of election billing fails"
+              description: "The page /elections of any daemon shows why."
+              runbook: "docs/runbooks.md#ringelectionfailing"
+
+  - name: an application is deployed, and then stopped
+    interval: 1m
+    input_series:
+      - series: 'ring_daemon_election_candidates{job="r", name="web"}'
+        values: 3x9 0x10
+      - series: 'ring_daemon_leader_epoch{job="r", name="web"}'
+        values: 1+1x9 10x10
+      - series: 'ring_daemon_leader_known{job="r", name="web"}'
+        values: 1x9 0x10
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: RingLeaderFlaps
+      - eval_time: 15m
+        alertname: RingNobodyLeads
+
   - name: job backup is overdue
     interval: 1m
     input_series:

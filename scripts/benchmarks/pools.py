@@ -1,14 +1,22 @@
-"""scripts/bench pools: how long items rest when they move, and what a large pool costs at rest. Three voters on this host."""
+"""Three voters on this host.
+
+scripts/bench pools: how long items rest when they move, and what a large pool costs at rest.
+scripts/bench leader: how long an application has no leader.
+"""
 
 import contextlib
 import http.client
+import itertools
 import json
 import os
 import pathlib
+import random
 import re
 import shutil
 import statistics
+import signal
 import subprocess
+import sys
 import tempfile
 import threading
 import time
@@ -19,6 +27,14 @@ BASE = 24000
 PORTS = [BASE, BASE + 1, BASE + 2]
 WARM_UP = 120  # seconds; until then Java compiles the daemons' code
 CHILD = """note() { echo "$1 $POOL_ITEM $(date +%s%N)" >>"$0"; }; trap 'note stop; exit' TERM; note start; sleep 900 & wait"""
+CANDIDATE = """
+import os, sys, time, ringdaemon
+def task(term):
+    with open(sys.argv[1], "a") as events:
+        print(os.getpid(), time.time(), file=events)
+    term.wait(3600)
+ringdaemon.lead("billing", task)
+"""
 
 
 def connect(port: int) -> http.client.HTTPConnection:
@@ -119,6 +135,41 @@ def hand_overs(events: pathlib.Path) -> None:
             worker.wait()
 
 
+def successions(events: pathlib.Path) -> None:
+    """Signals the leader among three Python candidates, and measures until the next task starts."""
+    candidates: dict[int, subprocess.Popen[bytes]] = {}
+    ports = itertools.cycle(PORTS)
+
+    def terms() -> list[list[str]]:
+        return [line.split() for line in events.read_text().splitlines()]
+
+    def succession(number: signal.Signals) -> float:
+        while len(candidates) < 3:
+            environment = {**os.environ, "PYTHONPATH": "clients/python", "RING_DAEMON_URL": f"http://127.0.0.1:{next(ports)}"}
+            process = subprocess.Popen([sys.executable, "-B", "-c", CANDIDATE, str(events)], env=environment)
+            candidates[process.pid] = process
+        until("one leads", terms)
+        time.sleep(2 + random.random())  # the newcomer joins, and the signal falls anywhere between two renewals
+        before = terms()
+        leader = candidates.pop(int(before[-1][0]))
+        sent = time.time()
+        leader.send_signal(number)
+        until("the next leads", lambda: len(terms()) > len(before))
+        leader.wait()
+        return float(terms()[len(before)][1]) - sent
+
+    events.touch()
+    try:
+        print(f"{'the leader gets':16}{'runs':>6}{'median s':>10}{'max s':>10}")
+        for number, runs in (signal.SIGTERM, 20), (signal.SIGKILL, 3):
+            times = [succession(number) for _ in range(runs)]
+            print(f"{number.name:16}{runs:6}{statistics.median(times):10.2f}{max(times):10.2f}", flush=True)
+    finally:
+        for process in candidates.values():
+            process.terminate()
+            process.wait()
+
+
 def renew(number: int, done: threading.Event) -> None:
     """A worker that does no work, and so releases an item as soon as it is told to."""
     request: dict[str, object] = {"incarnation": f"{number:024}"}
@@ -156,8 +207,11 @@ def at_rest(pids: list[int]) -> None:
 
 def main() -> None:
     with tempfile.TemporaryDirectory() as name, cluster(pathlib.Path(name, "log")) as pids:
-        hand_overs(pathlib.Path(name, "events"))
-        at_rest(pids)
+        if sys.argv[1:] == ["leader"]:
+            successions(pathlib.Path(name, "events"))
+        else:
+            hand_overs(pathlib.Path(name, "events"))
+            at_rest(pids)
 
 
 if __name__ == "__main__":

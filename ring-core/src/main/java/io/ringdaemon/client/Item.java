@@ -1,5 +1,7 @@
 package io.ringdaemon.client;
 
+import java.io.InterruptedIOException;
+import java.nio.channels.ClosedByInterruptException;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -56,9 +58,14 @@ public final class Item {
    * the interrupt, which would close a log that writes to a channel.
    */
   boolean wasStoppedBy(Throwable failure) {
-    boolean interrupted =
-        Thread.interrupted() || Causes.any(failure, InterruptedException.class::isInstance);
-    return interrupted && !held();
+    Thread.interrupted();
+    return !held()
+        && Causes.any(
+            failure,
+            it ->
+                it instanceof InterruptedException
+                    || it instanceof InterruptedIOException
+                    || it instanceof ClosedByInterruptException);
   }
 
   /** Waits until the item is no longer held. */

@@ -59,6 +59,7 @@ public final class LeaderLease implements AutoCloseable {
   LeaderLease(RingClient client) {
     this.client = client;
     this.thread = RingClient.thread(this::renew, "ring-client-lease-" + client.ring().name());
+    explain(client.state());
     thread.start();
   }
 

@@ -227,23 +227,23 @@ public final class Registration implements AutoCloseable {
 
   /**
    * Calls {@code local} if this process owns {@code key}, and otherwise {@code remote} with its
-   * owner. {@link Router#route} has the rules for trying again.
+   * owner. {@link KeyRouter#route} has the rules for trying again.
    */
   public <T extends @Nullable Object> T route(
-      String key, Router.Local<T> local, Router.Remote<T> remote)
+      String key, KeyRouter.Local<T> local, KeyRouter.Remote<T> remote)
       throws IOException, InterruptedException {
     return router().route(key, local, remote);
   }
 
-  /** The same for all {@link #holders} of {@code key}: see {@link Router#routeAll}. */
-  public void routeAll(String key, Router.LocalWrite local, Router.RemoteWrite remote)
+  /** The same for all {@link #holders} of {@code key}: see {@link KeyRouter#routeAll}. */
+  public void routeAll(String key, KeyRouter.LocalWrite local, KeyRouter.RemoteWrite remote)
       throws IOException, InterruptedException {
     router().routeAll(key, local, remote);
   }
 
   /** For {@link #route} and {@link #routeAll} with other options. */
-  public Router router() {
-    return new Router(this, views);
+  public KeyRouter router() {
+    return new KeyRouter(this, views);
   }
 
   /**

@@ -102,11 +102,14 @@ public final class Migration {
         .toList();
   }
 
-  /** The names of the ring's pools, which are never copied. */
+  /** The names of the ring's pools and elections, which are never copied. */
   public static List<String> pools(Side from, String ring) {
     return Objects.requireNonNull(from.rings.get(ring), ring).gossip().isEmpty()
         ? List.of()
-        : from.read(ring, RingValue.POOLS).pools().stream().map(pool -> pool.name()).toList();
+        : Stream.of(RingValue.POOLS, RingValue.ELECTIONS)
+            .flatMap(value -> from.read(ring, value).pools().stream())
+            .map(pool -> pool.name())
+            .toList();
   }
 
   /**

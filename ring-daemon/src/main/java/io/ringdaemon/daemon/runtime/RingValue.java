@@ -29,8 +29,11 @@ public record RingValue<V extends Mergeable<V>>(String name, Codec<V> codec) {
       new RingValue<>("locks", LockTableCodec.INSTANCE);
   public static final RingValue<JobTable> JOBS = new RingValue<>("jobs", JobCodec.INSTANCE);
 
-  /** Only gossip can hold pools, so they are in none of the lists. */
+  /** Only gossip can hold pools and elections, so they are in none of the lists. */
   public static final RingValue<PoolTable> POOLS = new RingValue<>("pools", PoolCodec.INSTANCE);
+
+  public static final RingValue<PoolTable> ELECTIONS =
+      new RingValue<>("elections", PoolCodec.INSTANCE);
 
   public static final List<RingValue<?>> ALL = List.of(INSTANCES, LEADER, LOCKS, JOBS);
 

@@ -18,6 +18,7 @@ import io.ringdaemon.feature.targets.TargetsTest;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.RingDesc;
 import io.ringdaemon.model.Spread;
+import io.ringdaemon.pool.PoolKind;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.ring.RingOptions;
@@ -79,6 +80,7 @@ final class OpenApiTest {
 
   private static Feature targets;
   private static Feature pools;
+  private static Feature elections;
 
   private final FakePairs pairs = new FakePairs();
   private final FakeService service =
@@ -89,6 +91,7 @@ final class OpenApiTest {
           .with(HostChangesTest.feature(NODE))
           .with(RegistrationsTest.feature(NODE))
           .with(pools)
+          .with(elections)
           .with(targets);
   private final Site site = new Site(service);
   private final JsonNode document = JSON.readTree(site.get("/api/v1/openapi.json").body());
@@ -96,7 +99,9 @@ final class OpenApiTest {
   @BeforeAll
   static void start(@TempDir Path folder) throws IOException {
     targets = TargetsTest.feature(folder);
-    PoolsTest.addStuckPool(NODE);
+    PoolsTest.addStuck(PoolKind.POOL, NODE);
+    PoolsTest.addStuck(PoolKind.ELECTION, NODE);
+    elections = PoolsTest.elections(NODE, folder);
     pools = PoolsTest.feature(NODE, folder);
   }
 
@@ -368,6 +373,7 @@ final class OpenApiTest {
     calls.add(new Call("GET " + stderr, "/api/v1/jobs/k/runs/" + epoch + "/stderr"));
     calls.add(new Call("GET " + stderr, "/api/v1/jobs/k/runs/1/stderr"));
     calls.addAll(poolCalls());
+    calls.addAll(electionCalls());
     calls.add(new Call("POST /jobs", "/jobs", FORM, "job=j&action=pause"));
     for (String call :
         List.of(
@@ -545,6 +551,8 @@ final class OpenApiTest {
     return List.of(
         new Call("PUT " + pool, "/api/v1/pools/p", json, "{\"count\": 2}"),
         new Call("PUT " + pool, "/api/v1/pools/p", json, "{}"),
+        new Call("POST " + pool, "/api/v1/pools/p", json, "{\"count\": 2}"),
+        new Call("POST " + pool, "/api/v1/pools/p", json, "{}"),
         new Call("PUT " + pool, "/api/v1/pools/p", json, "{\"items\": []}"),
         new Call("PATCH " + pool, "/api/v1/pools/p", json, "{\"add\": [\"a\"]}"),
         new Call("PATCH " + pool, "/api/v1/pools/q", json, "{\"add\": [\"a\"]}"),
@@ -569,5 +577,29 @@ final class OpenApiTest {
         new Call("DELETE " + worker, "/api/v1/pools/p/workers/w?incarnation=i"),
         new Call("DELETE " + pool, "/api/v1/pools/p"),
         new Call("DELETE " + pool, "/api/v1/pools/q"));
+  }
+
+  private static List<Call> electionCalls() {
+    String election = "/api/v1/elections/{election}";
+    String candidate = election + "/candidates/{id}";
+    Map<String, String> json = Map.of("content-type", "application/json");
+    String first = "{\"incarnation\": \"i\"}";
+    return List.of(
+        new Call("POST " + candidate, "/api/v1/elections/e/candidates/c", json, first),
+        new Call("POST " + candidate, "/api/v1/elections/e/candidates/c", json, "{}"),
+        new Call(
+            "POST " + candidate,
+            "/api/v1/elections/e/candidates/d",
+            json,
+            "{\"incarnation\": \"i\", \"seen\": 1}"),
+        new Call("POST " + candidate, "/api/v1/elections/default/candidates/c", json, first),
+        new Call("GET " + election, "/api/v1/elections/e"),
+        new Call("GET " + election, "/api/v1/elections/stuck"),
+        new Call("GET " + election, "/api/v1/elections/none"),
+        new Call("GET /api/v1/elections", "/api/v1/elections"),
+        new Call("GET /elections", "/elections"),
+        new Call("POST " + candidate + "/evict", "/api/v1/elections/e/candidates/c/evict"),
+        new Call("POST " + candidate + "/evict", "/api/v1/elections/stuck/candidates/w/evict"),
+        new Call("DELETE " + candidate, "/api/v1/elections/e/candidates/c?incarnation=i"));
   }
 }

@@ -1,5 +1,8 @@
 package io.ringdaemon.daemon.e2e;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringdaemon.FreePorts;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import java.io.IOException;
@@ -45,6 +48,48 @@ final class Programs implements AutoCloseable {
     logs.put(process, log);
     cluster.otherLogs.add(log);
     return process;
+  }
+
+  /**
+   * Adds host-0 to host-2 to the cluster, as {@code init} sets them up in folders of those names.
+   */
+  void initThreeHosts() throws IOException {
+    Duration limit = Duration.ofMinutes(3);
+    int ports = FreePorts.run(6);
+    String hosts =
+        "--hosts=127.0.0.1:%d,127.0.0.1:%d,127.0.0.1:%d".formatted(ports, ports + 1, ports + 2);
+    for (int i = 0; i < 3; i++) {
+      String name = "host-" + i;
+      Path dir = folder.resolve(name);
+      String init =
+          "ring-daemon init --dir=%s --node-name=%s --address=127.0.0.1:%d --http-port=%d "
+              .formatted(dir, name, ports + i, ports + 3 + i);
+      String line =
+          i == 0
+              ? init + hosts
+              : "ring-daemon init --print-token --dir=host-0 | " + init + "--join";
+      assertThat(result(start(ports + 3 + i, line))).startsWith("0 ");
+      DaemonProcess node =
+          new DaemonProcess(
+              name,
+              ports + 3 + i,
+              ports + i,
+              folder,
+              List.of(),
+              usual ->
+                  List.of(usual.get(0), "run", "--config.file=" + dir.resolve("ring-daemon.yaml")));
+      cluster.nodes.add(node);
+      cluster.until(limit, name + " answers", () -> node.status("/api/v1/members") == 200);
+    }
+    cluster.settled(cluster.nodes, limit);
+  }
+
+  /** Runs {@code command} in place of its shell, with the worker's token of such a host. */
+  Process startAsWorker(DaemonProcess node, String command) throws IOException {
+    return start(
+        node,
+        "export RING_DAEMON_TOKEN_FILE=%s/worker.token PYTHONPATH='%s' PYTHONDONTWRITEBYTECODE=1; exec %s"
+            .formatted(node.name, ROOT.resolve("clients/python"), command));
   }
 
   /** Waits for the end: the exit code, a space, and the output. */

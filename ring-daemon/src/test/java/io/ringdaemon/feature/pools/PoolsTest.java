@@ -38,6 +38,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -54,6 +55,25 @@ public class PoolsTest {
   @TempDir Path folder;
 
   public static Feature feature(LoneNode node, Path folder) {
+    return new Pools(
+        Optional.of(ring(PoolKind.POOL, node, folder)),
+        "",
+        LoneMember.NODE.name(),
+        () -> "192.0.2.1",
+        Runnable::run,
+        false);
+  }
+
+  public static Feature elections(LoneNode node, Path folder) {
+    return new Elections(
+        Optional.of(ring(PoolKind.ELECTION, node, folder)),
+        "",
+        LoneMember.NODE.name(),
+        () -> "192.0.2.1",
+        Runnable::run);
+  }
+
+  private static PoolRing ring(PoolKind kind, LoneNode node, Path folder) {
     Courier alone =
         new Courier() {
           @Override
@@ -68,7 +88,7 @@ public class PoolsTest {
     TableFile<PoolTable> file =
         new TableFile<>(
             node.world,
-            DataDir.open(folder.resolve("data"), node.world.loop()),
+            DataDir.open(folder.resolve(kind.plural()), node.world.loop()),
             "ring.pools",
             PoolCodec::encodeCopy,
             PoolCodec::decodeCopy,
@@ -77,31 +97,27 @@ public class PoolsTest {
         node.create(
             () ->
                 new PoolMember(
-                    PoolKind.POOL,
+                    kind,
                     node.world,
                     node.store,
                     LoneMember.NODE,
                     node.member,
                     alone,
                     TableDisk.none(PoolTable.EMPTY)));
-    return new Pools(
-        Optional.of(new PoolRing(PoolKind.POOL, node.world, node.member, member, file)),
-        "",
-        LoneMember.NODE.name(),
-        () -> "192.0.2.1",
-        Runnable::run,
-        false);
+    return new PoolRing(kind, node.world, node.member, member, file);
   }
 
-  /** Stores the pool "stuck", whose worker w has a stuck item. A real one takes seconds. */
-  public static void addStuckPool(LoneNode node) {
+  /**
+   * Stores the pool or election "stuck", whose worker w has a stuck item. A real one takes seconds.
+   */
+  public static void addStuck(PoolKind kind, LoneNode node) {
     ByteString firstItem = ByteString.copyFrom(new byte[] {1});
     PoolRecord.Builder pool =
         PoolRecord.newBuilder()
             .setName("stuck")
             .setIndex(1)
             .setTimestamp(node.world.now().getEpochSecond())
-            .setCount(1)
+            .addNames(PoolKind.LEAD)
             .setListed(1)
             .addHolders(1)
             .addEpochs(1)
@@ -115,20 +131,64 @@ public class PoolsTest {
                     .setReady(true));
     PoolTable table =
         PoolCodec.INSTANCE.decode(PoolList.newBuilder().addPools(pool).build().toByteArray());
-    Key<PoolTable> key = new Key<>(node.member.config().key() + "/pools", PoolCodec.INSTANCE);
+    Key<PoolTable> key =
+        new Key<>(node.member.config().key() + "/" + kind.plural(), PoolCodec.INSTANCE);
     node.create(() -> node.store.cas(key, held -> held.merge(table).value()))
         .toCompletableFuture()
         .join();
   }
 
+  static PoolTransport transport(Site site) {
+    return (method, path, json, timeout) -> {
+      TextResponse response = site.ask(method, path, JSON, json);
+      return new PoolTransport.Response(response.status(), response.body());
+    };
+  }
+
   private static Worker.Builder worker(Site site, String pool) {
-    return Worker.of(pool)
-        .log((level, text) -> {})
-        .transport(
-            (method, path, json, timeout) -> {
-              TextResponse response = site.ask(method, path, JSON, json);
-              return new PoolTransport.Response(response.status(), response.body());
-            });
+    return Worker.of(pool).log((level, text) -> {}).transport(transport(site));
+  }
+
+  @Test
+  @Tag("slow")
+  void aWorkerInTheBackgroundWaitsForItsPoolAndAProgramCreatesItOnlyOnce() throws Exception {
+    try (LoneNode node = new LoneNode()) {
+      Site site = new Site(new FakeService().with(feature(node, folder)));
+      Set<String> running = ConcurrentHashMap.newKeySet();
+      List<String> log = new CopyOnWriteArrayList<>();
+      ItemTask task =
+          item -> {
+            running.add(item.name());
+            item.await(Duration.ofMinutes(5));
+            running.remove(item.name());
+          };
+      ConditionFactory soon = await().atMost(Duration.ofMinutes(1));
+      try (Worker early =
+          worker(site, "cameras")
+              .id("early")
+              .log((level, text) -> log.add(level + " " + text))
+              .start(task)) {
+        soon.until(() -> early.problem().isPresent());
+        assertThat(running).isEmpty();
+        try (Worker creator =
+            worker(site, "cameras").id("creator").max(0).items(List.of("door")).start(task)) {
+          soon.until(() -> running.equals(Set.of("door")) && creator.problem().isEmpty());
+        }
+        assertThat(early.problem()).isEmpty();
+        assertThat(log)
+            .filteredOn(line -> line.startsWith("ERROR"))
+            .singleElement()
+            .asString()
+            .contains("There is no pool cameras", "keeps trying");
+
+        assertThat(site.ask("POST", POOL, JSON, "{\"count\": 9}").body()).contains("\"items\":1");
+        worker(site, "cameras").addItems(List.of("a \"b\"", "yard"));
+        worker(site, "cameras").removeItems(List.of("door"));
+        soon.until(() -> running.equals(Set.of("a \"b\"", "yard")));
+        worker(site, "cameras").setItems(List.of("gate"));
+        soon.until(() -> running.equals(Set.of("gate")));
+      }
+    }
   }
 
   @Test

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * if no connection to the other process was made. Any other failure is thrown, unless the router is
  * {@link #idempotent}. Immutable; any thread.
  */
-public final class Router {
+public final class KeyRouter {
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
   /**
@@ -61,11 +61,11 @@ public final class Router {
   private final Duration timeout;
   private final boolean idempotent;
 
-  Router(Registration me, ClientViews views) {
+  KeyRouter(Registration me, ClientViews views) {
     this(me, views, DEFAULT_TIMEOUT, false);
   }
 
-  private Router(Registration me, ClientViews views, Duration timeout, boolean idempotent) {
+  private KeyRouter(Registration me, ClientViews views, Duration timeout, boolean idempotent) {
     this.me = me;
     this.views = views;
     this.timeout = timeout;
@@ -73,15 +73,15 @@ public final class Router {
   }
 
   /** No attempt begins after this time. Default: 10 s. */
-  public Router timeout(Duration limit) {
-    return new Router(me, views, limit, idempotent);
+  public KeyRouter timeout(Duration limit) {
+    return new KeyRouter(me, views, limit, idempotent);
   }
 
   /**
    * Also repeats a call to another process after any I/O error, although it may have been executed.
    */
-  public Router idempotent() {
-    return new Router(me, views, timeout, true);
+  public KeyRouter idempotent() {
+    return new KeyRouter(me, views, timeout, true);
   }
 
   /**
@@ -194,7 +194,7 @@ public final class Router {
       return Causes.any(thrown, NotOwnerException.class::isInstance)
           || (other != null
               && Causes.any(
-                  thrown, idempotent ? IOException.class::isInstance : Router::isUnconnected));
+                  thrown, idempotent ? IOException.class::isInstance : KeyRouter::isUnconnected));
     }
 
     /** Waits for a newer view. Throws if the time is up. */

@@ -1,0 +1,80 @@
+package io.ringdaemon.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+/** The stand-ins for elections. Those of a fake ring are the real candidates. */
+class FakeLeadersTest {
+  private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
+
+  private String next() throws InterruptedException {
+    return events.poll(1, TimeUnit.MINUTES);
+  }
+
+  private LeaderTask task(String name) {
+    return term -> {
+      events.add(name + " starts");
+      try {
+        new CountDownLatch(1).await();
+      } finally {
+        events.add(name + " ends");
+      }
+    };
+  }
+
+  @Test
+  void aFakeElectionInterruptsItsTaskAndThrowsItsFailure() throws Exception {
+    try (FakeElection election = new FakeElection(task("a"))) {
+      Term term = election.elect();
+      assertThat(next()).isEqualTo("a starts");
+      election.depose();
+      assertThat(term.held()).isFalse();
+      assertThat(events).containsExactly("a ends");
+      assertThat(election.elect().epoch()).isGreaterThan(term.epoch());
+    }
+    LeaderTask broken =
+        term -> {
+          term.await(Signal.FOREVER);
+          throw new IOException("broken");
+        };
+    try (FakeElection election = new FakeElection(broken)) {
+      election.elect();
+      assertThatThrownBy(election::depose).hasRootCauseMessage("broken");
+    }
+  }
+
+  @Test
+  void onlyAnActiveInstanceLeadsAndItsTermEndsBeforeItLeaves() throws Exception {
+    try (FakeRing ring = new FakeRing()) {
+      Registration joining = ring.registration("a").register();
+      joining.lead(task("a"));
+      Registration active = ring.registration("b").register();
+      active.ready();
+      Candidate candidate = active.lead(task("b"));
+      assertThat(next()).isEqualTo("b starts");
+      assertThat(joining.ring().leader()).contains(new Leader("b", candidate.epoch()));
+      assertThatThrownBy(active::lead).hasMessageContaining("is a candidate already");
+
+      joining.ready();
+      active.leave();
+      assertThat(events.poll()).isEqualTo("b ends");
+      assertThat(next()).isEqualTo("a starts");
+    }
+    assertThat(next()).isEqualTo("a ends");
+  }
+
+  @Test
+  void theLeaseOfADaemonSaysWhyARingOfApplicationsNeverGrantsIt() throws Exception {
+    try (FakeRing ring = new FakeRing();
+        LeaderLease lease = ring.client().lead()) {
+      assertThat(lease.problem().orElseThrow()).contains("Registration.lead");
+    }
+  }
+}
