@@ -88,6 +88,7 @@ func newClient(lifetime context.Context, ring string, self identity, onChange fu
 	c.owners.isUsable, c.quorums.isUsable = hasOwners, hasQuorums
 	c.latest.Store(&Ring{})
 	c.choose(true)
+	context.AfterFunc(lifetime, c.changed.notify)
 	c.report(errors.New("no daemon has answered yet"))
 	return c
 }
@@ -162,11 +163,11 @@ func (r *Ring) older() (*usable, error) {
 
 func (c *Client) report(err error) { c.problem.Store(&err) }
 
-// Wait waits until an instance serves, so that lookups work. It only fails if no view has arrived when ctx ends.
+// Wait waits until an instance serves, so that lookups work. It only fails if no view has arrived when ctx or the client ends.
 // If ctx has no deadline, it returns at the latest 10 s after the first view.
 func (c *Client) Wait(ctx context.Context) error {
-	if err := c.changed.await(ctx, c.hasView.Load); err != nil {
-		return errors.Join(err, c.Problem())
+	if err := c.changed.await(ctx, func() bool { return c.hasView.Load() || c.lifetime.Err() != nil }); !c.hasView.Load() {
+		return errors.Join(cmp.Or(err, c.lifetime.Err()), c.Problem())
 	}
 	ctx, cancel := limited(ctx, maxWaitToServe)
 	defer cancel()

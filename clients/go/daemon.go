@@ -20,13 +20,19 @@ import (
 	"time"
 )
 
-const maxAnswer = 64 << 10 // except for streams
+const (
+	maxAnswer       = 64 << 10 // of a registration or a refusal
+	maxLeaderAnswer = 1 << 20
+	leaderTimeout   = 8 * time.Second // without a leader, a daemon answers after about 4 s
+)
 
 var (
 	defaultURL = regexp.MustCompile(`(?i)^https?://(127\.0\.0\.1|localhost):7980$`)
 	urlParts   = regexp.MustCompile(`(?s)^(\w+://)(?:([^/]*)@)?(.*)$`) // the scheme, a user with password, and the rest
 	secrets    = regexp.MustCompile(`(?s)^(\w+://)?.*@`)
 	oneToken   = regexp.MustCompile(`^[!-~]+$`)
+
+	errNoDaemon = setupError{errors.New("this server isn't ring-daemon: check the URL")}
 
 	// defaultTokenFiles are those that "ring-daemon init" writes.
 	defaultTokenFiles = []string{"/etc/ring-daemon/worker.token", "/etc/ring-daemon/operator.token"}
@@ -43,10 +49,27 @@ type refusal struct {
 	status  string
 	Type    string
 	Detail  string
+	Skipped bool // a job hasn't run in this turn, and won't
 	upgrade bool // the port only speaks TLS
 }
 
 func (r *refusal) Error() string { return r.status + ": " + r.Detail }
+
+// refusalIn returns an empty refusal if the error is no answer of a daemon.
+func refusalIn(err error) *refusal {
+	refused := &refusal{}
+	errors.As(err, &refused)
+	return refused
+}
+
+// explainTooOld adds the cause to an error which says that the daemon lacks a route. It returns any other error unchanged.
+func explainTooOld(err error, feature string) error {
+	refused := refusalIn(err)
+	if refused.code == http.StatusMethodNotAllowed || refused.code == http.StatusNotFound && !strings.HasPrefix(refused.Type, "/problems/unknown-") {
+		return fmt.Errorf("this daemon is too old for %s, so upgrade it: %w", feature, err)
+	}
+	return err
+}
 
 // daemon sends requests to one daemon. What the program didn't set, it finds as the commands of ring-daemon do.
 type daemon struct {
@@ -153,6 +176,32 @@ func defaultToken() (string, error) {
 	return "", nil
 }
 
+// ask sends a request about a pool, an election or a job, and reads its JSON into answer unless that is nil.
+func (d *daemon) ask(ctx context.Context, method, path string, body []byte, answer any) error {
+	return d.askWithin(ctx, leaderTimeout, method, path, body, answer)
+}
+
+func (d *daemon) askWithin(ctx context.Context, limit time.Duration, method, path string, body []byte, answer any) error {
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	response, err := d.send(ctx, method, path, "application/json", body)
+	var text []byte
+	if err == nil {
+		defer response.Close()
+		text, err = io.ReadAll(io.LimitReader(response, maxLeaderAnswer))
+	}
+	if refusalIn(err).code == http.StatusForbidden {
+		d.token.Store(nil) // send reads it again only after a 401
+	}
+	if err == nil && answer != nil && json.Unmarshal(text, answer) != nil {
+		err = errNoDaemon
+	}
+	if err != nil {
+		return fmt.Errorf("%s: %w", d.url, err)
+	}
+	return nil
+}
+
 // send returns the body of an answer with status 2xx. Any other answer is a [refusal].
 // It repeats the request if the daemon asks for https, or refuses a token whose file has changed.
 func (d *daemon) send(ctx context.Context, method, path, accept string, body []byte) (io.ReadCloser, error) {
@@ -215,7 +264,8 @@ func (d *daemon) sendOnce(ctx context.Context, method, path, accept string, body
 	if err != nil {
 		var failed *url.Error
 		if errors.As(err, &failed) {
-			failed.URL = d.url + path // Go would show a token that stands in place of the user
+			route, _, _ := strings.Cut(path, "?") // a job's query has kilobytes of its error
+			failed.URL = d.url + route            // Go would show a token that stands in place of the user
 		}
 		if ctx.Err() == nil {
 			d.upgraded.Store(false) // the daemon may come back without TLS

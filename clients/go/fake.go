@@ -50,11 +50,12 @@ type FakeInstance struct {
 // must not change the ring. Listeners run in their own goroutines: see [FakeRing.Settle].
 // A function that returns no error panics if its arguments are wrong.
 type FakeRing struct {
-	options FakeOptions
-	mutex   sync.Mutex
-	entries map[string]*fakeEntry
-	clients []*Client
-	added   int // gives each added instance another incarnation
+	options    FakeOptions
+	mutex      sync.Mutex
+	entries    map[string]*fakeEntry
+	clients    []*Client
+	added      int // gives each added instance another incarnation
+	leadership fakeRingElection
 }
 
 type fakeEntry struct {
@@ -104,7 +105,8 @@ func (f *FakeRing) Client(ctx context.Context) *Client {
 	return client
 }
 
-// Settle waits until all listeners have finished the latest view. A ctx without a deadline gets 60 s.
+// Settle waits until all listeners have finished the latest view, and a candidate of [Registration.Lead] leads if one can.
+// A ctx without a deadline gets 60 s.
 func (f *FakeRing) Settle(ctx context.Context) error {
 	ctx, cancel := limited(ctx, defaultTimeout)
 	defer cancel()
@@ -116,7 +118,7 @@ func (f *FakeRing) Settle(ctx context.Context) error {
 		}
 		f.mutex.Unlock()
 		if busy == nil {
-			return nil
+			return f.awaitLeader(ctx)
 		}
 		if err := busy.changed.await(ctx, busy.settled); err != nil {
 			id := busy.self.idIn(busy.latest.Load())
@@ -203,6 +205,7 @@ func (f *FakeRing) publish() {
 		own.Instances = slices.Clone(view.Instances)
 		client.accept(&own, false)
 	}
+	f.elect()
 }
 
 func (f *FakeRing) view() Ring {

@@ -2,9 +2,9 @@ package ringdaemon
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
-	"runtime/debug"
 	"sync/atomic"
 	"time"
 )
@@ -109,10 +109,14 @@ func (l *listener) handOver(ctx context.Context, view *Ring) bool {
 		}
 	}
 	defer l.client.changed.notify()
-	stack, err := l.call(ctx, change)
+	err := l.call(ctx, change)
 	if err == nil {
 		l.progress.Store(&progress{finished: view, held: held})
 		return true
+	}
+	stack := ""
+	if crash, panicked := err.(*panicError); panicked {
+		stack, err = "\n"+crash.stack, errors.New(crash.message) // the stack differs from call to call
 	}
 	failure := fmt.Errorf("the hand-over listener failed: %w", err)
 	if ctx.Err() == nil && (last.failure == nil || last.failure.Error() != failure.Error()) {
@@ -122,12 +126,9 @@ func (l *listener) handOver(ctx context.Context, view *Ring) bool {
 	return false
 }
 
-// call turns a panic into an error, and then also returns where it happened.
-func (l *listener) call(ctx context.Context, change *Handover) (stack string, err error) {
-	defer func() {
-		if cause := recover(); cause != nil {
-			stack, err = "\n"+string(debug.Stack()), fmt.Errorf("panic: %v", cause)
-		}
-	}()
-	return "", l.handle(ctx, change)
+// call gives the listener a goroutine for this call, so that runtime.Goexit doesn't end the hand-overs.
+func (l *listener) call(ctx context.Context, change *Handover) error {
+	result := make(chan error, 1)
+	go guard(func() error { return l.handle(ctx, change) }, func(err error) { result <- err })
+	return <-result
 }

@@ -5,8 +5,11 @@ import (
 	"fmt"
 	"io"
 	"log"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 )
@@ -19,6 +22,41 @@ func TestMain(m *testing.M) {
 	defaultTokenFiles = nil
 	log.SetOutput(io.Discard)
 	os.Exit(m.Run())
+}
+
+// capturedLog is the log, from a call of captureLog to the end of the test.
+type capturedLog struct {
+	mutex sync.Mutex
+	text  strings.Builder
+}
+
+func captureLog(t *testing.T) *capturedLog {
+	captured := &capturedLog{}
+	log.SetOutput(captured)
+	t.Cleanup(func() { log.SetOutput(io.Discard) })
+	return captured
+}
+
+func (l *capturedLog) Write(line []byte) (int, error) {
+	l.mutex.Lock()
+	defer l.mutex.Unlock()
+	return l.text.Write(line)
+}
+
+func (l *capturedLog) count(part string) int {
+	l.mutex.Lock()
+	defer l.mutex.Unlock()
+	return strings.Count(l.text.String(), part)
+}
+
+// answering returns the options for a daemon that gives the same answer to all requests.
+func answering(t *testing.T, status int, body string) Options {
+	server := httptest.NewServer(http.HandlerFunc(func(response http.ResponseWriter, _ *http.Request) {
+		response.WriteHeader(status)
+		io.WriteString(response, body)
+	}))
+	t.Cleanup(server.Close)
+	return Options{URLs: []string{server.URL}}
 }
 
 // within returns a context that ends after a time, or with the test.

@@ -28,6 +28,8 @@ type registrar interface {
 	// feed begins to give a client its views.
 	feed(client *Client)
 	handoverDelay() time.Duration
+	// election returns the ring's election, for a candidate of a registration.
+	election(candidate string, of *Registration) grantor
 }
 
 type registrationRequest struct {
@@ -80,6 +82,10 @@ func (d daemonRegistrar) feed(client *Client) { go stream{client, d.daemons, max
 
 func (daemonRegistrar) handoverDelay() time.Duration { return handoverDelay }
 
+func (d daemonRegistrar) election(candidate string, _ *Registration) grantor {
+	return electionAt(d.daemons[0], d.ring, candidate)
+}
+
 func (d daemonRegistrar) send(ctx context.Context, method, id, query string, body []byte, wait time.Duration) (text []byte, err error) {
 	ctx, cancel := context.WithTimeout(ctx, wait+maxAnswerTime)
 	defer cancel()
@@ -101,7 +107,7 @@ func (d daemonRegistrar) send(ctx context.Context, method, id, query string, bod
 	return nil, fmt.Errorf("%s: %w", d.daemons[0].url, err)
 }
 
-// isFinal says whether a first registration that failed would fail again.
+// isFinal says whether a request that failed would fail again.
 func isFinal(err error) bool {
 	var refused *refusal
 	if errors.As(err, &refused) {

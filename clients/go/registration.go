@@ -87,6 +87,10 @@ type Registration struct {
 	request        registrationRequest // the next one
 	sent, answered uint64              // numbers of requests: the last, and the highest that was confirmed
 	outage         error               // why renewals fail
+
+	candidacy sync.Mutex // guards the next fields
+	candidate *Candidate // of the last call of Lead
+	leaving   bool       // Leave was called; the state follows when the candidate has left
 }
 
 // Register adds this process to a ring as JOINING, and creates the ring if it is new. Call [Registration.Ready] when it can serve.
@@ -101,11 +105,11 @@ func Register(ctx context.Context, ring string, options RegisterOptions) (*Regis
 }
 
 func register(ctx context.Context, ring string, options RegisterOptions, at registrar) (*Registration, error) {
-	random := make([]byte, 12)
-	if _, err := secure.Read(random); err != nil {
-		return nil, fmt.Errorf("ringdaemon: can't choose an incarnation: %w", err)
+	incarnation, err := randomName()
+	if err != nil {
+		return nil, err
 	}
-	r := &Registration{incarnation: hex.EncodeToString(random), ttl: cmp.Or(options.TTL, defaultTTL), registrar: at, renewalsEnded: make(chan struct{})}
+	r := &Registration{incarnation: incarnation, ttl: cmp.Or(options.TTL, defaultTTL), registrar: at, renewalsEnded: make(chan struct{})}
 	r.request = registrationRequest{
 		Incarnation: r.incarnation, State: "JOINING", Address: options.Address, Port: options.Port, Zone: options.Zone,
 		Weight: options.Weight, Labels: maps.Clone(options.Labels), Replicas: options.Replicas, Spread: options.Spread,
@@ -126,6 +130,15 @@ func register(ctx context.Context, ring string, options RegisterOptions, at regi
 		r.client.OnHandover(options.OnHandover)
 	}
 	return r, nil
+}
+
+// randomName names an incarnation, or a job's run.
+func randomName() (string, error) {
+	random := make([]byte, 12)
+	if _, err := secure.Read(random); err != nil {
+		return "", fmt.Errorf("ringdaemon: can't get random numbers: %w", err)
+	}
+	return hex.EncodeToString(random), nil
 }
 
 // claim chooses the ID, and sends the first request until it is confirmed.
@@ -196,13 +209,14 @@ func (r *Registration) handoverProgress() string {
 func (r *Registration) renew() {
 	defer close(r.renewalsEnded)
 	defer r.client.changed.notify()
+	var logged loggedFailures
 	for failures := 0; r.renewing.Err() == nil; {
 		began := time.Now()
 		err := r.put(r.renewing, min(maxRenewWait, r.ttl/3))
 		switch {
 		case r.renewing.Err() != nil:
 		case err == nil:
-			failures = 0
+			failures, logged = 0, loggedFailures{}
 			sleep(r.renewing, minRenewGap-time.Since(began))
 		case errors.Is(err, ErrIDTaken):
 			r.lose(err)
@@ -210,9 +224,10 @@ func (r *Registration) renew() {
 			r.mutex.Lock()
 			r.outage = fmt.Errorf("can't renew the registration: %w", err)
 			r.mutex.Unlock()
-			if failures++; failures == 1 {
+			if logged.add(err) {
 				slog.Warn("ringdaemon: can't renew the registration, and will keep trying", "ring", r.client.name, "id", r.id, "error", err)
-			} else {
+			}
+			if failures++; failures > 1 {
 				longest := min(minRenewGap<<min(failures-1, 3), maxRenewPause)
 				sleep(r.renewing, longest/2+time.Duration(rand.Int63n(int64(longest/2))))
 			}
@@ -239,6 +254,7 @@ func (r *Registration) advance(ctx context.Context, state string) {
 	}
 	r.mutex.Unlock()
 	if changes && r.ended() == nil {
+		defer r.client.changed.notify()
 		if err := r.put(ctx, 0); errors.Is(err, ErrIDTaken) {
 			r.lose(err)
 		}
@@ -279,13 +295,17 @@ func (r *Registration) Ready(ctx context.Context) error {
 	return nil
 }
 
-// Leave makes the instance LEAVING, and waits until the listener has finished a view that shows that. Then it removes the instance and
+// Leave first ends the candidacy of [Registration.Lead].
+// It makes the instance LEAVING, and waits until the listener has finished a view that shows that. Then it removes the instance and
 // stops the client. If ctx ends first, it removes the instance all the same, and returns an error with the cause.
 //
-// A ctx without a deadline gets 60 s. Further calls return what the first did. The listener can't call Leave.
+// A ctx without a deadline gets 60 s. Further calls return what the first did. The listener and the leader's function can't call Leave.
 func (r *Registration) Leave(ctx context.Context) error {
 	if ctx.Value(insideListener{}) == r.client {
 		return errors.New("ringdaemon: the hand-over listener can't call Leave, which waits for it")
+	}
+	if ctx.Value(insideTerm{}) == r {
+		return errors.New("ringdaemon: the leader's function can't call Leave, which waits for it")
 	}
 	r.leaveOnce.Do(func() {
 		if err := r.leave(ctx); err != nil {
@@ -298,11 +318,18 @@ func (r *Registration) Leave(ctx context.Context) error {
 func (r *Registration) leave(ctx context.Context) (err error) {
 	ctx, cancel := limited(ctx, defaultTimeout)
 	defer cancel()
+	r.candidacy.Lock()
+	r.leaving = true
+	candidate := r.candidate
+	r.candidacy.Unlock()
+	if candidate != nil {
+		err = candidate.Leave(ctx)
+	}
 	if r.ended() == nil {
 		r.advance(ctx, "LEAVING")
-		err = r.await(ctx, "LEAVING", func() bool {
+		err = errors.Join(err, r.await(ctx, "LEAVING", func() bool {
 			return r.client.listenersFinished(func(view *Ring) bool { return r.in(view).State == "LEAVING" })
-		})
+		}))
 	}
 	r.end(errLeft)
 	<-r.renewalsEnded

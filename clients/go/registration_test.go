@@ -42,6 +42,13 @@ func (c *call) confirm(validMillis int) {
 	}
 }
 
+func (c *call) reply(status int, body string) {
+	c.answer <- func(response http.ResponseWriter) {
+		response.WriteHeader(status)
+		io.WriteString(response, body)
+	}
+}
+
 func (c *call) refuse(status int, kind string) {
 	c.answer <- func(response http.ResponseWriter) { refuse(response, status, kind) }
 }

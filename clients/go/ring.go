@@ -1,5 +1,6 @@
 // Package ringdaemon follows a ring of ring-daemon and looks up the owners of keys in this process.
 // [Register] makes the process an instance of a ring, [Follow] only looks up keys, and [FakeRing] replaces the daemon in tests.
+// [Lead] elects one process, [Once] runs a function in one process for each period, and [Work] divides items among processes.
 // docs/client-protocol.md describes the protocol and the rules.
 package ringdaemon
 

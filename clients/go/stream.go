@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"maps"
 	"math/rand"
 	"net/url"
@@ -38,13 +39,18 @@ type stream struct {
 
 func (s stream) run() {
 	ctx := s.client.lifetime
+	logged := make([]loggedFailures, len(s.daemons))
 	for pause := firstPause; ctx.Err() == nil; pause = min(2*pause, s.maxPause) {
 		for i, daemon := range s.daemons {
 			before := s.client.latest.Load()
-			s.client.report(fmt.Errorf("%s: %w", daemon.url, s.follow(ctx, daemon, i == 0)))
+			err := fmt.Errorf("%s: %w", daemon.url, s.follow(ctx, daemon, i == 0))
+			s.client.report(err)
 			if s.client.latest.Load() != before {
-				pause = firstPause
+				pause, logged[i] = firstPause, loggedFailures{}
 				break
+			}
+			if ctx.Err() == nil && logged[i].add(err) {
+				slog.Warn("ringdaemon: can't follow the ring, and will keep trying", "ring", s.client.name, "error", err)
 			}
 		}
 		sleep(ctx, pause/2+time.Duration(rand.Int63n(int64(pause))))
@@ -121,7 +127,7 @@ func (c *Client) receive(data []byte, whole, first bool) error {
 	before, after := c.latest.Load(), event.Ring
 	after.KeyHash = cmp.Or(after.KeyHash, "fnv1a") // older daemons don't name it
 	if !slices.Contains(keyHashes, after.KeyHash) {
-		return fmt.Errorf("the ring has key_hash %s, which this client doesn't know: upgrade it", after.KeyHash)
+		return setupError{fmt.Errorf("the ring has key_hash %s, which this client doesn't know: upgrade it", after.KeyHash)}
 	}
 	after.restartGrace, after.registrants = time.Duration(event.RestartGraceMillis)*time.Millisecond, map[string]registrant{}
 	if !whole {

@@ -1,29 +1,14 @@
 package ringdaemon
 
 import (
-	"cmp"
 	"context"
-	secure "crypto/rand"
-	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"log/slog"
 	"net/http"
 	"net/url"
-	"os"
-	"runtime/debug"
-	"sync/atomic"
 	"time"
-)
-
-const (
-	defaultLease    = 15 * time.Second
-	defaultStopTime = 2 * time.Second
-	poolTimeout     = 8 * time.Second // without a leader, a daemon answers after about 4 s
-	maxPoolAnswer   = 1 << 20
-	maxWorkerSleep  = 500 * time.Millisecond // timers don't count the time for which the host is suspended
 )
 
 // ErrNoWorker means that no worker holds an item at the moment.
@@ -42,6 +27,11 @@ type WorkOptions struct {
 	Lease time.Duration
 	// StopTime is how long the function may take to return once its context has ended; default 2 s. After that the item is stuck.
 	StopTime time.Duration
+	// Items create the pool if there is none. They never change an existing pool: see [SetItems].
+	Items []string
+	// KeepTrying makes Work wait out refusals, such as that of a pool that doesn't exist yet. It stops all items, logs the refusal,
+	// and asks again every second. Only an invalid name or option still ends it.
+	KeepTrying bool
 }
 
 // Item is an item of a pool, as one call of the worker's function gets it. Any goroutine can use it.
@@ -76,17 +66,13 @@ func (i *Item) Wait(duration time.Duration) bool {
 
 // run calls the function, and reports its failure however it ends. The error of a cancelled context is none.
 func (i *Item) run(function func(context.Context, *Item) error, report func(error)) {
-	err := errors.New("the function has called runtime.Goexit")
-	defer func() {
-		if value := recover(); value != nil {
-			err = fmt.Errorf("panic: %v\n%s", value, debug.Stack())
-		} else if i.ctx.Err() != nil && errors.Is(err, context.Canceled) {
+	guard(func() error { return function(i.ctx, i) }, func(err error) {
+		if i.ctx.Err() != nil && errors.Is(err, context.Canceled) {
 			err = nil
 		}
 		i.stop()
 		report(err)
-	}()
-	err = function(i.ctx, i)
+	})
 }
 
 // Work makes this process a worker of a pool: it calls the function in a goroutine for each item that the process gets.
@@ -97,185 +83,74 @@ func (i *Item) run(function func(context.Context, *Item) error, report func(erro
 //
 // When ctx ends, Work stops all items, leaves the pool and returns nil. If a call still runs 10 s after StopTime,
 // Work stops renewing the lease and returns all the same. It keeps trying while the daemon is away,
-// and returns an error if the daemon refuses the worker.
+// and returns an error if the daemon refuses the worker. It also logs that error, because "go Work(…)" would drop it.
 func Work(ctx context.Context, pool string, function func(context.Context, *Item) error, options WorkOptions) error {
-	if pool == "" || function == nil || options.Max < 0 || options.Lease < 0 || options.StopTime < 0 {
-		return errors.New("ringdaemon: Work needs a pool's name and a function, and Max, Lease and StopTime can't be negative")
+	if pool == "" || function == nil {
+		return logged(errors.New("ringdaemon: Work needs a pool's name and a function"))
 	}
-	host, err := os.Hostname()
-	if options.ID == "" && err != nil {
-		return fmt.Errorf("ringdaemon: this host has no name, so set WorkOptions.ID: %w", err)
+	w, err := newWorker(fmt.Sprintf("the pool %q", pool), function, options)
+	if err != nil {
+		return logged(err)
 	}
-	random := make([]byte, 12)
-	if _, err := secure.Read(random); err != nil {
-		return fmt.Errorf("ringdaemon: can't choose an incarnation: %w", err)
+	at := &daemonGrantor{daemon: daemonsOf(options.Options)[0], feature: "pools", path: poolPath(pool) + "/workers/" + url.PathEscape(w.id)}
+	if w.grantor, w.log = at, slog.With("pool", pool, "id", w.id); options.Items != nil {
+		w.grantor = &poolCreator{at, poolPath(pool), itemsBody("items", options.Items)}
 	}
-	id, stopTime := cmp.Or(options.ID, fmt.Sprint(host, "-", os.Getpid())), cmp.Or(options.StopTime, defaultStopTime)
-	w := &worker{
-		daemon: daemonsOf(options.Options)[0], path: poolPath(pool, "workers", id), function: function, log: slog.With("pool", pool, "id", id),
-		rules: newWorkRules(hex.EncodeToString(random), stopTime), items: map[string]*Item{}, events: make(chan func()), done: make(chan struct{}),
-		settings: workRequest{
-			Port: options.Port, Address: options.Address,
-			Lease: fmt.Sprint(cmp.Or(options.Lease, defaultLease).Milliseconds(), "ms"), StopTime: fmt.Sprint(stopTime.Milliseconds(), "ms"),
-		},
-	}
-	if options.Max > 0 {
-		w.settings.Max = &options.Max
-	}
-	defer w.daemon.http.CloseIdleConnections()
 	w.run(ctx)
-	for name := range w.items {
-		w.log.Error("ringdaemon: the work on an item still runs; the lease is no longer renewed, and the item moves when it ends", "item", name)
+	return w.refusal
+}
+
+// poolCreator creates the pool before a worker's first renewal. It does so only once, so that a pool that is deleted stays deleted.
+type poolCreator struct {
+	*daemonGrantor
+	poolPath string
+	items    []byte // nil once the pool has existed
+}
+
+func (p *poolCreator) renew(ctx context.Context, request workRequest) (workAnswer, error) {
+	if p.items != nil {
+		if err := p.daemon.ask(ctx, "POST", p.poolPath, p.items, nil); err != nil {
+			return workAnswer{}, fmt.Errorf("can't create the pool: %w", explainTooOld(err, "WorkOptions.Items"))
+		}
+		p.items = nil
 	}
-	if w.refusal != nil {
-		return fmt.Errorf("ringdaemon: %q can't work in the pool %q: %w", id, pool, w.refusal)
+	return p.daemonGrantor.renew(ctx, request)
+}
+
+// SetItems replaces the items of a pool, and creates the pool if there is none. It needs an operator's token.
+func SetItems(ctx context.Context, pool string, items []string, options Options) error {
+	return changeItems(ctx, "PUT", pool, itemsBody("items", items), options)
+}
+
+// AddItems adds items to a pool. It needs an operator's token.
+func AddItems(ctx context.Context, pool string, items []string, options Options) error {
+	return changeItems(ctx, "PATCH", pool, itemsBody("add", items), options)
+}
+
+// RemoveItems removes items from a pool, which stops the work on them. It needs an operator's token.
+func RemoveItems(ctx context.Context, pool string, items []string, options Options) error {
+	return changeItems(ctx, "PATCH", pool, itemsBody("remove", items), options)
+}
+
+func itemsBody(field string, items []string) []byte {
+	body, _ := json.Marshal(map[string][]string{field: append([]string{}, items...)}) // nil would become null; strings can't fail
+	return body
+}
+
+func changeItems(ctx context.Context, method, pool string, body []byte, options Options) error {
+	if pool == "" {
+		return errors.New("ringdaemon: can't change the items of a pool without a name")
 	}
-	if !w.rules.hasLeft() {
-		return nil
+	d := daemonsOf(options)[0]
+	defer d.http.CloseIdleConnections()
+	err := d.ask(ctx, method, poolPath(pool), body, nil)
+	if refusalIn(err).code == http.StatusForbidden {
+		err = fmt.Errorf("%w (give an operator's token in Options.Token or RING_DAEMON_TOKEN_FILE)", err)
 	}
-	err = w.daemon.askPool(context.WithoutCancel(ctx), "DELETE", w.path+"?incarnation="+w.rules.incarnation, nil, nil)
-	if err != nil && w.accepted && refusalIn(err).code != http.StatusGone {
-		w.log.Warn("ringdaemon: can't leave the pool, so the items move when the lease ends", "error", err)
+	if err != nil {
+		return fmt.Errorf("ringdaemon: can't change the items of the pool %q: %w", pool, explainTooOld(err, "pools"))
 	}
 	return nil
-}
-
-// worker does what its rules say. Only the goroutine of run changes it; others send events.
-type worker struct {
-	daemon   *daemon
-	path     string
-	function func(context.Context, *Item) error
-	settings workRequest
-	log      *slog.Logger
-	events   chan func()
-	done     chan struct{}
-	leaseEnd atomic.Int64 // that of the rules, for items
-
-	rules    *workRules
-	items    map[string]*Item   // whose call is running
-	abort    context.CancelFunc // ends the request that is under way; nil if there is none
-	waits    bool               // whether that request may be waiting at the daemon
-	failures int                // of requests, in a row
-	accepted bool               // whether a request has ever succeeded
-	refusal  error              // why the worker can't go on
-}
-
-// run returns once the worker has left, or has given up waiting for its calls.
-func (w *worker) run(ctx context.Context) {
-	defer close(w.done)
-	for leave := ctx.Done(); ; {
-		if ctx.Err() != nil {
-			w.rules.leave()
-			leave = nil
-		}
-		w.advance(ctx)
-		if w.abort != nil && (w.rules.isOver() || w.rules.hasNews && w.waits) {
-			w.abort()
-		}
-		if w.rules.isOver() {
-			return
-		}
-		wake := w.rules.advanceAt()
-		if w.abort == nil && w.refusal == nil {
-			if at := w.rules.requestAt(); at <= leaseClock() {
-				w.ask(ctx)
-			} else {
-				wake = min(wake, at)
-			}
-		}
-		timer := time.NewTimer(min(maxWorkerSleep, wake-leaseClock()))
-		select {
-		case event := <-w.events:
-			event()
-		case <-leave:
-		case <-timer.C:
-		}
-		timer.Stop()
-	}
-}
-
-func (w *worker) post(event func()) {
-	select {
-	case w.events <- event:
-	case <-w.done:
-	}
-}
-
-func (w *worker) advance(ctx context.Context) {
-	incarnation := w.rules.incarnation
-	actions := w.rules.advance(leaseClock())
-	w.leaseEnd.Store(int64(w.rules.leaseEnd))
-	for _, one := range actions {
-		switch one.kind {
-		case startCall:
-			w.start(newItem(ctx, one.item, one.epoch, func() time.Duration { return time.Duration(w.leaseEnd.Load()) }))
-		case stopCall:
-			w.items[one.item].stop()
-		case overdueCall:
-			w.log.Warn("ringdaemon: the work on an item has outlasted StopTime, which delays its move: return when the context ends", "item", one.item)
-		}
-	}
-	if w.rules.incarnation != incarnation {
-		w.log.Warn("ringdaemon: the worker has lost its lease and its items, and joins again")
-	}
-}
-
-func (w *worker) start(item *Item) {
-	name := item.Name
-	w.items[name] = item
-	go item.run(w.function, func(err error) {
-		if err != nil {
-			w.log.Error("ringdaemon: the work on an item has failed", "item", name, "error", err)
-		}
-		w.post(func() {
-			delete(w.items, name)
-			w.rules.returned(name, err, leaseClock())
-		})
-	})
-}
-
-func (w *worker) ask(ctx context.Context) {
-	request := w.rules.request(w.settings, leaseClock())
-	query := "?wait=0s"
-	if request.waits {
-		query = "?wait=3s"
-	}
-	ctx, abort := context.WithCancel(context.WithoutCancel(ctx))
-	w.abort, w.waits = abort, request.waits
-	go func() {
-		defer abort()
-		body, _ := json.Marshal(request) // strings and numbers can't fail
-		var answer workAnswer
-		err := w.daemon.askPool(ctx, "POST", w.path+query, body, &answer)
-		w.post(func() {
-			w.abort = nil
-			if err == nil {
-				w.failures, w.accepted = 0, true
-				w.rules.answered(request, answer, leaseClock())
-			} else if !errors.Is(err, context.Canceled) {
-				w.noteFailure(request, err)
-			}
-		})
-	}()
-}
-
-func (w *worker) noteFailure(request workRequest, err error) {
-	refused := refusalIn(err)
-	if refused.code == http.StatusForbidden {
-		w.daemon.token.Store(nil) // the daemon's send reads it again only after a 401
-	}
-	ended := refused.code == http.StatusGone
-	w.rules.failed(request, ended, leaseClock())
-	w.failures++
-	switch {
-	case refused.code == http.StatusBadRequest, refused.code == http.StatusUnprocessableEntity,
-		refused.Type == "/problems/unknown-pool", refused.Type == "/problems/worker-id-taken",
-		!w.accepted && !ended && isFinal(err):
-		w.refusal = err
-		w.rules.leave()
-	case w.failures == 1 && !ended:
-		w.log.Warn("ringdaemon: can't renew the worker's lease, and will keep trying", "error", err)
-	}
 }
 
 // Assignment names the worker that holds an item.
@@ -291,8 +166,8 @@ func FindWorker(ctx context.Context, pool, item string, options Options) (Assign
 	d := daemonsOf(options)[0]
 	defer d.http.CloseIdleConnections()
 	var found Assignment
-	if err := d.askPool(ctx, "GET", poolPath(pool, "items", item), nil, &found); err != nil {
-		return Assignment{}, fmt.Errorf("ringdaemon: can't find the worker of %q in the pool %q: %w", item, pool, err)
+	if err := d.ask(ctx, "GET", poolPath(pool)+"/items/"+url.PathEscape(item), nil, &found); err != nil {
+		return Assignment{}, fmt.Errorf("ringdaemon: can't find the worker of %q in the pool %q: %w", item, pool, explainTooOld(err, "pools"))
 	}
 	if found.Worker == "" {
 		return Assignment{}, ErrNoWorker
@@ -300,35 +175,4 @@ func FindWorker(ctx context.Context, pool, item string, options Options) (Assign
 	return found, nil
 }
 
-func poolPath(pool, kind, name string) string {
-	return "/api/v1/pools/" + url.PathEscape(pool) + "/" + kind + "/" + url.PathEscape(name)
-}
-
-// askPool sends a request about a pool, and reads its JSON into answer unless that is nil.
-func (d *daemon) askPool(ctx context.Context, method, path string, body []byte, answer any) error {
-	ctx, cancel := context.WithTimeout(ctx, poolTimeout)
-	defer cancel()
-	response, err := d.send(ctx, method, path, "application/json", body)
-	var text []byte
-	if err == nil {
-		defer response.Close()
-		text, err = io.ReadAll(io.LimitReader(response, maxPoolAnswer))
-	}
-	switch refused := refusalIn(err); {
-	case err == nil && (answer == nil || json.Unmarshal(text, answer) == nil):
-		return nil
-	case err == nil:
-		err = setupError{errors.New("this server isn't ring-daemon: check the URL")}
-	case refused.Type == "/problems/unknown-pool" || refused.Type == "/problems/unknown-item":
-	case refused.code == http.StatusNotFound || refused.code == http.StatusMethodNotAllowed:
-		err = fmt.Errorf("this daemon is too old for pools, so upgrade it: %w", err)
-	}
-	return fmt.Errorf("%s: %w", d.url, err)
-}
-
-// refusalIn returns an empty refusal if the error is no answer of a daemon.
-func refusalIn(err error) *refusal {
-	refused := &refusal{}
-	errors.As(err, &refused)
-	return refused
-}
+func poolPath(pool string) string { return "/api/v1/pools/" + url.PathEscape(pool) }

@@ -24,6 +24,10 @@ func TestTheWorkerCasesOfAllClients(t *testing.T) {
 		t.Run(lines[0], func(t *testing.T) {
 			run := &workerCase{t: t, rules: newWorkRules("w", 2*time.Second)}
 			for _, line := range lines[1:] {
+				if line == "election" {
+					run.rules.election = true
+					continue
+				}
 				question, want, _ := strings.Cut(line, " =")
 				words := strings.Fields(question)
 				now, err := time.ParseDuration(words[0] + "s")
@@ -231,6 +235,60 @@ func TestRefusalsOfAWorker(t *testing.T) {
 		expectError(t, next(t, result), "detail of "+kind)
 		expect(t, item.Held(), "false")
 	}
+}
+
+func TestWorkLogsTheErrorThatItReturns(t *testing.T) {
+	logs := captureLog(t)
+	options := WorkOptions{Options: answering(t, 404, `{"type": "/problems/unknown-pool", "detail": "no such pool"}`)}
+	expectError(t, Work(patient(t), "cameras", untilCancelled, options), "no such pool")
+	expectError(t, Work(patient(t), "cameras", untilCancelled, WorkOptions{Max: -1}), "can't be negative")
+	expectError(t, Work(patient(t), "cameras", untilCancelled, WorkOptions{Options: answering(t, 200, "{}")}), "isn't ring-daemon")
+	expect(t, []int{logs.count("no such pool"), logs.count("can't be negative")}, "[1 1]")
+}
+
+func TestAWorkerThatKeepsTryingWaitsForItsPool(t *testing.T) {
+	s, logs := newScripted(t), captureLog(t)
+	items, result := s.work(patient(t), WorkOptions{KeepTrying: true})
+	next(t, s.renewals).refuse(404, "unknown-pool")
+	next(t, s.renewals).refuse(404, "unknown-pool")
+	first := next(t, s.renewals)
+	expect(t, []any{logs.count("detail of unknown-pool"), strings.Contains(first.body, "previous")}, "[1 false]")
+	first.grantDoor(600_000)
+	item := next(t, items)
+	next(t, s.renewals).refuse(404, "unknown-pool")
+	again := next(t, s.renewals)
+	expect(t, []any{item.Held(), logs.count("detail of unknown-pool"), again.sent.Incarnation == first.sent.Incarnation}, "[false 2 false]")
+	again.refuse(400, "invalid")
+	expectError(t, next(t, result), "detail of invalid")
+}
+
+func TestItemsCreateThePoolOnlyOnce(t *testing.T) {
+	s := newScripted(t)
+	s.work(patient(t), WorkOptions{Items: []string{"door"}, KeepTrying: true})
+	next(t, s.others).refuse(503, "busy")
+	creation := next(t, s.others)
+	expect(t, []any{creation.line, creation.body, len(s.renewals)}, `[POST /api/v1/pools/cameras {"items":["door"]} 0]`)
+	creation.reply(200, "{}")
+	next(t, s.renewals).refuse(404, "unknown-pool")
+	next(t, s.renewals)
+	expect(t, len(s.others), "0")
+	old := WorkOptions{Options: answering(t, 405, ""), Items: []string{"door"}}
+	expectError(t, Work(patient(t), "cameras", untilCancelled, old), "too old for WorkOptions.Items")
+}
+
+func TestChangesOfTheItems(t *testing.T) {
+	s := newScripted(t)
+	for want, change := range map[string]func(context.Context) error{
+		`PUT /api/v1/pools/p {"items":[]}`:       func(ctx context.Context) error { return SetItems(ctx, "p", nil, s.options) },
+		`PATCH /api/v1/pools/p {"add":["a"]}`:    func(ctx context.Context) error { return AddItems(ctx, "p", []string{"a"}, s.options) },
+		`PATCH /api/v1/pools/p {"remove":["a"]}`: func(ctx context.Context) error { return RemoveItems(ctx, "p", []string{"a"}, s.options) },
+	} {
+		result, request := start(t, change), next(t, s.others)
+		expect(t, request.line+" "+request.body, want)
+		request.reply(200, "{}")
+		check(t, next(t, result))
+	}
+	expectError(t, SetItems(patient(t), "p", nil, answering(t, 403, "")), "an operator's token")
 }
 
 func TestAFakePoolGrantsAndRevokes(t *testing.T) {

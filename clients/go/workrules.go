@@ -1,7 +1,6 @@
 package ringdaemon
 
 import (
-	"cmp"
 	"fmt"
 	"math"
 	"time"
@@ -14,6 +13,7 @@ const (
 	maxReason     = 100                    // characters
 	requestGap    = 200 * time.Millisecond // between requests that are answered at once
 	retryPause    = 250 * time.Millisecond
+	refusalPause  = time.Second
 	leavePatience = 10 * time.Second // beyond the stop time, for calls that haven't returned when the worker leaves
 )
 
@@ -22,6 +22,7 @@ const (
 type workRules struct {
 	randomName string
 	stopTime   time.Duration
+	election   bool // the function is called once for each grant, also if it fails
 
 	incarnation, previous string
 	restarts              int
@@ -89,6 +90,7 @@ type workRequest struct {
 	StopTime    string            `json:"stopTime,omitempty"`
 	Port        int               `json:"port,omitempty"`
 	Address     string            `json:"address,omitempty"`
+	Instance    string            `json:"instance,omitempty"` // only in elections
 }
 
 type workAnswer struct {
@@ -185,8 +187,10 @@ func (r *workRules) returned(name string, failure error, now time.Duration) {
 	switch t := r.tasks[name]; {
 	case t.state != taskRunning:
 		t.enter(taskFinished, now)
+	case failure != nil && r.election:
+		t.giveUp(reasonOf(failure), t.started+time.Second)
 	case failure != nil:
-		t.fail(cmp.Or(fmt.Sprint(failure), "an error without a text"), now)
+		t.fail(reasonOf(failure), now)
 	default:
 		t.enter(taskFinished, t.started+time.Second) // a function that returns at once mustn't keep the leader busy
 	}
@@ -281,6 +285,12 @@ func (r *workRules) answered(request workRequest, answer workAnswer, now time.Du
 func (r *workRules) failed(request workRequest, workerEnded bool, now time.Duration) {
 	r.ended = r.ended || workerEnded && request.Incarnation == r.incarnation
 	r.retryAt = now + retryPause
+}
+
+// refused notes a refusal that the worker waits out. An incarnation that has never had a lease has nothing to stop, and is kept.
+func (r *workRules) refused(request workRequest, now time.Duration) {
+	r.failed(request, r.leaseEnd != 0, now)
+	r.retryAt = now + refusalPause
 }
 
 func (r *workRules) checkLease(now time.Duration) {

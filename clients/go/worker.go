@@ -1,0 +1,257 @@
+package ringdaemon
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"os"
+	"sync/atomic"
+	"time"
+)
+
+const (
+	defaultLease    = 15 * time.Second
+	defaultStopTime = 2 * time.Second
+	maxWorkerSleep  = 500 * time.Millisecond // timers don't count the time for which the host is suspended
+)
+
+// grantor gives a worker its items: a pool or an election at a daemon, or the election of a [FakeRing].
+type grantor interface {
+	// renew may take a few seconds if the request waits. A worker has one renewal under way at a time.
+	renew(ctx context.Context, request workRequest) (workAnswer, error)
+	leave(ctx context.Context, incarnation string) error
+	close()
+}
+
+type daemonGrantor struct {
+	daemon  *daemon
+	feature string // "pools" or "elections"
+	path    string // of the worker
+}
+
+func (g *daemonGrantor) renew(ctx context.Context, request workRequest) (answer workAnswer, err error) {
+	query := "?wait=0s"
+	if request.waits {
+		query = "?wait=3s"
+	}
+	body, _ := json.Marshal(request) // strings and numbers can't fail
+	err = g.daemon.ask(ctx, "POST", g.path+query, body, &answer)
+	if err == nil && answer.Hold == nil && answer.LeaseMillis == 0 {
+		err = fmt.Errorf("%s: %w", g.daemon.url, errNoDaemon)
+	}
+	return answer, explainTooOld(err, g.feature)
+}
+
+func (g *daemonGrantor) leave(ctx context.Context, incarnation string) error {
+	return g.daemon.ask(ctx, "DELETE", g.path+"?incarnation="+incarnation, nil, nil)
+}
+
+func (g *daemonGrantor) close() { g.daemon.http.CloseIdleConnections() }
+
+// worker does what its rules say, in a pool or in an election. Only the goroutine of run changes it; others send events.
+type worker struct {
+	id         string
+	place      string // for messages, as in: the pool "cameras"
+	grantor    grantor
+	function   func(context.Context, *Item) error
+	settings   workRequest
+	keepTrying bool // refusals don't end it, except for an invalid request
+	lingers    bool // its calls take the whole stop time on purpose
+	log        *slog.Logger
+	events     chan func()
+	done       chan struct{} // closed when it takes no more events
+
+	// For any goroutine:
+	leaseEnd atomic.Int64          // that of the rules
+	newest   atomic.Pointer[Item]  // of the call that was started last
+	problem  atomic.Pointer[error] // why the last request failed; nil if it succeeded
+
+	rules    *workRules
+	items    map[string]*Item   // whose call is running
+	abort    context.CancelFunc // ends the request that is under way; nil if there is none
+	waits    bool               // whether that request may be waiting at the daemon
+	failures loggedFailures     // of requests, since the last success
+	accepted bool               // whether a request has ever succeeded
+	refused  bool               // whether a request has been refused since the last success
+	refusal  error              // why the worker can't go on
+	unclean  error              // why its items stay with it until the lease ends, although it has stopped
+}
+
+// newWorker returns a worker that still needs its grantor and its log.
+func newWorker(place string, function func(context.Context, *Item) error, options WorkOptions) (*worker, error) {
+	if options.Max < 0 || options.Lease < 0 || options.StopTime < 0 {
+		return nil, fmt.Errorf("ringdaemon: the options for %s can't be negative; 0 stands for the default", place)
+	}
+	host, err := os.Hostname()
+	if options.ID == "" && err != nil {
+		return nil, fmt.Errorf("ringdaemon: this host has no name, so set the ID in the options for %s: %w", place, err)
+	}
+	incarnation, err := randomName()
+	if err != nil {
+		return nil, err
+	}
+	stopTime := cmp.Or(options.StopTime, defaultStopTime)
+	w := &worker{
+		id: cmp.Or(options.ID, fmt.Sprint(host, "-", os.Getpid())), place: place, function: function, keepTrying: options.KeepTrying,
+		rules: newWorkRules(incarnation, stopTime), items: map[string]*Item{}, events: make(chan func()), done: make(chan struct{}),
+		settings: workRequest{Port: options.Port, Address: options.Address, Lease: millis(cmp.Or(options.Lease, defaultLease)), StopTime: millis(stopTime)},
+	}
+	if options.Max > 0 {
+		w.settings.Max = &options.Max
+	}
+	return w, nil
+}
+
+func millis(duration time.Duration) string { return fmt.Sprint(duration.Milliseconds(), "ms") }
+
+// run works until ctx ends or the worker is refused, and leaves. It logs what it puts into refusal and unclean.
+func (w *worker) run(ctx context.Context) {
+	defer w.grantor.close()
+	w.loop(ctx)
+	for name := range w.items {
+		w.unclean = errors.New("the function still runs, but must return once its context has ended")
+		w.log.Error("ringdaemon: the work on an item still runs; the lease is no longer renewed, and the item moves when it ends", "item", name)
+	}
+	if w.refusal != nil || !w.rules.hasLeft() {
+		return
+	}
+	err := w.grantor.leave(context.WithoutCancel(ctx), w.rules.incarnation)
+	if err != nil && w.accepted && !w.refused && refusalIn(err).code != http.StatusGone {
+		w.unclean = err
+		w.log.Warn("ringdaemon: can't leave, so others take over only when the lease ends", "error", err)
+	}
+}
+
+// loop returns once only the DELETE remains, or the worker has given up waiting for its calls.
+func (w *worker) loop(ctx context.Context) {
+	defer close(w.done)
+	for leave := ctx.Done(); ; {
+		if ctx.Err() != nil {
+			w.rules.leave()
+			leave = nil
+		}
+		w.advance(ctx)
+		if w.abort != nil && (w.rules.isOver() || w.rules.hasNews && w.waits) {
+			w.abort()
+		}
+		if w.rules.isOver() {
+			return
+		}
+		wake := w.rules.advanceAt()
+		if w.abort == nil && w.refusal == nil {
+			if at := w.rules.requestAt(); at <= leaseClock() {
+				w.ask(ctx)
+			} else {
+				wake = min(wake, at)
+			}
+		}
+		timer := time.NewTimer(min(maxWorkerSleep, wake-leaseClock()))
+		select {
+		case event := <-w.events:
+			event()
+		case <-leave:
+		case <-timer.C:
+		}
+		timer.Stop()
+	}
+}
+
+func (w *worker) post(event func()) {
+	select {
+	case w.events <- event:
+	case <-w.done:
+	}
+}
+
+func (w *worker) advance(ctx context.Context) {
+	incarnation := w.rules.incarnation
+	actions := w.rules.advance(leaseClock())
+	w.leaseEnd.Store(int64(w.rules.leaseEnd))
+	for _, one := range actions {
+		switch one.kind {
+		case startCall:
+			w.start(newItem(ctx, one.item, one.epoch, func() time.Duration { return time.Duration(w.leaseEnd.Load()) }))
+		case stopCall:
+			w.items[one.item].stop()
+		case overdueCall:
+			if !w.lingers {
+				w.log.Warn("ringdaemon: the work on an item has outlasted StopTime, which delays its move: return when the context ends", "item", one.item)
+			}
+		}
+	}
+	if w.rules.incarnation != incarnation && !w.refused {
+		w.log.Warn("ringdaemon: the lease and all that it held are lost; joining again")
+	}
+}
+
+func (w *worker) start(item *Item) {
+	name := item.Name
+	w.items[name] = item
+	w.newest.Store(item)
+	go item.run(w.function, func(err error) {
+		if err != nil {
+			w.log.Error("ringdaemon: the work on an item has failed", "item", name, "error", err)
+		}
+		w.post(func() {
+			delete(w.items, name)
+			w.rules.returned(name, err, leaseClock())
+		})
+	})
+}
+
+func (w *worker) ask(ctx context.Context) {
+	request := w.rules.request(w.settings, leaseClock())
+	ctx, abort := context.WithCancel(context.WithoutCancel(ctx))
+	w.abort, w.waits = abort, request.waits
+	go func() {
+		defer abort()
+		answer, err := w.grantor.renew(ctx, request)
+		w.post(func() {
+			w.abort = nil
+			if err == nil {
+				w.failures, w.accepted, w.refused = loggedFailures{}, true, false
+				w.problem.Store(nil)
+				w.rules.answered(request, answer, leaseClock())
+			} else if !errors.Is(err, context.Canceled) {
+				w.noteFailure(request, err)
+			}
+		})
+	}()
+}
+
+func (w *worker) noteFailure(request workRequest, err error) {
+	status := refusalIn(err).code
+	if status == http.StatusGone {
+		w.rules.failed(request, true, leaseClock())
+		return
+	}
+	problem := fmt.Errorf("ringdaemon: %q can't take part in %s: %w", w.id, w.place, err)
+	w.problem.Store(&problem)
+	switch {
+	case !w.isRefusal(err):
+		w.rules.failed(request, false, leaseClock())
+		if w.failures.add(err) {
+			w.log.Warn("ringdaemon: can't get or renew the lease, and will keep trying", "error", err)
+		}
+	case w.keepTrying && status != http.StatusBadRequest:
+		w.refused = true
+		w.rules.refused(request, leaseClock())
+		if w.failures.add(err) {
+			w.log.Error("ringdaemon: refused, and will ask again every second", "error", err)
+		}
+	default:
+		w.refused, w.refusal = true, logged(problem)
+		w.rules.leave()
+	}
+}
+
+// isRefusal says whether a failure stops the work. A token that has been accepted before may only be in the middle of a rotation.
+func (w *worker) isRefusal(err error) bool {
+	refused := refusalIn(err)
+	return refused.code == http.StatusBadRequest || refused.code == http.StatusUnprocessableEntity ||
+		refused.Type == "/problems/unknown-pool" || refused.Type == "/problems/worker-id-taken" || !w.accepted && isFinal(err)
+}
