@@ -13,7 +13,7 @@ Standard library only, Python 3.8 or newer. docs/client-protocol.md describes th
 """
 
 from ._client import RingClient
-from ._errors import NoOwnersError, PoolError, RegistrationError
+from ._errors import NoOwnersError, NotOwnerError, PoolError, RegistrationError
 from ._fake_pool import FakePool
 from ._fake_ring import FakeRing
 from ._handover import Handover
@@ -33,6 +33,7 @@ __all__ = [
     "Item",
     "Move",
     "NoOwnersError",
+    "NotOwnerError",
     "Owners",
     "PoolError",
     "Ranges",

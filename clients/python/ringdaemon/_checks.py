@@ -3,12 +3,23 @@
 from __future__ import annotations
 
 import inspect
+import math
 from collections.abc import Mapping
 
 
 def _check_listener(on_handover: object) -> None:
     if on_handover is not None and (not callable(on_handover) or inspect.iscoroutinefunction(on_handover)):
         raise TypeError("on_handover must be a function that returns when its work is done, so it can't be async")
+
+
+def _check_function(name: str, value: object) -> None:
+    if not callable(value) or inspect.isgeneratorfunction(value) or inspect.isasyncgenfunction(value):
+        raise TypeError(f"{name} must be a function, plain or async and without yield, not {value!r}")
+
+
+def _check_seconds(name: str, value: object) -> None:
+    if not isinstance(value, (int, float)) or not 0 <= value < math.inf:
+        raise ValueError(f"{name} must be a number of seconds, not {value!r}")
 
 
 def _check_name(name: str, value: object) -> None:

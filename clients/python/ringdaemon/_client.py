@@ -174,6 +174,10 @@ class RingClient:
     def _is_self(self, instance: Instance) -> bool:
         return instance.id == self.self_id and self._incarnation in ("", instance.incarnation)
 
+    def _stands_for(self, instance: Instance) -> bool:
+        """Whether calls for that instance belong into this process. After the registration has ended, another one may serve its ID."""
+        return instance.id == self.self_id and (self._closed or self._valid_until > -math.inf)
+
     def _self_in(self, view: Ring) -> Instance | None:
         instance = view.instances.get(self.self_id)
         return instance if instance and self._is_self(instance) else None

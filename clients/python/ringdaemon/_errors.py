@@ -11,6 +11,10 @@ class NoOwnersError(Exception):
     """The ring is empty or not known yet, or too few owners of the key are healthy."""
 
 
+class NotOwnerError(Exception):
+    """Raise it in a function of route() or route_all() if the instance has refused the key and done nothing. The call is repeated."""
+
+
 class RegistrationError(Exception):
     """The daemon has refused a registration or can't be reached, or the registration has ended."""
 

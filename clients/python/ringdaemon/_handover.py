@@ -6,7 +6,7 @@ import threading
 from collections.abc import Callable
 from typing import TYPE_CHECKING
 
-from ._errors import _describe, _logger
+from ._errors import NotOwnerError, _describe, _logger
 from ._ring import Instance, Ring
 from ._tokens import Ranges
 
@@ -79,7 +79,8 @@ class _Listener:
                 failure, delay = "the hand-over listener has failed: " + _describe(error), min(2, delay * 2) if self.failure else 0.1
                 if failure != self.failure:
                     # Peers that refuse or are away are usual during a deploy, so those errors get no traceback.
-                    _logger.warning("Ring %s: %s. It will be called again", client._name, failure, exc_info=not isinstance(error, OSError))
+                    usual = isinstance(error, (OSError, NotOwnerError))
+                    _logger.warning("Ring %s: %s. It will be called again", client._name, failure, exc_info=not usual)
             with client._changed:
                 self.failure = failure
                 if not failure:

@@ -10,6 +10,7 @@ import socket
 import threading
 import time
 from collections.abc import Callable, Mapping
+from typing import Any, cast
 
 from ._checks import _check_labels, _check_listener, _check_name, _check_number, _check_placement
 from ._client import RingClient
@@ -17,8 +18,10 @@ from ._connection import _RequestError
 from ._daemon import _Daemon
 from ._errors import RegistrationError, _logger
 from ._handover import Handover
+from ._loops import _T
 from ._registrar import _STATES, _Confirmation, _HttpRegistrar, _Registrar
 from ._ring import Instance, Ring, _Registered
+from ._route import _Route
 
 _MAX_NUMBERED_IDS = 256  # as many registrations as a daemon takes
 _FIRST_HANDOVER_DELAY = 1.0  # seconds in which the peers learn of a newcomer, and begin to send it their writes
@@ -85,6 +88,21 @@ class Registration:
     def holders(self, key: str | bytes) -> tuple[Instance, ...]:
         """The instances that store the key. Write to all of them. May be empty."""
         return self.ring.holders(key)
+
+    def route(self, key: str | bytes, local: Callable[[], _T], remote: Callable[[Instance], _T], timeout: float = 10.0, idempotent: bool = False) -> _T:
+        """Returns local() if this process handles the key, and otherwise remote(owner). In a coroutine, await it.
+
+        It tries again while the key has no owner, a function raises NotOwnerError, or remote() can't connect. After the timeout it
+        raises TimeoutError with the cause; it never interrupts a function. Any other exception is passed on, because the call may
+        have been executed. If the call is idempotent, it also tries again after I/O errors.
+        """
+        return cast(_T, _Route(self.ring, key, local, remote, timeout, idempotent).run(to_all=False))
+
+    def route_all(
+        self, key: str | bytes, local: Callable[[], object], remote: Callable[[Instance], object], timeout: float = 10.0, idempotent: bool = False
+    ) -> Any:
+        """Like route(), but ends when every holder of the key has accepted the call once, and has no result. In a coroutine, await it."""
+        return _Route(self.ring, key, local, remote, timeout, idempotent).run(to_all=True)
 
     def ready(self, timeout: float = 60.0) -> None:
         """Waits until the listener has fetched this process's keys, and then becomes ACTIVE. Raises TimeoutError with the cause."""

@@ -16,8 +16,12 @@ Standard library only, Python 3.8 or newer. docs/client-protocol.md describes th
 
 from __future__ import annotations
 
+import asyncio
+import concurrent.futures
 import contextlib
+import contextvars
 import enum
+import functools
 import http.client
 import inspect
 import ipaddress
@@ -34,15 +38,16 @@ import ssl
 import sys
 import threading
 import time
+import traceback
 import urllib.parse
 import weakref
 from array import array
 from bisect import bisect_left, bisect_right
 from collections import Counter
-from collections.abc import Callable, Iterable, Iterator, Mapping, MutableSequence, Sequence
+from collections.abc import Awaitable, Callable, Iterable, Iterator, Mapping, MutableSequence, Sequence
 from operator import attrgetter
 from types import MappingProxyType
-from typing import Any, NamedTuple, Protocol
+from typing import Any, Coroutine, Generator, NamedTuple, Protocol, TypeVar, cast
 
 __all__ = [
     "CIRCLE",
@@ -55,6 +60,7 @@ __all__ = [
     "Item",
     "Move",
     "NoOwnersError",
+    "NotOwnerError",
     "Owners",
     "PoolError",
     "Ranges",
@@ -75,6 +81,16 @@ __all__ = [
 def _check_listener(on_handover: object) -> None:
     if on_handover is not None and (not callable(on_handover) or inspect.iscoroutinefunction(on_handover)):
         raise TypeError("on_handover must be a function that returns when its work is done, so it can't be async")
+
+
+def _check_function(name: str, value: object) -> None:
+    if not callable(value) or inspect.isgeneratorfunction(value) or inspect.isasyncgenfunction(value):
+        raise TypeError(f"{name} must be a function, plain or async and without yield, not {value!r}")
+
+
+def _check_seconds(name: str, value: object) -> None:
+    if not isinstance(value, (int, float)) or not 0 <= value < math.inf:
+        raise ValueError(f"{name} must be a number of seconds, not {value!r}")
 
 
 def _check_name(name: str, value: object) -> None:
@@ -212,6 +228,10 @@ _logger = logging.getLogger("ringdaemon")
 
 class NoOwnersError(Exception):
     """The ring is empty or not known yet, or too few owners of the key are healthy."""
+
+
+class NotOwnerError(Exception):
+    """Raise it in a function of route() or route_all() if the instance has refused the key and done nothing. The call is repeated."""
 
 
 class RegistrationError(Exception):
@@ -838,7 +858,8 @@ class _Listener:
                 failure, delay = "the hand-over listener has failed: " + _describe(error), min(2, delay * 2) if self.failure else 0.1
                 if failure != self.failure:
                     # Peers that refuse or are away are usual during a deploy, so those errors get no traceback.
-                    _logger.warning("Ring %s: %s. It will be called again", client._name, failure, exc_info=not isinstance(error, OSError))
+                    usual = isinstance(error, (OSError, NotOwnerError))
+                    _logger.warning("Ring %s: %s. It will be called again", client._name, failure, exc_info=not usual)
             with client._changed:
                 self.failure = failure
                 if not failure:
@@ -1037,6 +1058,10 @@ class RingClient:
 
     def _is_self(self, instance: Instance) -> bool:
         return instance.id == self.self_id and self._incarnation in ("", instance.incarnation)
+
+    def _stands_for(self, instance: Instance) -> bool:
+        """Whether calls for that instance belong into this process. After the registration has ended, another one may serve its ID."""
+        return instance.id == self.self_id and (self._closed or self._valid_until > -math.inf)
 
     def _self_in(self, view: Ring) -> Instance | None:
         instance = view.instances.get(self.self_id)
@@ -1845,6 +1870,355 @@ class _HttpRegistrar:
         self.renewals.abort()
 
 
+# ---- Event loops: the caller's, the library's own, and waiting without blocking one.
+
+_T = TypeVar("_T")
+_library_loops: dict[int, asyncio.AbstractEventLoop] = {}  # by process, because a forked child lacks the loop's thread
+
+
+def _running_loop() -> asyncio.AbstractEventLoop | None:
+    try:
+        return asyncio.get_running_loop()
+    except RuntimeError:
+        return None
+
+
+def _library_loop() -> asyncio.AbstractEventLoop:
+    """Runs the coroutines of callers that have no loop. Its thread starts with the first of them."""
+    process = os.getpid()
+    if process not in _library_loops:
+        new = asyncio.new_event_loop()
+        if _library_loops.setdefault(process, new) is new:
+            threading.Thread(target=new.run_forever, name="ringdaemon-loop", daemon=True).start()
+        else:
+            new.close()
+    return _library_loops[process]
+
+
+def _start_thread(function: Callable[[], _T]) -> concurrent.futures.Future[_T]:
+    """Runs a blocking function in a new thread. The loop's executor won't do, because the application may keep it busy."""
+    future: concurrent.futures.Future[_T] = concurrent.futures.Future()
+    future.set_running_or_notify_cancel()
+
+    def run() -> None:
+        try:
+            future.set_result(function())
+        except BaseException as error:  # noqa: BLE001 - the future raises it
+            future.set_exception(error)
+
+    threading.Thread(target=contextvars.copy_context().run, args=(run,), name="ringdaemon-wait", daemon=True).start()
+    return future
+
+
+async def _in_thread(function: Callable[[], _T]) -> _T:
+    """If the caller is cancelled, the function goes on."""
+    return await asyncio.wrap_future(_start_thread(function))
+
+
+class _MustAwait(Coroutine[Any, Any, _T]):
+    """The result of a call that blocks in a thread but is awaited in a coroutine. Without the await, it would count as true."""
+
+    def __init__(self, method: str, coroutine: Coroutine[Any, Any, _T]):
+        self._method = method
+        self._coroutine = coroutine
+
+    def __bool__(self) -> bool:
+        self.close()
+        raise TypeError(f"in a coroutine, write `await {self._method}(...)`")
+
+    def __await__(self) -> Generator[Any, None, _T]:
+        return self._coroutine.__await__()
+
+    def send(self, value: Any) -> Any:
+        return self._coroutine.send(value)
+
+    def throw(self, *error: Any) -> Any:
+        return self._coroutine.throw(*error)
+
+    def close(self) -> None:
+        self._coroutine.close()
+
+
+# ---- Calls a program's functions, which may be plain or async.
+
+class _Function:
+    """A program's function. Its coroutines run on the given loop, or on the library's if there is none or it is closed."""
+
+    def __init__(self, function: Callable[..., object], loop: asyncio.AbstractEventLoop | None):
+        self.function = function
+        self.declared_async = _is_async(function)
+        self.uses_loop = self.declared_async  # also true once a plain function has returned an awaitable
+        self.context = contextvars.copy_context()
+        self._loop = loop
+        self._process = os.getpid()
+
+    def loop(self) -> asyncio.AbstractEventLoop:
+        usable = self._loop and not self._loop.is_closed() and os.getpid() == self._process
+        return self._loop if self._loop and usable else _library_loop()
+
+    def has_lost_its_loop(self) -> bool:
+        return self.uses_loop and self._loop is not None and self._loop.is_closed()
+
+    def is_calling(self) -> bool:
+        """Whether the current thread or task works for a call of this function."""
+        call = _current_call.get(None)
+        return call is not None and call.function is self and not call.ended.done()
+
+    def check_may_block(self, method: str) -> None:
+        """Raises if the current thread runs this function's coroutines, so that it would wait for them for ever."""
+        running = _running_loop()
+        if self.uses_loop and running and running is self.loop():
+            raise RuntimeError(f"{method}() would block the event loop that it waits for: use `await {method}_async()` or `async with`")
+
+
+class _Call:
+    """One call of a function. If the function returns an awaitable, the call lasts until that has run."""
+
+    def __init__(self, function: _Function, *arguments: object):
+        self.function = function
+        self.ended: concurrent.futures.Future[tuple[Any, BaseException | None]] = concurrent.futures.Future()  # result and error
+        self.loop: asyncio.AbstractEventLoop | None = None  # set once the call is on a loop
+        self.cancelled = False
+        self._arguments = arguments
+        self._task: asyncio.Task[tuple[Any, BaseException | None]] | None = None
+        self._ending = threading.Lock()  # the first to end the call takes it for good
+
+    def start(self, thread_name: str) -> None:
+        """Returns at once. Only a plain function gets a thread."""
+        if self.function.declared_async:
+            self.begin()
+            return
+        try:
+            threading.Thread(target=self.begin, name=thread_name, daemon=True).start()
+        except RuntimeError as error:
+            self._end(None, RuntimeError(f"can't start a thread, so use `async def` or set max: {error}"))
+
+    def run(self) -> Any:
+        """Blocks until the call has ended. Returns or raises what the function does."""
+        self.begin()
+        try:
+            while not self.wait(0.1):  # in short steps, because only the main thread runs signal handlers
+                pass
+        except BaseException:
+            self.cancel()
+            raise
+        result, error = self.ended.result()
+        if error:
+            raise error
+        return result
+
+    def begin(self) -> None:
+        """Calls a plain function in this thread. Passes a coroutine to the loop, and doesn't wait for it."""
+        if self.function.declared_async:
+            self._schedule(self.function.loop(), None)
+            return
+        process, before = os.getpid(), _current_call.set(self)
+        try:
+            result = self.function.function(*self._arguments)
+        except BaseException as error:  # also sys.exit(), which would end only this thread
+            if os.getpid() != process:
+                raise
+            self._end(None, error)
+            return
+        finally:
+            _current_call.reset(before)
+        if inspect.isawaitable(result):
+            self.function.uses_loop = True
+            self._schedule(result.get_loop() if isinstance(result, asyncio.Future) else self.function.loop(), result)
+        else:
+            self._end(result, None)
+
+    def wait(self, timeout: float) -> bool:
+        """Returns whether the call has ended."""
+        self.end_if_loop_is_closed()
+        return bool(concurrent.futures.wait([self.ended], timeout).done)
+
+    def end_if_loop_is_closed(self) -> None:
+        if self.loop and self.loop.is_closed():
+            self._end(None, RuntimeError("the event loop was closed before the coroutine had ended"))
+
+    def cancel(self) -> None:
+        """Cancels a coroutine, once, so that its cleanup isn't interrupted. A plain function goes on."""
+        if not self.cancelled:
+            self.cancelled = True
+            if self.loop:
+                with contextlib.suppress(RuntimeError):  # the loop is closed
+                    self.loop.call_soon_threadsafe(self._cancel_task)
+
+    def failure(self) -> BaseException | None:
+        """What the call, which has ended, has raised. A cancellation by cancel() is no failure."""
+        error = self.ended.result()[1]
+        return None if self.cancelled and isinstance(error, asyncio.CancelledError) else error
+
+    def _schedule(self, loop: asyncio.AbstractEventLoop, returned: Awaitable[object] | None) -> None:
+        self.loop = loop
+        try:
+            loop.call_soon_threadsafe(self._create_task, loop, returned, context=self.function.context.copy())
+        except RuntimeError as error:  # the loop is closed
+            self._end(None, error)
+
+    def _create_task(self, loop: asyncio.AbstractEventLoop, returned: Awaitable[object] | None) -> None:
+        task = loop.create_task(self._await(returned))
+        task.add_done_callback(lambda _: self._end(*((None, asyncio.CancelledError()) if task.cancelled() else task.result())))
+
+    async def _await(self, returned: Any) -> tuple[Any, BaseException | None]:
+        _current_call.set(self)
+        self._task = asyncio.current_task()
+        if self.cancelled:  # the function still runs up to its first await, as a plain one would be called
+            asyncio.get_running_loop().call_soon(self._cancel_task)
+        try:
+            awaitable: Any = self.function.function(*self._arguments) if returned is None else returned
+            return await awaitable, None
+        except GeneratorExit:  # the loop is closed
+            raise
+        except BaseException as error:  # noqa: BLE001 - also sys.exit(), which would stop the loop
+            return None, error
+
+    def _cancel_task(self) -> None:
+        task, self._task = self._task, None
+        if task:
+            task.cancel()
+
+    def _end(self, result: object, error: BaseException | None) -> None:
+        if self._ending.acquire(blocking=False):
+            self.ended.set_result((result, error))
+
+
+def _is_async(function: object) -> bool:
+    while isinstance(function, functools.partial):
+        function = function.func
+    return inspect.iscoroutinefunction(function) or inspect.iscoroutinefunction(type(function).__call__)
+
+
+_current_call: contextvars.ContextVar[_Call] = contextvars.ContextVar("ringdaemon_call")
+
+
+# ---- Takes a call to the owner or the holders of a key, and repeats it while the ring changes.
+
+_ROUTE_PAUSE = 0.1  # seconds before the next attempt, unless a newer view arrives
+# Exceptions of httpx, requests, urllib3 and aiohttp, by name, because the client imports none of them.
+_NOT_CONNECTED = {"ConnectError", "ConnectTimeout", "PoolTimeout", "NewConnectionError", "ConnectTimeoutError", "ClientConnectorError"}
+_BROKEN_CONNECTION = {"TransportError", "ProtocolError", "ReadTimeoutError", "ClientConnectionError", "ClientPayloadError"}
+
+
+class _Route:
+    """One call of route() or route_all(). The rules are a coroutine; without a running loop, it blocks and never suspends."""
+
+    def __init__(
+        self, client: RingClient, key: str | bytes, local: Callable[[], object], remote: Callable[[Instance], object], timeout: float, idempotent: bool
+    ):
+        _check_function("local", local)
+        _check_function("remote", remote)
+        _check_seconds("timeout", timeout)
+        self._client = client
+        self._key = key
+        self._local = local
+        self._remote = remote
+        self._timeout = timeout
+        self._idempotent = idempotent
+        self._on_loop = _running_loop() is not None
+        self._accepted: dict[tuple[str, str], object] = {}  # the results, by the ID and incarnation of the instance
+        self._last_instance = "none"
+        self._last_error: Exception | None = None
+
+    def run(self, to_all: bool) -> Any:
+        attempts = self._attempts(to_all)
+        if self._on_loop:
+            return _MustAwait("route_all" if to_all else "route", attempts)
+        try:
+            attempts.send(None)
+        except StopIteration as end:
+            return end.value
+
+    async def _attempts(self, to_all: bool) -> object:
+        client = self._client
+        deadline = time.monotonic() + self._timeout
+        while True:
+            view = client._sent
+            for instance in self._targets(to_all):
+                await self._try(instance, client.holds if to_all else client.is_mine)
+            if self._accepted and not to_all:
+                return self._accepted.popitem()[1]
+            if to_all and client.holders(self._key) and not self._targets(to_all):
+                return None
+            if time.monotonic() >= deadline:
+                cause = _describe(self._last_error) if self._last_error else "its holders keep changing"
+                raise TimeoutError(
+                    f"can't route {self._key!r} in ring {client._name} within {self._timeout:g} s; last instance: {self._last_instance}; cause: {cause}"
+                ) from self._last_error
+            pause_end = min(deadline, time.monotonic() + _ROUTE_PAUSE)
+            await self._sleep(0)  # lets other tasks run, however fast the views change
+            while client._sent is view and time.monotonic() < pause_end:
+                await self._sleep(0.01)
+
+    def _targets(self, to_all: bool) -> list[Instance]:
+        """The instances that still have to accept the call."""
+        client = self._client
+        try:
+            instances = client.holders(self._key) if to_all else (client.owner(self._key),)
+            if not instances:
+                raise NoOwnersError("no instance holds the key")
+        except NoOwnersError as error:
+            self._last_error = NoOwnersError("; ".join(filter(None, [str(error), client.problem])))
+            return []
+        return [one for one in instances if (one.id, one.incarnation) not in self._accepted]
+
+    async def _try(self, instance: Instance, is_here: Callable[[str | bytes], bool]) -> None:
+        """Notes the result, or a failure after which the call may be repeated. Raises any other failure."""
+        remote = not self._client._stands_for(instance)
+        try:
+            if not remote and not is_here(self._key):
+                raise NotOwnerError("the daemon doesn't confirm that this process has the key")
+            result = await (self._call(self._remote, instance) if remote else self._call(self._local))
+            self._accepted[instance.id, instance.incarnation] = result
+        except Exception as error:
+            # A connection that local() couldn't make proves nothing: it may have done a part of its work before.
+            if not any(
+                isinstance(one, NotOwnerError) or (remote and _never_connected(one)) or (self._idempotent and _is_io_error(one))
+                for one in _causes(error)
+            ):
+                raise
+            self._last_instance, self._last_error = f"{instance.id} at {instance.address}", error
+
+    async def _call(self, function: Callable[..., object], *arguments: object) -> object:
+        result = function(*arguments)
+        if not inspect.isawaitable(result):
+            return result
+        return await result if self._on_loop else _Call(_Function(lambda: result, None)).run()
+
+    async def _sleep(self, seconds: float) -> None:
+        if self._on_loop:
+            await asyncio.sleep(seconds)
+        else:
+            time.sleep(seconds)
+
+
+def _causes(error: BaseException) -> Iterator[BaseException]:
+    """The error and those that it wraps. Not its __context__: that may be an earlier failure, which the function has handled."""
+    found = [error]
+    for one in found:
+        yield one
+        wrapped = (one.__cause__, getattr(one, "reason", None), *one.args)
+        found += [inner for inner in wrapped if isinstance(inner, BaseException) and inner not in found]
+
+
+def _has_class(error: BaseException, names: set[str]) -> bool:
+    return any(one.__name__ in names for one in type(error).__mro__)
+
+
+def _never_connected(error: BaseException) -> bool:
+    if isinstance(error, (ConnectionRefusedError, socket.gaierror)) or _has_class(error, _NOT_CONNECTED):
+        return True
+    # The standard library raises the same timeout while it connects and while it reads. Only the traceback tells them apart.
+    return isinstance(error, OSError) and any(frame.f_code is socket.create_connection.__code__ for frame, _ in traceback.walk_tb(error.__traceback__))
+
+
+def _is_io_error(error: BaseException) -> bool:
+    if type(error).__name__ == "HTTPError":  # urllib and requests raise this OSError for an answer with an error status
+        return False
+    return isinstance(error, (OSError, EOFError, http.client.HTTPException, asyncio.TimeoutError)) or _has_class(error, _BROKEN_CONNECTION)
+
+
 # ---- Makes this process an instance of a ring, until it leaves.
 
 _MAX_NUMBERED_IDS = 256  # as many registrations as a daemon takes
@@ -1912,6 +2286,21 @@ class Registration:
     def holders(self, key: str | bytes) -> tuple[Instance, ...]:
         """The instances that store the key. Write to all of them. May be empty."""
         return self.ring.holders(key)
+
+    def route(self, key: str | bytes, local: Callable[[], _T], remote: Callable[[Instance], _T], timeout: float = 10.0, idempotent: bool = False) -> _T:
+        """Returns local() if this process handles the key, and otherwise remote(owner). In a coroutine, await it.
+
+        It tries again while the key has no owner, a function raises NotOwnerError, or remote() can't connect. After the timeout it
+        raises TimeoutError with the cause; it never interrupts a function. Any other exception is passed on, because the call may
+        have been executed. If the call is idempotent, it also tries again after I/O errors.
+        """
+        return cast(_T, _Route(self.ring, key, local, remote, timeout, idempotent).run(to_all=False))
+
+    def route_all(
+        self, key: str | bytes, local: Callable[[], object], remote: Callable[[Instance], object], timeout: float = 10.0, idempotent: bool = False
+    ) -> Any:
+        """Like route(), but ends when every holder of the key has accepted the call once, and has no result. In a coroutine, await it."""
+        return _Route(self.ring, key, local, remote, timeout, idempotent).run(to_all=True)
 
     def ready(self, timeout: float = 60.0) -> None:
         """Waits until the listener has fetched this process's keys, and then becomes ACTIVE. Raises TimeoutError with the cause."""
