@@ -6,31 +6,44 @@
         me.ready()
         print(me.is_mine("user-17"), me.ring.owner("user-17").address)
 
-RingClient follows a ring without joining it. work() takes items of a pool, each of which has exactly one worker.
-FakeRing and FakePool replace the daemons in unit tests. Problems go to the logger "ringdaemon".
+RingClient follows a ring without joining it. work() takes items of a pool, each of which has exactly one worker. lead() runs a
+function in one process at a time, and once() in one process for each period. All functions may be async.
+FakeRing, FakePool, FakeElection and FakeJobs replace the daemons in unit tests. Problems go to the logger "ringdaemon".
 
 Standard library only, Python 3.8 or newer. docs/client-protocol.md describes the protocol and the rules.
 """
 
 from ._client import RingClient
-from ._errors import NoOwnersError, NotOwnerError, PoolError, RegistrationError
-from ._fake_pool import FakePool
+from ._errors import JobError, NoOwnersError, NotOwnerError, PoolError, RegistrationError
+from ._fake_jobs import FakeJobs, FakeRun
+from ._fake_pool import FakeElection, FakePool
 from ._fake_ring import FakeRing
 from ._handover import Handover
-from ._registration import Registration, register
+from ._item import Item, Term
+from ._leader import Elected, Leader, find_leader, lead
+from ._once import once
+from ._pools import Assignment, add_items, find_worker, remove_items, set_items
+from ._register import register, register_async
+from ._registration import Registration
 from ._ring import OPERATIONS, Instance, Move, Owners, Ring, _Registered
 from ._tokens import CIRCLE, Ranges, token
-from ._worker import Assignment, Item, Worker, find_worker, work
+from ._worker import Worker, work
 
 __all__ = [
     "CIRCLE",
     "OPERATIONS",
     "Assignment",
+    "Elected",
+    "FakeElection",
+    "FakeJobs",
     "FakePool",
     "FakeRing",
+    "FakeRun",
     "Handover",
     "Instance",
     "Item",
+    "JobError",
+    "Leader",
     "Move",
     "NoOwnersError",
     "NotOwnerError",
@@ -41,9 +54,17 @@ __all__ = [
     "RegistrationError",
     "Ring",
     "RingClient",
+    "Term",
     "Worker",
+    "add_items",
+    "find_leader",
     "find_worker",
+    "lead",
+    "once",
     "register",
+    "register_async",
+    "remove_items",
+    "set_items",
     "token",
     "work",
 ]

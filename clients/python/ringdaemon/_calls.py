@@ -53,7 +53,9 @@ class _Call:
         self.function = function
         self.ended: concurrent.futures.Future[tuple[Any, BaseException | None]] = concurrent.futures.Future()  # result and error
         self.loop: asyncio.AbstractEventLoop | None = None  # set once the call is on a loop
+        self.begun = False
         self.cancelled = False
+        self.always_begins = False  # otherwise a coroutine that is cancelled while its loop is busy never starts
         self._arguments = arguments
         self._task: asyncio.Task[tuple[Any, BaseException | None]] | None = None
         self._ending = threading.Lock()  # the first to end the call takes it for good
@@ -84,6 +86,7 @@ class _Call:
 
     def begin(self) -> None:
         """Calls a plain function in this thread. Passes a coroutine to the loop, and doesn't wait for it."""
+        self.begun = True
         if self.function.declared_async:
             self._schedule(self.function.loop(), None)
             return
@@ -139,7 +142,11 @@ class _Call:
     async def _await(self, returned: Any) -> tuple[Any, BaseException | None]:
         _current_call.set(self)
         self._task = asyncio.current_task()
-        if self.cancelled:  # the function still runs up to its first await, as a plain one would be called
+        if self.cancelled and not self.always_begins:
+            if inspect.iscoroutine(returned):
+                returned.close()
+            return None, asyncio.CancelledError()
+        if self.cancelled:
             asyncio.get_running_loop().call_soon(self._cancel_task)
         try:
             awaitable: Any = self.function.function(*self._arguments) if returned is None else returned

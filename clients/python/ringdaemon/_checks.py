@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import inspect
 import math
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 
 
-def _check_listener(on_handover: object) -> None:
-    if on_handover is not None and (not callable(on_handover) or inspect.iscoroutinefunction(on_handover)):
-        raise TypeError("on_handover must be a function that returns when its work is done, so it can't be async")
+def _check_listener(name: str, value: object) -> None:
+    if value is not None:
+        _check_function(name, value)
 
 
 def _check_function(name: str, value: object) -> None:
@@ -44,6 +44,17 @@ def _check_labels(labels: Mapping[str, str] | None) -> None:
             raise TypeError(f"the names and values of labels must be str, but one is {name!r}: {value!r}")
 
 
-def _check_work(function: object) -> None:
-    if not callable(function) or inspect.iscoroutinefunction(function):
-        raise TypeError("the work must be a function that takes an item and returns when its work has stopped, so it can't be async")
+def _checked_items(items: Iterable[str]) -> list[str]:
+    if isinstance(items, (str, bytes)) or not isinstance(items, Iterable):
+        raise TypeError(f"items must be a list of names, not {items!r}")
+    names = list(items)
+    for name in names:
+        _check_name("each item", name)
+    return names
+
+
+def _check_job(name: str, function: object, every: float) -> None:
+    _check_name("name", name)
+    _check_function("function", function)
+    if isinstance(every, bool) or not isinstance(every, (int, float)) or not 1 <= every <= 366 * 86400:
+        raise ValueError(f"every must be a number of seconds from 1 to 366 days, such as 3600, not {every!r}")

@@ -14,12 +14,14 @@ from array import array
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
+from ._calls import _Call, _Function
 from ._checks import _check_listener
 from ._connection import _Connection, _connections, _RequestError, _ring_path
 from ._daemon import _Daemon
 from ._errors import NoOwnersError, RegistrationError, _logger
 from ._handover import Handover, _Listener
 from ._keeper import _Keeper, _Usable
+from ._loops import _in_thread, _running_loop
 from ._ring import Instance, Owners, Ring, _instance
 from ._tokens import _KEY_HASHES, _KNOWN_HASHES
 
@@ -47,23 +49,26 @@ class RingClient:
 
         Without urls, token or ca_file it finds them as the commands do. on_change gets the view before and after each change, and
         delays the next one. on_handover has a thread of its own, and works for the instance of this host's daemon.
+        If they are async, they run on the loop in which the client is created, or on the library's if there is none.
         """
-        _check_listener(on_handover)
+        _check_listener("on_handover", on_handover)
         daemons = [_Daemon(url, token, ca_file) for url in ([urls] if isinstance(urls, str) else urls or [""])]
         self._set_up(ring, daemons, threading.Condition(), on_change)
-        self._start(on_handover, 0)
+        self._start(_Function(on_handover, _running_loop()) if on_handover else None, 0)
 
     def _set_up(
         self, ring: str, daemons: Sequence[_Daemon], changed: threading.Condition, on_change: Callable[[Ring, Ring], object] | None
     ) -> None:
         """Has no daemons if a FakeRing provides the views."""
+        _check_listener("on_change", on_change)
         self.ring = Ring({}, [], [], 1, False)
         self.self_id = ""  # the instance of the first daemon, so of this host; or that of the registration
         self.leader: tuple[str, int] | None = None  # id and epoch
         self.problem = "no daemon has answered yet"  # or why lookups use an older view, or the listener fails; otherwise empty
         self._name = ring
         self._daemons = daemons
-        self._on_change = on_change
+        self._on_change = _Function(on_change, _running_loop()) if on_change else None
+        self._announcement: _Call | None = None  # the latest call of on_change
         self._changed = changed  # the lock for changes of all fields; notified after each
         self._sent = self.ring  # the daemon's view
         self._has_view = False
@@ -79,13 +84,14 @@ class RingClient:
         self._fresh_until = -math.inf  # until then, the daemon's view is young enough for is_mine and holds
         self._incarnation = ""  # of the registration that this client belongs to, if any
         self._valid_until = math.inf  # of that registration
+        self._before_asking: Callable[[], None] | None = None  # set if that registration is shared
         self._forked = False
         self._closed = False
         self._listener: _Listener | None = None
         self._follower: threading.Thread | None = None
         self._stream: _Connection | None = None
 
-    def _start(self, on_handover: Callable[[Handover], object] | None, delay: float) -> None:
+    def _start(self, on_handover: _Function | None, delay: float) -> None:
         if on_handover:
             self._listener = _Listener(self, on_handover, delay)
             self._listener.thread.start()
@@ -100,6 +106,10 @@ class RingClient:
             self._changed.wait_for(lambda: self.ring._has_owners() or self._closed, seconds)
             if not self._has_view:
                 raise TimeoutError(f"ring {self._name} isn't known: {self.problem}")
+
+    async def wait_async(self, seconds: float) -> None:
+        """Like wait(), without blocking the event loop."""
+        await _in_thread(lambda: self.wait(seconds))
 
     def owner(self, key: str | bytes) -> Instance:
         """The instance that handles the key now."""
@@ -164,19 +174,17 @@ class RingClient:
     def _is_current(self) -> bool:
         """Call it before reading the view, so that an old view is never judged by the age of a newer one."""
         self._check_not_forked()
+        if self._before_asking:
+            self._before_asking()
         now = time.monotonic()
         return now < self._fresh_until and now < self._valid_until
 
     def _check_not_forked(self) -> None:
         if self._forked and self._incarnation:
-            raise RegistrationError(f"{self.self_id} is the registration of the parent process: call register() after the fork")
+            raise RegistrationError(f"{self.self_id} is the registration of the parent process: call register() after the fork, or with shared=True")
 
     def _is_self(self, instance: Instance) -> bool:
         return instance.id == self.self_id and self._incarnation in ("", instance.incarnation)
-
-    def _stands_for(self, instance: Instance) -> bool:
-        """Whether calls for that instance belong into this process. After the registration has ended, another one may serve its ID."""
-        return instance.id == self.self_id and (self._closed or self._valid_until > -math.inf)
 
     def _self_in(self, view: Ring) -> Instance | None:
         instance = view.instances.get(self.self_id)
@@ -195,7 +203,7 @@ class RingClient:
     def _after_fork(self) -> None:
         """A child has only the thread that forked, and locks may be held by threads that it doesn't have."""
         self._changed = threading.Condition()
-        self._forked, self._stream = True, None
+        self._forked, self._stream, self._announcement = True, None, None
         if self._listener:
             self._listener.stopped, self._listener = True, None
         if self._follower is threading.current_thread():
@@ -316,11 +324,22 @@ class RingClient:
             self._report(_NO_OWNERS if kept else _NO_QUORUM if older and older.needed else "")
 
     def _announce(self, before: Ring) -> None:
-        if self._on_change and not self._closed:
-            try:
-                self._on_change(before, self.ring)
-            except BaseException:  # also sys.exit(), which would end only this thread
-                _logger.exception("on_change of ring %s has failed", self._name)
+        if not self._on_change or self._closed:
+            return
+        call = _Call(self._on_change, before, self.ring)
+        call.ended.add_done_callback(lambda _: self._log_failure(call.failure()))
+        previous, self._announcement = self._announcement, call
+        if previous and self._on_change.uses_loop:
+            previous.ended.add_done_callback(lambda _: call.begin())
+        else:
+            call.begin()
+        while not _running_loop() and not call.wait(0.1):  # a test that changes a FakeRing in a coroutine can't wait here
+            if self._closed:
+                call.cancel()
+
+    def _log_failure(self, error: BaseException | None) -> None:
+        if error:
+            _logger.error("on_change of ring %s has failed", self._name, exc_info=error)
 
 
 _clients: weakref.WeakSet[RingClient] = weakref.WeakSet()

@@ -10,7 +10,8 @@ import socket
 import ssl
 import urllib.parse
 import weakref
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
+from typing import Any
 
 from ._daemon import _Daemon
 from ._errors import _describe
@@ -19,10 +20,11 @@ from ._errors import _describe
 class _RequestError(Exception):
     """A request has failed. The status is 0 if there was no usable answer."""
 
-    def __init__(self, message: str, status: int = 0, problem_type: str = ""):
+    def __init__(self, message: str, status: int = 0, problem: Mapping[str, Any] | None = None):
         super().__init__(message)
         self.status = status
-        self.problem_type = problem_type
+        self.problem = problem or {}  # the body of the answer
+        self.problem_type = problem_type = self.problem.get("type", "")
         self.id_taken = status == 409 and problem_type == "/problems/id-taken"
         self.temporary = (status in (0, 408, 429) or status >= 500) and problem_type != "/problems/too-many-registrations"
 
@@ -97,13 +99,13 @@ class _Connection:
         self._http.sock = self._socket
 
     def _refusal(self, response: http.client.HTTPResponse) -> _RequestError:
-        detail, problem_type = response.reason, ""
+        detail, problem = response.reason, None
         with contextlib.suppress(OSError, http.client.HTTPException, ValueError, LookupError, TypeError):  # it may come from a proxy
-            problem = json.loads(response.read(10_000))
-            detail, problem_type = problem["detail"], problem["type"]
+            body = json.loads(response.read(10_000))
+            detail, problem = body["detail"], body
         if response.status == 401:
             detail = f"{detail} Pass a token, set RING_DAEMON_TOKEN_FILE, or add this user to the group ring-daemon-workers."
-        return _RequestError(f"{self._daemon.url} answers {response.status}: {detail}", response.status, problem_type)
+        return _RequestError(f"{self._daemon.url} answers {response.status}: {detail}", response.status, problem)
 
     def close(self) -> None:
         """The next request connects again."""

@@ -20,7 +20,11 @@ class RegistrationError(Exception):
 
 
 class PoolError(Exception):
-    """The daemon has refused a worker or a lookup, or a lookup can't reach it."""
+    """The daemon has refused a worker, a candidate, a lookup or a change of items, or one of the last two can't reach it."""
+
+
+class JobError(Exception):
+    """once() can't tell whether to run its function: the daemon has refused the request, or no leader has decided in time."""
 
 
 def _describe(error: BaseException) -> str:

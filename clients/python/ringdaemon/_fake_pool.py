@@ -1,30 +1,65 @@
-"""A pool without daemons, for unit tests."""
+"""A pool and an election without daemons, for unit tests."""
 
 from __future__ import annotations
 
 import contextlib
 import itertools
 import math
-import threading
+import time
 from collections.abc import Callable
 
-from ._checks import _check_name, _check_work
-from ._worker import Item
+from ._calls import _Call, _Function
+from ._checks import _check_function, _check_name
+from ._item import Item, Term
+from ._loops import _in_thread, _running_loop
+
+
+class _FakeGrants:
+    """The calls of a function for the items that a test has granted, by name."""
+
+    def __init__(self, function: Callable[..., object]):
+        _check_function("function", function)
+        self.epochs = itertools.count(1)
+        self.calls: dict[str, tuple[Item, _Call]] = {}
+        self._function = function
+
+    def start(self, item: Item) -> None:
+        call = item._call = _Call(_Function(self._function, _running_loop()), item)
+        call.always_begins = True  # so that a test which revokes at once sees the same each time
+        call.ended.add_done_callback(lambda _: item._stop())
+        self.calls[item.name] = item, call
+        call.start("pool-fake-" + item.name)
+
+    def wait(self, name: str, timeout: float, method: str) -> None:
+        call, deadline = self.calls[name][1], time.monotonic() + timeout
+        while not call.wait(0):
+            call.function.check_may_block(method)
+            if not call.wait(min(0.05, timeout)) and time.monotonic() >= deadline:
+                raise TimeoutError(f"the work on {name} still runs after {timeout:g} s: it must return once held() is false")
+        del self.calls[name]
+        error = call.failure()
+        if error:
+            raise error
+
+    def close(self) -> None:
+        with contextlib.ExitStack() as waits:
+            for name, (item, _) in list(self.calls.items()):
+                item._stop()
+                waits.callback(self.wait, name, 60.0, "close")
 
 
 class FakePool:
     """Runs a worker's function in unit tests, without a daemon. The test decides which items it holds. Nothing is tried again.
 
         with FakePool(record) as pool:
-            pool.grant("door")     # record runs in a thread
+            pool.grant("door")     # record runs in a thread, or as a task
             pool.revoke("door")    # waits until it has returned, and raises what it has raised
+
+    In a coroutine, use `async with` and the methods that end in _async.
     """
 
     def __init__(self, function: Callable[[Item], object]):
-        _check_work(function)
-        self._function = function
-        self._epochs = itertools.count(1)
-        self._calls: dict[str, tuple[Item, threading.Thread, list[BaseException]]] = {}
+        self._grants = _FakeGrants(function)
 
     def __enter__(self) -> FakePool:  # noqa: PYI034 - typing.Self needs Python 3.11
         return self
@@ -32,49 +67,98 @@ class FakePool:
     def __exit__(self, *exception: object) -> None:
         self.close()
 
+    async def __aenter__(self) -> FakePool:  # noqa: PYI034
+        return self
+
+    async def __aexit__(self, *exception: object) -> None:
+        await self.close_async()
+
     def grant(self, name: str) -> Item:
         """Starts the function for an item. Each grant has a higher epoch."""
         _check_name("name", name)
-        if name in self._calls:
+        if name in self._grants.calls:
             raise ValueError(f"{name!r} is granted already: revoke it first")
-        item = Item(name, next(self._epochs), lambda: math.inf)
-        errors: list[BaseException] = []
-
-        def call() -> None:
-            try:
-                self._function(item)
-            except BaseException as error:  # noqa: BLE001 - wait() raises it
-                errors.append(error)
-            item._stopped.set()
-
-        thread = threading.Thread(target=call, name="pool-fake-" + name, daemon=True)
-        self._calls[name] = item, thread, errors
-        thread.start()
+        item = Item(name, next(self._grants.epochs), lambda: math.inf)
+        self._grants.start(item)
         return item
 
     def revoke(self, name: str, timeout: float = 60.0) -> None:
-        """Makes held() false, and then does what wait() does."""
-        self._find(name)[0]._stopped.set()
-        self.wait(name, timeout)
+        """Makes held() false, cancels a task, and then does what wait() does."""
+        self._find(name)._stop()
+        self._grants.wait(name, timeout, "revoke")
 
     def wait(self, name: str, timeout: float = 60.0) -> None:
         """Waits until the function has returned, and raises what it has raised. Raises TimeoutError if it still runs."""
-        _, thread, errors = self._find(name)
-        thread.join(timeout)
-        if thread.is_alive():
-            raise TimeoutError(f"the work on {name} still runs after {timeout:g} s: it must return once held() is false")
-        del self._calls[name]
-        if errors:
-            raise errors[0]
+        self._find(name)
+        self._grants.wait(name, timeout, "wait")
 
     def close(self) -> None:
         """Revokes all items."""
-        with contextlib.ExitStack() as waits:
-            for name, (item, _, _) in list(self._calls.items()):
-                item._stopped.set()
-                waits.callback(self.wait, name)
+        self._grants.close()
 
-    def _find(self, name: str) -> tuple[Item, threading.Thread, list[BaseException]]:
-        if name not in self._calls:
+    async def revoke_async(self, name: str, timeout: float = 60.0) -> None:
+        await _in_thread(lambda: self.revoke(name, timeout))
+
+    async def wait_async(self, name: str, timeout: float = 60.0) -> None:
+        await _in_thread(lambda: self.wait(name, timeout))
+
+    async def close_async(self) -> None:
+        await _in_thread(self.close)
+
+    def _find(self, name: str) -> Item:
+        if name not in self._grants.calls:
             raise ValueError(f"{name!r} isn't granted: call grant() first")
-        return self._calls[name]
+        return self._grants.calls[name][0]
+
+
+class FakeElection:
+    """Runs a leader's function in unit tests, without a daemon. The test decides when it leads.
+
+        with FakeElection(bill) as election:
+            election.elect()       # bill runs in a thread, or as a task
+            election.depose()      # waits until it has returned, and raises what it has raised
+
+    In a coroutine, use `async with` and the methods that end in _async.
+    """
+
+    def __init__(self, function: Callable[[Term], object], name: str = "test"):
+        _check_name("name", name)
+        self._name = name
+        self._grants = _FakeGrants(function)
+
+    def __enter__(self) -> FakeElection:  # noqa: PYI034 - typing.Self needs Python 3.11
+        return self
+
+    def __exit__(self, *exception: object) -> None:
+        self.close()
+
+    async def __aenter__(self) -> FakeElection:  # noqa: PYI034
+        return self
+
+    async def __aexit__(self, *exception: object) -> None:
+        await self.close_async()
+
+    def elect(self) -> Term:
+        """Starts the function. Each term has a higher epoch."""
+        if self._grants.calls:
+            raise ValueError("it is elected already: call depose() first")
+        term = Term(self._name, next(self._grants.epochs), lambda: math.inf)
+        self._grants.start(term)
+        return term
+
+    def depose(self, timeout: float = 60.0) -> None:
+        """Ends the term, waits until the function has returned, and raises what it has raised. Raises TimeoutError if it still runs."""
+        if not self._grants.calls:
+            raise ValueError("it isn't elected: call elect() first")
+        self._grants.calls[self._name][0]._stop()
+        self._grants.wait(self._name, timeout, "depose")
+
+    def close(self) -> None:
+        """Ends the term, if there is one."""
+        self._grants.close()
+
+    async def depose_async(self, timeout: float = 60.0) -> None:
+        await _in_thread(lambda: self.depose(timeout))
+
+    async def close_async(self) -> None:
+        await _in_thread(self.close)

@@ -6,13 +6,18 @@ import contextlib
 import math
 import os
 import threading
+import time
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
+from ._calls import _Function
 from ._checks import _check_labels, _check_listener, _check_name, _check_number, _check_placement
 from ._client import RingClient
 from ._errors import RegistrationError
+from ._fake_leader import _FakeCandidate, _FakeRingElection
 from ._handover import Handover
+from ._loops import _in_thread, _running_loop
+from ._pool_link import _PoolLink
 from ._registrar import _STATES, _Confirmation
 from ._registration import Registration
 from ._ring import Ring
@@ -30,7 +35,8 @@ class FakeRing:
             ring.add("b")
             ring.settle()      # move has finished its work for b
 
-    All clients have a change when the call that makes it returns. Any thread may use it.
+    All clients have a change when the call that makes it returns. Any thread may use it. Of the registrations that
+    have called lead(), the first ACTIVE one leads; settle() waits for that. In a coroutine, use settle_async().
     """
 
     def __init__(self, name: str = "test", replicas: int = 1, spread: str = "hosts"):
@@ -43,6 +49,7 @@ class FakeRing:
         self._instances: dict[str, dict[str, Any]] = {}  # as in a daemon's stream, but with all tokens that they claim
         self._registrations: dict[str, Registration] = {}
         self._clients: list[RingClient] = []
+        self._election = _FakeRingElection(self._changed)
 
     def __enter__(self) -> FakeRing:  # noqa: PYI034 - typing.Self needs Python 3.11
         return self
@@ -87,7 +94,7 @@ class FakeRing:
         on_handover: Callable[[Handover], object] | None = None,
     ) -> Registration:
         """Like ringdaemon.register, but the listener is called without a delay."""
-        _check_listener(on_handover)
+        _check_listener("on_handover", on_handover)
         instance = self._new_instance(id, host, address, labels, weight, "JOINING", zone)
         with self._change():
             if id in self._instances and self._instances[id]["status"] == "healthy":
@@ -96,7 +103,7 @@ class FakeRing:
             client = self._new_client(None)
             incarnation, first = instance["registration"]["incarnation"], _Confirmation("JOINING", "", 0, math.inf)
             registration = self._registrations[id] = Registration(client, id, incarnation, _FakeRegistrar(self, instance), first, 0)
-            client._start(on_handover, 0)
+            client._start(_Function(on_handover, _running_loop()) if on_handover else None, 0)
         return registration
 
     def client(self, on_change: Callable[[Ring, Ring], object] | None = None) -> RingClient:
@@ -109,18 +116,35 @@ class FakeRing:
         return client
 
     def settle(self, timeout: float = 60.0) -> None:
-        """Waits until all listeners have finished the latest view. Raises TimeoutError with the cause."""
+        """Waits until all listeners have finished the latest view, and the lead has moved. Raises TimeoutError with the cause."""
 
         def busy() -> list[str]:
             due = (one for one in self._clients if one._listener and one._listener.is_due())
-            return [f"{one.self_id}: {one.problem or 'the hand-over listener is still running'}" for one in due]
+            causes = [f"{one.self_id}: {one.problem or 'the hand-over listener is still running'}" for one in due]
+            announcing = any(one._announcement and one._announcement.function.uses_loop and not one._announcement.wait(0) for one in self._clients)
+            return causes + ["on_change is still running"] * announcing + self._election.busy()
 
+        deadline = time.monotonic() + timeout
         with self._changed:
-            if not self._changed.wait_for(lambda: not busy(), timeout):
-                raise TimeoutError(f"ring {self._name} hasn't settled after {timeout:g} s: " + "; ".join(busy()))
+            while busy():
+                for function in self._functions():
+                    function.check_may_block("settle")
+                if time.monotonic() >= deadline:
+                    raise TimeoutError(f"ring {self._name} hasn't settled after {timeout:g} s: " + "; ".join(busy()))
+                self._changed.wait(0.01)
+
+    async def settle_async(self, timeout: float = 60.0) -> None:
+        """Like settle(), without blocking the event loop."""
+        await _in_thread(lambda: self.settle(timeout))
+
+    def _functions(self) -> Iterator[_Function]:
+        """Those that settle() waits for."""
+        yield from (one._listener.function for one in self._clients if one._listener)
+        yield from (one._on_change for one in self._clients if one._on_change)
+        yield from (one._candidate._function for one in self._registrations.values() if one._candidate)
 
     def close(self) -> None:
-        """Stops the listeners and closes all clients, without a hand-over."""
+        """Stops the listeners and the leader, and closes all clients, without a hand-over."""
         with self._changed:
             for registration in self._registrations.values():
                 registration._end(f"the fake ring {self._name} is closed")
@@ -170,6 +194,7 @@ class FakeRing:
         """Holds the lock during a change, and then gives the new view to all clients."""
         with self._changed:
             yield
+            self._election.decide()
             self._clients = [client for client in self._clients if not client._closed]
             views_before = [(client, client.ring) for client in self._clients]
             event = self._event()
@@ -215,3 +240,10 @@ class _FakeRegistrar:
 
     def stop_renewing(self) -> None:
         pass
+
+    def candidate_link(self, id: str, fields: Mapping[str, Any]) -> _PoolLink:
+        return _FakeCandidate(self._ring._election, self._instance["id"], self._is_active)
+
+    def _is_active(self) -> bool:
+        instance = self._instance
+        return self._ring._instances.get(instance["id"]) is instance and (instance["state"], instance["status"]) == ("ACTIVE", "healthy")

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import threading
-from collections.abc import Callable
 from typing import TYPE_CHECKING
 
+from ._calls import _Call, _Function
 from ._errors import NotOwnerError, _describe, _logger
 from ._ring import Instance, Ring
 from ._tokens import Ranges
@@ -39,13 +39,13 @@ class Handover:
 class _Listener:
     """Calls on_handover in a thread of its own, until it has finished the client's latest view. The client's lock guards all fields."""
 
-    def __init__(self, client: RingClient, on_handover: Callable[[Handover], object], delay: float):
+    def __init__(self, client: RingClient, on_handover: _Function, delay: float):
+        self.function = on_handover
         self.finished = Ring({}, [], [], 1, False)  # the view of the last call that returned
         self.failure = ""  # of the last call
         self.stopped = False
         self.thread = threading.Thread(target=self._run, args=(delay,), name="ring-handover-" + client._name, daemon=True)
         self._client = client
-        self._on_handover = on_handover
         self._finished_changes = 0  # the client's number of changes at that view
 
     def is_due(self) -> bool:
@@ -72,15 +72,22 @@ class _Listener:
                     return
                 view, changes, id = client._sent, client._changes, client.self_id
             holds = view.ranges(id)
-            try:
-                self._on_handover(Handover(client, view, holds - held if view.key_hash == self.finished.key_hash else holds))
+            call = _Call(self.function, Handover(client, view, holds - held if view.key_hash == self.finished.key_hash else holds))
+            call.begin()
+            while not call.wait(0.1):
+                if self.stopped:
+                    call.cancel()
+            if call.cancelled:
+                return
+            error = call.failure()
+            if not error:
                 failure, delay = "", 0
-            except BaseException as error:  # also sys.exit(), which would end only this thread
+            else:
                 failure, delay = "the hand-over listener has failed: " + _describe(error), min(2, delay * 2) if self.failure else 0.1
                 if failure != self.failure:
                     # Peers that refuse or are away are usual during a deploy, so those errors get no traceback.
                     usual = isinstance(error, (OSError, NotOwnerError))
-                    _logger.warning("Ring %s: %s. It will be called again", client._name, failure, exc_info=not usual)
+                    _logger.warning("Ring %s: %s. It will be called again", client._name, failure, exc_info=None if usual else error)
             with client._changed:
                 self.failure = failure
                 if not failure:

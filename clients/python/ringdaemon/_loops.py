@@ -7,8 +7,8 @@ import concurrent.futures
 import contextvars
 import os
 import threading
-from collections.abc import Callable
-from typing import Any, Coroutine, Generator, TypeVar
+from collections.abc import Callable, Generator
+from typing import Any, Coroutine, TypeVar
 
 _T = TypeVar("_T")
 _library_loops: dict[int, asyncio.AbstractEventLoop] = {}  # by process, because a forked child lacks the loop's thread

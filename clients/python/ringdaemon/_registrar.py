@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import json
+import os
 import time
 import urllib.parse
 from collections.abc import Mapping
@@ -11,6 +12,7 @@ from typing import Any, NamedTuple, Protocol
 
 from ._connection import _Connection, _ring_path
 from ._daemon import _Daemon
+from ._pool_link import _HttpPoolLink, _PoolLink
 
 _STATES = ("JOINING", "ACTIVE", "LEAVING")  # of a registration, which only moves forward
 
@@ -22,6 +24,7 @@ class _Confirmation(NamedTuple):
     registered_at: str
     sent: float  # when the request was sent
     valid_until: float
+    incarnation: str = ""  # of the instance; empty in a FakeRing
 
 
 class _Registrar(Protocol):
@@ -36,12 +39,19 @@ class _Registrar(Protocol):
     def stop_renewing(self) -> None:
         """Ends the renewal that is waiting."""
 
+    def candidate_link(self, id: str, fields: Mapping[str, Any]) -> _PoolLink:
+        """For a candidate of this instance in the election of its ring's leader."""
+
 
 class _HttpRegistrar:
     """The requests about one registration."""
 
-    def __init__(self, daemon: _Daemon, ring: str, id: str, fields: Mapping[str, Any]):
+    def __init__(self, daemon: _Daemon, ring: str, id: str, fields: Mapping[str, Any], shared: bool):
+        self.incarnation = os.urandom(12).hex()  # a shared process adopts that of its instance
+        self._process = os.urandom(12).hex() if shared else None
         self._daemon = daemon
+        self._ring = ring
+        self._id = id
         self._path = f"{_ring_path(ring)}/registrations/{urllib.parse.quote(id, safe='')}"
         self._fields = fields
         self.renewals = _Connection(daemon)
@@ -55,7 +65,7 @@ class _HttpRegistrar:
         return self._put(self.renewals, "?wait=3s&handover=" + handover, state, registered_at, timeout=6)
 
     def _put(self, connection: _Connection, query: str, state: str, registered_at: str, timeout: float) -> _Confirmation:
-        fields = {**self._fields, "state": state, "registeredAt": registered_at or None}
+        fields = {**self._fields, "incarnation": self.incarnation, "process": self._process, "state": state, "registeredAt": registered_at or None}
         body = json.dumps({name: value for name, value in fields.items() if value is not None}).encode()
         sent = time.monotonic()
         response = connection.request("PUT", self._path + query, timeout, body)
@@ -63,11 +73,17 @@ class _HttpRegistrar:
             answer = json.loads(response.read(100_000))
             if answer["state"] not in _STATES:
                 raise ValueError(f"the registration has the state {answer['state']}, which this client doesn't know: upgrade it")
-            return _Confirmation(answer["state"], answer["registeredAt"], sent, sent + answer["validMillis"] / 1000)
+            if self._process:
+                self.incarnation = answer["incarnation"]
+            return _Confirmation(answer["state"], answer["registeredAt"], sent, sent + answer["validMillis"] / 1000, self.incarnation)
 
     def delete(self, timeout: float) -> None:
         with contextlib.closing(_Connection(self._daemon)) as connection:
-            connection.request("DELETE", f"{self._path}?incarnation={self._fields['incarnation']}", timeout)
+            process = f"&process={self._process}" if self._process else ""
+            connection.request("DELETE", f"{self._path}?incarnation={self.incarnation}{process}", timeout)
 
     def stop_renewing(self) -> None:
         self.renewals.abort()
+
+    def candidate_link(self, id: str, fields: Mapping[str, Any]) -> _PoolLink:
+        return _HttpPoolLink(self._daemon, "elections", self._ring, id, {**fields, "instance": self._id})

@@ -6,25 +6,26 @@ import contextlib
 import math
 import os
 import random
-import socket
 import threading
 import time
-from collections.abc import Callable, Mapping
+from collections.abc import AsyncIterator, Callable
 from typing import Any, cast
 
-from ._checks import _check_labels, _check_listener, _check_name, _check_number, _check_placement
+from ._checks import _check_listener, _check_seconds
 from ._client import RingClient
 from ._connection import _RequestError
-from ._daemon import _Daemon
-from ._errors import RegistrationError, _logger
-from ._handover import Handover
-from ._loops import _T
+from ._errors import PoolError, RegistrationError, _logger
+from ._item import Term
+from ._leader import Leader
+from ._loops import _T, _in_thread
 from ._registrar import _STATES, _Confirmation, _HttpRegistrar, _Registrar
 from ._ring import Instance, Ring, _Registered
 from ._route import _Route
+from ._sharing import _Sharing
+from ._signals import _in_main_thread, _SignalDelay
+from ._worker import _worker_fields, _worker_id
 
-_MAX_NUMBERED_IDS = 256  # as many registrations as a daemon takes
-_FIRST_HANDOVER_DELAY = 1.0  # seconds in which the peers learn of a newcomer, and begin to send it their writes
+_UNCONFIRMED = _Confirmation("JOINING", "", -math.inf, -math.inf)
 
 
 def _request_timeout(deadline: float) -> float:
@@ -33,10 +34,10 @@ def _request_timeout(deadline: float) -> float:
 
 
 class Registration:
-    """This process as an instance of a ring. register() makes it; `with` calls leave() at the end. Any thread may use it.
+    """This process as an instance of a ring. register() makes it; `with` and `async with` leave at the end. Any thread may use it.
 
     It is JOINING until ready(), ACTIVE until leave(), and LEAVING until the listener has handed over its keys.
-    In a forked child, lookups work, but is_mine, holds, ready and leave raise RegistrationError.
+    In a forked child, lookups work, but the other methods raise RegistrationError, unless the registration is shared.
     """
 
     def __init__(self, client: RingClient, id: str, incarnation: str, registrar: _Registrar, first: _Confirmation, ttl: float):
@@ -53,6 +54,10 @@ class Registration:
         self._leaver: threading.Thread | None = None  # the thread that has called leave() first
         self._has_left = False
         self._renewer: threading.Thread | None = None
+        self._sharing: _Sharing | None = None
+        self._joined = True  # false while a shared registration is left to other processes
+        self._candidate: Leader | None = None  # of this process
+        self._start_candidate: Callable[[], None] | None = None  # set while that candidate is to be started, here or after a fork
         client.self_id, client._incarnation, client._valid_until = id, incarnation, first.valid_until
 
     def __enter__(self) -> Registration:  # noqa: PYI034 - typing.Self needs Python 3.11
@@ -62,11 +67,18 @@ class Registration:
         if not self.ring._forked:
             self.leave()
 
+    async def __aenter__(self) -> Registration:  # noqa: PYI034
+        return self
+
+    async def __aexit__(self, *exception: object) -> None:
+        if not self.ring._forked:
+            await self.leave_async()
+
     @property
     def problem(self) -> str:
-        """What is wrong with the registration, the view or the listener; otherwise empty."""
+        """What is wrong with the registration, the view, the listener or the candidate; otherwise empty."""
         client = self.ring
-        if client._forked:
+        if client._forked or not (self._joined or self._ended):
             return client.problem
         own = client._self_in(client._sent)
         if self._ended or self._failure:
@@ -75,7 +87,10 @@ class Registration:
             return "the daemon's confirmation of the registration has run out"
         if isinstance(own, _Registered) and not own.healthy:
             return "; ".join(filter(None, [f"{self.id} isn't healthy: {own._reason}", client.problem]))
-        return client.problem or ("" if own else f"the daemon's view doesn't show {self.id}")
+        if not own:
+            return client.problem or f"the daemon's view doesn't show {self.id}"
+        candidate = self._candidate
+        return client.problem or (f"it can't be the ring's leader: {candidate.problem}" if candidate and candidate._refusals else "")
 
     def is_mine(self, key: str | bytes) -> bool:
         """Whether this process handles the key. False while the daemon doesn't confirm the registration, or the view is too old."""
@@ -96,17 +111,84 @@ class Registration:
         raises TimeoutError with the cause; it never interrupts a function. Any other exception is passed on, because the call may
         have been executed. If the call is idempotent, it also tries again after I/O errors.
         """
-        return cast(_T, _Route(self.ring, key, local, remote, timeout, idempotent).run(to_all=False))
+        return cast(_T, _Route(self, key, local, remote, timeout, idempotent).run(to_all=False))
 
     def route_all(
         self, key: str | bytes, local: Callable[[], object], remote: Callable[[Instance], object], timeout: float = 10.0, idempotent: bool = False
     ) -> Any:
         """Like route(), but ends when every holder of the key has accepted the call once, and has no result. In a coroutine, await it."""
-        return _Route(self.ring, key, local, remote, timeout, idempotent).run(to_all=True)
+        return _Route(self, key, local, remote, timeout, idempotent).run(to_all=True)
+
+    def lead(
+        self, function: Callable[[Term], object] | None = None, *, id: str | None = None, lease: float = 15.0, stop_time: float = 2.0
+    ) -> Leader:
+        """Makes this process a candidate for the leader of its ring, in the background, while it is ACTIVE. See Leader.
+
+        leave() ends the candidacy first. Each process of a shared registration is a candidate of its own.
+        """
+        self.ring._check_not_forked()
+        _check_listener("function", function)
+        fields = _worker_fields(None, None, lease, stop_time)
+        _worker_id(id)
+        self._take_part()
+        candidate = Leader.__new__(Leader)
+
+        def start() -> None:
+            chosen = _worker_id(id)
+            candidate._set_up_candidate(self.ring._name, function, chosen, self._registrar.candidate_link(chosen, fields), stop_time, False)
+            candidate._before_asking = self.ring._before_asking
+            candidate._set_available(self._state == "ACTIVE")
+            candidate._start()
+            self._candidate = candidate
+
+        with self.ring._changed:
+            self._check_not_leaving()
+            if self._candidate and not self._candidate._rules.leaving:
+                raise RegistrationError(f"{self.id} is a candidate in ring {self.ring._name} already: call lead() once")
+            start()
+            self._start_candidate = start
+        return candidate
+
+    @contextlib.asynccontextmanager
+    async def serving(self, pause: float = 1.0, timeout: float = 60.0) -> AsyncIterator[Registration]:
+        """For the lifespan of a web server: calls ready() and leave_on_signal() at the start, and leave() at the end."""
+        _check_seconds("pause", pause)
+        async with contextlib.AsyncExitStack() as at_end:
+            at_end.push_async_callback(self.leave_async, timeout)
+            await self.ready_async(timeout)
+            if _in_main_thread():  # elsewhere, as in a test, the server gets no signals either
+                at_end.callback(_SignalDelay(lambda: self._leave_before_stop(pause, timeout)).close)
+            yield self
+
+    def leave_on_signal(self, pause: float = 1.0, timeout: float = 60.0) -> None:
+        """On SIGTERM or Ctrl-C, leaves the ring while the server's port is still open. Call it in the main thread, after signal.signal().
+
+        The earlier handler gets the signal after the pause, in which the peers learn of the change. Lookups and route() go on.
+        """
+        self.ring._check_not_forked()
+        _check_seconds("pause", pause)
+        _SignalDelay(lambda: self._leave_before_stop(pause, timeout))
+
+    def _leave_before_stop(self, pause: float, timeout: float) -> None:
+        try:
+            self._leave(timeout, keep_following=True)
+        except TimeoutError as error:
+            _logger.error("%s", error)
+        time.sleep(pause)
+
+    async def ready_async(self, timeout: float = 60.0) -> None:
+        """Like ready(), without blocking the event loop."""
+        self._take_part()
+        await _in_thread(lambda: self.ready(timeout))
+
+    async def leave_async(self, timeout: float = 60.0) -> None:
+        """Like leave(), without blocking the event loop."""
+        await _in_thread(lambda: self.leave(timeout))
 
     def ready(self, timeout: float = 60.0) -> None:
         """Waits until the listener has fetched this process's keys, and then becomes ACTIVE. Raises TimeoutError with the cause."""
         self._check_caller("ready")
+        self._take_part()
         client, listener = self.ring, self.ring._listener
         deadline = time.monotonic() + timeout
 
@@ -116,9 +198,8 @@ class Registration:
 
         def wait_for(condition: Callable[[], bool]) -> None:
             with client._changed:
-                met = client._changed.wait_for(lambda: self._ended or self._leaver or condition(), deadline - time.monotonic())
-                if self._ended or self._leaver:
-                    raise RegistrationError(self._ended or f"{self.id} is leaving ring {client._name}")
+                met = self._wait_for("ready", lambda: self._ended or self._leaver or condition(), deadline)
+                self._check_not_leaving()
                 if not met:
                     raise TimeoutError(f"{self.id} isn't ready in ring {client._name} after {timeout:g} s: {self._cause('ACTIVE')}")
 
@@ -131,40 +212,79 @@ class Registration:
         self._was_ready = True
 
     def leave(self, timeout: float = 60.0) -> None:
-        """Becomes LEAVING, waits until the listener has handed over the keys, and removes the registration.
+        """Gives up the lead, becomes LEAVING, waits until the listener has handed over the keys, and removes the registration.
 
         After the timeout it removes the registration all the same, and then raises TimeoutError with the cause.
         """
         self._check_caller("leave")
+        if self._candidate and not self._candidate._done.is_set() and not self._candidate._function.is_calling():
+            self._candidate._function.check_may_block("leave")
+        self._leave(timeout, keep_following=False)
+
+    def _leave(self, timeout: float, keep_following: bool) -> None:
         client, listener = self.ring, self.ring._listener
         deadline = time.monotonic() + timeout
         with client._changed:
             if self._leaver:  # it is this thread if a signal handler has interrupted leave()
-                if not client._changed.wait_for(lambda: self._has_left or self._leaver is threading.current_thread(), timeout):
+                if not self._wait_for("leave", lambda: self._has_left or self._leaver is threading.current_thread(), deadline):
                     raise TimeoutError(f"{self.id} is still leaving ring {client._name} after {timeout:g} s: {self._cause('LEAVING')}")
+                if self._has_left and not keep_following:
+                    client.close()
                 return
-            self._leaver, self._state = threading.current_thread(), "LEAVING"
+            self._leaver = threading.current_thread()
             client._changed.notify_all()
         problems = []
         try:
-            if not self._ended:  # if this request fails, the renewals send the state
-                self._send(lambda: self._registrar.put("LEAVING", self._confirmation.registered_at, _request_timeout(deadline)))
+            if self._sharing:
+                self._sharing.release_masters()
+            self._end_candidacy(deadline)
             with client._changed:
-                if not client._changed.wait_for(
-                    lambda: not listener or self._ended or self._shows(listener.finished, "LEAVING"), deadline - time.monotonic()
-                ):
-                    problems.append(f"hasn't handed over its keys after {timeout:g} s: {self._cause('LEAVING')}")
+                self._state = "LEAVING"
+            if self._joined and not self._ended:  # if this request fails, the renewals send the state
+                self._send(lambda: self._registrar.put("LEAVING", self._confirmation.registered_at, _request_timeout(deadline)))
+            if not self._wait_for("leave", lambda: not listener or self._ended or self._shows(listener.finished, "LEAVING"), deadline):
+                problems.append(f"hasn't handed over its keys after {timeout:g} s: {self._cause('LEAVING')}")
         finally:
-            not_removed = self._remove(deadline)
+            not_removed = self._remove(deadline, keep_following)
         if not_removed:
             problems.append(f"couldn't remove its registration, which will expire: {not_removed}")
         if problems:
             raise TimeoutError(f"{self.id} has left ring {client._name}, but " + "; and ".join(problems))
 
+    def _end_candidacy(self, deadline: float) -> None:
+        candidate = self._candidate
+        if candidate:
+            candidate._begin_leaving()
+            if not candidate._function.is_calling():
+                with contextlib.suppress(PoolError):  # a refusal, which it has logged
+                    candidate._wait("leave", deadline - time.monotonic())
+
+    def _wait_for(self, method: str, condition: Callable[[], object], deadline: float) -> bool:
+        """Waits in short steps, because a plain listener may turn out to need the event loop that this thread runs."""
+        client = self.ring
+        with client._changed:
+            while not client._changed.wait_for(condition, min(0.1, deadline - time.monotonic())):
+                if client._listener:
+                    client._listener.function.check_may_block(method)
+                if time.monotonic() >= deadline:
+                    return False
+        return True
+
     def _check_caller(self, method: str) -> None:
         self.ring._check_not_forked()
-        if self.ring._listener and self.ring._listener.thread is threading.current_thread():
-            raise RuntimeError(f"{method}() waits for the hand-over listener, so the listener can't call it")
+        listener = self.ring._listener
+        if listener and not listener.stopped:
+            if listener.function.is_calling():
+                raise RuntimeError(f"{method}() waits for the hand-over listener, so the listener can't call it")
+            listener.function.check_may_block(method)
+
+    def _check_not_leaving(self) -> None:
+        if self._ended or self._leaver:
+            raise RegistrationError(self._ended or f"{self.id} is leaving ring {self.ring._name}")
+
+    def _stands_for(self, instance: Instance) -> bool:
+        """Whether calls for that instance belong in this process. Once it has left, a successor or a sharing process may serve its ID."""
+        return instance.id == self.id and not (self._ended and (self._sharing or instance.incarnation != self.incarnation))
 
     def _shows(self, view: Ring, state: str) -> bool:
         own = self.ring._self_in(view)
@@ -178,34 +298,38 @@ class Registration:
         busy = listener and listener.is_due()
         return problem or ("the hand-over listener hasn't finished" if busy else f"the daemon's view doesn't show it as {state}")
 
-    def _remove(self, deadline: float) -> str:
-        """Stops all threads and removes the registration. Returns why that has failed."""
+    def _remove(self, deadline: float, keep_following: bool) -> str:
+        """Stops the threads and removes the registration. Returns why that has failed."""
         client = self.ring
         try:
-            registered = self._end(f"{self.id} has left ring {client._name}")
-            client.close()
-            deadline = min(deadline, time.monotonic() + self._ttl)  # later, the registration has expired anyway
-            while registered:
-                try:
-                    self._registrar.delete(_request_timeout(deadline))
-                    break
-                except _RequestError as error:
-                    if error.id_taken:
-                        break
-                    if not error.temporary or time.monotonic() >= deadline:
-                        return str(error)
-                time.sleep(random.uniform(0.1, 0.3))
-            return ""
+            registered = self._end(f"{self.id} has left ring {client._name}") and self._joined
+            if not keep_following:
+                client.close()
+            return self._delete(deadline) if registered else ""
         finally:
             with client._changed:
                 self._has_left = True
                 client._changed.notify_all()
-            for thread in self._renewer, client._follower, client._listener.thread if client._listener else None:
+            for thread in self._renewer, None if keep_following else client._follower, client._listener.thread if client._listener else None:
                 if thread:
                     thread.join(1)  # a listener that hangs can't be stopped
 
+    def _delete(self, deadline: float) -> str:
+        """Returns why it has failed."""
+        deadline = min(deadline, time.monotonic() + self._ttl)  # later, the registration has expired anyway
+        while True:
+            try:
+                self._registrar.delete(_request_timeout(deadline))
+                return ""
+            except _RequestError as error:
+                if error.id_taken:
+                    return ""
+                if not error.temporary or time.monotonic() >= deadline:
+                    return str(error)
+            time.sleep(random.uniform(0.1, 0.3))
+
     def _end(self, reason: str) -> bool:
-        """Stops the renewals and the listener. Returns False if that was done before."""
+        """Stops the renewals, the listener and the candidate. Returns False if that was done before."""
         client = self.ring
         with client._changed:
             if self._ended:
@@ -213,8 +337,11 @@ class Registration:
             self._ended, client._valid_until = reason, -math.inf
             if client._listener:
                 client._listener.stopped = True
+            if self._candidate:
+                self._candidate._begin_leaving()
             client._changed.notify_all()
-        self._registrar.stop_renewing()
+        if self._joined:
+            self._registrar.stop_renewing()
         return True
 
     def _lose(self, why: str) -> None:
@@ -223,22 +350,31 @@ class Registration:
 
     def _send(self, request: Callable[[], _Confirmation]) -> bool:
         """Makes a request and notes its result. Returns whether it has succeeded."""
-        client = self.ring
+        client, registrar = self.ring, self._registrar
         try:
             answer = request()
         except _RequestError as error:
+            if not self._renews(registrar):
+                return False
             if error.id_taken:
                 self._lose(str(error))
             with client._changed:
                 self._failure = f"the registration isn't confirmed: {error}"
+                client._changed.notify_all()
             return False
         with client._changed:
             self._failure = ""
             self._state = max(self._state, answer.state, key=_STATES.index)
-            if answer.sent >= self._confirmation.sent and not self._ended:
+            if answer.sent >= self._confirmation.sent and self._renews(registrar):
                 self._confirmation, client._valid_until = answer, answer.valid_until
+                self.incarnation = client._incarnation = answer.incarnation or self.incarnation
+            if self._candidate:
+                self._candidate._set_available(self._state == "ACTIVE")
             client._changed.notify_all()
         return True
+
+    def _renews(self, registrar: _Registrar) -> bool:
+        return registrar is self._registrar and self._joined and not self._ended
 
     def _handover_progress(self) -> str:
         return self.ring._listener.progress() if self.ring._listener else "none"
@@ -250,7 +386,7 @@ class Registration:
     def _renew(self, registrar: _HttpRegistrar) -> None:
         failures = 0  # in a row
         with contextlib.closing(registrar.renewals):
-            while not self._ended:
+            while self._renews(registrar):
                 began = time.monotonic()
                 if self._send(lambda: registrar.renew(self._state, self._confirmation.registered_at, self._handover_progress())):
                     if failures > 1:
@@ -260,86 +396,64 @@ class Registration:
                     # The first failure may be only a closed connection, and the daemon allows a second to replace that.
                     failures += 1
                     pause = 0 if failures == 1 else random.uniform(0.1, min(0.5, 0.1 * failures))
-                    if failures == 2 and not self._ended:
+                    if failures == 2 and self._renews(registrar):
                         _logger.warning("%s keeps trying to renew its registration in ring %s: %s", self.id, self.ring._name, self._failure)
                 with self.ring._changed:
-                    self.ring._changed.wait_for(lambda: self._ended, pause)
+                    self.ring._changed.wait_for(lambda: not self._renews(registrar), pause)
 
+    # The steps of a shared registration. _Sharing decides when they are taken.
 
-def register(
-    ring: str,
-    *,
-    port: int | None = None,
-    id: str | None = None,
-    address: str | None = None,
-    zone: str | None = None,
-    weight: int = 1,
-    labels: Mapping[str, str] | None = None,
-    replicas: int = 1,
-    spread: str = "hosts",
-    ttl: float = 10.0,
-    on_handover: Callable[[Handover], object] | None = None,
-    url: str | None = None,
-    token: str = "",
-    ca_file: str | None = None,
-) -> Registration:
-    """Makes this process a JOINING instance of a ring, which is created on first use. Call ready() next.
+    def _share(self, sharing: _Sharing) -> None:
+        self._sharing, self.ring._before_asking = sharing, sharing.serve
 
-    port, address  where other processes reach this one; the default address is that of the host
-    id             decides which keys it gets; by default HOSTNAME-PORT, or without a port the first free HOSTNAME-N
-    weight         1 to 32; its share of the keys, relative to the others
-    replicas       1 to 16; how many owners a key has
-    spread         the owners of a key are on different "hosts", in different "zones", or "anywhere"
-    ttl            1 to 600; the seconds for which the registration holds without a renewal
-    on_handover    moves this process's data whenever the ring changes; see Handover
-    url, token, ca_file  of this host's daemon; by default they are found as the commands find them
+    def _take_part(self) -> None:
+        if self._sharing:
+            self._sharing.take_part()
 
-    While the daemon is away or another process has the ID, it tries for twice the ttl. Then it raises RegistrationError.
-    """
-    _check_name("ring", ring)
-    if id is not None:
-        _check_name("id", id)
-    if port is not None:
-        _check_number("port", port, 65535)
-    _check_number("weight", weight, 32)
-    _check_placement(replicas, spread)
-    _check_labels(labels)
-    _check_listener(on_handover)
-    if not isinstance(ttl, (int, float)) or not 1 <= ttl <= 600:
-        raise ValueError(f"ttl must be from 1 to 600 seconds, not {ttl!r}")
-    daemon = _Daemon(url, token, ca_file)
-    incarnation = os.urandom(12).hex()
-    fields = {
-        "incarnation": incarnation,
-        "address": address,
-        "port": port,
-        "zone": zone,
-        "weight": weight,
-        "labels": dict(labels) if labels else None,
-        "replicas": replicas,
-        "spread": spread,
-        "ttl": f"{round(ttl * 1000)}ms",
-    }
-    deadline = time.monotonic() + 2 * ttl
-    number = 1
-    while True:
-        chosen = id or f"{socket.gethostname()}-{port or number}"
-        registrar = _HttpRegistrar(daemon, ring, chosen, fields)
-        try:
-            first = registrar.put("JOINING", "", _request_timeout(deadline))
-            break
-        except _RequestError as error:
-            numbered = error.id_taken and not id and not port
-            if numbered and number < _MAX_NUMBERED_IDS:
-                number += 1
-            elif not numbered and (error.id_taken or error.temporary) and time.monotonic() < deadline:
-                time.sleep(0.25)
-            else:
-                advice = " (the daemon is too old for registrations: upgrade it)" if error.status in (404, 405) else ""
-                raise RegistrationError(f"can't register {chosen} in ring {ring}: {error}{advice}") from None
-    client = RingClient.__new__(RingClient)
-    client._set_up(ring, [daemon], threading.Condition(), None)
-    registration = Registration(client, chosen, incarnation, registrar, first, ttl)
-    client._start(on_handover, _FIRST_HANDOVER_DELAY)
-    registration._start_renewing(registrar)
-    return registration
+    def _join(self, registrar: _HttpRegistrar) -> None:
+        """Begins to renew the registration as a new process of the instance, in the state that it has reached."""
+        with self.ring._changed:
+            if not self._ended and not self._leaver:
+                self._registrar, self._joined, self._confirmation, self._failure, self._was_ready = registrar, True, _UNCONFIRMED, "", False
+                self._start_renewing(registrar)
+
+    def _await_confirmation(self, timeout: float) -> None:
+        def is_decided() -> bool:
+            return bool(self._ended or self._failure) or (self._confirmation is not _UNCONFIRMED and self._is_shown())
+
+        with self.ring._changed:
+            self.ring._changed.wait_for(is_decided, timeout)
+
+    def _is_shown(self) -> bool:
+        return self._shows(self.ring._sent, "ACTIVE") or self._shows(self.ring._sent, self._state)
+
+    def _withdraw(self) -> None:
+        """Leaves the instance and the candidacy to other processes."""
+        with self.ring._changed:
+            self._joined, self.ring._valid_until = False, -math.inf
+            candidate = self._suspend_candidacy(resumes=True)
+            if candidate:
+                candidate._begin_leaving()
+        self._registrar.stop_renewing()
+        not_removed = self._delete(math.inf)
+        if not_removed:
+            _logger.warning("Process %d stays a part of %s in ring %s until its ttl ends: %s", os.getpid(), self.id, self.ring._name, not_removed)
+        if candidate:
+            candidate._done.wait()  # before it can be started again
+
+    def _after_fork(self, keeps_candidacy: bool) -> None:
+        self.ring._forked, self.ring._valid_until, self._joined, self._renewer = False, -math.inf, False, None
+        self._suspend_candidacy(keeps_candidacy)
+        if self._leaver:  # that thread doesn't exist here
+            self._ended, self._has_left = f"{self.id} has left ring {self.ring._name}", True
+
+    def _suspend_candidacy(self, resumes: bool) -> Leader | None:
+        candidate, self._candidate = self._candidate, None
+        if not resumes or (candidate and candidate._rules.leaving):
+            self._start_candidate = None
+        return candidate
+
+    def _resume_candidacy(self) -> None:
+        with self.ring._changed:
+            if self._start_candidate and not (self._candidate or self._ended or self._leaver):
+                self._start_candidate()

@@ -279,6 +279,13 @@ class Ring:
         except NoOwnersError:
             return None
 
+    def _without(self, id: str) -> Ring:
+        """The view in which that instance is LEAVING."""
+        if id not in self.instances:
+            return self
+        instances = {**self.instances, id: Instance(*self.instances[id])._replace(state="LEAVING")}
+        return Ring(instances, self._tokens, self._ids, self.replicas, self.zone_aware, self.key_hash, _tokens_by_id=self._tokens_by_id)
+
     def _has_owners(self) -> bool:
         return bool(self._serving)
 

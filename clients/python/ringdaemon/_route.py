@@ -9,14 +9,16 @@ import socket
 import time
 import traceback
 from collections.abc import Callable, Iterator
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from ._calls import _Call, _Function
 from ._checks import _check_function, _check_seconds
-from ._client import RingClient
 from ._errors import NoOwnersError, NotOwnerError, _describe
 from ._loops import _MustAwait, _running_loop
 from ._ring import Instance
+
+if TYPE_CHECKING:
+    from ._registration import Registration
 
 _ROUTE_PAUSE = 0.1  # seconds before the next attempt, unless a newer view arrives
 # Exceptions of httpx, requests, urllib3 and aiohttp, by name, because the client imports none of them.
@@ -28,12 +30,14 @@ class _Route:
     """One call of route() or route_all(). The rules are a coroutine; without a running loop, it blocks and never suspends."""
 
     def __init__(
-        self, client: RingClient, key: str | bytes, local: Callable[[], object], remote: Callable[[Instance], object], timeout: float, idempotent: bool
+        self, me: Registration, key: str | bytes, local: Callable[[], object], remote: Callable[[Instance], object], timeout: float, idempotent: bool
     ):
         _check_function("local", local)
         _check_function("remote", remote)
         _check_seconds("timeout", timeout)
-        self._client = client
+        me.ring._is_current()  # fails in a forked child, unless the registration is shared
+        self._me = me
+        self._client = me.ring
         self._key = key
         self._local = local
         self._remote = remote
@@ -59,10 +63,12 @@ class _Route:
         while True:
             view = client._sent
             for instance in self._targets(to_all):
-                await self._try(instance, client.holds if to_all else client.is_mine)
+                if not self._has_accepted(instance):
+                    await self._try(instance, client.holds if to_all else client.is_mine)
             if self._accepted and not to_all:
                 return self._accepted.popitem()[1]
-            if to_all and client.holders(self._key) and not self._targets(to_all):
+            latest = self._targets(to_all)
+            if latest and all(map(self._has_accepted, latest)):
                 return None
             if time.monotonic() >= deadline:
                 cause = _describe(self._last_error) if self._last_error else "its holders keep changing"
@@ -74,24 +80,28 @@ class _Route:
             while client._sent is view and time.monotonic() < pause_end:
                 await self._sleep(0.01)
 
-    def _targets(self, to_all: bool) -> list[Instance]:
-        """The instances that still have to accept the call."""
+    def _has_accepted(self, instance: Instance) -> bool:
+        return (instance.id, instance.incarnation) in self._accepted
+
+    def _targets(self, to_all: bool) -> tuple[Instance, ...]:
         client = self._client
+        # After leave() the view no longer changes, but requests that were under way still need an answer.
+        view = client._sent._without(client.self_id) if client._closed else client._sent
         try:
-            instances = client.holders(self._key) if to_all else (client.owner(self._key),)
+            instances = view.holders(self._key) if to_all else (view.owner(self._key),)
             if not instances:
                 raise NoOwnersError("no instance holds the key")
         except NoOwnersError as error:
-            self._last_error = NoOwnersError("; ".join(filter(None, [str(error), client.problem])))
-            return []
-        return [one for one in instances if (one.id, one.incarnation) not in self._accepted]
+            self._last_error = NoOwnersError("; ".join(filter(None, [str(error), self._me.problem])))
+            return ()
+        return instances
 
     async def _try(self, instance: Instance, is_here: Callable[[str | bytes], bool]) -> None:
         """Notes the result, or a failure after which the call may be repeated. Raises any other failure."""
-        remote = not self._client._stands_for(instance)
+        remote = not self._me._stands_for(instance)
         try:
             if not remote and not is_here(self._key):
-                raise NotOwnerError("the daemon doesn't confirm that this process has the key")
+                raise NotOwnerError(self._me.problem or "this process doesn't have the key at present")
             result = await (self._call(self._remote, instance) if remote else self._call(self._local))
             self._accepted[instance.id, instance.incarnation] = result
         except Exception as error:
@@ -113,7 +123,7 @@ class _Route:
         if self._on_loop:
             await asyncio.sleep(seconds)
         else:
-            time.sleep(seconds)
+            time.sleep(seconds)  # noqa: ASYNC251 - there is no loop
 
 
 def _causes(error: BaseException) -> Iterator[BaseException]:

@@ -35,15 +35,15 @@ class _Task:
     def enter(self, state: _TaskState, until: float = math.inf) -> None:
         self.state, self.until = state, until
 
-    def fail(self, reason: str, now: float) -> None:
+    def fail(self, reason: str, attempts: int, now: float) -> None:
         if now - self.started >= 60:
             self.failures = 0
         pause_end = now + 2**self.failures
         self.failures += 1
-        if self.failures < 3:
+        if self.failures < attempts:
             self.enter(_TaskState.WAITING, pause_end)
         else:
-            self.give_up(reason, pause_end)
+            self.give_up(reason, pause_end if attempts > 1 else self.started + 1)
 
     def give_up(self, reason: str, release_at: float) -> None:
         self.given_up = reason[:100]
@@ -59,13 +59,15 @@ class _PoolRequest(NamedTuple):
 class _WorkerRules:
     """The loop of docs/pool-protocol.md, without threads, sockets or a clock. After each event, advance() says what to do."""
 
-    def __init__(self, random_name: str, stop_time: float):
+    def __init__(self, random_name: str, stop_time: float, attempts: int):
         self.incarnation = random_name
         self.lease_end = -math.inf  # until the incarnation's first answer
         self.leaving = False
         self.has_news = False  # the daemon should hear something at once, so a request that is waiting there is ended
         self._random_name = random_name
         self._stop_time = stop_time
+        self._attempts = attempts  # of an item whose call fails
+        self._available = True  # otherwise it asks for no items
         self._restarts = 0
         self._previous: str | None = None
         self._ended = False  # the incarnation is over, and its work is stopping
@@ -131,13 +133,17 @@ class _WorkerRules:
         if task.state is not _TaskState.RUNNING:
             task.enter(_TaskState.FINISHED, now)
         elif failure:
-            task.fail(failure, now)
+            task.fail(failure, self._attempts, now)
         else:
             task.enter(_TaskState.FINISHED, task.started + 1)  # a function that returns at once mustn't keep the leader busy
 
     def leave(self) -> None:
         self.has_news |= not self.leaving
         self.leaving = True
+
+    def set_available(self, available: bool) -> None:
+        self.has_news |= available != self._available
+        self._available = available
 
     def has_left(self) -> bool:
         """Whether only the DELETE remains."""
@@ -161,7 +167,7 @@ class _WorkerRules:
         failed = {name: reason for name, (_, reason) in released if reason}
         if failed:
             fields["failed"] = failed
-        if self.leaving:
+        if self.leaving or not self._available:
             fields["max"] = 0
         stopping = any(task.state is _TaskState.STOPPING for task in self._tasks.values())
         waits = not (self.has_news or stopping or len(self._released) > _MAX_RELEASED)
@@ -183,6 +189,11 @@ class _WorkerRules:
     def failed(self, request: _PoolRequest, worker_ended: bool, now: float) -> None:
         self._ended |= worker_ended and request.fields["incarnation"] == self.incarnation
         self._retry_at = now + 0.25
+
+    def refused(self, now: float) -> None:
+        """The daemon doesn't accept the worker at present. Its work stops as after a 410."""
+        self._ended |= self._has_lease()  # without a lease it keeps its incarnation, and so its `previous`
+        self._retry_at = now + 1
 
     def _has_lease(self) -> bool:
         return self.lease_end > -math.inf

@@ -429,7 +429,7 @@ class HandOver(Case):
         self.assertEqual(ring.client().ring.instances, {})
         me.leave(0)
 
-    def test_the_listener_cannot_call_ready_or_leave_nor_be_async(self) -> None:
+    def test_the_listener_cannot_call_ready_or_leave(self) -> None:
         ring = self.fake()
         calls: queue.Queue[Callable[[], None]] = queue.Queue()
         me = ring.register("a", on_handover=lambda _: calls.get(timeout=PATIENCE)())
@@ -437,12 +437,6 @@ class HandOver(Case):
         until(lambda: "ready() waits for the hand-over listener" in me.problem)
         calls.put(me.leave)
         until(lambda: "leave() waits for the hand-over listener" in me.problem)
-
-        async def listener(change: Handover) -> None:
-            pass
-
-        with self.assertRaisesRegex(TypeError, "async"):
-            ring.register("b", on_handover=listener)
 
 
 class Fake(Case):
@@ -498,6 +492,7 @@ class Request(NamedTuple):
 class Refusal(NamedTuple):
     status: int
     type: str = "about:blank"
+    fields: tuple[tuple[str, object], ...] = ()  # further ones of the problem
 
 
 TAKEN = Refusal(409, "/problems/id-taken")
@@ -546,7 +541,7 @@ class ScriptedHandler(BaseHTTPRequestHandler):
         if daemon.tls and not isinstance(self.connection, ssl.SSLSocket):
             self.reply(400, {"type": "about:blank", "detail": "This port uses TLS."}, "Upgrade: TLS/1.2\r\n")
         elif refusal:
-            self.reply(refusal.status, {"type": refusal.type, "detail": f"Detail of {refusal.status}."})
+            self.reply(refusal.status, {"type": refusal.type, "detail": f"Detail of {refusal.status}.", **dict(refusal.fields)})
         elif self.command == "POST":
             self.reply(200, {"version": 1, "leaseMillis": daemon.valid_millis, "hold": daemon.hold, "release": {}})
         elif self.command == "GET":
@@ -912,7 +907,7 @@ def on_change(before, after):
     os.wait()
     forked.set()
 client = ringdaemon.RingClient("cache")
-client._on_change = on_change
+client._on_change = ringdaemon._calls._Function(on_change, None)
 print("following", flush=True)
 forked.wait(60)
 """
@@ -957,9 +952,10 @@ class WorkerRules(unittest.TestCase):
         self.assertGreater(len(cases), 10)
         for case in cases:
             title, *lines = case.strip().splitlines()
-            self.rules = ringdaemon._worker_rules._WorkerRules("w", 2)
+            election = lines[0] == "election"
+            self.rules = ringdaemon._worker_rules._WorkerRules("w", 2, attempts=1 if election else 3)
             with self.subTest(title):
-                for line in lines:
+                for line in lines[election:]:
                     question, _, expected = line.partition(" =")
                     now, kind, *words = question.split()
                     self.assertEqual(self.ask(float(now)) if kind == "ask" else self.apply(float(now), kind, words), expected.strip(), line)
@@ -991,7 +987,7 @@ class WorkerRules(unittest.TestCase):
         return ", ".join(actions + ["left" if self.rules.has_left() else "gave up"] * self.rules.is_over())
 
     def test_releases_are_sent_in_parts(self) -> None:
-        rules = ringdaemon._worker_rules._WorkerRules("w", 2)
+        rules = ringdaemon._worker_rules._WorkerRules("w", 2, attempts=3)
         recalled = {str(number): 1 for number in range(300)}
         request = rules.request(0)
         for version, count in (1, 256), (2, 44):
@@ -1059,14 +1055,14 @@ class Working(HttpCase):
                 answer.wait(PATIENCE)
 
         self.daemon.refuse = delay
-        with mock.patch("ringdaemon._worker._POOL_TIMEOUT", 2 * PATIENCE), Worker("cameras", lambda _: waiting.wait(PATIENCE)):
+        with mock.patch("ringdaemon._pool_link._POOL_TIMEOUT", 2 * PATIENCE), Worker("cameras", lambda _: waiting.wait(PATIENCE)):
             until(lambda: any(one.body.get("released") == {"door": 7} for one in self.daemon.requests))
 
     def test_held_reads_the_clock_itself_and_stays_false(self) -> None:
         with Worker("cameras", self.record) as worker:
             item = self.items.get(timeout=PATIENCE)
             with worker._changed:  # its threads stand still
-                with mock.patch("ringdaemon._worker._lease_clock", return_value=worker._rules.lease_end):
+                with mock.patch("ringdaemon._item._lease_clock", return_value=worker._rules.lease_end):
                     self.assertFalse(item.held())
                 self.assertFalse(item.held())
 
@@ -1111,10 +1107,11 @@ class Working(HttpCase):
         for refusal in Refusal(404, "/problems/unknown-pool"), Refusal(409, "/problems/worker-id-taken"), Refusal(422):
             worker = Worker("cameras", self.record)
             item = self.items.get(timeout=PATIENCE)
-            self.refuse_first(refusal)
+            self.daemon.refuse = mock.Mock(return_value=refusal)
             with self.assertRaisesRegex(PoolError, f"Detail of {refusal.status}.$"):
                 worker.wait(PATIENCE)
             self.assertFalse(item.held())
+            self.refuse_first()
 
     @unittest.skipUnless(hasattr(os, "fork"), "needs fork")
     def test_a_signal_ends_work_and_a_forked_child_holds_nothing(self) -> None:

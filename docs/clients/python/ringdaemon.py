@@ -8,8 +8,9 @@
         me.ready()
         print(me.is_mine("user-17"), me.ring.owner("user-17").address)
 
-RingClient follows a ring without joining it. work() takes items of a pool, each of which has exactly one worker.
-FakeRing and FakePool replace the daemons in unit tests. Problems go to the logger "ringdaemon".
+RingClient follows a ring without joining it. work() takes items of a pool, each of which has exactly one worker. lead() runs a
+function in one process at a time, and once() in one process for each period. All functions may be async.
+FakeRing, FakePool, FakeElection and FakeJobs replace the daemons in unit tests. Problems go to the logger "ringdaemon".
 
 Standard library only, Python 3.8 or newer. docs/client-protocol.md describes the protocol and the rules.
 """
@@ -29,7 +30,9 @@ import itertools
 import json
 import logging
 import math
+import mmap
 import os
+import queue
 import random
 import re
 import signal
@@ -44,20 +47,26 @@ import weakref
 from array import array
 from bisect import bisect_left, bisect_right
 from collections import Counter
-from collections.abc import Awaitable, Callable, Iterable, Iterator, Mapping, MutableSequence, Sequence
+from collections.abc import AsyncIterator, Awaitable, Callable, Generator, Iterable, Iterator, Mapping, MutableSequence, Sequence
 from operator import attrgetter
 from types import MappingProxyType
-from typing import Any, Coroutine, Generator, NamedTuple, Protocol, TypeVar, cast
+from typing import Any, Coroutine, NamedTuple, Protocol, TypeVar, cast
 
 __all__ = [
     "CIRCLE",
     "OPERATIONS",
     "Assignment",
+    "Elected",
+    "FakeElection",
+    "FakeJobs",
     "FakePool",
     "FakeRing",
+    "FakeRun",
     "Handover",
     "Instance",
     "Item",
+    "JobError",
+    "Leader",
     "Move",
     "NoOwnersError",
     "NotOwnerError",
@@ -68,19 +77,257 @@ __all__ = [
     "RegistrationError",
     "Ring",
     "RingClient",
+    "Term",
     "Worker",
+    "add_items",
+    "find_leader",
     "find_worker",
+    "lead",
+    "once",
     "register",
+    "register_async",
+    "remove_items",
+    "set_items",
     "token",
     "work",
 ]
 
 
+# ---- Event loops: the caller's, the library's own, and waiting without blocking one.
+
+_T = TypeVar("_T")
+_library_loops: dict[int, asyncio.AbstractEventLoop] = {}  # by process, because a forked child lacks the loop's thread
+
+
+def _running_loop() -> asyncio.AbstractEventLoop | None:
+    try:
+        return asyncio.get_running_loop()
+    except RuntimeError:
+        return None
+
+
+def _library_loop() -> asyncio.AbstractEventLoop:
+    """Runs the coroutines of callers that have no loop. Its thread starts with the first of them."""
+    process = os.getpid()
+    if process not in _library_loops:
+        new = asyncio.new_event_loop()
+        if _library_loops.setdefault(process, new) is new:
+            threading.Thread(target=new.run_forever, name="ringdaemon-loop", daemon=True).start()
+        else:
+            new.close()
+    return _library_loops[process]
+
+
+def _start_thread(function: Callable[[], _T]) -> concurrent.futures.Future[_T]:
+    """Runs a blocking function in a new thread. The loop's executor won't do, because the application may keep it busy."""
+    future: concurrent.futures.Future[_T] = concurrent.futures.Future()
+    future.set_running_or_notify_cancel()
+
+    def run() -> None:
+        try:
+            future.set_result(function())
+        except BaseException as error:  # noqa: BLE001 - the future raises it
+            future.set_exception(error)
+
+    threading.Thread(target=contextvars.copy_context().run, args=(run,), name="ringdaemon-wait", daemon=True).start()
+    return future
+
+
+async def _in_thread(function: Callable[[], _T]) -> _T:
+    """If the caller is cancelled, the function goes on."""
+    return await asyncio.wrap_future(_start_thread(function))
+
+
+class _MustAwait(Coroutine[Any, Any, _T]):
+    """The result of a call that blocks in a thread but is awaited in a coroutine. Without the await, it would count as true."""
+
+    def __init__(self, method: str, coroutine: Coroutine[Any, Any, _T]):
+        self._method = method
+        self._coroutine = coroutine
+
+    def __bool__(self) -> bool:
+        self.close()
+        raise TypeError(f"in a coroutine, write `await {self._method}(...)`")
+
+    def __await__(self) -> Generator[Any, None, _T]:
+        return self._coroutine.__await__()
+
+    def send(self, value: Any) -> Any:
+        return self._coroutine.send(value)
+
+    def throw(self, *error: Any) -> Any:
+        return self._coroutine.throw(*error)
+
+    def close(self) -> None:
+        self._coroutine.close()
+
+
+# ---- Calls a program's functions, which may be plain or async.
+
+class _Function:
+    """A program's function. Its coroutines run on the given loop, or on the library's if there is none or it is closed."""
+
+    def __init__(self, function: Callable[..., object], loop: asyncio.AbstractEventLoop | None):
+        self.function = function
+        self.declared_async = _is_async(function)
+        self.uses_loop = self.declared_async  # also true once a plain function has returned an awaitable
+        self.context = contextvars.copy_context()
+        self._loop = loop
+        self._process = os.getpid()
+
+    def loop(self) -> asyncio.AbstractEventLoop:
+        usable = self._loop and not self._loop.is_closed() and os.getpid() == self._process
+        return self._loop if self._loop and usable else _library_loop()
+
+    def has_lost_its_loop(self) -> bool:
+        return self.uses_loop and self._loop is not None and self._loop.is_closed()
+
+    def is_calling(self) -> bool:
+        """Whether the current thread or task works for a call of this function."""
+        call = _current_call.get(None)
+        return call is not None and call.function is self and not call.ended.done()
+
+    def check_may_block(self, method: str) -> None:
+        """Raises if the current thread runs this function's coroutines, so that it would wait for them for ever."""
+        running = _running_loop()
+        if self.uses_loop and running and running is self.loop():
+            raise RuntimeError(f"{method}() would block the event loop that it waits for: use `await {method}_async()` or `async with`")
+
+
+class _Call:
+    """One call of a function. If the function returns an awaitable, the call lasts until that has run."""
+
+    def __init__(self, function: _Function, *arguments: object):
+        self.function = function
+        self.ended: concurrent.futures.Future[tuple[Any, BaseException | None]] = concurrent.futures.Future()  # result and error
+        self.loop: asyncio.AbstractEventLoop | None = None  # set once the call is on a loop
+        self.begun = False
+        self.cancelled = False
+        self.always_begins = False  # otherwise a coroutine that is cancelled while its loop is busy never starts
+        self._arguments = arguments
+        self._task: asyncio.Task[tuple[Any, BaseException | None]] | None = None
+        self._ending = threading.Lock()  # the first to end the call takes it for good
+
+    def start(self, thread_name: str) -> None:
+        """Returns at once. Only a plain function gets a thread."""
+        if self.function.declared_async:
+            self.begin()
+            return
+        try:
+            threading.Thread(target=self.begin, name=thread_name, daemon=True).start()
+        except RuntimeError as error:
+            self._end(None, RuntimeError(f"can't start a thread, so use `async def` or set max: {error}"))
+
+    def run(self) -> Any:
+        """Blocks until the call has ended. Returns or raises what the function does."""
+        self.begin()
+        try:
+            while not self.wait(0.1):  # in short steps, because only the main thread runs signal handlers
+                pass
+        except BaseException:
+            self.cancel()
+            raise
+        result, error = self.ended.result()
+        if error:
+            raise error
+        return result
+
+    def begin(self) -> None:
+        """Calls a plain function in this thread. Passes a coroutine to the loop, and doesn't wait for it."""
+        self.begun = True
+        if self.function.declared_async:
+            self._schedule(self.function.loop(), None)
+            return
+        process, before = os.getpid(), _current_call.set(self)
+        try:
+            result = self.function.function(*self._arguments)
+        except BaseException as error:  # also sys.exit(), which would end only this thread
+            if os.getpid() != process:
+                raise
+            self._end(None, error)
+            return
+        finally:
+            _current_call.reset(before)
+        if inspect.isawaitable(result):
+            self.function.uses_loop = True
+            self._schedule(result.get_loop() if isinstance(result, asyncio.Future) else self.function.loop(), result)
+        else:
+            self._end(result, None)
+
+    def wait(self, timeout: float) -> bool:
+        """Returns whether the call has ended."""
+        self.end_if_loop_is_closed()
+        return bool(concurrent.futures.wait([self.ended], timeout).done)
+
+    def end_if_loop_is_closed(self) -> None:
+        if self.loop and self.loop.is_closed():
+            self._end(None, RuntimeError("the event loop was closed before the coroutine had ended"))
+
+    def cancel(self) -> None:
+        """Cancels a coroutine, once, so that its cleanup isn't interrupted. A plain function goes on."""
+        if not self.cancelled:
+            self.cancelled = True
+            if self.loop:
+                with contextlib.suppress(RuntimeError):  # the loop is closed
+                    self.loop.call_soon_threadsafe(self._cancel_task)
+
+    def failure(self) -> BaseException | None:
+        """What the call, which has ended, has raised. A cancellation by cancel() is no failure."""
+        error = self.ended.result()[1]
+        return None if self.cancelled and isinstance(error, asyncio.CancelledError) else error
+
+    def _schedule(self, loop: asyncio.AbstractEventLoop, returned: Awaitable[object] | None) -> None:
+        self.loop = loop
+        try:
+            loop.call_soon_threadsafe(self._create_task, loop, returned, context=self.function.context.copy())
+        except RuntimeError as error:  # the loop is closed
+            self._end(None, error)
+
+    def _create_task(self, loop: asyncio.AbstractEventLoop, returned: Awaitable[object] | None) -> None:
+        task = loop.create_task(self._await(returned))
+        task.add_done_callback(lambda _: self._end(*((None, asyncio.CancelledError()) if task.cancelled() else task.result())))
+
+    async def _await(self, returned: Any) -> tuple[Any, BaseException | None]:
+        _current_call.set(self)
+        self._task = asyncio.current_task()
+        if self.cancelled and not self.always_begins:
+            if inspect.iscoroutine(returned):
+                returned.close()
+            return None, asyncio.CancelledError()
+        if self.cancelled:
+            asyncio.get_running_loop().call_soon(self._cancel_task)
+        try:
+            awaitable: Any = self.function.function(*self._arguments) if returned is None else returned
+            return await awaitable, None
+        except GeneratorExit:  # the loop is closed
+            raise
+        except BaseException as error:  # noqa: BLE001 - also sys.exit(), which would stop the loop
+            return None, error
+
+    def _cancel_task(self) -> None:
+        task, self._task = self._task, None
+        if task:
+            task.cancel()
+
+    def _end(self, result: object, error: BaseException | None) -> None:
+        if self._ending.acquire(blocking=False):
+            self.ended.set_result((result, error))
+
+
+def _is_async(function: object) -> bool:
+    while isinstance(function, functools.partial):
+        function = function.func
+    return inspect.iscoroutinefunction(function) or inspect.iscoroutinefunction(type(function).__call__)
+
+
+_current_call: contextvars.ContextVar[_Call] = contextvars.ContextVar("ringdaemon_call")
+
+
 # ---- Checks of the arguments that programs pass.
 
-def _check_listener(on_handover: object) -> None:
-    if on_handover is not None and (not callable(on_handover) or inspect.iscoroutinefunction(on_handover)):
-        raise TypeError("on_handover must be a function that returns when its work is done, so it can't be async")
+def _check_listener(name: str, value: object) -> None:
+    if value is not None:
+        _check_function(name, value)
 
 
 def _check_function(name: str, value: object) -> None:
@@ -115,9 +362,20 @@ def _check_labels(labels: Mapping[str, str] | None) -> None:
             raise TypeError(f"the names and values of labels must be str, but one is {name!r}: {value!r}")
 
 
-def _check_work(function: object) -> None:
-    if not callable(function) or inspect.iscoroutinefunction(function):
-        raise TypeError("the work must be a function that takes an item and returns when its work has stopped, so it can't be async")
+def _checked_items(items: Iterable[str]) -> list[str]:
+    if isinstance(items, (str, bytes)) or not isinstance(items, Iterable):
+        raise TypeError(f"items must be a list of names, not {items!r}")
+    names = list(items)
+    for name in names:
+        _check_name("each item", name)
+    return names
+
+
+def _check_job(name: str, function: object, every: float) -> None:
+    _check_name("name", name)
+    _check_function("function", function)
+    if isinstance(every, bool) or not isinstance(every, (int, float)) or not 1 <= every <= 366 * 86400:
+        raise ValueError(f"every must be a number of seconds from 1 to 366 days, such as 3600, not {every!r}")
 
 
 # ---- Finds a daemon: its URL, token and certificates.
@@ -239,7 +497,11 @@ class RegistrationError(Exception):
 
 
 class PoolError(Exception):
-    """The daemon has refused a worker or a lookup, or a lookup can't reach it."""
+    """The daemon has refused a worker, a candidate, a lookup or a change of items, or one of the last two can't reach it."""
+
+
+class JobError(Exception):
+    """once() can't tell whether to run its function: the daemon has refused the request, or no leader has decided in time."""
 
 
 def _describe(error: BaseException) -> str:
@@ -251,10 +513,11 @@ def _describe(error: BaseException) -> str:
 class _RequestError(Exception):
     """A request has failed. The status is 0 if there was no usable answer."""
 
-    def __init__(self, message: str, status: int = 0, problem_type: str = ""):
+    def __init__(self, message: str, status: int = 0, problem: Mapping[str, Any] | None = None):
         super().__init__(message)
         self.status = status
-        self.problem_type = problem_type
+        self.problem = problem or {}  # the body of the answer
+        self.problem_type = problem_type = self.problem.get("type", "")
         self.id_taken = status == 409 and problem_type == "/problems/id-taken"
         self.temporary = (status in (0, 408, 429) or status >= 500) and problem_type != "/problems/too-many-registrations"
 
@@ -329,13 +592,13 @@ class _Connection:
         self._http.sock = self._socket
 
     def _refusal(self, response: http.client.HTTPResponse) -> _RequestError:
-        detail, problem_type = response.reason, ""
+        detail, problem = response.reason, None
         with contextlib.suppress(OSError, http.client.HTTPException, ValueError, LookupError, TypeError):  # it may come from a proxy
-            problem = json.loads(response.read(10_000))
-            detail, problem_type = problem["detail"], problem["type"]
+            body = json.loads(response.read(10_000))
+            detail, problem = body["detail"], body
         if response.status == 401:
             detail = f"{detail} Pass a token, set RING_DAEMON_TOKEN_FILE, or add this user to the group ring-daemon-workers."
-        return _RequestError(f"{self._daemon.url} answers {response.status}: {detail}", response.status, problem_type)
+        return _RequestError(f"{self._daemon.url} answers {response.status}: {detail}", response.status, problem)
 
     def close(self) -> None:
         """The next request connects again."""
@@ -726,6 +989,13 @@ class Ring:
         except NoOwnersError:
             return None
 
+    def _without(self, id: str) -> Ring:
+        """The view in which that instance is LEAVING."""
+        if id not in self.instances:
+            return self
+        instances = {**self.instances, id: Instance(*self.instances[id])._replace(state="LEAVING")}
+        return Ring(instances, self._tokens, self._ids, self.replicas, self.zone_aware, self.key_hash, _tokens_by_id=self._tokens_by_id)
+
     def _has_owners(self) -> bool:
         return bool(self._serving)
 
@@ -818,13 +1088,13 @@ class Handover:
 class _Listener:
     """Calls on_handover in a thread of its own, until it has finished the client's latest view. The client's lock guards all fields."""
 
-    def __init__(self, client: RingClient, on_handover: Callable[[Handover], object], delay: float):
+    def __init__(self, client: RingClient, on_handover: _Function, delay: float):
+        self.function = on_handover
         self.finished = Ring({}, [], [], 1, False)  # the view of the last call that returned
         self.failure = ""  # of the last call
         self.stopped = False
         self.thread = threading.Thread(target=self._run, args=(delay,), name="ring-handover-" + client._name, daemon=True)
         self._client = client
-        self._on_handover = on_handover
         self._finished_changes = 0  # the client's number of changes at that view
 
     def is_due(self) -> bool:
@@ -851,15 +1121,22 @@ class _Listener:
                     return
                 view, changes, id = client._sent, client._changes, client.self_id
             holds = view.ranges(id)
-            try:
-                self._on_handover(Handover(client, view, holds - held if view.key_hash == self.finished.key_hash else holds))
+            call = _Call(self.function, Handover(client, view, holds - held if view.key_hash == self.finished.key_hash else holds))
+            call.begin()
+            while not call.wait(0.1):
+                if self.stopped:
+                    call.cancel()
+            if call.cancelled:
+                return
+            error = call.failure()
+            if not error:
                 failure, delay = "", 0
-            except BaseException as error:  # also sys.exit(), which would end only this thread
+            else:
                 failure, delay = "the hand-over listener has failed: " + _describe(error), min(2, delay * 2) if self.failure else 0.1
                 if failure != self.failure:
                     # Peers that refuse or are away are usual during a deploy, so those errors get no traceback.
                     usual = isinstance(error, (OSError, NotOwnerError))
-                    _logger.warning("Ring %s: %s. It will be called again", client._name, failure, exc_info=not usual)
+                    _logger.warning("Ring %s: %s. It will be called again", client._name, failure, exc_info=None if usual else error)
             with client._changed:
                 self.failure = failure
                 if not failure:
@@ -932,23 +1209,26 @@ class RingClient:
 
         Without urls, token or ca_file it finds them as the commands do. on_change gets the view before and after each change, and
         delays the next one. on_handover has a thread of its own, and works for the instance of this host's daemon.
+        If they are async, they run on the loop in which the client is created, or on the library's if there is none.
         """
-        _check_listener(on_handover)
+        _check_listener("on_handover", on_handover)
         daemons = [_Daemon(url, token, ca_file) for url in ([urls] if isinstance(urls, str) else urls or [""])]
         self._set_up(ring, daemons, threading.Condition(), on_change)
-        self._start(on_handover, 0)
+        self._start(_Function(on_handover, _running_loop()) if on_handover else None, 0)
 
     def _set_up(
         self, ring: str, daemons: Sequence[_Daemon], changed: threading.Condition, on_change: Callable[[Ring, Ring], object] | None
     ) -> None:
         """Has no daemons if a FakeRing provides the views."""
+        _check_listener("on_change", on_change)
         self.ring = Ring({}, [], [], 1, False)
         self.self_id = ""  # the instance of the first daemon, so of this host; or that of the registration
         self.leader: tuple[str, int] | None = None  # id and epoch
         self.problem = "no daemon has answered yet"  # or why lookups use an older view, or the listener fails; otherwise empty
         self._name = ring
         self._daemons = daemons
-        self._on_change = on_change
+        self._on_change = _Function(on_change, _running_loop()) if on_change else None
+        self._announcement: _Call | None = None  # the latest call of on_change
         self._changed = changed  # the lock for changes of all fields; notified after each
         self._sent = self.ring  # the daemon's view
         self._has_view = False
@@ -964,13 +1244,14 @@ class RingClient:
         self._fresh_until = -math.inf  # until then, the daemon's view is young enough for is_mine and holds
         self._incarnation = ""  # of the registration that this client belongs to, if any
         self._valid_until = math.inf  # of that registration
+        self._before_asking: Callable[[], None] | None = None  # set if that registration is shared
         self._forked = False
         self._closed = False
         self._listener: _Listener | None = None
         self._follower: threading.Thread | None = None
         self._stream: _Connection | None = None
 
-    def _start(self, on_handover: Callable[[Handover], object] | None, delay: float) -> None:
+    def _start(self, on_handover: _Function | None, delay: float) -> None:
         if on_handover:
             self._listener = _Listener(self, on_handover, delay)
             self._listener.thread.start()
@@ -985,6 +1266,10 @@ class RingClient:
             self._changed.wait_for(lambda: self.ring._has_owners() or self._closed, seconds)
             if not self._has_view:
                 raise TimeoutError(f"ring {self._name} isn't known: {self.problem}")
+
+    async def wait_async(self, seconds: float) -> None:
+        """Like wait(), without blocking the event loop."""
+        await _in_thread(lambda: self.wait(seconds))
 
     def owner(self, key: str | bytes) -> Instance:
         """The instance that handles the key now."""
@@ -1049,19 +1334,17 @@ class RingClient:
     def _is_current(self) -> bool:
         """Call it before reading the view, so that an old view is never judged by the age of a newer one."""
         self._check_not_forked()
+        if self._before_asking:
+            self._before_asking()
         now = time.monotonic()
         return now < self._fresh_until and now < self._valid_until
 
     def _check_not_forked(self) -> None:
         if self._forked and self._incarnation:
-            raise RegistrationError(f"{self.self_id} is the registration of the parent process: call register() after the fork")
+            raise RegistrationError(f"{self.self_id} is the registration of the parent process: call register() after the fork, or with shared=True")
 
     def _is_self(self, instance: Instance) -> bool:
         return instance.id == self.self_id and self._incarnation in ("", instance.incarnation)
-
-    def _stands_for(self, instance: Instance) -> bool:
-        """Whether calls for that instance belong into this process. After the registration has ended, another one may serve its ID."""
-        return instance.id == self.self_id and (self._closed or self._valid_until > -math.inf)
 
     def _self_in(self, view: Ring) -> Instance | None:
         instance = view.instances.get(self.self_id)
@@ -1080,7 +1363,7 @@ class RingClient:
     def _after_fork(self) -> None:
         """A child has only the thread that forked, and locks may be held by threads that it doesn't have."""
         self._changed = threading.Condition()
-        self._forked, self._stream = True, None
+        self._forked, self._stream, self._announcement = True, None, None
         if self._listener:
             self._listener.stopped, self._listener = True, None
         if self._follower is threading.current_thread():
@@ -1201,11 +1484,22 @@ class RingClient:
             self._report(_NO_OWNERS if kept else _NO_QUORUM if older and older.needed else "")
 
     def _announce(self, before: Ring) -> None:
-        if self._on_change and not self._closed:
-            try:
-                self._on_change(before, self.ring)
-            except BaseException:  # also sys.exit(), which would end only this thread
-                _logger.exception("on_change of ring %s has failed", self._name)
+        if not self._on_change or self._closed:
+            return
+        call = _Call(self._on_change, before, self.ring)
+        call.ended.add_done_callback(lambda _: self._log_failure(call.failure()))
+        previous, self._announcement = self._announcement, call
+        if previous and self._on_change.uses_loop:
+            previous.ended.add_done_callback(lambda _: call.begin())
+        else:
+            call.begin()
+        while not _running_loop() and not call.wait(0.1):  # a test that changes a FakeRing in a coroutine can't wait here
+            if self._closed:
+                call.cancel()
+
+    def _log_failure(self, error: BaseException | None) -> None:
+        if error:
+            _logger.error("on_change of ring %s has failed", self._name, exc_info=error)
 
 
 _clients: weakref.WeakSet[RingClient] = weakref.WeakSet()
@@ -1252,15 +1546,15 @@ class _Task:
     def enter(self, state: _TaskState, until: float = math.inf) -> None:
         self.state, self.until = state, until
 
-    def fail(self, reason: str, now: float) -> None:
+    def fail(self, reason: str, attempts: int, now: float) -> None:
         if now - self.started >= 60:
             self.failures = 0
         pause_end = now + 2**self.failures
         self.failures += 1
-        if self.failures < 3:
+        if self.failures < attempts:
             self.enter(_TaskState.WAITING, pause_end)
         else:
-            self.give_up(reason, pause_end)
+            self.give_up(reason, pause_end if attempts > 1 else self.started + 1)
 
     def give_up(self, reason: str, release_at: float) -> None:
         self.given_up = reason[:100]
@@ -1276,13 +1570,15 @@ class _PoolRequest(NamedTuple):
 class _WorkerRules:
     """The loop of docs/pool-protocol.md, without threads, sockets or a clock. After each event, advance() says what to do."""
 
-    def __init__(self, random_name: str, stop_time: float):
+    def __init__(self, random_name: str, stop_time: float, attempts: int):
         self.incarnation = random_name
         self.lease_end = -math.inf  # until the incarnation's first answer
         self.leaving = False
         self.has_news = False  # the daemon should hear something at once, so a request that is waiting there is ended
         self._random_name = random_name
         self._stop_time = stop_time
+        self._attempts = attempts  # of an item whose call fails
+        self._available = True  # otherwise it asks for no items
         self._restarts = 0
         self._previous: str | None = None
         self._ended = False  # the incarnation is over, and its work is stopping
@@ -1348,13 +1644,17 @@ class _WorkerRules:
         if task.state is not _TaskState.RUNNING:
             task.enter(_TaskState.FINISHED, now)
         elif failure:
-            task.fail(failure, now)
+            task.fail(failure, self._attempts, now)
         else:
             task.enter(_TaskState.FINISHED, task.started + 1)  # a function that returns at once mustn't keep the leader busy
 
     def leave(self) -> None:
         self.has_news |= not self.leaving
         self.leaving = True
+
+    def set_available(self, available: bool) -> None:
+        self.has_news |= available != self._available
+        self._available = available
 
     def has_left(self) -> bool:
         """Whether only the DELETE remains."""
@@ -1378,7 +1678,7 @@ class _WorkerRules:
         failed = {name: reason for name, (_, reason) in released if reason}
         if failed:
             fields["failed"] = failed
-        if self.leaving:
+        if self.leaving or not self._available:
             fields["max"] = 0
         stopping = any(task.state is _TaskState.STOPPING for task in self._tasks.values())
         waits = not (self.has_news or stopping or len(self._released) > _MAX_RELEASED)
@@ -1401,6 +1701,11 @@ class _WorkerRules:
         self._ended |= worker_ended and request.fields["incarnation"] == self.incarnation
         self._retry_at = now + 0.25
 
+    def refused(self, now: float) -> None:
+        """The daemon doesn't accept the worker at present. Its work stops as after a 410."""
+        self._ended |= self._has_lease()  # without a lease it keeps its incarnation, and so its `previous`
+        self._retry_at = now + 1
+
     def _has_lease(self) -> bool:
         return self.lease_end > -math.inf
 
@@ -1408,11 +1713,284 @@ class _WorkerRules:
         self._ended |= self._has_lease() and now >= self.lease_end
 
 
-# ---- Works on the items of a pool, and finds the worker of an item.
+# ---- The requests of a pool's worker, and of an election's candidate.
 
 _MAX_POOL_ANSWER = 1 << 20  # bytes
 _POOL_TIMEOUT = 8  # seconds; without a leader, a daemon answers after about 4
 
+
+class _PoolAnswer(NamedTuple):
+    version: int
+    lease: float
+    hold: Mapping[str, int]
+    release: Mapping[str, int]
+
+
+class _PoolLink(Protocol):
+    """Where a worker asks for items: at a daemon, or in a FakeRing. Failures are raised as _RequestError."""
+
+    def prepare(self) -> None:
+        """Comes before each ask(). From then on, abort() ends that request."""
+
+    def ask(self, request: _PoolRequest) -> _PoolAnswer:
+        """Renews the lease."""
+
+    def abort(self) -> None:
+        """Ends the request that is under way. Any thread may call it."""
+
+    def delete(self, incarnation: str) -> None:
+        """Tells the leader that all work has ended."""
+
+    def close(self) -> None:
+        """No request follows."""
+
+
+class _HttpPoolLink:
+    """The requests about one worker. kind is "pools" or "elections". With new_pool, it first creates the pool if there is none."""
+
+    def __init__(self, daemon: _Daemon, kind: str, name: str, id: str, fields: Mapping[str, Any], new_pool: Mapping[str, Any] | None = None):
+        self._daemon = daemon
+        self._kind = kind
+        self._pool_path = _api_path(kind, name)
+        self._path = _api_path(kind, name, "workers" if kind == "pools" else "candidates", id)
+        self._fields = {field: value for field, value in fields.items() if value is not None}
+        self._new_pool = new_pool  # None once it exists, so that a pool which an operator deletes stays deleted
+        self._connection = _Connection(daemon)
+
+    def prepare(self) -> None:
+        if self._connection._aborted:
+            self._connection.close()
+            self._connection = _Connection(self._daemon)
+
+    def ask(self, request: _PoolRequest) -> _PoolAnswer:
+        try:
+            if self._new_pool:
+                self._post(self._pool_path, self._new_pool)
+                self._new_pool = None
+            text = self._post(f"{self._path}?wait={3 if request.waits else 0}s", {**self._fields, **request.fields})
+        except _RequestError as error:
+            if error.status == 403:  # the connection does this only after a 401
+                with contextlib.suppress(OSError, ValueError):  # the 403 is reported
+                    self._daemon.token = self._daemon.read_token()
+            raise _explained(error, "items=" if self._new_pool else self._kind) from None
+        with self._connection.failing_as_request():
+            answer = json.loads(text)
+            return _PoolAnswer(int(answer["version"]), answer["leaseMillis"] / 1000, dict(answer.get("hold") or {}), dict(answer.get("release") or {}))
+
+    def _post(self, path: str, body: Mapping[str, Any]) -> bytes:
+        response = self._connection.request("POST", path, _POOL_TIMEOUT, json.dumps(body).encode())
+        with self._connection.failing_as_request():
+            text = response.read(_MAX_POOL_ANSWER)
+        if not response.isclosed():  # the rest of the answer would be in the way of the next one
+            self._connection.close()
+        return text
+
+    def abort(self) -> None:
+        self._connection.abort()
+
+    def delete(self, incarnation: str) -> None:
+        with contextlib.closing(_Connection(self._daemon)) as connection:
+            connection.request("DELETE", f"{self._path}?incarnation={incarnation}", _POOL_TIMEOUT)
+
+    def close(self) -> None:
+        self._connection.close()
+
+
+def _api_path(*segments: str) -> str:
+    return "/api/v1/" + "/".join(urllib.parse.quote(one, safe="") for one in segments)
+
+
+def _explained(error: _RequestError, feature: str) -> _RequestError:
+    """Adds the next step if the daemon doesn't know the route."""
+    if error.status in (404, 405) and error.problem_type not in ("/problems/unknown-pool", "/problems/unknown-item", "/problems/unknown-election"):
+        return _RequestError(f"{error} (the daemon is too old for {feature}: upgrade it)", error.status, error.problem)
+    return error
+
+
+# ---- Runs a function in one process of the cluster for each period, as a turn of a cron job.
+
+_JOB_TIMEOUT = 10  # seconds for a request, of which a daemon waits up to 5 for a leader
+_JOB_RETRY_PAUSE = 0.5
+_END_PATIENCE = 60  # seconds for which the end of a run is reported again
+
+
+def once(
+    name: str, function: Callable[[], object], every: float, *, timeout: float = 60.0, url: str | None = None, token: str = "", ca_file: str | None = None
+) -> Any:
+    """Calls function() unless a process has done so in this period. Returns True if this one has called it. In a coroutine, await it.
+
+    Call it in every process, from your scheduler. every is the period in seconds, from 1 s to 366 days. The job's history shows the
+    run. If the function raises, the run is recorded as failed, and the exception is passed on; the period has had its turn.
+
+    Raises JobError if the daemon refuses the request, or if no leader has decided within the timeout.
+    """
+    _check_job(name, function, every)
+    _check_seconds("timeout", timeout)
+    return _run_turn(_HttpTurn(_Daemon(url, token, ca_file), name, every, timeout).take, function)
+
+
+def _run_turn(take: Callable[[_Call], bool], function: Callable[[], object]) -> Any:
+    """take() blocks, and runs the call if it gets the turn. For a coroutine it gets a thread, so a blocked loop delays no renewal."""
+    if _running_loop():
+        return _MustAwait("once", _await_turn(take, function))
+    return take(_Call(_Function(function, None)))
+
+
+async def _await_turn(take: Callable[[_Call], bool], function: Callable[[], object]) -> bool:
+    call = _Call(_Function(function, _running_loop()))
+    taking = asyncio.wrap_future(_start_thread(lambda: take(call)))
+    try:
+        return await asyncio.shield(taking)
+    except asyncio.CancelledError:
+        call.cancel()
+        taking.add_done_callback(lambda _: taking.cancelled() or taking.exception())  # the job's history has the exception
+        if call.begun:
+            await asyncio.wait([taking])
+        raise
+
+
+class _HttpTurn:
+    """The requests of one call of once()."""
+
+    def __init__(self, daemon: _Daemon, name: str, every: float, timeout: float):
+        self._daemon = daemon
+        self._name = name
+        self._every = f"{round(every * 1000)}ms"
+        self._timeout = timeout
+        self._holder = os.urandom(12).hex()
+
+    def take(self, call: _Call) -> bool:
+        if not self._begin(call):
+            return False
+        ended = threading.Event()
+        outcome = {"exit_code": "0"}
+        try:
+            threading.Thread(target=self._renew, args=(ended,), name="job-renewal-" + self._name, daemon=True).start()
+            if call.cancelled:
+                raise asyncio.CancelledError
+            call.run()
+        except BaseException as error:
+            stderr = traceback.format_exc().encode(errors="replace")[-2048:].decode(errors="ignore")
+            outcome = {"exit_code": "1", "reason": " ".join(_describe(error).split())[:120], "stderr": stderr}
+            raise
+        finally:
+            ended.set()
+            self._end(call, outcome)
+        return True
+
+    def _begin(self, call: _Call) -> bool:
+        asked = time.monotonic()
+        while not call.cancelled:
+            try:
+                self._post("begin", every=self._every, polling="true", wait="5s", waited=f"{round((time.monotonic() - asked) * 1000)}ms")
+                return True
+            except _RequestError as error:
+                if error.problem_type == "/problems/job-refused":
+                    if error.problem.get("skipped"):
+                        _logger.warning("Job %s is skipped: %s", self._name, error.problem["detail"])
+                    return False
+                if not error.temporary and error.problem_type != "/problems/job-waiting":
+                    advice = " (the daemon is too old for jobs, or has them turned off)" if error.status in (404, 405) else ""
+                    raise JobError(f"can't run job {self._name}: {error}{advice}") from None
+                if time.monotonic() - asked >= self._timeout:
+                    raise JobError(f"can't run job {self._name}, because no leader has decided within {self._timeout:g} s: {error}") from None
+            time.sleep(_JOB_RETRY_PAUSE)
+        return False
+
+    def _renew(self, ended: threading.Event) -> None:
+        logged = False
+        while not ended.wait(1):
+            try:
+                self._post("renew", every=self._every)
+            except _RequestError as error:
+                if not logged and not ended.is_set():
+                    logged = True
+                    _logger.warning("Job %s goes on, but its run isn't renewed: %s", self._name, error)
+
+    def _end(self, call: _Call, outcome: dict[str, str]) -> None:
+        deadline = time.monotonic() + _END_PATIENCE
+        while True:
+            try:
+                self._post("end", **outcome)
+                return
+            except _RequestError as error:
+                if not error.temporary or call.cancelled or time.monotonic() >= deadline:
+                    _logger.error("Job %s has ended, but that couldn't be recorded: %s", self._name, error)
+                    return
+            time.sleep(_JOB_RETRY_PAUSE)
+
+    def _post(self, verb: str, **query: str) -> None:
+        text = urllib.parse.urlencode({"holder": self._holder, **query}, errors="replace", quote_via=urllib.parse.quote)
+        with contextlib.closing(_Connection(self._daemon)) as connection:
+            connection.request("POST", f"{_api_path('jobs', self._name, verb)}?{text}", _JOB_TIMEOUT)
+
+
+# ---- Jobs without daemons, for unit tests.
+
+class FakeRun(NamedTuple):
+    """A run of FakeJobs that has ended."""
+
+    name: str
+    began: float  # on the fake clock
+    error: BaseException | None  # what the function has raised
+
+
+class FakeJobs:
+    """Replaces once() in unit tests. The test advances the clock. As with daemons, a turn lasts five sixths of the period.
+
+        jobs = FakeJobs()
+        assert jobs.once("report", send, every=3600) and not jobs.once("report", send, every=3600)
+        jobs.advance(3600)
+    """
+
+    def __init__(self) -> None:
+        self.now = 0.0  # seconds
+        self.runs: list[FakeRun] = []
+        self._lock = threading.Lock()
+        self._next_turns: dict[str, float] = {}
+        self._running: set[str] = set()
+
+    def advance(self, seconds: float) -> None:
+        """Moves the clock forward."""
+        _check_seconds("seconds", seconds)
+        with self._lock:
+            self.now += seconds
+
+    def once(
+        self,
+        name: str,
+        function: Callable[[], object],
+        every: float,
+        *,
+        timeout: float = 60.0,
+        url: str | None = None,
+        token: str = "",
+        ca_file: str | None = None,
+    ) -> Any:
+        """Like ringdaemon.once. The options for the daemon are ignored."""
+        _check_job(name, function, every)
+        return _run_turn(lambda call: self._take(name, every, call), function)
+
+    def _take(self, name: str, every: float, call: _Call) -> bool:
+        with self._lock:
+            if name in self._running or self.now < self._next_turns.get(name, 0):
+                return False
+            run = FakeRun(name, self.now, None)
+            self._next_turns[name] = self.now + every * 5 / 6
+            self._running.add(name)
+        try:
+            call.run()
+        except BaseException as error:
+            run = run._replace(error=error)
+            raise
+        finally:
+            with self._lock:
+                self._running.remove(name)
+                self.runs.append(run)
+        return True
+
+
+# ---- What a worker's or a leader's function gets: the permission to work, while a lease lasts.
 
 def _lease_clock() -> float:
     """Seconds on a monotonic clock. On Linux it goes on while the host is suspended, as the leader's clock does."""
@@ -1428,9 +2006,11 @@ class Item:
         self._lease_end = lease_end
         self._stopped = threading.Event()
         self._process = os.getpid()
+        self._call: _Call | None = None  # that works on it
+        self._sleepers: set[asyncio.Future[None]] = set()  # one for each coroutine in wait(); only the call's loop uses them
 
     def __repr__(self) -> str:
-        return f"Item({self.name!r}, epoch={self.epoch})"
+        return f"{type(self).__name__}({self.name!r}, epoch={self.epoch})"
 
     def held(self) -> bool:
         """Whether the work may go on. Once it is false, it stays false. It is false in a forked child."""
@@ -1440,255 +2020,367 @@ class Item:
             self._stopped.set()
         return not self._stopped.is_set()
 
-    def wait(self, seconds: float) -> bool:
-        """Sleeps, but only while the item is held. Returns held()."""
+    def wait(self, seconds: float) -> Any:
+        """Sleeps, but only while the item is held. Returns held(). In an async function, await it."""
+        loop = _running_loop()
+        if loop and self._call and self._call.loop is loop:
+            return _MustAwait("wait", self._sleep(loop, seconds))
         if self.held():
             self._stopped.wait(min(seconds, threading.TIMEOUT_MAX))
         return self.held()
 
+    async def _sleep(self, loop: asyncio.AbstractEventLoop, seconds: float) -> bool:
+        woken = loop.create_future()
+        self._sleepers.add(woken)
+        try:
+            # It always suspends, so that a loop which ignores the result can still be cancelled.
+            await asyncio.wait([woken], timeout=min(seconds, threading.TIMEOUT_MAX) if self.held() else 0)
+        finally:
+            self._sleepers.discard(woken)
+        return self.held()
 
-def _pool_path(pool: str, kind: str, name: str) -> str:
-    return f"/api/v1/pools/{urllib.parse.quote(pool, safe='')}/{kind}/{urllib.parse.quote(name, safe='')}"
+    def _stop(self) -> None:
+        """Makes held() false, and cancels the call if it is a coroutine."""
+        self._stopped.set()
+        if self._call:
+            self._call.cancel()
+            if self._call.loop:
+                with contextlib.suppress(RuntimeError):  # the loop is closed
+                    self._call.loop.call_soon_threadsafe(self._wake_sleepers)
+
+    def _wake_sleepers(self) -> None:
+        while self._sleepers:
+            self._sleepers.pop().set_result(None)
 
 
-def _pool_problem(error: _RequestError) -> str:
-    too_old = error.status in (404, 405) and error.problem_type not in ("/problems/unknown-pool", "/problems/unknown-item")
-    return f"{error} (the daemon is too old for pools: upgrade it)" if too_old else str(error)
+class Term(Item):
+    """The time for which a process leads, as the leader's function gets it. Its name is that of the election."""
 
 
-class Worker:
-    """This process as a worker of a pool, in the background. It takes the arguments of work(); `with` calls leave() at the end."""
+# ---- A pool and an election without daemons, for unit tests.
 
-    def __init__(
-        self,
-        pool: str,
-        function: Callable[[Item], object],
-        *,
-        id: str | None = None,
-        max: int | None = None,
-        port: int | None = None,
-        address: str | None = None,
-        lease: float = 15.0,
-        stop_time: float = 2.0,
-        url: str | None = None,
-        token: str = "",
-        ca_file: str | None = None,
-    ):
-        self.id = f"{socket.gethostname()}-{os.getpid()}" if id is None else id
-        _check_name("pool", pool)
-        _check_name("id", self.id)
-        _check_work(function)
-        if max is not None:
-            _check_number("max", max, 2**31 - 1)
-        if port is not None:
-            _check_number("port", port, 65535)
-        for name, seconds in ("lease", lease), ("stop_time", stop_time):
-            if not isinstance(seconds, (int, float)) or not 0 <= seconds < math.inf:
-                raise ValueError(f"{name} must be a number of seconds, not {seconds!r}")
-        fields = {"max": max, "port": port, "address": address, "lease": f"{round(lease * 1000)}ms", "stopTime": f"{round(stop_time * 1000)}ms"}
-        self.problem = "no daemon has answered yet"  # or why the last request has failed; otherwise empty
-        self._pool = pool
+class _FakeGrants:
+    """The calls of a function for the items that a test has granted, by name."""
+
+    def __init__(self, function: Callable[..., object]):
+        _check_function("function", function)
+        self.epochs = itertools.count(1)
+        self.calls: dict[str, tuple[Item, _Call]] = {}
         self._function = function
-        self._fields = {name: value for name, value in fields.items() if value is not None}
-        self._path = _pool_path(pool, "workers", self.id)
-        self._daemon = _Daemon(url, token, ca_file)
-        self._process = os.getpid()
-        self._changed = threading.Condition()  # the lock of the fields below; notified after each event
-        self._rules = _WorkerRules(os.urandom(12).hex(), stop_time)
-        self._calls: dict[str, tuple[Item, threading.Thread]] = {}
-        self._connection = _Connection(self._daemon)
-        self._request: _PoolRequest | None = None  # the one that is under way
-        self._failures = 0  # of requests, in a row
-        self._accepted = False  # whether a request has ever succeeded
-        self._refusal = ""  # why the worker can't go on
-        self._done = threading.Event()
-        threading.Thread(target=self._keep_time, name="pool-timer-" + pool, daemon=True).start()
-        threading.Thread(target=self._keep_asking, name="pool-requests-" + pool, daemon=True).start()
 
-    def __enter__(self) -> Worker:  # noqa: PYI034 - typing.Self needs Python 3.11
+    def start(self, item: Item) -> None:
+        call = item._call = _Call(_Function(self._function, _running_loop()), item)
+        call.always_begins = True  # so that a test which revokes at once sees the same each time
+        call.ended.add_done_callback(lambda _: item._stop())
+        self.calls[item.name] = item, call
+        call.start("pool-fake-" + item.name)
+
+    def wait(self, name: str, timeout: float, method: str) -> None:
+        call, deadline = self.calls[name][1], time.monotonic() + timeout
+        while not call.wait(0):
+            call.function.check_may_block(method)
+            if not call.wait(min(0.05, timeout)) and time.monotonic() >= deadline:
+                raise TimeoutError(f"the work on {name} still runs after {timeout:g} s: it must return once held() is false")
+        del self.calls[name]
+        error = call.failure()
+        if error:
+            raise error
+
+    def close(self) -> None:
+        with contextlib.ExitStack() as waits:
+            for name, (item, _) in list(self.calls.items()):
+                item._stop()
+                waits.callback(self.wait, name, 60.0, "close")
+
+
+class FakePool:
+    """Runs a worker's function in unit tests, without a daemon. The test decides which items it holds. Nothing is tried again.
+
+        with FakePool(record) as pool:
+            pool.grant("door")     # record runs in a thread, or as a task
+            pool.revoke("door")    # waits until it has returned, and raises what it has raised
+
+    In a coroutine, use `async with` and the methods that end in _async.
+    """
+
+    def __init__(self, function: Callable[[Item], object]):
+        self._grants = _FakeGrants(function)
+
+    def __enter__(self) -> FakePool:  # noqa: PYI034 - typing.Self needs Python 3.11
         return self
 
     def __exit__(self, *exception: object) -> None:
-        if os.getpid() == self._process:
-            self.leave()
+        self.close()
 
-    def leave(self) -> None:
-        """Stops all items, releases each when its call has returned, and leaves the pool. Raises like wait().
+    async def __aenter__(self) -> FakePool:  # noqa: PYI034
+        return self
 
-        If a call still runs 10 s after stop_time, the worker stops renewing its lease, and leave() returns.
-        If the worker's own function calls it, it doesn't wait.
-        """
-        self._check_not_forked()
-        with self._changed:
-            self._rules.leave()
-            self._changed.notify_all()
-            inside = any(thread is threading.current_thread() for _, thread in self._calls.values())
-        if not inside:
-            self.wait()
+    async def __aexit__(self, *exception: object) -> None:
+        await self.close_async()
 
-    def wait(self, timeout: float | None = None) -> bool:
-        """Waits until the worker has left, and returns whether it has. Raises PoolError if the daemon has refused it."""
-        self._check_not_forked()
-        done = self._done.wait(timeout)
-        if done and self._refusal:
-            raise PoolError(f"{self.id} can't work in pool {self._pool}: {self._refusal}")
-        return done
+    def grant(self, name: str) -> Item:
+        """Starts the function for an item. Each grant has a higher epoch."""
+        _check_name("name", name)
+        if name in self._grants.calls:
+            raise ValueError(f"{name!r} is granted already: revoke it first")
+        item = Item(name, next(self._grants.epochs), lambda: math.inf)
+        self._grants.start(item)
+        return item
 
-    def _check_not_forked(self) -> None:
-        if os.getpid() != self._process:
-            raise PoolError(f"{self.id} is the worker of the parent process: start a worker after the fork")
+    def revoke(self, name: str, timeout: float = 60.0) -> None:
+        """Makes held() false, cancels a task, and then does what wait() does."""
+        self._find(name)._stop()
+        self._grants.wait(name, timeout, "revoke")
 
-    def _keep_time(self) -> None:
-        """Stops the items in time, however long a request takes."""
-        with self._changed:
-            while True:
-                self._advance()
-                if self._rules.is_over():
-                    return
-                self._changed.wait(min(0.5, self._rules.advance_at() - _lease_clock()))  # wait() doesn't count a suspension
+    def wait(self, name: str, timeout: float = 60.0) -> None:
+        """Waits until the function has returned, and raises what it has raised. Raises TimeoutError if it still runs."""
+        self._find(name)
+        self._grants.wait(name, timeout, "wait")
 
-    def _advance(self) -> None:
-        """Does what the rules say. The caller has the lock."""
-        rules = self._rules
-        incarnation = rules.incarnation
-        for action, name, epoch in rules.advance(_lease_clock()):
-            if action == "start":
-                self._start(Item(name, epoch, lambda: rules.lease_end))
-            elif action == "stop":
-                self._calls[name][0]._stopped.set()
-            else:
-                _logger.warning("Pool %s: the work on %s has outlasted stop_time, which delays its move. Check held() more often", self._pool, name)
-        if rules.incarnation != incarnation:
-            _logger.warning("%s has lost its lease and its items in pool %s, and joins again", self.id, self._pool)
-        if self._request and (rules.is_over() or (rules.has_news and self._request.waits)):
-            self._request = None
-            self._connection.abort()
-        self._changed.notify_all()
+    def close(self) -> None:
+        """Revokes all items."""
+        self._grants.close()
 
-    def _start(self, item: Item) -> None:
-        thread = threading.Thread(target=self._call, args=(item,), name=f"pool-{self._pool}-{item.name}", daemon=True)
-        try:
-            thread.start()
-            self._calls[item.name] = item, thread
-        except RuntimeError as error:
-            _logger.error("Pool %s: can't start a thread for %s, so set max: %s", self._pool, item.name, error)
-            self._rules.returned(item.name, _describe(error), _lease_clock())
+    async def revoke_async(self, name: str, timeout: float = 60.0) -> None:
+        await _in_thread(lambda: self.revoke(name, timeout))
 
-    def _call(self, item: Item) -> None:
-        failure = ""
-        try:
-            self._function(item)
-        except BaseException as error:  # also sys.exit(), which would end only this thread
-            if os.getpid() != self._process:
-                raise
-            failure = _describe(error)
-            _logger.exception("Pool %s: the work on %s has failed", self._pool, item.name)
-        if os.getpid() == self._process:
-            item._stopped.set()
-            with self._changed:
-                del self._calls[item.name]
-                self._rules.returned(item.name, failure, _lease_clock())
-                self._changed.notify_all()
+    async def wait_async(self, name: str, timeout: float = 60.0) -> None:
+        await _in_thread(lambda: self.wait(name, timeout))
 
-    def _keep_asking(self) -> None:
-        try:
-            while request := self._next_request():
-                self._ask(request)
-            with self._changed:
-                running = ", ".join(sorted(self._calls))
-            if running:
-                _logger.error("Pool %s: the work on %s still runs. The lease is no longer renewed, and the items move when it ends", self._pool, running)
-            elif not self._refusal:
-                with contextlib.closing(_Connection(self._daemon)) as connection:
-                    connection.request("DELETE", f"{self._path}?incarnation={self._rules.incarnation}", _POOL_TIMEOUT)
-        except _RequestError as error:
-            if self._accepted and error.status != 410:
-                _logger.warning("%s couldn't leave pool %s, so its items move when its lease ends: %s", self.id, self._pool, error)
-        finally:
-            self._connection.close()
-            self._done.set()
+    async def close_async(self) -> None:
+        await _in_thread(self.close)
 
-    def _next_request(self) -> _PoolRequest | None:
-        """Waits until a request is due. Returns None once the worker is over."""
-        with self._changed:
-            while not self._rules.is_over():
-                pause = math.inf if self._refusal else self._rules.request_at() - _lease_clock()
-                if pause <= 0:
-                    if self._connection._aborted:
-                        self._connection.close()
-                        self._connection = _Connection(self._daemon)
-                    self._request = self._rules.request(_lease_clock())
-                    return self._request
-                self._changed.wait(min(0.5, pause))
-        return None
-
-    def _ask(self, request: _PoolRequest) -> None:
-        body = json.dumps({**self._fields, **request.fields}).encode()
-        try:
-            response = self._connection.request("POST", f"{self._path}?wait={3 if request.waits else 0}s", _POOL_TIMEOUT, body)
-            with self._connection.failing_as_request():
-                answer = json.loads(response.read(_MAX_POOL_ANSWER))
-                version, lease = int(answer["version"]), answer["leaseMillis"] / 1000
-                hold, release = dict(answer.get("hold") or {}), dict(answer.get("release") or {})
-        except _RequestError as error:
-            self._note_failure(request, error)
-            return
-        if self._failures > 1:
-            _logger.info("%s reaches pool %s again", self.id, self._pool)
-        with self._changed:
-            self._request, self._failures, self._accepted, self.problem = None, 0, True, ""
-            self._rules.answered(request, version, lease, hold, release, _lease_clock())
-            self._advance()
-
-    def _note_failure(self, request: _PoolRequest, error: _RequestError) -> None:
-        if error.status == 403:  # the connection does this only after a 401
-            with contextlib.suppress(OSError, ValueError):  # the 403 is reported
-                self._daemon.token = self._daemon.read_token()
-        final = error.status in (400, 422) or error.problem_type in ("/problems/unknown-pool", "/problems/worker-id-taken")
-        with self._changed:
-            if self._request is None and not error.status:  # _advance() has aborted it
-                return
-            self._request, self._failures, self.problem = None, self._failures + 1, _pool_problem(error)
-            self._rules.failed(request, error.status == 410, _lease_clock())
-            if final or not (self._accepted or error.temporary or error.status == 410):
-                self._refusal = self.problem
-                self._rules.leave()
-            self._advance()
-        if not self._refusal and self._failures == 2:  # the first failure may be only a closed connection
-            _logger.warning("%s keeps trying to work in pool %s: %s", self.id, self._pool, self.problem)
+    def _find(self, name: str) -> Item:
+        if name not in self._grants.calls:
+            raise ValueError(f"{name!r} isn't granted: call grant() first")
+        return self._grants.calls[name][0]
 
 
-def work(
-    pool: str,
-    function: Callable[[Item], object],
-    *,
-    id: str | None = None,
-    max: int | None = None,
-    port: int | None = None,
-    address: str | None = None,
-    lease: float = 15.0,
-    stop_time: float = 2.0,
-    url: str | None = None,
-    token: str = "",
-    ca_file: str | None = None,
-) -> None:
-    """Works in a pool: calls function(item) in a thread for each item that this process gets.
+class FakeElection:
+    """Runs a leader's function in unit tests, without a daemon. The test decides when it leads.
 
-    The function works while item.held(). If it returns earlier, the item is released. If it raises, it is called again after 1 s and
-    2 s, and then another worker gets the item. While the lease is renewed, an item moves only when its call has returned.
-    In the main thread, SIGTERM and Ctrl-C make work() leave the pool and return.
+        with FakeElection(bill) as election:
+            election.elect()       # bill runs in a thread, or as a task
+            election.depose()      # waits until it has returned, and raises what it has raised
 
-    id             by default HOSTNAME-PID
-    max            the most items that it takes; by default any number
-    port, address  where other processes reach this one; see find_worker
-    lease          the seconds for which the work goes on without an answer of the leader
-    stop_time      the seconds that the function may take to return once held() is false; after that the item is stuck
-    url, token, ca_file  of this host's daemon; by default they are found as the commands find them
-
-    It keeps trying while the daemon is away, and raises PoolError if the daemon refuses the worker.
+    In a coroutine, use `async with` and the methods that end in _async.
     """
-    in_main_thread = threading.current_thread() is threading.main_thread()
-    handlers: dict[int, Any] = {number: signal.getsignal(number) for number in (signal.SIGTERM, signal.SIGINT) if in_main_thread}
+
+    def __init__(self, function: Callable[[Term], object], name: str = "test"):
+        _check_name("name", name)
+        self._name = name
+        self._grants = _FakeGrants(function)
+
+    def __enter__(self) -> FakeElection:  # noqa: PYI034 - typing.Self needs Python 3.11
+        return self
+
+    def __exit__(self, *exception: object) -> None:
+        self.close()
+
+    async def __aenter__(self) -> FakeElection:  # noqa: PYI034
+        return self
+
+    async def __aexit__(self, *exception: object) -> None:
+        await self.close_async()
+
+    def elect(self) -> Term:
+        """Starts the function. Each term has a higher epoch."""
+        if self._grants.calls:
+            raise ValueError("it is elected already: call depose() first")
+        term = Term(self._name, next(self._grants.epochs), lambda: math.inf)
+        self._grants.start(term)
+        return term
+
+    def depose(self, timeout: float = 60.0) -> None:
+        """Ends the term, waits until the function has returned, and raises what it has raised. Raises TimeoutError if it still runs."""
+        if not self._grants.calls:
+            raise ValueError("it isn't elected: call elect() first")
+        self._grants.calls[self._name][0]._stop()
+        self._grants.wait(self._name, timeout, "depose")
+
+    def close(self) -> None:
+        """Ends the term, if there is one."""
+        self._grants.close()
+
+    async def depose_async(self, timeout: float = 60.0) -> None:
+        await _in_thread(lambda: self.depose(timeout))
+
+    async def close_async(self) -> None:
+        await _in_thread(self.close)
+
+
+# ---- The election of a FakeRing's leader.
+
+class _FakeRingElection:
+    """Gives the lead to the first candidate that may have it, and to the next only after a release. The ring's lock guards it."""
+
+    def __init__(self, changed: threading.Condition):
+        self.changed = changed
+        self.candidates: list[_FakeCandidate] = []
+        self.leader: _FakeCandidate | None = None
+        self.recalled = False
+        self.epoch = 0
+        self.version = 1
+
+    def decide(self) -> None:
+        if not self.leader:
+            self.leader = next((one for one in self.candidates if one.may_lead()), None)
+            if self.leader:
+                self.recalled, self.epoch, self.version = False, self.epoch + 1, self.version + 1
+        elif not self.recalled and not self.leader.may_lead():
+            self.recalled, self.version = True, self.version + 1
+        self.changed.notify_all()
+
+    def release(self, candidate: _FakeCandidate, stays: bool) -> None:
+        """A candidate that stays becomes the last choice."""
+        self.candidates.remove(candidate)
+        if stays:
+            self.candidates.append(candidate)
+        if self.leader is candidate:
+            self.leader, self.version = None, self.version + 1
+        self.decide()
+
+    def busy(self) -> list[str]:
+        """Why the lead is still moving."""
+        if not self.leader or (not self.recalled and self.leader.seen == self.version):
+            return []
+        return [f"{self.leader.id}: " + ("the leader's function is still running" if self.recalled else "its term hasn't begun")]
+
+
+class _FakeCandidate:
+    """Answers the requests of a real Leader. Its lease never ends."""
+
+    def __init__(self, election: _FakeRingElection, id: str, may_lead: Callable[[], bool]):
+        self.id = id
+        self.may_lead = may_lead
+        self.seen = 0
+        self._election = election
+        self._aborted = threading.Event()  # abort() can't take the ring's lock, because its caller has the Leader's
+        with election.changed:
+            election.candidates.append(self)
+            election.decide()
+
+    def prepare(self) -> None:
+        self._aborted.clear()
+
+    def ask(self, request: _PoolRequest) -> _PoolAnswer:
+        election = self._election
+        with election.changed:
+            self.seen = request.fields["seen"]
+            if election.leader is self and request.fields.get("released") == {"leader": election.epoch}:
+                election.release(self, stays=True)
+            election.changed.notify_all()
+        while request.waits and election.version == self.seen and not self._aborted.wait(0.01):
+            pass
+        with election.changed:
+            granted = {"leader": election.epoch} if election.leader is self else {}
+            return _PoolAnswer(election.version, math.inf, *(({}, granted) if election.recalled else (granted, {})))
+
+    def abort(self) -> None:
+        self._aborted.set()
+
+    def delete(self, incarnation: str) -> None:
+        pass
+
+    def close(self) -> None:
+        with self._election.changed:
+            self._election.release(self, stays=False)
+
+
+# ---- The requests that create, renew and remove a registration.
+
+_STATES = ("JOINING", "ACTIVE", "LEAVING")  # of a registration, which only moves forward
+
+
+class _Confirmation(NamedTuple):
+    """A daemon's answer to a registration."""
+
+    state: str
+    registered_at: str
+    sent: float  # when the request was sent
+    valid_until: float
+    incarnation: str = ""  # of the instance; empty in a FakeRing
+
+
+class _Registrar(Protocol):
+    """Where one process is registered: at a daemon, or in a FakeRing. Failures are raised as _RequestError."""
+
+    def put(self, state: str, registered_at: str, timeout: float) -> _Confirmation:
+        """Sends the registration, and is answered at once."""
+
+    def delete(self, timeout: float) -> None:
+        """Removes the registration."""
+
+    def stop_renewing(self) -> None:
+        """Ends the renewal that is waiting."""
+
+    def candidate_link(self, id: str, fields: Mapping[str, Any]) -> _PoolLink:
+        """For a candidate of this instance in the election of its ring's leader."""
+
+
+class _HttpRegistrar:
+    """The requests about one registration."""
+
+    def __init__(self, daemon: _Daemon, ring: str, id: str, fields: Mapping[str, Any], shared: bool):
+        self.incarnation = os.urandom(12).hex()  # a shared process adopts that of its instance
+        self._process = os.urandom(12).hex() if shared else None
+        self._daemon = daemon
+        self._ring = ring
+        self._id = id
+        self._path = f"{_ring_path(ring)}/registrations/{urllib.parse.quote(id, safe='')}"
+        self._fields = fields
+        self.renewals = _Connection(daemon)
+
+    def put(self, state: str, registered_at: str, timeout: float) -> _Confirmation:
+        with contextlib.closing(_Connection(self._daemon)) as connection:
+            return self._put(connection, "", state, registered_at, timeout)
+
+    def renew(self, state: str, registered_at: str, handover: str) -> _Confirmation:
+        """Waits at the daemon, which takes a connection that breaks meanwhile for the death of this process."""
+        return self._put(self.renewals, "?wait=3s&handover=" + handover, state, registered_at, timeout=6)
+
+    def _put(self, connection: _Connection, query: str, state: str, registered_at: str, timeout: float) -> _Confirmation:
+        fields = {**self._fields, "incarnation": self.incarnation, "process": self._process, "state": state, "registeredAt": registered_at or None}
+        body = json.dumps({name: value for name, value in fields.items() if value is not None}).encode()
+        sent = time.monotonic()
+        response = connection.request("PUT", self._path + query, timeout, body)
+        with connection.failing_as_request():
+            answer = json.loads(response.read(100_000))
+            if answer["state"] not in _STATES:
+                raise ValueError(f"the registration has the state {answer['state']}, which this client doesn't know: upgrade it")
+            if self._process:
+                self.incarnation = answer["incarnation"]
+            return _Confirmation(answer["state"], answer["registeredAt"], sent, sent + answer["validMillis"] / 1000, self.incarnation)
+
+    def delete(self, timeout: float) -> None:
+        with contextlib.closing(_Connection(self._daemon)) as connection:
+            process = f"&process={self._process}" if self._process else ""
+            connection.request("DELETE", f"{self._path}?incarnation={self.incarnation}{process}", timeout)
+
+    def stop_renewing(self) -> None:
+        self.renewals.abort()
+
+    def candidate_link(self, id: str, fields: Mapping[str, Any]) -> _PoolLink:
+        return _HttpPoolLink(self._daemon, "elections", self._ring, id, {**fields, "instance": self._id})
+
+
+# ---- Leaves a pool, an election or a ring when the process is told to stop.
+
+_STOP_SIGNALS = (signal.SIGTERM, signal.SIGINT)
+
+
+def _in_main_thread() -> bool:
+    """Only that thread can handle signals."""
+    return threading.current_thread() is threading.main_thread()
+
+
+@contextlib.contextmanager
+def _noting_signals() -> Iterator[Callable[[], bool]]:
+    """Catches the first SIGTERM or Ctrl-C, and gives a function that says whether it has come.
+
+    Ask it several times a second: a signal that another thread gets doesn't wake the main thread, which runs the handler.
+    """
+    handlers: dict[int, Any] = {number: signal.getsignal(number) for number in _STOP_SIGNALS if _in_main_thread()}
     process, signalled = os.getpid(), False
 
     def restore_handlers() -> None:
@@ -1705,392 +2397,564 @@ def work(
     try:
         for number in handlers:
             signal.signal(number, on_signal)
-        with Worker(
-            pool, function, id=id, max=max, port=port, address=address, lease=lease, stop_time=stop_time, url=url, token=token, ca_file=ca_file
-        ) as worker:
-            while not signalled and not worker._done.wait(0.1):
-                pass
+        yield lambda: signalled
     finally:
         restore_handlers()
 
 
-class Assignment(NamedTuple):
-    """The worker that holds an item."""
+class _SignalDelay:
+    """Keeps SIGTERM and Ctrl-C from their present handlers until a function has run in a thread. Create it in the main thread."""
 
-    worker: str
-    host: str
-    address: str  # empty if the worker has none
-    epoch: int
+    def __init__(self, first: Callable[[], None]):
+        self._first = first
+        self._process = os.getpid()
+        self._passing = False  # whether signals go to the earlier handlers
+        self._arrived: set[int] = set()
+        self._wake: queue.SimpleQueue[int] = queue.SimpleQueue()  # unlike a lock, it is safe in a signal handler
+        self._earlier: dict[int, Any] = {number: signal.signal(number, self._on_signal) for number in _STOP_SIGNALS}
+        threading.Thread(target=self._run, name="ringdaemon-signals", daemon=True).start()
+
+    def close(self) -> None:
+        """Later signals aren't delayed."""
+        self._passing = True
+        self._wake.put(0)
+        for number in _STOP_SIGNALS:
+            if _in_main_thread() and signal.getsignal(number) == self._on_signal:
+                self._restore(number)
+
+    def _on_signal(self, number: int, frame: object) -> None:
+        earlier = self._earlier[number]
+        if earlier == signal.SIG_IGN:
+            return
+        # A second Ctrl-C comes from an impatient user. A second SIGTERM doesn't: systemd and a server's master may each send one.
+        impatient = number == signal.SIGINT and number in self._arrived
+        if not (self._passing or impatient or os.getpid() != self._process):
+            self._arrived.add(number)
+            self._wake.put(number)
+        elif callable(earlier):
+            earlier(number, frame)
+        else:
+            self._restore(number)
+            signal.raise_signal(number)
+
+    def _restore(self, number: int) -> None:
+        signal.signal(number, self._earlier[number] or signal.SIG_DFL)
+
+    def _run(self) -> None:
+        number = self._wake.get()
+        if not number:
+            return
+        try:
+            self._first()
+        finally:
+            self._passing = True
+            if hasattr(signal, "pthread_kill"):  # this also wakes the main thread
+                signal.pthread_kill(threading.main_thread().ident or 0, number)
+            else:
+                signal.raise_signal(number)
 
 
-def find_worker(pool: str, item: str, *, url: str | None = None, token: str = "", ca_file: str | None = None) -> Assignment | None:
-    """Asks the daemon who holds an item. Returns None while nobody does. Raises PoolError, also for an unknown pool or item."""
-    _check_name("pool", pool)
-    _check_name("item", item)
-    try:
-        with contextlib.closing(_Connection(_Daemon(url, token, ca_file))) as connection:
-            response = connection.request("GET", _pool_path(pool, "items", item), _POOL_TIMEOUT)
-            with connection.failing_as_request():
-                answer = json.loads(response.read(100_000))
-                return Assignment(answer["worker"], answer["host"] or "", answer["address"] or "", answer["epoch"]) if answer["worker"] else None
-    except _RequestError as error:
-        raise PoolError(f"can't find the worker of {item} in pool {pool}: {_pool_problem(error)}") from None
+# ---- Works on the items of a pool. An election's candidate runs the same loop.
+
+_MAX_LOGGED_REFUSALS = 32  # distinct messages that a worker remembers
 
 
-# ---- A pool without daemons, for unit tests.
+class Worker:
+    """This process as a worker of a pool, in the background. It takes the arguments of work(); `with` and `async with` leave at the end.
 
-class FakePool:
-    """Runs a worker's function in unit tests, without a daemon. The test decides which items it holds. Nothing is tried again.
-
-        with FakePool(record) as pool:
-            pool.grant("door")     # record runs in a thread
-            pool.revoke("door")    # waits until it has returned, and raises what it has raised
+    Coroutines run on the loop in which it is created, or on the library's if there is none. If the daemon refuses the worker, as for
+    a pool that doesn't exist yet, it logs that, stops its items, and tries again every second. While wait() is called, it ends instead.
     """
 
-    def __init__(self, function: Callable[[Item], object]):
-        _check_work(function)
-        self._function = function
-        self._epochs = itertools.count(1)
-        self._calls: dict[str, tuple[Item, threading.Thread, list[BaseException]]] = {}
+    _kind = "pool"
+    _attempts = 3  # for an item whose function raises
 
-    def __enter__(self) -> FakePool:  # noqa: PYI034 - typing.Self needs Python 3.11
+    def __init__(
+        self,
+        pool: str,
+        function: Callable[[Item], object],
+        *,
+        id: str | None = None,
+        max: int | None = None,
+        port: int | None = None,
+        address: str | None = None,
+        lease: float = 15.0,
+        stop_time: float = 2.0,
+        url: str | None = None,
+        token: str = "",
+        ca_file: str | None = None,
+        items: Iterable[str] | int | None = None,
+        _blocking: bool = False,
+    ):
+        self.id = _worker_id(id)
+        _check_name("pool", pool)
+        _check_function("function", function)
+        if max is not None:
+            _check_number("max", max, 2**31 - 1)
+        fields = {"max": max, **_worker_fields(port, address, lease, stop_time)}
+        link = _HttpPoolLink(_Daemon(url, token, ca_file), "pools", pool, self.id, fields, _new_pool(items))
+        self._set_up(pool, _Function(function, None if _blocking else _running_loop()), link, stop_time, _blocking)
+        self._start()
+
+    def _set_up(self, name: str, function: _Function, link: _PoolLink, stop_time: float, blocking: bool) -> None:
+        self.problem = "no daemon has answered yet"  # or why the last request has failed; otherwise empty
+        self._name = name
+        self._title = f"{self._kind} {name}"  # for messages
+        self._function = function
+        self._link = link
+        self._process = os.getpid()
+        self._changed = threading.Condition()  # the lock of the fields below; notified after each event
+        self._rules = _WorkerRules(os.urandom(12).hex(), stop_time, self._attempts)
+        self._calls: dict[str, tuple[Item, _Call]] = {}
+        self._request: _PoolRequest | None = None  # the one that is under way
+        self._failures = 0  # of requests, in a row
+        self._accepted = False  # whether a request has ever succeeded
+        self._refusals: set[str] = set()  # those that were logged since the last request that succeeded
+        self._waiters = int(blocking)  # callers that get a refusal as an exception
+        self._fatal = ""  # why the worker can't go on
+        self._done = threading.Event()
+
+    def _start(self) -> None:
+        threading.Thread(target=self._keep_time, name=f"{self._kind}-timer-{self._name}", daemon=True).start()
+        threading.Thread(target=self._keep_asking, name=f"{self._kind}-requests-{self._name}", daemon=True).start()
+
+    def __enter__(self) -> Worker:  # noqa: PYI034 - typing.Self needs Python 3.11
         return self
 
     def __exit__(self, *exception: object) -> None:
-        self.close()
+        if os.getpid() == self._process:
+            self.leave()
 
-    def grant(self, name: str) -> Item:
-        """Starts the function for an item. Each grant has a higher epoch."""
-        _check_name("name", name)
-        if name in self._calls:
-            raise ValueError(f"{name!r} is granted already: revoke it first")
-        item = Item(name, next(self._epochs), lambda: math.inf)
-        errors: list[BaseException] = []
+    async def __aenter__(self) -> Worker:  # noqa: PYI034
+        return self
 
-        def call() -> None:
-            try:
-                self._function(item)
-            except BaseException as error:  # noqa: BLE001 - wait() raises it
-                errors.append(error)
-            item._stopped.set()
+    async def __aexit__(self, *exception: object) -> None:
+        if os.getpid() == self._process:
+            await self.leave_async()
 
-        thread = threading.Thread(target=call, name="pool-fake-" + name, daemon=True)
-        self._calls[name] = item, thread, errors
-        thread.start()
-        return item
+    def leave(self) -> None:
+        """Stops all items, releases each when its call has returned, and leaves. Raises PoolError if a refusal has ended the worker.
 
-    def revoke(self, name: str, timeout: float = 60.0) -> None:
-        """Makes held() false, and then does what wait() does."""
-        self._find(name)[0]._stopped.set()
-        self.wait(name, timeout)
+        If a call still runs 10 s after stop_time, the worker stops renewing its lease, and leave() returns.
+        If the worker's own function calls it, it doesn't wait.
+        """
+        self._begin_leaving()
+        if not self._function.is_calling():
+            self._wait("leave", None)
 
-    def wait(self, name: str, timeout: float = 60.0) -> None:
-        """Waits until the function has returned, and raises what it has raised. Raises TimeoutError if it still runs."""
-        _, thread, errors = self._find(name)
-        thread.join(timeout)
-        if thread.is_alive():
-            raise TimeoutError(f"the work on {name} still runs after {timeout:g} s: it must return once held() is false")
-        del self._calls[name]
-        if errors:
-            raise errors[0]
+    async def leave_async(self) -> None:
+        """Like leave(), without blocking the event loop."""
+        self._begin_leaving()
+        if not self._function.is_calling():
+            await self._wait_async(None)
 
-    def close(self) -> None:
-        """Revokes all items."""
-        with contextlib.ExitStack() as waits:
-            for name, (item, _, _) in list(self._calls.items()):
-                item._stopped.set()
-                waits.callback(self.wait, name)
+    def wait(self, timeout: float | None = None) -> bool:
+        """Waits until the worker has left, and returns whether it has. A refusal meanwhile ends the worker, and raises PoolError."""
+        with self._waiting():
+            return self._wait("wait", timeout)
 
-    def _find(self, name: str) -> tuple[Item, threading.Thread, list[BaseException]]:
-        if name not in self._calls:
-            raise ValueError(f"{name!r} isn't granted: call grant() first")
-        return self._calls[name]
+    async def wait_async(self, timeout: float | None = None) -> bool:
+        """Like wait(), without blocking the event loop."""
+        with self._waiting():
+            return await self._wait_async(timeout)
 
+    def _run_until(self, signalled: Callable[[], bool]) -> None:
+        with self:
+            while not signalled() and not self._done.wait(0.05):
+                pass
 
-# ---- The requests that create, renew and remove a registration.
+    @contextlib.contextmanager
+    def _waiting(self) -> Iterator[None]:
+        self._check_not_forked()
+        with self._changed:
+            self._waiters += 1
+        try:
+            yield
+        finally:
+            with self._changed:
+                self._waiters -= 1
 
-_STATES = ("JOINING", "ACTIVE", "LEAVING")  # of a registration, which only moves forward
+    def _wait(self, method: str, timeout: float | None) -> bool:
+        for step in self._steps(timeout):
+            self._function.check_may_block(method)
+            self._done.wait(step)
+        return self._has_left()
 
+    async def _wait_async(self, timeout: float | None) -> bool:
+        for step in self._steps(timeout):
+            await asyncio.sleep(step)
+        return self._has_left()
 
-class _Confirmation(NamedTuple):
-    """A daemon's answer to a registration."""
+    def _steps(self, timeout: float | None) -> Iterator[float]:
+        """Short pauses, until the worker is done or the time is up."""
+        deadline = time.monotonic() + (math.inf if timeout is None else timeout)
+        while not self._done.is_set() and (left := deadline - time.monotonic()) > 0:
+            yield min(0.05, left)
 
-    state: str
-    registered_at: str
-    sent: float  # when the request was sent
-    valid_until: float
+    def _has_left(self) -> bool:
+        done = self._done.is_set()
+        if done and self._fatal:
+            raise PoolError(f"{self.id} can't take part in {self._title}: {self._fatal}")
+        return done
 
+    def _begin_leaving(self) -> None:
+        self._check_not_forked()
+        with self._changed:
+            self._rules.leave()
+            self._advance()
 
-class _Registrar(Protocol):
-    """Where one process is registered: at a daemon, or in a FakeRing. Failures are raised as _RequestError."""
+    def _check_not_forked(self) -> None:
+        if os.getpid() != self._process:
+            raise PoolError(f"{self.id} belongs to the parent process: join {self._title} after the fork")
 
-    def put(self, state: str, registered_at: str, timeout: float) -> _Confirmation:
-        """Sends the registration, and is answered at once."""
+    def _keep_time(self) -> None:
+        """Stops the items in time, however long a request takes."""
+        with self._changed:
+            while True:
+                if self._function.has_lost_its_loop():
+                    self._end_without_loop()
+                self._advance()
+                if self._rules.is_over():
+                    return
+                self._changed.wait(min(0.5, self._rules.advance_at() - _lease_clock()))  # wait() doesn't count a suspension
 
-    def delete(self, timeout: float) -> None:
-        """Removes the registration."""
+    def _end_without_loop(self) -> None:
+        if not self._rules.leaving:
+            self.problem = self._fatal = "its event loop is closed: use `async with`, or leave before the loop ends"
+            _logger.error("%s leaves %s, because %s", self.id, self._title, self._fatal)
+            self._rules.leave()
+        for _, call in list(self._calls.values()):
+            call.end_if_loop_is_closed()
 
-    def stop_renewing(self) -> None:
-        """Ends the renewal that is waiting."""
+    def _advance(self) -> None:
+        """Does what the rules say. The caller has the lock."""
+        rules = self._rules
+        incarnation = rules.incarnation
+        for action, name, epoch in rules.advance(_lease_clock()):
+            if action == "start":
+                self._call(name, self._new_item(name, epoch))
+            elif action == "stop":
+                self._calls[name][0]._stop()
+            else:
+                self._warn_overdue(name)
+        if rules.incarnation != incarnation and not self._refusals:
+            _logger.warning("%s has lost its lease in %s, has stopped its work, and joins again", self.id, self._title)
+        if self._request and (rules.is_over() or (rules.has_news and self._request.waits)):
+            self._request = None
+            self._link.abort()
+        self._changed.notify_all()
 
+    def _new_item(self, name: str, epoch: int) -> Item:
+        rules = self._rules
+        return Item(name, epoch, lambda: rules.lease_end)
 
-class _HttpRegistrar:
-    """The requests about one registration."""
+    def _warn_overdue(self, name: str) -> None:
+        _logger.warning("In %s, the work on %s has outlasted stop_time, which delays its move. Check held() more often", self._title, name)
 
-    def __init__(self, daemon: _Daemon, ring: str, id: str, fields: Mapping[str, Any]):
-        self._daemon = daemon
-        self._path = f"{_ring_path(ring)}/registrations/{urllib.parse.quote(id, safe='')}"
-        self._fields = fields
-        self.renewals = _Connection(daemon)
+    def _call(self, name: str, item: Item) -> None:
+        call = item._call = _Call(self._function, item)
+        self._calls[name] = item, call
+        call.ended.add_done_callback(lambda _: self._note_end(name, item, call.failure()))
+        call.start(f"{self._kind}-{self._name}-{name}")
 
-    def put(self, state: str, registered_at: str, timeout: float) -> _Confirmation:
-        with contextlib.closing(_Connection(self._daemon)) as connection:
-            return self._put(connection, "", state, registered_at, timeout)
+    def _note_end(self, name: str, item: Item, error: BaseException | None) -> None:
+        if os.getpid() != self._process:
+            return
+        if error:
+            _logger.error("In %s, the work on %s has failed", self._title, name, exc_info=error)
+        item._stop()
+        with self._changed:
+            if name in self._calls and self._calls[name][0] is item:  # otherwise it has outlasted a candidate that was started again
+                del self._calls[name]
+                self._rules.returned(name, _describe(error) if error else "", _lease_clock())
+                self._changed.notify_all()
 
-    def renew(self, state: str, registered_at: str, handover: str) -> _Confirmation:
-        """Waits at the daemon, which takes a connection that breaks meanwhile for the death of this process."""
-        return self._put(self.renewals, "?wait=3s&handover=" + handover, state, registered_at, timeout=6)
+    def _keep_asking(self) -> None:
+        try:
+            while request := self._next_request():
+                self._ask(request)
+            with self._changed:
+                running = ", ".join(sorted(self._calls))
+            if running:
+                _logger.error("In %s, the work on %s still runs. The lease is no longer renewed, and the work moves when it ends", self._title, running)
+            elif not self._refusals:
+                self._link.delete(self._rules.incarnation)
+        except _RequestError as error:
+            if self._accepted and error.status != 410:
+                _logger.warning("%s couldn't leave %s, so its work moves when its lease ends: %s", self.id, self._title, error)
+        finally:
+            self._link.close()
+            self._done.set()
 
-    def _put(self, connection: _Connection, query: str, state: str, registered_at: str, timeout: float) -> _Confirmation:
-        fields = {**self._fields, "state": state, "registeredAt": registered_at or None}
-        body = json.dumps({name: value for name, value in fields.items() if value is not None}).encode()
-        sent = time.monotonic()
-        response = connection.request("PUT", self._path + query, timeout, body)
-        with connection.failing_as_request():
-            answer = json.loads(response.read(100_000))
-            if answer["state"] not in _STATES:
-                raise ValueError(f"the registration has the state {answer['state']}, which this client doesn't know: upgrade it")
-            return _Confirmation(answer["state"], answer["registeredAt"], sent, sent + answer["validMillis"] / 1000)
-
-    def delete(self, timeout: float) -> None:
-        with contextlib.closing(_Connection(self._daemon)) as connection:
-            connection.request("DELETE", f"{self._path}?incarnation={self._fields['incarnation']}", timeout)
-
-    def stop_renewing(self) -> None:
-        self.renewals.abort()
-
-
-# ---- Event loops: the caller's, the library's own, and waiting without blocking one.
-
-_T = TypeVar("_T")
-_library_loops: dict[int, asyncio.AbstractEventLoop] = {}  # by process, because a forked child lacks the loop's thread
-
-
-def _running_loop() -> asyncio.AbstractEventLoop | None:
-    try:
-        return asyncio.get_running_loop()
-    except RuntimeError:
+    def _next_request(self) -> _PoolRequest | None:
+        """Waits until a request is due. Returns None once the worker is over."""
+        with self._changed:
+            while not self._rules.is_over():
+                pause = math.inf if self._fatal and self._refusals else self._rules.request_at() - _lease_clock()
+                if pause <= 0:
+                    self._link.prepare()
+                    self._request = self._rules.request(_lease_clock())
+                    return self._request
+                self._changed.wait(min(0.5, pause))
         return None
 
-
-def _library_loop() -> asyncio.AbstractEventLoop:
-    """Runs the coroutines of callers that have no loop. Its thread starts with the first of them."""
-    process = os.getpid()
-    if process not in _library_loops:
-        new = asyncio.new_event_loop()
-        if _library_loops.setdefault(process, new) is new:
-            threading.Thread(target=new.run_forever, name="ringdaemon-loop", daemon=True).start()
-        else:
-            new.close()
-    return _library_loops[process]
-
-
-def _start_thread(function: Callable[[], _T]) -> concurrent.futures.Future[_T]:
-    """Runs a blocking function in a new thread. The loop's executor won't do, because the application may keep it busy."""
-    future: concurrent.futures.Future[_T] = concurrent.futures.Future()
-    future.set_running_or_notify_cancel()
-
-    def run() -> None:
+    def _ask(self, request: _PoolRequest) -> None:
         try:
-            future.set_result(function())
-        except BaseException as error:  # noqa: BLE001 - the future raises it
-            future.set_exception(error)
-
-    threading.Thread(target=contextvars.copy_context().run, args=(run,), name="ringdaemon-wait", daemon=True).start()
-    return future
-
-
-async def _in_thread(function: Callable[[], _T]) -> _T:
-    """If the caller is cancelled, the function goes on."""
-    return await asyncio.wrap_future(_start_thread(function))
-
-
-class _MustAwait(Coroutine[Any, Any, _T]):
-    """The result of a call that blocks in a thread but is awaited in a coroutine. Without the await, it would count as true."""
-
-    def __init__(self, method: str, coroutine: Coroutine[Any, Any, _T]):
-        self._method = method
-        self._coroutine = coroutine
-
-    def __bool__(self) -> bool:
-        self.close()
-        raise TypeError(f"in a coroutine, write `await {self._method}(...)`")
-
-    def __await__(self) -> Generator[Any, None, _T]:
-        return self._coroutine.__await__()
-
-    def send(self, value: Any) -> Any:
-        return self._coroutine.send(value)
-
-    def throw(self, *error: Any) -> Any:
-        return self._coroutine.throw(*error)
-
-    def close(self) -> None:
-        self._coroutine.close()
-
-
-# ---- Calls a program's functions, which may be plain or async.
-
-class _Function:
-    """A program's function. Its coroutines run on the given loop, or on the library's if there is none or it is closed."""
-
-    def __init__(self, function: Callable[..., object], loop: asyncio.AbstractEventLoop | None):
-        self.function = function
-        self.declared_async = _is_async(function)
-        self.uses_loop = self.declared_async  # also true once a plain function has returned an awaitable
-        self.context = contextvars.copy_context()
-        self._loop = loop
-        self._process = os.getpid()
-
-    def loop(self) -> asyncio.AbstractEventLoop:
-        usable = self._loop and not self._loop.is_closed() and os.getpid() == self._process
-        return self._loop if self._loop and usable else _library_loop()
-
-    def has_lost_its_loop(self) -> bool:
-        return self.uses_loop and self._loop is not None and self._loop.is_closed()
-
-    def is_calling(self) -> bool:
-        """Whether the current thread or task works for a call of this function."""
-        call = _current_call.get(None)
-        return call is not None and call.function is self and not call.ended.done()
-
-    def check_may_block(self, method: str) -> None:
-        """Raises if the current thread runs this function's coroutines, so that it would wait for them for ever."""
-        running = _running_loop()
-        if self.uses_loop and running and running is self.loop():
-            raise RuntimeError(f"{method}() would block the event loop that it waits for: use `await {method}_async()` or `async with`")
-
-
-class _Call:
-    """One call of a function. If the function returns an awaitable, the call lasts until that has run."""
-
-    def __init__(self, function: _Function, *arguments: object):
-        self.function = function
-        self.ended: concurrent.futures.Future[tuple[Any, BaseException | None]] = concurrent.futures.Future()  # result and error
-        self.loop: asyncio.AbstractEventLoop | None = None  # set once the call is on a loop
-        self.cancelled = False
-        self._arguments = arguments
-        self._task: asyncio.Task[tuple[Any, BaseException | None]] | None = None
-        self._ending = threading.Lock()  # the first to end the call takes it for good
-
-    def start(self, thread_name: str) -> None:
-        """Returns at once. Only a plain function gets a thread."""
-        if self.function.declared_async:
-            self.begin()
+            answer = self._link.ask(request)
+        except _RequestError as error:
+            self._note_failure(request, error)
             return
-        try:
-            threading.Thread(target=self.begin, name=thread_name, daemon=True).start()
-        except RuntimeError as error:
-            self._end(None, RuntimeError(f"can't start a thread, so use `async def` or set max: {error}"))
+        if self._failures > 1 or self._refusals:
+            _logger.info("%s reaches %s again", self.id, self._title)
+        with self._changed:
+            self._request, self._failures, self._accepted, self.problem = None, 0, True, self._fatal
+            self._refusals.clear()
+            self._rules.answered(request, *answer, _lease_clock())
+            self._advance()
 
-    def run(self) -> Any:
-        """Blocks until the call has ended. Returns or raises what the function does."""
-        self.begin()
-        try:
-            while not self.wait(0.1):  # in short steps, because only the main thread runs signal handlers
-                pass
-        except BaseException:
-            self.cancel()
-            raise
-        result, error = self.ended.result()
-        if error:
-            raise error
-        return result
+    def _note_failure(self, request: _PoolRequest, error: _RequestError) -> None:
+        # A worker that was accepted outlasts other errors until its lease ends, such as a 401 while tokens are rotated.
+        refused = (
+            error.status in (400, 422)
+            or error.problem_type in ("/problems/unknown-pool", "/problems/worker-id-taken")
+            or not (self._accepted or error.temporary or error.status == 410)
+        )
+        with self._changed:
+            if self._request is None and not error.status:  # _advance() has aborted it
+                return
+            self._request, self._failures, self.problem = None, 0 if refused else self._failures + 1, str(error)
+            if refused:
+                self._note_refusal(final=error.status == 400 or self._waiters > 0)
+            else:
+                self._rules.failed(request, error.status == 410, _lease_clock())
+            self._advance()
+        if self._failures == 2:  # the first failure may be only a closed connection
+            _logger.warning("%s keeps trying to reach %s: %s", self.id, self._title, self.problem)
 
-    def begin(self) -> None:
-        """Calls a plain function in this thread. Passes a coroutine to the loop, and doesn't wait for it."""
-        if self.function.declared_async:
-            self._schedule(self.function.loop(), None)
-            return
-        process, before = os.getpid(), _current_call.set(self)
-        try:
-            result = self.function.function(*self._arguments)
-        except BaseException as error:  # also sys.exit(), which would end only this thread
-            if os.getpid() != process:
-                raise
-            self._end(None, error)
-            return
-        finally:
-            _current_call.reset(before)
-        if inspect.isawaitable(result):
-            self.function.uses_loop = True
-            self._schedule(result.get_loop() if isinstance(result, asyncio.Future) else self.function.loop(), result)
-        else:
-            self._end(result, None)
-
-    def wait(self, timeout: float) -> bool:
-        """Returns whether the call has ended."""
-        self.end_if_loop_is_closed()
-        return bool(concurrent.futures.wait([self.ended], timeout).done)
-
-    def end_if_loop_is_closed(self) -> None:
-        if self.loop and self.loop.is_closed():
-            self._end(None, RuntimeError("the event loop was closed before the coroutine had ended"))
-
-    def cancel(self) -> None:
-        """Cancels a coroutine, once, so that its cleanup isn't interrupted. A plain function goes on."""
-        if not self.cancelled:
-            self.cancelled = True
-            if self.loop:
-                with contextlib.suppress(RuntimeError):  # the loop is closed
-                    self.loop.call_soon_threadsafe(self._cancel_task)
-
-    def failure(self) -> BaseException | None:
-        """What the call, which has ended, has raised. A cancellation by cancel() is no failure."""
-        error = self.ended.result()[1]
-        return None if self.cancelled and isinstance(error, asyncio.CancelledError) else error
-
-    def _schedule(self, loop: asyncio.AbstractEventLoop, returned: Awaitable[object] | None) -> None:
-        self.loop = loop
-        try:
-            loop.call_soon_threadsafe(self._create_task, loop, returned, context=self.function.context.copy())
-        except RuntimeError as error:  # the loop is closed
-            self._end(None, error)
-
-    def _create_task(self, loop: asyncio.AbstractEventLoop, returned: Awaitable[object] | None) -> None:
-        task = loop.create_task(self._await(returned))
-        task.add_done_callback(lambda _: self._end(*((None, asyncio.CancelledError()) if task.cancelled() else task.result())))
-
-    async def _await(self, returned: Any) -> tuple[Any, BaseException | None]:
-        _current_call.set(self)
-        self._task = asyncio.current_task()
-        if self.cancelled:  # the function still runs up to its first await, as a plain one would be called
-            asyncio.get_running_loop().call_soon(self._cancel_task)
-        try:
-            awaitable: Any = self.function.function(*self._arguments) if returned is None else returned
-            return await awaitable, None
-        except GeneratorExit:  # the loop is closed
-            raise
-        except BaseException as error:  # noqa: BLE001 - also sys.exit(), which would stop the loop
-            return None, error
-
-    def _cancel_task(self) -> None:
-        task, self._task = self._task, None
-        if task:
-            task.cancel()
-
-    def _end(self, result: object, error: BaseException | None) -> None:
-        if self._ending.acquire(blocking=False):
-            self.ended.set_result((result, error))
+    def _note_refusal(self, final: bool) -> None:
+        """The caller has the lock, and has put the refusal into problem."""
+        if not self._waiters and self.problem not in self._refusals:
+            _logger.error("%s is refused in %s, and %s: %s", self.id, self._title, "gives up" if final else "keeps trying", self.problem)
+        if len(self._refusals) >= _MAX_LOGGED_REFUSALS:
+            self._refusals.clear()
+        self._refusals.add(self.problem)
+        self._rules.refused(_lease_clock())
+        if final:
+            self._fatal = self.problem
+            self._rules.leave()
 
 
-def _is_async(function: object) -> bool:
-    while isinstance(function, functools.partial):
-        function = function.func
-    return inspect.iscoroutinefunction(function) or inspect.iscoroutinefunction(type(function).__call__)
+def _worker_id(given: str | None) -> str:
+    id = f"{socket.gethostname()}-{os.getpid()}" if given is None else given
+    _check_name("id", id)
+    return id
 
 
-_current_call: contextvars.ContextVar[_Call] = contextvars.ContextVar("ringdaemon_call")
+def _worker_fields(port: int | None, address: str | None, lease: float, stop_time: float) -> dict[str, Any]:
+    if port is not None:
+        _check_number("port", port, 65535)
+    _check_seconds("lease", lease)
+    _check_seconds("stop_time", stop_time)
+    return {"port": port, "address": address, "lease": f"{round(lease * 1000)}ms", "stopTime": f"{round(stop_time * 1000)}ms"}
+
+
+def _new_pool(items: Iterable[str] | int | None) -> dict[str, Any] | None:
+    if isinstance(items, int):
+        _check_number("items", items, 2**31 - 1)
+        return {"count": items}
+    return None if items is None else {"items": _checked_items(items)}
+
+
+def _check_may_run_blocking(function: object, instead: str) -> None:
+    if _running_loop() and _is_async(function):
+        raise RuntimeError(f"this call would block the running event loop: use `async with {instead}(...) as one: await one.wait_async()`")
+
+
+def work(
+    pool: str,
+    function: Callable[[Item], object],
+    *,
+    id: str | None = None,
+    max: int | None = None,
+    port: int | None = None,
+    address: str | None = None,
+    lease: float = 15.0,
+    stop_time: float = 2.0,
+    url: str | None = None,
+    token: str = "",
+    ca_file: str | None = None,
+    items: Iterable[str] | int | None = None,
+) -> None:
+    """Works in a pool: calls function(item) for each item that this process gets, in a thread or, if it is async, as a task.
+
+    The function works while item.held(); then a task is cancelled. If it returns earlier, the item is released. If it raises, it is
+    called again after 1 s and 2 s, and then another worker gets the item. While the lease is renewed, an item moves only when its call
+    has returned. In the main thread, SIGTERM and Ctrl-C make work() leave the pool and return.
+
+    items          creates the pool with these names, or with that many numbered items, if there is no such pool
+    id             by default HOSTNAME-PID
+    max            the most items that it takes; by default any number
+    port, address  where other processes reach this one; see find_worker
+    lease          the seconds for which the work goes on without an answer of the leader
+    stop_time      the seconds that the function may take to return once held() is false; after that the item is stuck
+    url, token, ca_file  of this host's daemon; by default they are found as the commands find them
+
+    It keeps trying while the daemon is away, and raises PoolError if the daemon refuses the worker.
+    """
+    _check_may_run_blocking(function, "Worker")
+    with _noting_signals() as signalled:
+        Worker(
+            pool,
+            function,
+            id=id,
+            max=max,
+            port=port,
+            address=address,
+            lease=lease,
+            stop_time=stop_time,
+            url=url,
+            token=token,
+            ca_file=ca_file,
+            items=items,
+            _blocking=True,
+        )._run_until(signalled)
+
+
+# ---- Elects one process as the leader, and finds it. An election is a pool with one item.
+
+class Leader(Worker):
+    """This process as a candidate of an election, in the background. It takes the arguments of lead(), and is otherwise a Worker.
+
+    Without a function, ask held() before each step of the leader's work. The process then keeps the lead for stop_time after
+    held() has turned false, so that the last step can end.
+    """
+
+    _kind = "election"
+    _attempts = 1
+
+    def __init__(
+        self,
+        election: str,
+        function: Callable[[Term], object] | None = None,
+        *,
+        id: str | None = None,
+        port: int | None = None,
+        address: str | None = None,
+        lease: float = 15.0,
+        stop_time: float = 2.0,
+        url: str | None = None,
+        token: str = "",
+        ca_file: str | None = None,
+        _blocking: bool = False,
+    ):
+        _check_name("election", election)
+        id = _worker_id(id)
+        link = _HttpPoolLink(_Daemon(url, token, ca_file), "elections", election, id, _worker_fields(port, address, lease, stop_time))
+        self._set_up_candidate(election, function, id, link, stop_time, _blocking)
+        self._start()
+
+    def _set_up_candidate(
+        self, election: str, function: Callable[[Term], object] | None, id: str, link: _PoolLink, stop_time: float, blocking: bool
+    ) -> None:
+        if function is not None:
+            _check_function("function", function)
+        self.id = id
+        self._has_function = function is not None
+        self._stop_time = stop_time
+        self._term: Term | None = None  # the latest
+        self._before_asking: Callable[[], None] | None = None  # set for the candidate of a shared registration
+        called = _Function(self._keep_lead if function is None else function, None if blocking else _running_loop())
+        self._set_up(election, called, link, stop_time, blocking)
+
+    def __enter__(self) -> Leader:  # noqa: PYI034 - typing.Self needs Python 3.11
+        return self
+
+    async def __aenter__(self) -> Leader:  # noqa: PYI034
+        return self
+
+    def held(self) -> bool:
+        """Whether this process leads now."""
+        if self._before_asking:
+            self._before_asking()
+        term = self._term
+        return term is not None and term.held()
+
+    @property
+    def epoch(self) -> int:
+        """That of this candidate's latest term, or 0 before its first. Give it to your storage, so that it can refuse a former leader."""
+        return self._term.epoch if self._term else 0
+
+    def _keep_lead(self, term: Term) -> None:
+        while term.wait(math.inf):
+            pass
+        time.sleep(self._stop_time)
+
+    def _new_item(self, name: str, epoch: int) -> Item:
+        rules = self._rules
+        self._term = Term(self._name, epoch, lambda: rules.lease_end)
+        return self._term
+
+    def _warn_overdue(self, name: str) -> None:
+        if self._has_function:
+            _logger.warning("In %s, the function has outlasted stop_time, which delays the next leader. Check held() more often", self._title)
+
+    def _set_available(self, available: bool) -> None:
+        """While it isn't available, it stays in the election but doesn't get the lead."""
+        with self._changed:
+            self._rules.set_available(available)
+            self._advance()
+
+
+def lead(
+    election: str,
+    function: Callable[[Term], object],
+    *,
+    id: str | None = None,
+    port: int | None = None,
+    address: str | None = None,
+    lease: float = 15.0,
+    stop_time: float = 2.0,
+    url: str | None = None,
+    token: str = "",
+    ca_file: str | None = None,
+) -> None:
+    """Takes part in an election, which its first candidate creates. Calls function(term) each time this process becomes the leader.
+
+    The function works while term.held(); then an async one is cancelled. If it returns earlier or raises, another candidate leads.
+    In the main thread, SIGTERM and Ctrl-C make lead() give up the lead and return. The options are those of work().
+
+    It keeps trying while the daemon is away, and raises PoolError if the daemon refuses the candidate.
+    """
+    _check_function("function", function)
+    _check_may_run_blocking(function, "Leader")
+    with _noting_signals() as signalled:
+        Leader(
+            election, function, id=id, port=port, address=address, lease=lease, stop_time=stop_time, url=url, token=token, ca_file=ca_file, _blocking=True
+        )._run_until(signalled)
+
+
+class Elected(NamedTuple):
+    """The candidate that leads."""
+
+    id: str
+    host: str
+    address: str  # empty if the candidate has none
+    epoch: int
+
+
+def find_leader(election: str, *, url: str | None = None, token: str = "", ca_file: str | None = None) -> Elected | None:
+    """Asks the daemon who leads. Returns None while nobody does. The answer is a hint, which may be out of date. Raises PoolError."""
+    _check_name("election", election)
+    try:
+        with contextlib.closing(_Connection(_Daemon(url, token, ca_file))) as connection:
+            response = connection.request("GET", _api_path("elections", election), _POOL_TIMEOUT)
+            with connection.failing_as_request():
+                leader = json.loads(response.read(1_000_000))["leader"]
+                return Elected(leader["id"], leader["host"] or "", leader["address"] or "", leader["epoch"]) if leader else None
+    except _RequestError as error:
+        if error.problem_type == "/problems/unknown-election":
+            return None
+        raise PoolError(f"can't find the leader of election {election}: {_explained(error, 'elections')}") from None
 
 
 # ---- Takes a call to the owner or the holders of a key, and repeats it while the ring changes.
@@ -2105,12 +2969,14 @@ class _Route:
     """One call of route() or route_all(). The rules are a coroutine; without a running loop, it blocks and never suspends."""
 
     def __init__(
-        self, client: RingClient, key: str | bytes, local: Callable[[], object], remote: Callable[[Instance], object], timeout: float, idempotent: bool
+        self, me: Registration, key: str | bytes, local: Callable[[], object], remote: Callable[[Instance], object], timeout: float, idempotent: bool
     ):
         _check_function("local", local)
         _check_function("remote", remote)
         _check_seconds("timeout", timeout)
-        self._client = client
+        me.ring._is_current()  # fails in a forked child, unless the registration is shared
+        self._me = me
+        self._client = me.ring
         self._key = key
         self._local = local
         self._remote = remote
@@ -2136,10 +3002,12 @@ class _Route:
         while True:
             view = client._sent
             for instance in self._targets(to_all):
-                await self._try(instance, client.holds if to_all else client.is_mine)
+                if not self._has_accepted(instance):
+                    await self._try(instance, client.holds if to_all else client.is_mine)
             if self._accepted and not to_all:
                 return self._accepted.popitem()[1]
-            if to_all and client.holders(self._key) and not self._targets(to_all):
+            latest = self._targets(to_all)
+            if latest and all(map(self._has_accepted, latest)):
                 return None
             if time.monotonic() >= deadline:
                 cause = _describe(self._last_error) if self._last_error else "its holders keep changing"
@@ -2151,24 +3019,28 @@ class _Route:
             while client._sent is view and time.monotonic() < pause_end:
                 await self._sleep(0.01)
 
-    def _targets(self, to_all: bool) -> list[Instance]:
-        """The instances that still have to accept the call."""
+    def _has_accepted(self, instance: Instance) -> bool:
+        return (instance.id, instance.incarnation) in self._accepted
+
+    def _targets(self, to_all: bool) -> tuple[Instance, ...]:
         client = self._client
+        # After leave() the view no longer changes, but requests that were under way still need an answer.
+        view = client._sent._without(client.self_id) if client._closed else client._sent
         try:
-            instances = client.holders(self._key) if to_all else (client.owner(self._key),)
+            instances = view.holders(self._key) if to_all else (view.owner(self._key),)
             if not instances:
                 raise NoOwnersError("no instance holds the key")
         except NoOwnersError as error:
-            self._last_error = NoOwnersError("; ".join(filter(None, [str(error), client.problem])))
-            return []
-        return [one for one in instances if (one.id, one.incarnation) not in self._accepted]
+            self._last_error = NoOwnersError("; ".join(filter(None, [str(error), self._me.problem])))
+            return ()
+        return instances
 
     async def _try(self, instance: Instance, is_here: Callable[[str | bytes], bool]) -> None:
         """Notes the result, or a failure after which the call may be repeated. Raises any other failure."""
-        remote = not self._client._stands_for(instance)
+        remote = not self._me._stands_for(instance)
         try:
             if not remote and not is_here(self._key):
-                raise NotOwnerError("the daemon doesn't confirm that this process has the key")
+                raise NotOwnerError(self._me.problem or "this process doesn't have the key at present")
             result = await (self._call(self._remote, instance) if remote else self._call(self._local))
             self._accepted[instance.id, instance.incarnation] = result
         except Exception as error:
@@ -2190,7 +3062,7 @@ class _Route:
         if self._on_loop:
             await asyncio.sleep(seconds)
         else:
-            time.sleep(seconds)
+            time.sleep(seconds)  # noqa: ASYNC251 - there is no loop
 
 
 def _causes(error: BaseException) -> Iterator[BaseException]:
@@ -2219,10 +3091,112 @@ def _is_io_error(error: BaseException) -> bool:
     return isinstance(error, (OSError, EOFError, http.client.HTTPException, asyncio.TimeoutError)) or _has_class(error, _BROKEN_CONNECTION)
 
 
+# ---- Passes a shared registration on to forked children, such as the workers of a web server.
+
+_JOIN_PATIENCE = 2.0  # seconds for which a process's first question waits for the daemon
+
+
+class _Sharing:
+    """Decides which processes of a family renew a shared registration.
+
+    A fork doesn't tell a server's worker from a helper of multiprocessing, so use decides. A process *serves* once it has asked
+    is_mine or the like.
+
+    - A process that forks before it serves may be a master. Its children join the instance at once, because a worker that waits for
+      requests must keep the instance alive. When one of them serves, the master withdraws, and they take over its candidacy.
+    - The children of a process that serves are helpers. They don't join, and are no candidates.
+    - Any process that hasn't joined, or has withdrawn, joins when it begins to serve.
+    """
+
+    def __init__(self, me: Registration, new_registrar: Callable[[], _HttpRegistrar]):
+        self._me = me
+        self._new_registrar = new_registrar
+        self._lock = threading.RLock()  # held while this process joins or withdraws
+        self._serves = False
+        self._may_be_master = True
+        self._child_serves = mmap.mmap(-1, 1)  # memory that forks share; a descendant sets it to 1
+        self._masters: list[mmap.mmap] = []  # the same flag of each ancestor that may be a master
+        self._watching = False
+        self._process = os.getpid()
+        _sharings.add(self)
+
+    def serve(self) -> None:
+        """Comes before each question about keys."""
+        if self._serves:
+            return
+        with self._lock:
+            if self._serves:
+                return
+            self._may_be_master = False
+            newcomer = os.getpid() != self._process
+            if not self._me._joined:
+                self._me._join(self._new_registrar())
+                newcomer = True
+            if newcomer and not _running_loop():
+                self._me._await_confirmation(_JOIN_PATIENCE)
+            self._serves = True
+            self.release_masters()
+            self._me._resume_candidacy()
+
+    def take_part(self) -> None:
+        """Comes before ready() and lead(). A master calls these too, so they only count as serving after a fork or on an event loop."""
+        if os.getpid() != self._process or not self._me._joined or _running_loop():
+            self.serve()
+
+    def release_masters(self) -> None:
+        """Makes them withdraw. A worker also calls it when it leaves, because it may never have served."""
+        for flag in self._masters:
+            flag[0] = 1
+
+    def _watch(self) -> None:
+        if self._may_be_master and not self._watching and not self._me._ended:
+            self._watching = True
+            threading.Thread(target=self._follow_family, name="ring-sharing-" + self._me.ring._name, daemon=True).start()
+
+    def _follow_family(self) -> None:
+        me = self._me
+        while True:
+            with self._lock:
+                if self._serves or me._ended or me._leaver:
+                    return
+                if self._child_serves[0]:
+                    _logger.info("The children of process %d now keep %s in ring %s", os.getpid(), me.id, me.ring._name)
+                    me._withdraw()
+                    return
+                if any(flag[0] for flag in self._masters):
+                    me._resume_candidacy()
+            time.sleep(0.05)
+
+    def _after_fork(self) -> None:
+        self._lock, self._serves, self._watching = threading.RLock(), False, False
+        self._masters = [*self._masters, self._child_serves] if self._may_be_master else []
+        self._child_serves = mmap.mmap(-1, 1)
+        self._me._after_fork(keeps_candidacy=self._may_be_master)
+        if self._may_be_master:
+            self._me._join(self._new_registrar())
+            self._watch()
+
+
+_sharings: weakref.WeakSet[_Sharing] = weakref.WeakSet()
+
+
+def _watch_children() -> None:
+    for sharing in list(_sharings):
+        sharing._watch()
+
+
+def _share_with_child() -> None:
+    for sharing in list(_sharings):
+        sharing._after_fork()
+
+
+if hasattr(os, "register_at_fork"):  # after the hook of the clients, which replaces their locks
+    os.register_at_fork(after_in_parent=_watch_children, after_in_child=_share_with_child)
+
+
 # ---- Makes this process an instance of a ring, until it leaves.
 
-_MAX_NUMBERED_IDS = 256  # as many registrations as a daemon takes
-_FIRST_HANDOVER_DELAY = 1.0  # seconds in which the peers learn of a newcomer, and begin to send it their writes
+_UNCONFIRMED = _Confirmation("JOINING", "", -math.inf, -math.inf)
 
 
 def _request_timeout(deadline: float) -> float:
@@ -2231,10 +3205,10 @@ def _request_timeout(deadline: float) -> float:
 
 
 class Registration:
-    """This process as an instance of a ring. register() makes it; `with` calls leave() at the end. Any thread may use it.
+    """This process as an instance of a ring. register() makes it; `with` and `async with` leave at the end. Any thread may use it.
 
     It is JOINING until ready(), ACTIVE until leave(), and LEAVING until the listener has handed over its keys.
-    In a forked child, lookups work, but is_mine, holds, ready and leave raise RegistrationError.
+    In a forked child, lookups work, but the other methods raise RegistrationError, unless the registration is shared.
     """
 
     def __init__(self, client: RingClient, id: str, incarnation: str, registrar: _Registrar, first: _Confirmation, ttl: float):
@@ -2251,6 +3225,10 @@ class Registration:
         self._leaver: threading.Thread | None = None  # the thread that has called leave() first
         self._has_left = False
         self._renewer: threading.Thread | None = None
+        self._sharing: _Sharing | None = None
+        self._joined = True  # false while a shared registration is left to other processes
+        self._candidate: Leader | None = None  # of this process
+        self._start_candidate: Callable[[], None] | None = None  # set while that candidate is to be started, here or after a fork
         client.self_id, client._incarnation, client._valid_until = id, incarnation, first.valid_until
 
     def __enter__(self) -> Registration:  # noqa: PYI034 - typing.Self needs Python 3.11
@@ -2260,11 +3238,18 @@ class Registration:
         if not self.ring._forked:
             self.leave()
 
+    async def __aenter__(self) -> Registration:  # noqa: PYI034
+        return self
+
+    async def __aexit__(self, *exception: object) -> None:
+        if not self.ring._forked:
+            await self.leave_async()
+
     @property
     def problem(self) -> str:
-        """What is wrong with the registration, the view or the listener; otherwise empty."""
+        """What is wrong with the registration, the view, the listener or the candidate; otherwise empty."""
         client = self.ring
-        if client._forked:
+        if client._forked or not (self._joined or self._ended):
             return client.problem
         own = client._self_in(client._sent)
         if self._ended or self._failure:
@@ -2273,7 +3258,10 @@ class Registration:
             return "the daemon's confirmation of the registration has run out"
         if isinstance(own, _Registered) and not own.healthy:
             return "; ".join(filter(None, [f"{self.id} isn't healthy: {own._reason}", client.problem]))
-        return client.problem or ("" if own else f"the daemon's view doesn't show {self.id}")
+        if not own:
+            return client.problem or f"the daemon's view doesn't show {self.id}"
+        candidate = self._candidate
+        return client.problem or (f"it can't be the ring's leader: {candidate.problem}" if candidate and candidate._refusals else "")
 
     def is_mine(self, key: str | bytes) -> bool:
         """Whether this process handles the key. False while the daemon doesn't confirm the registration, or the view is too old."""
@@ -2294,17 +3282,84 @@ class Registration:
         raises TimeoutError with the cause; it never interrupts a function. Any other exception is passed on, because the call may
         have been executed. If the call is idempotent, it also tries again after I/O errors.
         """
-        return cast(_T, _Route(self.ring, key, local, remote, timeout, idempotent).run(to_all=False))
+        return cast(_T, _Route(self, key, local, remote, timeout, idempotent).run(to_all=False))
 
     def route_all(
         self, key: str | bytes, local: Callable[[], object], remote: Callable[[Instance], object], timeout: float = 10.0, idempotent: bool = False
     ) -> Any:
         """Like route(), but ends when every holder of the key has accepted the call once, and has no result. In a coroutine, await it."""
-        return _Route(self.ring, key, local, remote, timeout, idempotent).run(to_all=True)
+        return _Route(self, key, local, remote, timeout, idempotent).run(to_all=True)
+
+    def lead(
+        self, function: Callable[[Term], object] | None = None, *, id: str | None = None, lease: float = 15.0, stop_time: float = 2.0
+    ) -> Leader:
+        """Makes this process a candidate for the leader of its ring, in the background, while it is ACTIVE. See Leader.
+
+        leave() ends the candidacy first. Each process of a shared registration is a candidate of its own.
+        """
+        self.ring._check_not_forked()
+        _check_listener("function", function)
+        fields = _worker_fields(None, None, lease, stop_time)
+        _worker_id(id)
+        self._take_part()
+        candidate = Leader.__new__(Leader)
+
+        def start() -> None:
+            chosen = _worker_id(id)
+            candidate._set_up_candidate(self.ring._name, function, chosen, self._registrar.candidate_link(chosen, fields), stop_time, False)
+            candidate._before_asking = self.ring._before_asking
+            candidate._set_available(self._state == "ACTIVE")
+            candidate._start()
+            self._candidate = candidate
+
+        with self.ring._changed:
+            self._check_not_leaving()
+            if self._candidate and not self._candidate._rules.leaving:
+                raise RegistrationError(f"{self.id} is a candidate in ring {self.ring._name} already: call lead() once")
+            start()
+            self._start_candidate = start
+        return candidate
+
+    @contextlib.asynccontextmanager
+    async def serving(self, pause: float = 1.0, timeout: float = 60.0) -> AsyncIterator[Registration]:
+        """For the lifespan of a web server: calls ready() and leave_on_signal() at the start, and leave() at the end."""
+        _check_seconds("pause", pause)
+        async with contextlib.AsyncExitStack() as at_end:
+            at_end.push_async_callback(self.leave_async, timeout)
+            await self.ready_async(timeout)
+            if _in_main_thread():  # elsewhere, as in a test, the server gets no signals either
+                at_end.callback(_SignalDelay(lambda: self._leave_before_stop(pause, timeout)).close)
+            yield self
+
+    def leave_on_signal(self, pause: float = 1.0, timeout: float = 60.0) -> None:
+        """On SIGTERM or Ctrl-C, leaves the ring while the server's port is still open. Call it in the main thread, after signal.signal().
+
+        The earlier handler gets the signal after the pause, in which the peers learn of the change. Lookups and route() go on.
+        """
+        self.ring._check_not_forked()
+        _check_seconds("pause", pause)
+        _SignalDelay(lambda: self._leave_before_stop(pause, timeout))
+
+    def _leave_before_stop(self, pause: float, timeout: float) -> None:
+        try:
+            self._leave(timeout, keep_following=True)
+        except TimeoutError as error:
+            _logger.error("%s", error)
+        time.sleep(pause)
+
+    async def ready_async(self, timeout: float = 60.0) -> None:
+        """Like ready(), without blocking the event loop."""
+        self._take_part()
+        await _in_thread(lambda: self.ready(timeout))
+
+    async def leave_async(self, timeout: float = 60.0) -> None:
+        """Like leave(), without blocking the event loop."""
+        await _in_thread(lambda: self.leave(timeout))
 
     def ready(self, timeout: float = 60.0) -> None:
         """Waits until the listener has fetched this process's keys, and then becomes ACTIVE. Raises TimeoutError with the cause."""
         self._check_caller("ready")
+        self._take_part()
         client, listener = self.ring, self.ring._listener
         deadline = time.monotonic() + timeout
 
@@ -2314,9 +3369,8 @@ class Registration:
 
         def wait_for(condition: Callable[[], bool]) -> None:
             with client._changed:
-                met = client._changed.wait_for(lambda: self._ended or self._leaver or condition(), deadline - time.monotonic())
-                if self._ended or self._leaver:
-                    raise RegistrationError(self._ended or f"{self.id} is leaving ring {client._name}")
+                met = self._wait_for("ready", lambda: self._ended or self._leaver or condition(), deadline)
+                self._check_not_leaving()
                 if not met:
                     raise TimeoutError(f"{self.id} isn't ready in ring {client._name} after {timeout:g} s: {self._cause('ACTIVE')}")
 
@@ -2329,40 +3383,79 @@ class Registration:
         self._was_ready = True
 
     def leave(self, timeout: float = 60.0) -> None:
-        """Becomes LEAVING, waits until the listener has handed over the keys, and removes the registration.
+        """Gives up the lead, becomes LEAVING, waits until the listener has handed over the keys, and removes the registration.
 
         After the timeout it removes the registration all the same, and then raises TimeoutError with the cause.
         """
         self._check_caller("leave")
+        if self._candidate and not self._candidate._done.is_set() and not self._candidate._function.is_calling():
+            self._candidate._function.check_may_block("leave")
+        self._leave(timeout, keep_following=False)
+
+    def _leave(self, timeout: float, keep_following: bool) -> None:
         client, listener = self.ring, self.ring._listener
         deadline = time.monotonic() + timeout
         with client._changed:
             if self._leaver:  # it is this thread if a signal handler has interrupted leave()
-                if not client._changed.wait_for(lambda: self._has_left or self._leaver is threading.current_thread(), timeout):
+                if not self._wait_for("leave", lambda: self._has_left or self._leaver is threading.current_thread(), deadline):
                     raise TimeoutError(f"{self.id} is still leaving ring {client._name} after {timeout:g} s: {self._cause('LEAVING')}")
+                if self._has_left and not keep_following:
+                    client.close()
                 return
-            self._leaver, self._state = threading.current_thread(), "LEAVING"
+            self._leaver = threading.current_thread()
             client._changed.notify_all()
         problems = []
         try:
-            if not self._ended:  # if this request fails, the renewals send the state
-                self._send(lambda: self._registrar.put("LEAVING", self._confirmation.registered_at, _request_timeout(deadline)))
+            if self._sharing:
+                self._sharing.release_masters()
+            self._end_candidacy(deadline)
             with client._changed:
-                if not client._changed.wait_for(
-                    lambda: not listener or self._ended or self._shows(listener.finished, "LEAVING"), deadline - time.monotonic()
-                ):
-                    problems.append(f"hasn't handed over its keys after {timeout:g} s: {self._cause('LEAVING')}")
+                self._state = "LEAVING"
+            if self._joined and not self._ended:  # if this request fails, the renewals send the state
+                self._send(lambda: self._registrar.put("LEAVING", self._confirmation.registered_at, _request_timeout(deadline)))
+            if not self._wait_for("leave", lambda: not listener or self._ended or self._shows(listener.finished, "LEAVING"), deadline):
+                problems.append(f"hasn't handed over its keys after {timeout:g} s: {self._cause('LEAVING')}")
         finally:
-            not_removed = self._remove(deadline)
+            not_removed = self._remove(deadline, keep_following)
         if not_removed:
             problems.append(f"couldn't remove its registration, which will expire: {not_removed}")
         if problems:
             raise TimeoutError(f"{self.id} has left ring {client._name}, but " + "; and ".join(problems))
 
+    def _end_candidacy(self, deadline: float) -> None:
+        candidate = self._candidate
+        if candidate:
+            candidate._begin_leaving()
+            if not candidate._function.is_calling():
+                with contextlib.suppress(PoolError):  # a refusal, which it has logged
+                    candidate._wait("leave", deadline - time.monotonic())
+
+    def _wait_for(self, method: str, condition: Callable[[], object], deadline: float) -> bool:
+        """Waits in short steps, because a plain listener may turn out to need the event loop that this thread runs."""
+        client = self.ring
+        with client._changed:
+            while not client._changed.wait_for(condition, min(0.1, deadline - time.monotonic())):
+                if client._listener:
+                    client._listener.function.check_may_block(method)
+                if time.monotonic() >= deadline:
+                    return False
+        return True
+
     def _check_caller(self, method: str) -> None:
         self.ring._check_not_forked()
-        if self.ring._listener and self.ring._listener.thread is threading.current_thread():
-            raise RuntimeError(f"{method}() waits for the hand-over listener, so the listener can't call it")
+        listener = self.ring._listener
+        if listener and not listener.stopped:
+            if listener.function.is_calling():
+                raise RuntimeError(f"{method}() waits for the hand-over listener, so the listener can't call it")
+            listener.function.check_may_block(method)
+
+    def _check_not_leaving(self) -> None:
+        if self._ended or self._leaver:
+            raise RegistrationError(self._ended or f"{self.id} is leaving ring {self.ring._name}")
+
+    def _stands_for(self, instance: Instance) -> bool:
+        """Whether calls for that instance belong in this process. Once it has left, a successor or a sharing process may serve its ID."""
+        return instance.id == self.id and not (self._ended and (self._sharing or instance.incarnation != self.incarnation))
 
     def _shows(self, view: Ring, state: str) -> bool:
         own = self.ring._self_in(view)
@@ -2376,34 +3469,38 @@ class Registration:
         busy = listener and listener.is_due()
         return problem or ("the hand-over listener hasn't finished" if busy else f"the daemon's view doesn't show it as {state}")
 
-    def _remove(self, deadline: float) -> str:
-        """Stops all threads and removes the registration. Returns why that has failed."""
+    def _remove(self, deadline: float, keep_following: bool) -> str:
+        """Stops the threads and removes the registration. Returns why that has failed."""
         client = self.ring
         try:
-            registered = self._end(f"{self.id} has left ring {client._name}")
-            client.close()
-            deadline = min(deadline, time.monotonic() + self._ttl)  # later, the registration has expired anyway
-            while registered:
-                try:
-                    self._registrar.delete(_request_timeout(deadline))
-                    break
-                except _RequestError as error:
-                    if error.id_taken:
-                        break
-                    if not error.temporary or time.monotonic() >= deadline:
-                        return str(error)
-                time.sleep(random.uniform(0.1, 0.3))
-            return ""
+            registered = self._end(f"{self.id} has left ring {client._name}") and self._joined
+            if not keep_following:
+                client.close()
+            return self._delete(deadline) if registered else ""
         finally:
             with client._changed:
                 self._has_left = True
                 client._changed.notify_all()
-            for thread in self._renewer, client._follower, client._listener.thread if client._listener else None:
+            for thread in self._renewer, None if keep_following else client._follower, client._listener.thread if client._listener else None:
                 if thread:
                     thread.join(1)  # a listener that hangs can't be stopped
 
+    def _delete(self, deadline: float) -> str:
+        """Returns why it has failed."""
+        deadline = min(deadline, time.monotonic() + self._ttl)  # later, the registration has expired anyway
+        while True:
+            try:
+                self._registrar.delete(_request_timeout(deadline))
+                return ""
+            except _RequestError as error:
+                if error.id_taken:
+                    return ""
+                if not error.temporary or time.monotonic() >= deadline:
+                    return str(error)
+            time.sleep(random.uniform(0.1, 0.3))
+
     def _end(self, reason: str) -> bool:
-        """Stops the renewals and the listener. Returns False if that was done before."""
+        """Stops the renewals, the listener and the candidate. Returns False if that was done before."""
         client = self.ring
         with client._changed:
             if self._ended:
@@ -2411,8 +3508,11 @@ class Registration:
             self._ended, client._valid_until = reason, -math.inf
             if client._listener:
                 client._listener.stopped = True
+            if self._candidate:
+                self._candidate._begin_leaving()
             client._changed.notify_all()
-        self._registrar.stop_renewing()
+        if self._joined:
+            self._registrar.stop_renewing()
         return True
 
     def _lose(self, why: str) -> None:
@@ -2421,22 +3521,31 @@ class Registration:
 
     def _send(self, request: Callable[[], _Confirmation]) -> bool:
         """Makes a request and notes its result. Returns whether it has succeeded."""
-        client = self.ring
+        client, registrar = self.ring, self._registrar
         try:
             answer = request()
         except _RequestError as error:
+            if not self._renews(registrar):
+                return False
             if error.id_taken:
                 self._lose(str(error))
             with client._changed:
                 self._failure = f"the registration isn't confirmed: {error}"
+                client._changed.notify_all()
             return False
         with client._changed:
             self._failure = ""
             self._state = max(self._state, answer.state, key=_STATES.index)
-            if answer.sent >= self._confirmation.sent and not self._ended:
+            if answer.sent >= self._confirmation.sent and self._renews(registrar):
                 self._confirmation, client._valid_until = answer, answer.valid_until
+                self.incarnation = client._incarnation = answer.incarnation or self.incarnation
+            if self._candidate:
+                self._candidate._set_available(self._state == "ACTIVE")
             client._changed.notify_all()
         return True
+
+    def _renews(self, registrar: _Registrar) -> bool:
+        return registrar is self._registrar and self._joined and not self._ended
 
     def _handover_progress(self) -> str:
         return self.ring._listener.progress() if self.ring._listener else "none"
@@ -2448,7 +3557,7 @@ class Registration:
     def _renew(self, registrar: _HttpRegistrar) -> None:
         failures = 0  # in a row
         with contextlib.closing(registrar.renewals):
-            while not self._ended:
+            while self._renews(registrar):
                 began = time.monotonic()
                 if self._send(lambda: registrar.renew(self._state, self._confirmation.registered_at, self._handover_progress())):
                     if failures > 1:
@@ -2458,89 +3567,67 @@ class Registration:
                     # The first failure may be only a closed connection, and the daemon allows a second to replace that.
                     failures += 1
                     pause = 0 if failures == 1 else random.uniform(0.1, min(0.5, 0.1 * failures))
-                    if failures == 2 and not self._ended:
+                    if failures == 2 and self._renews(registrar):
                         _logger.warning("%s keeps trying to renew its registration in ring %s: %s", self.id, self.ring._name, self._failure)
                 with self.ring._changed:
-                    self.ring._changed.wait_for(lambda: self._ended, pause)
+                    self.ring._changed.wait_for(lambda: not self._renews(registrar), pause)
 
+    # The steps of a shared registration. _Sharing decides when they are taken.
 
-def register(
-    ring: str,
-    *,
-    port: int | None = None,
-    id: str | None = None,
-    address: str | None = None,
-    zone: str | None = None,
-    weight: int = 1,
-    labels: Mapping[str, str] | None = None,
-    replicas: int = 1,
-    spread: str = "hosts",
-    ttl: float = 10.0,
-    on_handover: Callable[[Handover], object] | None = None,
-    url: str | None = None,
-    token: str = "",
-    ca_file: str | None = None,
-) -> Registration:
-    """Makes this process a JOINING instance of a ring, which is created on first use. Call ready() next.
+    def _share(self, sharing: _Sharing) -> None:
+        self._sharing, self.ring._before_asking = sharing, sharing.serve
 
-    port, address  where other processes reach this one; the default address is that of the host
-    id             decides which keys it gets; by default HOSTNAME-PORT, or without a port the first free HOSTNAME-N
-    weight         1 to 32; its share of the keys, relative to the others
-    replicas       1 to 16; how many owners a key has
-    spread         the owners of a key are on different "hosts", in different "zones", or "anywhere"
-    ttl            1 to 600; the seconds for which the registration holds without a renewal
-    on_handover    moves this process's data whenever the ring changes; see Handover
-    url, token, ca_file  of this host's daemon; by default they are found as the commands find them
+    def _take_part(self) -> None:
+        if self._sharing:
+            self._sharing.take_part()
 
-    While the daemon is away or another process has the ID, it tries for twice the ttl. Then it raises RegistrationError.
-    """
-    _check_name("ring", ring)
-    if id is not None:
-        _check_name("id", id)
-    if port is not None:
-        _check_number("port", port, 65535)
-    _check_number("weight", weight, 32)
-    _check_placement(replicas, spread)
-    _check_labels(labels)
-    _check_listener(on_handover)
-    if not isinstance(ttl, (int, float)) or not 1 <= ttl <= 600:
-        raise ValueError(f"ttl must be from 1 to 600 seconds, not {ttl!r}")
-    daemon = _Daemon(url, token, ca_file)
-    incarnation = os.urandom(12).hex()
-    fields = {
-        "incarnation": incarnation,
-        "address": address,
-        "port": port,
-        "zone": zone,
-        "weight": weight,
-        "labels": dict(labels) if labels else None,
-        "replicas": replicas,
-        "spread": spread,
-        "ttl": f"{round(ttl * 1000)}ms",
-    }
-    deadline = time.monotonic() + 2 * ttl
-    number = 1
-    while True:
-        chosen = id or f"{socket.gethostname()}-{port or number}"
-        registrar = _HttpRegistrar(daemon, ring, chosen, fields)
-        try:
-            first = registrar.put("JOINING", "", _request_timeout(deadline))
-            break
-        except _RequestError as error:
-            numbered = error.id_taken and not id and not port
-            if numbered and number < _MAX_NUMBERED_IDS:
-                number += 1
-            elif not numbered and (error.id_taken or error.temporary) and time.monotonic() < deadline:
-                time.sleep(0.25)
-            else:
-                advice = " (the daemon is too old for registrations: upgrade it)" if error.status in (404, 405) else ""
-                raise RegistrationError(f"can't register {chosen} in ring {ring}: {error}{advice}") from None
-    client = RingClient.__new__(RingClient)
-    client._set_up(ring, [daemon], threading.Condition(), None)
-    registration = Registration(client, chosen, incarnation, registrar, first, ttl)
-    client._start(on_handover, _FIRST_HANDOVER_DELAY)
-    registration._start_renewing(registrar)
-    return registration
+    def _join(self, registrar: _HttpRegistrar) -> None:
+        """Begins to renew the registration as a new process of the instance, in the state that it has reached."""
+        with self.ring._changed:
+            if not self._ended and not self._leaver:
+                self._registrar, self._joined, self._confirmation, self._failure, self._was_ready = registrar, True, _UNCONFIRMED, "", False
+                self._start_renewing(registrar)
+
+    def _await_confirmation(self, timeout: float) -> None:
+        def is_decided() -> bool:
+            return bool(self._ended or self._failure) or (self._confirmation is not _UNCONFIRMED and self._is_shown())
+
+        with self.ring._changed:
+            self.ring._changed.wait_for(is_decided, timeout)
+
+    def _is_shown(self) -> bool:
+        return self._shows(self.ring._sent, "ACTIVE") or self._shows(self.ring._sent, self._state)
+
+    def _withdraw(self) -> None:
+        """Leaves the instance and the candidacy to other processes."""
+        with self.ring._changed:
+            self._joined, self.ring._valid_until = False, -math.inf
+            candidate = self._suspend_candidacy(resumes=True)
+            if candidate:
+                candidate._begin_leaving()
+        self._registrar.stop_renewing()
+        not_removed = self._delete(math.inf)
+        if not_removed:
+            _logger.warning("Process %d stays a part of %s in ring %s until its ttl ends: %s", os.getpid(), self.id, self.ring._name, not_removed)
+        if candidate:
+            candidate._done.wait()  # before it can be started again
+
+    def _after_fork(self, keeps_candidacy: bool) -> None:
+        self.ring._forked, self.ring._valid_until, self._joined, self._renewer = False, -math.inf, False, None
+        self._suspend_candidacy(keeps_candidacy)
+        if self._leaver:  # that thread doesn't exist here
+            self._ended, self._has_left = f"{self.id} has left ring {self.ring._name}", True
+
+    def _suspend_candidacy(self, resumes: bool) -> Leader | None:
+        candidate, self._candidate = self._candidate, None
+        if not resumes or (candidate and candidate._rules.leaving):
+            self._start_candidate = None
+        return candidate
+
+    def _resume_candidacy(self) -> None:
+        with self.ring._changed:
+            if self._start_candidate and not (self._candidate or self._ended or self._leaver):
+                self._start_candidate()
 
 
 # ---- A ring without daemons, for unit tests.
@@ -2557,7 +3644,8 @@ class FakeRing:
             ring.add("b")
             ring.settle()      # move has finished its work for b
 
-    All clients have a change when the call that makes it returns. Any thread may use it.
+    All clients have a change when the call that makes it returns. Any thread may use it. Of the registrations that
+    have called lead(), the first ACTIVE one leads; settle() waits for that. In a coroutine, use settle_async().
     """
 
     def __init__(self, name: str = "test", replicas: int = 1, spread: str = "hosts"):
@@ -2570,6 +3658,7 @@ class FakeRing:
         self._instances: dict[str, dict[str, Any]] = {}  # as in a daemon's stream, but with all tokens that they claim
         self._registrations: dict[str, Registration] = {}
         self._clients: list[RingClient] = []
+        self._election = _FakeRingElection(self._changed)
 
     def __enter__(self) -> FakeRing:  # noqa: PYI034 - typing.Self needs Python 3.11
         return self
@@ -2614,7 +3703,7 @@ class FakeRing:
         on_handover: Callable[[Handover], object] | None = None,
     ) -> Registration:
         """Like ringdaemon.register, but the listener is called without a delay."""
-        _check_listener(on_handover)
+        _check_listener("on_handover", on_handover)
         instance = self._new_instance(id, host, address, labels, weight, "JOINING", zone)
         with self._change():
             if id in self._instances and self._instances[id]["status"] == "healthy":
@@ -2623,7 +3712,7 @@ class FakeRing:
             client = self._new_client(None)
             incarnation, first = instance["registration"]["incarnation"], _Confirmation("JOINING", "", 0, math.inf)
             registration = self._registrations[id] = Registration(client, id, incarnation, _FakeRegistrar(self, instance), first, 0)
-            client._start(on_handover, 0)
+            client._start(_Function(on_handover, _running_loop()) if on_handover else None, 0)
         return registration
 
     def client(self, on_change: Callable[[Ring, Ring], object] | None = None) -> RingClient:
@@ -2636,18 +3725,35 @@ class FakeRing:
         return client
 
     def settle(self, timeout: float = 60.0) -> None:
-        """Waits until all listeners have finished the latest view. Raises TimeoutError with the cause."""
+        """Waits until all listeners have finished the latest view, and the lead has moved. Raises TimeoutError with the cause."""
 
         def busy() -> list[str]:
             due = (one for one in self._clients if one._listener and one._listener.is_due())
-            return [f"{one.self_id}: {one.problem or 'the hand-over listener is still running'}" for one in due]
+            causes = [f"{one.self_id}: {one.problem or 'the hand-over listener is still running'}" for one in due]
+            announcing = any(one._announcement and one._announcement.function.uses_loop and not one._announcement.wait(0) for one in self._clients)
+            return causes + ["on_change is still running"] * announcing + self._election.busy()
 
+        deadline = time.monotonic() + timeout
         with self._changed:
-            if not self._changed.wait_for(lambda: not busy(), timeout):
-                raise TimeoutError(f"ring {self._name} hasn't settled after {timeout:g} s: " + "; ".join(busy()))
+            while busy():
+                for function in self._functions():
+                    function.check_may_block("settle")
+                if time.monotonic() >= deadline:
+                    raise TimeoutError(f"ring {self._name} hasn't settled after {timeout:g} s: " + "; ".join(busy()))
+                self._changed.wait(0.01)
+
+    async def settle_async(self, timeout: float = 60.0) -> None:
+        """Like settle(), without blocking the event loop."""
+        await _in_thread(lambda: self.settle(timeout))
+
+    def _functions(self) -> Iterator[_Function]:
+        """Those that settle() waits for."""
+        yield from (one._listener.function for one in self._clients if one._listener)
+        yield from (one._on_change for one in self._clients if one._on_change)
+        yield from (one._candidate._function for one in self._registrations.values() if one._candidate)
 
     def close(self) -> None:
-        """Stops the listeners and closes all clients, without a hand-over."""
+        """Stops the listeners and the leader, and closes all clients, without a hand-over."""
         with self._changed:
             for registration in self._registrations.values():
                 registration._end(f"the fake ring {self._name} is closed")
@@ -2697,6 +3803,7 @@ class FakeRing:
         """Holds the lock during a change, and then gives the new view to all clients."""
         with self._changed:
             yield
+            self._election.decide()
             self._clients = [client for client in self._clients if not client._closed]
             views_before = [(client, client.ring) for client in self._clients]
             event = self._event()
@@ -2742,6 +3849,191 @@ class _FakeRegistrar:
 
     def stop_renewing(self) -> None:
         pass
+
+    def candidate_link(self, id: str, fields: Mapping[str, Any]) -> _PoolLink:
+        return _FakeCandidate(self._ring._election, self._instance["id"], self._is_active)
+
+    def _is_active(self) -> bool:
+        instance = self._instance
+        return self._ring._instances.get(instance["id"]) is instance and (instance["state"], instance["status"]) == ("ACTIVE", "healthy")
+
+
+# ---- Finds the worker of an item, and changes the items of a pool.
+
+class Assignment(NamedTuple):
+    """The worker that holds an item."""
+
+    worker: str
+    host: str
+    address: str  # empty if the worker has none
+    epoch: int
+
+
+def find_worker(pool: str, item: str, *, url: str | None = None, token: str = "", ca_file: str | None = None) -> Assignment | None:
+    """Asks the daemon who holds an item. Returns None while nobody does. Raises PoolError, also for an unknown pool or item."""
+    _check_name("pool", pool)
+    _check_name("item", item)
+    try:
+        with contextlib.closing(_Connection(_Daemon(url, token, ca_file))) as connection:
+            response = connection.request("GET", _api_path("pools", pool, "items", item), _POOL_TIMEOUT)
+            with connection.failing_as_request():
+                answer = json.loads(response.read(100_000))
+                return Assignment(answer["worker"], answer["host"] or "", answer["address"] or "", answer["epoch"]) if answer["worker"] else None
+    except _RequestError as error:
+        raise PoolError(f"can't find the worker of {item} in pool {pool}: {_explained(error, 'pools')}") from None
+
+
+def set_items(pool: str, items: Iterable[str], *, url: str | None = None, token: str = "", ca_file: str | None = None) -> None:
+    """Replaces the items of a pool, which is created if there is none. Needs an operator's token. Raises PoolError."""
+    _change_items(_Daemon(url, token, ca_file), pool, "PUT", {"items": _checked_items(items)})
+
+
+def add_items(pool: str, items: Iterable[str], *, url: str | None = None, token: str = "", ca_file: str | None = None) -> None:
+    """Adds items to a pool. Needs an operator's token. Raises PoolError."""
+    _change_items(_Daemon(url, token, ca_file), pool, "PATCH", {"add": _checked_items(items)})
+
+
+def remove_items(pool: str, items: Iterable[str], *, url: str | None = None, token: str = "", ca_file: str | None = None) -> None:
+    """Removes items from a pool, so that their work stops. Needs an operator's token. Raises PoolError."""
+    _change_items(_Daemon(url, token, ca_file), pool, "PATCH", {"remove": _checked_items(items)})
+
+
+def _change_items(daemon: _Daemon, pool: str, method: str, body: Mapping[str, list[str]]) -> None:
+    _check_name("pool", pool)
+    try:
+        with contextlib.closing(_Connection(daemon)) as connection:
+            connection.request(method, _api_path("pools", pool), _POOL_TIMEOUT, json.dumps(body).encode())
+    except _RequestError as error:
+        advice = " (pass an operator's token, or name its file in RING_DAEMON_TOKEN_FILE)" if error.status in (401, 403) else ""
+        raise PoolError(f"can't change the items of pool {pool}: {_explained(error, 'pools')}{advice}") from None
+
+
+# ---- Registers this process at a daemon.
+
+_MAX_NUMBERED_IDS = 256  # as many registrations as a daemon takes
+_FIRST_HANDOVER_DELAY = 1.0  # seconds in which the peers learn of a newcomer, and begin to send it their writes
+
+
+def register(
+    ring: str,
+    *,
+    port: int | None = None,
+    id: str | None = None,
+    address: str | None = None,
+    zone: str | None = None,
+    weight: int = 1,
+    labels: Mapping[str, str] | None = None,
+    replicas: int = 1,
+    spread: str = "hosts",
+    ttl: float = 10.0,
+    on_handover: Callable[[Handover], object] | None = None,
+    url: str | None = None,
+    token: str = "",
+    ca_file: str | None = None,
+    shared: bool = False,
+    _loop: asyncio.AbstractEventLoop | None = None,
+) -> Registration:
+    """Makes this process a JOINING instance of a ring, which is created on first use. Call ready() next.
+
+    port, address  where other processes reach this one; the default address is that of the host
+    id             decides which keys it gets; by default HOSTNAME-PORT, or without a port the first free HOSTNAME-N
+    weight         1 to 32; its share of the keys, relative to the others
+    replicas       1 to 16; how many owners a key has
+    spread         the owners of a key are on different "hosts", in different "zones", or "anywhere"
+    ttl            1 to 600; the seconds for which the registration holds without a renewal
+    on_handover    moves this process's data whenever the ring changes; see Handover
+    shared         the processes of this host with this ID and port are one instance, which lives while any of them does
+    url, token, ca_file  of this host's daemon; by default they are found as the commands find them
+
+    While the daemon is away or another process has the ID, it tries for twice the ttl. Then it raises RegistrationError.
+    """
+    _check_name("ring", ring)
+    if id is not None:
+        _check_name("id", id)
+    if port is not None:
+        _check_number("port", port, 65535)
+    _check_number("weight", weight, 32)
+    _check_placement(replicas, spread)
+    _check_labels(labels)
+    _check_listener("on_handover", on_handover)
+    if shared and port is None and id is None:
+        raise ValueError("shared=True needs the port that the processes share, or an id")
+    if shared and on_handover:
+        raise ValueError("shared=True can't have on_handover, because the processes share no memory: give each its own port instead")
+    if not isinstance(ttl, (int, float)) or not 1 <= ttl <= 600:
+        raise ValueError(f"ttl must be from 1 to 600 seconds, not {ttl!r}")
+    daemon = _Daemon(url, token, ca_file)
+    fields = {
+        "address": address,
+        "port": port,
+        "zone": zone,
+        "weight": weight,
+        "labels": dict(labels) if labels else None,
+        "replicas": replicas,
+        "spread": spread,
+        "ttl": f"{round(ttl * 1000)}ms",
+    }
+    deadline = time.monotonic() + 2 * ttl
+    number = 1
+    while True:
+        chosen = id or f"{socket.gethostname()}-{port or number}"
+        registrar = _HttpRegistrar(daemon, ring, chosen, fields, shared)
+        try:
+            first = registrar.put("JOINING", "", _request_timeout(deadline))
+            break
+        except _RequestError as error:
+            numbered = error.id_taken and not id and not port
+            if numbered and number < _MAX_NUMBERED_IDS:
+                number += 1
+            elif not numbered and (error.id_taken or error.temporary) and time.monotonic() < deadline:
+                time.sleep(0.25)
+            else:
+                advice = " (the daemon is too old for registrations: upgrade it)" if error.status in (404, 405) else ""
+                if error.status == 400 and error.problem.get("parameter") == "process":
+                    advice = " (the daemon is too old for shared=True: upgrade it)"
+                raise RegistrationError(f"can't register {chosen} in ring {ring}: {error}{advice}") from None
+    client = RingClient.__new__(RingClient)
+    client._set_up(ring, [daemon], threading.Condition(), None)
+    registration = Registration(client, chosen, registrar.incarnation, registrar, first, ttl)
+    if shared:
+        registration._share(_Sharing(registration, lambda: _HttpRegistrar(daemon, ring, chosen, fields, shared)))
+    client._start(_Function(on_handover, _loop or _running_loop()) if on_handover else None, _FIRST_HANDOVER_DELAY)
+    registration._start_renewing(registrar)
+    return registration
+
+
+def register_async(ring: str, **options: Any) -> _Registering:
+    """Like register(), without blocking the event loop. Await it, or use it with `async with`, which leaves at the end."""
+    return _Registering(ring, options)
+
+
+class _Registering:
+    def __init__(self, ring: str, options: Mapping[str, Any]):
+        self._ring = ring
+        self._options = options
+
+    def __await__(self) -> Generator[Any, None, Registration]:
+        return self.__aenter__().__await__()
+
+    async def __aenter__(self) -> Registration:
+        loop = _running_loop()
+        registering = _start_thread(lambda: register(self._ring, **self._options, _loop=loop))
+        try:
+            self._me = await asyncio.wrap_future(registering)
+        except asyncio.CancelledError:
+            registering.add_done_callback(_leave_unwanted)
+            raise
+        self._me._take_part()
+        return self._me
+
+    async def __aexit__(self, *exception: object) -> None:
+        await self._me.__aexit__()
+
+
+def _leave_unwanted(registering: concurrent.futures.Future[Registration]) -> None:
+    """The caller was cancelled, so nobody else could end this registration."""
+    if not registering.exception():
+        _start_thread(registering.result().leave)
 
 
 # ---- Prints the owners of keys: python3 -m ringdaemon RING KEY...

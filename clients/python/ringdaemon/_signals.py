@@ -1,0 +1,98 @@
+"""Leaves a pool, an election or a ring when the process is told to stop."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import queue
+import signal
+import threading
+from collections.abc import Callable, Iterator
+from typing import Any
+
+_STOP_SIGNALS = (signal.SIGTERM, signal.SIGINT)
+
+
+def _in_main_thread() -> bool:
+    """Only that thread can handle signals."""
+    return threading.current_thread() is threading.main_thread()
+
+
+@contextlib.contextmanager
+def _noting_signals() -> Iterator[Callable[[], bool]]:
+    """Catches the first SIGTERM or Ctrl-C, and gives a function that says whether it has come.
+
+    Ask it several times a second: a signal that another thread gets doesn't wake the main thread, which runs the handler.
+    """
+    handlers: dict[int, Any] = {number: signal.getsignal(number) for number in _STOP_SIGNALS if _in_main_thread()}
+    process, signalled = os.getpid(), False
+
+    def restore_handlers() -> None:
+        for number, handler in handlers.items():
+            signal.signal(number, signal.SIG_DFL if handler is None else handler)
+
+    def on_signal(number: int, frame: object) -> None:
+        nonlocal signalled
+        signalled = True
+        restore_handlers()  # a second signal acts as usual
+        if os.getpid() != process:  # a forked child has inherited this handler
+            signal.raise_signal(number)
+
+    try:
+        for number in handlers:
+            signal.signal(number, on_signal)
+        yield lambda: signalled
+    finally:
+        restore_handlers()
+
+
+class _SignalDelay:
+    """Keeps SIGTERM and Ctrl-C from their present handlers until a function has run in a thread. Create it in the main thread."""
+
+    def __init__(self, first: Callable[[], None]):
+        self._first = first
+        self._process = os.getpid()
+        self._passing = False  # whether signals go to the earlier handlers
+        self._arrived: set[int] = set()
+        self._wake: queue.SimpleQueue[int] = queue.SimpleQueue()  # unlike a lock, it is safe in a signal handler
+        self._earlier: dict[int, Any] = {number: signal.signal(number, self._on_signal) for number in _STOP_SIGNALS}
+        threading.Thread(target=self._run, name="ringdaemon-signals", daemon=True).start()
+
+    def close(self) -> None:
+        """Later signals aren't delayed."""
+        self._passing = True
+        self._wake.put(0)
+        for number in _STOP_SIGNALS:
+            if _in_main_thread() and signal.getsignal(number) == self._on_signal:
+                self._restore(number)
+
+    def _on_signal(self, number: int, frame: object) -> None:
+        earlier = self._earlier[number]
+        if earlier == signal.SIG_IGN:
+            return
+        # A second Ctrl-C comes from an impatient user. A second SIGTERM doesn't: systemd and a server's master may each send one.
+        impatient = number == signal.SIGINT and number in self._arrived
+        if not (self._passing or impatient or os.getpid() != self._process):
+            self._arrived.add(number)
+            self._wake.put(number)
+        elif callable(earlier):
+            earlier(number, frame)
+        else:
+            self._restore(number)
+            signal.raise_signal(number)
+
+    def _restore(self, number: int) -> None:
+        signal.signal(number, self._earlier[number] or signal.SIG_DFL)
+
+    def _run(self) -> None:
+        number = self._wake.get()
+        if not number:
+            return
+        try:
+            self._first()
+        finally:
+            self._passing = True
+            if hasattr(signal, "pthread_kill"):  # this also wakes the main thread
+                signal.pthread_kill(threading.main_thread().ident or 0, number)
+            else:
+                signal.raise_signal(number)

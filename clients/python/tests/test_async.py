@@ -1,0 +1,221 @@
+"""Async functions, and calls that must not block an event loop."""
+
+from __future__ import annotations
+
+import asyncio
+import os
+import signal
+import threading
+from collections.abc import Callable
+from unittest import mock
+
+import ringdaemon
+from ringdaemon import FakeElection, FakePool, Handover, Item, PoolError, Ring, Worker
+
+from .test_ringdaemon import PATIENCE, Case, HttpCase, until
+
+
+async def soon(condition: Callable[[], object]) -> None:
+    for _ in range(100 * PATIENCE):
+        if condition():
+            return
+        await asyncio.sleep(0.01)
+    raise AssertionError("the condition wasn't met in time")
+
+
+class Tasks(HttpCase):
+    def setUp(self) -> None:
+        super().setUp()
+        self.daemon.hold = {"door": 7}
+        self.loops: dict[str, asyncio.AbstractEventLoop] = {}  # of the items that are polled now
+
+    async def poll(self, item: Item) -> None:
+        self.loops[item.name] = asyncio.get_running_loop()
+        try:
+            while await item.wait(0.5):
+                pass
+        finally:
+            del self.loops[item.name]
+
+    def test_500_items_need_a_handful_of_threads(self) -> None:
+        self.daemon.hold = {str(number): 1 for number in range(500)}
+        for function in self.poll, lambda item: self.poll(item):
+            before = threading.active_count()
+            with Worker("feeds", function):
+                until(lambda: len(self.loops) == 500)
+                until(lambda: threading.active_count() <= before + 5)  # noqa: B023
+            self.assertEqual(self.loops, {})
+
+    def test_tasks_run_on_the_callers_loop_and_the_lease_is_renewed_while_that_is_blocked(self) -> None:
+        async def main() -> None:
+            async with Worker("cameras", self.poll) as worker:
+                await soon(lambda: self.loops == {"door": asyncio.get_running_loop()})
+                before = len(self.daemon.requests)
+                until(lambda: len(self.daemon.requests) > before + 2)
+                self.assertFalse(await worker.wait_async(0.01))
+            self.assertEqual((self.loops, len(self.daemon.sent("DELETE"))), ({}, 1))
+
+        asyncio.run(main())
+
+    def test_a_task_is_cancelled_at_once_and_its_item_is_released_only_after_its_cleanup(self) -> None:
+        steps: list[object] = []
+
+        async def sleep(item: Item) -> None:
+            steps.append("begun")
+            try:
+                await asyncio.sleep(2 * PATIENCE)
+            finally:
+                before = len(self.daemon.requests)
+                await soon(lambda: len(self.daemon.requests) > before + 2)
+                steps.append([one for one in self.daemon.requests if one.method == "DELETE" or "released" in one.body])
+
+        with mock.patch("ringdaemon._errors._logger.error") as error, Worker("cameras", sleep, stop_time=PATIENCE):
+            until(lambda: steps)
+        self.assertEqual((steps, error.call_count), (["begun", []], 0))
+
+    def test_a_task_does_not_begin_if_its_item_was_lost_while_the_loop_was_blocked(self) -> None:
+        function = mock.AsyncMock()
+
+        async def main() -> None:
+            async with Worker("cameras", function) as worker:
+                until(lambda: worker._calls and worker._calls["door"][1].loop)
+
+        asyncio.run(main())
+        function.assert_not_awaited()
+
+    def test_a_task_can_leave(self) -> None:
+        async def main() -> None:
+            worker: Worker = Worker("cameras", lambda _: worker.leave_async())
+            self.assertTrue(await worker.wait_async(PATIENCE))
+
+        asyncio.run(main())
+
+    def test_calls_that_would_block_the_loop_for_ever_are_refused(self) -> None:
+        async def main() -> None:
+            self.assertRaisesRegex(RuntimeError, "async with Worker", ringdaemon.work, "cameras", self.poll)
+            async with Worker("cameras", lambda item: self.poll(item)) as worker:
+                self.assertRaisesRegex(RuntimeError, "await wait_async", worker.wait)
+            async with ringdaemon.register_async("cache", id="a", on_handover=mock.AsyncMock(wraps=self.nothing)) as me:
+                self.assertRaisesRegex(RuntimeError, "await ready_async", me.ready)
+
+        asyncio.run(main())
+
+    async def nothing(self, _: object) -> None:
+        pass
+
+    def test_a_worker_leaves_when_its_loop_is_closed(self) -> None:
+        async def start() -> Worker:
+            worker = Worker("cameras", self.poll)
+            await soon(lambda: self.loops)
+            return worker
+
+        with self.assertLogs("ringdaemon", "ERROR"):
+            self.assertRaisesRegex(PoolError, "loop is closed", asyncio.run(start()).wait, PATIENCE)
+        self.assertEqual(len(self.daemon.sent("DELETE")), 1)
+
+    def test_once_is_awaited_and_reports_a_cancellation(self) -> None:
+        begun = threading.Event()
+
+        async def sleep() -> None:
+            begun.set()
+            await asyncio.sleep(2 * PATIENCE)
+
+        async def main() -> None:
+            function = mock.AsyncMock()
+            self.assertIs(await ringdaemon.once("report", function, 60), True)
+            function.assert_awaited_once()
+            self.assertRaisesRegex(TypeError, "await once", bool, ringdaemon.once("report", function, 60))
+            task = asyncio.create_task(ringdaemon.once("report", sleep, 60))
+            await soon(begun.is_set)
+            task.cancel()
+            await asyncio.wait([task])
+            self.assertIn("exit_code=1&reason=CancelledError", self.daemon.requests[-1].path)
+
+        asyncio.run(main())
+
+    def test_a_registration_whose_caller_is_cancelled_is_removed(self) -> None:
+        async def main() -> None:
+            self.daemon.refuse = lambda _: until(registering.cancelled)
+            registering = asyncio.ensure_future(ringdaemon.register_async("cache", id="a").__aenter__())
+            await asyncio.sleep(0)
+            registering.cancel()
+            await soon(lambda: self.daemon.sent("DELETE"))
+
+        asyncio.run(main())
+
+    def test_the_server_gets_sigterm_only_after_the_instance_has_left(self) -> None:
+        removals: list[int] = []  # when the server's handler runs
+
+        def handler(number: int, frame: object) -> None:
+            removals.append(len(self.daemon.sent("DELETE")))
+
+        async def main() -> None:
+            me = await ringdaemon.register_async("cache", id="a")
+            async with me.serving(pause=0.1):
+                self.assertTrue(me.is_mine("key"))
+                os.kill(os.getpid(), signal.SIGTERM)
+                os.kill(os.getpid(), signal.SIGTERM)  # from systemd, and from the server's master
+                await soon(lambda: removals)
+                self.assertEqual((me.is_mine("key"), me.ring._closed), (False, False))
+            self.assertEqual((removals, me.ring._closed, signal.getsignal(signal.SIGTERM)), ([1], True, handler))
+
+        self.addCleanup(signal.signal, signal.SIGTERM, signal.signal(signal.SIGTERM, handler))
+        asyncio.run(main())
+
+
+class Listeners(Case):
+    def test_ready_waits_until_an_awaitable_has_run(self) -> None:
+        loops = []
+
+        async def hand_over(change: Handover) -> None:
+            await asyncio.sleep(0.05)
+            loops.append(asyncio.get_running_loop())
+
+        async def main() -> None:
+            async with self.fake().register("a", on_handover=hand_over) as me:
+                await me.ready_async(PATIENCE)
+                self.assertIs(loops[0], asyncio.get_running_loop())
+
+        asyncio.run(main())
+        loops.clear()
+        self.fake().register("a", on_handover=lambda change: hand_over(change)).ready(PATIENCE)
+        self.assertTrue(loops)
+
+    def test_changes_arrive_in_order(self) -> None:
+        sizes: list[int] = []
+
+        async def on_change(before: Ring, after: Ring) -> None:
+            await asyncio.sleep(0.05 if len(after.instances) == 1 else 0)
+            sizes.append(len(after.instances))
+
+        def change() -> ringdaemon.FakeRing:
+            ring = self.fake()
+            ring.client(on_change)
+            ring.add("a")
+            ring.add("b")
+            return ring
+
+        async def main() -> None:
+            await change().settle_async(PATIENCE)
+
+        change()
+        asyncio.run(main())
+        self.assertEqual(sizes, [0, 1, 2] * 2)
+
+
+class StandIns(Case):
+    def test_they_cancel_tasks_and_raise_what_those_raise(self) -> None:
+        async def forgets_await(item: Item) -> None:
+            while item.wait(1):
+                pass
+
+        async def main() -> None:
+            async with FakePool(lambda _: asyncio.sleep(2 * PATIENCE)) as pool, FakeElection(forgets_await) as election:
+                pool.grant("door")
+                self.assertRaisesRegex(RuntimeError, "await revoke_async", pool.revoke, "door")
+                await pool.revoke_async("door")
+                election.elect()
+                with self.assertRaisesRegex(TypeError, "await wait"):
+                    await election.depose_async()
+
+        asyncio.run(main())

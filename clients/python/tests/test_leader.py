@@ -1,0 +1,194 @@
+"""Leaders, refusals in the background, pools made by programs, and once(), with a scripted daemon and with the stand-ins."""
+
+from __future__ import annotations
+
+import math
+import queue
+import subprocess
+import sys
+import threading
+import time
+import urllib.parse
+from typing import Any
+from unittest import mock
+
+import ringdaemon
+from ringdaemon import FakeElection, FakeJobs, Item, JobError, Leader, PoolError, RegistrationError, Term, Worker
+
+from .test_ringdaemon import PATIENCE, PROJECT, STARTING, Case, HttpCase, Refusal, until, work_while_held
+
+SIGNAL_IN_ANOTHER_THREAD = """
+import signal, threading, ringdaemon
+
+%sdef task(term):
+    signal.pthread_kill(threading.get_ident(), signal.SIGTERM)
+    %sterm.wait(60)
+
+ringdaemon.lead("billing", task)
+print("returned")
+"""
+
+
+class Leading(HttpCase):
+    def setUp(self) -> None:
+        super().setUp()
+        self.daemon.hold = {"leader": 7}
+
+    def test_a_function_that_fails_is_called_once_and_gives_way(self) -> None:
+        function = mock.Mock(side_effect=OSError("broken"))
+        with self.assertLogs("ringdaemon", "ERROR"), Leader("billing", function, id="a"):
+            until(lambda: any(one.body.get("failed") == {"leader": "OSError: broken"} for one in self.daemon.requests))
+        self.assertEqual([repr(call.args[0]) for call in function.call_args_list], ["Term('billing', epoch=7)"])
+        self.assertEqual({one.path.split("?")[0] for one in self.daemon.requests}, {"/api/v1/elections/billing/candidates/a"})
+
+    def test_without_a_function_it_keeps_the_lead_for_the_stop_time(self) -> None:
+        with mock.patch("ringdaemon._errors._logger.warning") as warning:
+            with Leader("billing", stop_time=0.3) as leader:
+                until(leader.held)
+                began = time.monotonic()
+            self.assertGreaterEqual(time.monotonic() - began, 0.3)
+        self.assertEqual((leader.held(), leader.epoch, warning.call_count, len(self.daemon.sent("DELETE"))), (False, 7, 0, 1))
+
+    def test_lead_ends_whichever_thread_gets_the_signal(self) -> None:
+        for words in ("", ""), ("async ", "await "):
+            program = SIGNAL_IN_ANOTHER_THREAD % words
+            output = subprocess.check_output([sys.executable, "-B", "-c", program], cwd=PROJECT, stderr=subprocess.STDOUT, timeout=PATIENCE)
+            self.assertEqual(output, b"returned\n")
+        self.assertEqual(len(self.daemon.sent("DELETE")), 2)
+
+    def test_an_instance_is_a_candidate_while_it_is_active_and_resigns_before_it_leaves(self) -> None:
+        self.daemon.hold = {}
+        me = self.register(id="a")
+        me.lead(work_while_held)
+        self.assertRaisesRegex(RegistrationError, "already", me.lead)
+        until(lambda: self.daemon.sent("POST"))
+        self.assertEqual({(one.body["instance"], one.body["max"]) for one in self.daemon.sent("POST")}, {("a", 0)})
+        me.ready(PATIENCE)
+        until(lambda: "max" not in self.daemon.sent("POST")[-1].body)
+        me.leave()
+        steps = [one.path.split("/")[3] for one in self.daemon.requests if one.method == "DELETE" or one.body.get("state") == "LEAVING"]
+        self.assertEqual((steps[0], steps[-1]), ("elections", "rings"))
+
+    def test_a_daemon_that_is_too_old_is_named(self) -> None:
+        self.daemon.refuse = lambda _: Refusal(404)
+        self.assertRaisesRegex(PoolError, "too old for elections", ringdaemon.lead, "billing", work_while_held)
+        self.assertRaisesRegex(PoolError, "too old for elections", ringdaemon.find_leader, "billing")
+        self.assertRaisesRegex(PoolError, "too old for items=", ringdaemon.work, "feeds", work_while_held, items=["a"])
+        self.daemon.refuse = lambda _: Refusal(400, fields=(("parameter", "process"),))
+        self.assertRaisesRegex(RegistrationError, "too old for shared=True", self.register, port=80, shared=True)
+
+
+class InTheBackground(HttpCase):
+    def test_a_refusal_stops_the_work_is_logged_once_and_is_tried_again(self) -> None:
+        self.daemon.hold = {"door": 7}
+        items: queue.Queue[Item] = queue.Queue()
+
+        def record(item: Item) -> None:
+            items.put(item)
+            work_while_held(item)
+
+        with self.assertLogs("ringdaemon", "WARNING") as logs, Worker("cameras", record, items=["door"]) as worker:
+            item = items.get(timeout=PATIENCE)
+            self.refuse_first(*[Refusal(404, "/problems/unknown-pool")] * 2)
+            until(lambda: "Detail of 404" in worker.problem and not item.held())
+            self.assertTrue(items.get(timeout=PATIENCE).held())
+            self.assertEqual(worker.problem, "")
+        self.assertEqual([one.levelname for one in logs.records], ["ERROR"])
+        self.assertEqual([one.body for one in self.daemon.requests if one.path == "/api/v1/pools/cameras"], [{"items": ["door"]}])
+
+    def test_a_bad_request_ends_it_with_an_error(self) -> None:
+        self.refuse_first(Refusal(400))
+        with self.assertLogs("ringdaemon", "ERROR"):
+            worker = Worker("cameras", work_while_held)
+            self.assertTrue(worker._done.wait(PATIENCE))
+        self.assertRaisesRegex(PoolError, "Detail of 400", worker.wait)
+
+    def test_bad_arguments_send_nothing(self) -> None:
+        self.assertRaisesRegex(TypeError, "list of names", Worker, "feeds", print, items="abc")
+        self.assertRaisesRegex(ValueError, "each item", ringdaemon.set_items, "feeds", [1])
+        self.assertRaisesRegex(TypeError, "without yield", Leader, "billing", lambda term: (yield))
+        self.assertRaisesRegex(ValueError, "needs the port", self.register, shared=True)
+        self.assertRaisesRegex(ValueError, "share no memory", self.register, port=80, shared=True, on_handover=print)
+        for every in 0.5, 367 * 86400, "1h", math.nan:
+            self.assertRaisesRegex(ValueError, "366 days", ringdaemon.once, "report", print, every)
+        self.assertEqual(self.daemon.requests, [])
+
+
+class Once(HttpCase):
+    def setUp(self) -> None:
+        super().setUp()
+        self.cleanup.enter_context(mock.patch("ringdaemon._once._JOB_RETRY_PAUSE", 0.01))
+
+    def queries(self, verb: str) -> list[dict[str, str]]:
+        urls = [urllib.parse.urlsplit(one.path) for one in self.daemon.requests]
+        return [dict(urllib.parse.parse_qsl(one.query)) for one in urls if one.path == "/api/v1/jobs/report/" + verb]
+
+    def test_it_waits_for_a_decision_renews_and_reports_the_exception(self) -> None:
+        def fail() -> None:
+            until(lambda: self.queries("renew"))
+            self.refuse_first(STARTING, STARTING)
+            raise OSError("disk\nfull")
+
+        self.refuse_first(STARTING, Refusal(409, "/problems/job-waiting"))
+        self.assertRaisesRegex(OSError, "disk", ringdaemon.once, "report", fail, every=3600)
+        begin, end = self.queries("begin")[2], self.queries("end")[-1]
+        self.assertEqual((begin["every"], begin["polling"]), ("3600000ms", "true"))
+        self.assertEqual((end["holder"], end["exit_code"], end["reason"]), (begin["holder"], "1", "OSError: disk full"))
+        self.assertIn("in fail", end["stderr"])
+        self.assertGreater(len(self.queries("end")), 1)
+
+    def test_only_a_refused_turn_is_false(self) -> None:
+        function = mock.Mock()
+        self.refuse_first(Refusal(409, "/problems/job-refused", (("skipped", True),)))
+        with self.assertLogs("ringdaemon", "WARNING"):
+            self.assertIs(ringdaemon.once("report", function, 60), False)
+        for refusal, text in (STARTING, "no leader has decided"), (Refusal(403), "Detail of 403"), (Refusal(404), "too old"):
+            self.daemon.refuse = mock.Mock(return_value=refusal)
+            self.assertRaisesRegex(JobError, text, ringdaemon.once, "report", function, 60, timeout=0.05)
+        function.assert_not_called()
+
+
+class StandIns(Case):
+    def test_a_fake_election(self) -> None:
+        with FakeElection(work_while_held) as election:
+            first = election.elect()
+            self.assertRaisesRegex(ValueError, "elected already", election.elect)
+            election.depose()
+            self.assertEqual((first.held(), election.elect().epoch), (False, 2))
+        failing = FakeElection(lambda term: int(term.name))
+        failing.elect()
+        self.assertRaisesRegex(ValueError, "invalid literal", failing.depose)
+
+    def test_fake_jobs(self) -> None:
+        jobs = FakeJobs()
+        self.assertEqual([jobs.once("report", mock.Mock(), every=60) for _ in range(2)], [True, False])
+        jobs.advance(60)
+        self.assertRaises(OSError, jobs.once, "report", mock.AsyncMock(side_effect=OSError), 60)
+        self.assertEqual([(one.began, type(one.error)) for one in jobs.runs], [(0, type(None)), (60, OSError)])
+
+    def test_the_first_active_instance_of_a_fake_ring_leads_and_the_next_takes_over(self) -> None:
+        ring, only_one = self.fake(), threading.Lock()
+        epochs: list[Any] = []
+
+        def task(term: Term) -> None:
+            epochs.append(only_one.acquire(blocking=False) and term.epoch)
+            work_while_held(term)
+            only_one.release()
+
+        instances = [ring.register(id) for id in "abcd"]
+        leaders = [instances[0].lead(task), instances[1].lead(task), instances[2].lead(task), instances[3].lead()]
+
+        def leading() -> str:
+            ring.settle(PATIENCE)
+            return "".join(me.id for me, leader in zip(instances, leaders) if leader.held())
+
+        self.assertEqual(leading(), "")
+        for me in (instances[1], instances[0], *instances[2:]):
+            me.ready()
+        self.assertEqual(leading(), "b")
+        instances[1].leave()
+        self.assertEqual(leading(), "a")
+        ring.fail("a")
+        self.assertEqual(leading(), "c")
+        ring.remove("c")
+        self.assertEqual((leading(), epochs), ("d", [1, 2, 3]))

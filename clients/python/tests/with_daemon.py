@@ -1,0 +1,127 @@
+"""Tests that need the real daemon at RING_DAEMON_URL, without accounts. PythonWebIT runs them: python3 -m unittest tests.with_daemon"""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import multiprocessing
+import os
+import unittest
+from multiprocessing.connection import Connection
+
+import ringdaemon
+from ringdaemon import Item, Leader, Worker
+
+from .test_ringdaemon import PATIENCE, until, work_while_held
+
+
+class WithDaemon(unittest.TestCase):
+    def setUp(self) -> None:
+        self.name = "test-" + os.urandom(4).hex()
+        self.cleanup = contextlib.ExitStack()
+        self.addCleanup(self.cleanup.close)
+
+
+class Verbs(WithDaemon):
+    def test_the_next_candidate_leads_with_a_higher_epoch(self) -> None:
+        self.assertIsNone(ringdaemon.find_leader(self.name))
+        candidates = [self.cleanup.enter_context(Leader(self.name, work_while_held, id=id, port=9000)) for id in "ab"]
+        until(lambda: any(one.held() for one in candidates))
+        second, first = sorted(candidates, key=Leader.held)
+        until(lambda: ringdaemon.find_leader(self.name))
+        found = ringdaemon.find_leader(self.name)
+        self.assertEqual(found and (found.id, found.address[-5:], found.epoch), (first.id, ":9000", first.epoch))
+        first.leave()
+        until(second.held)
+        self.assertGreater(second.epoch, first.epoch)
+
+    def test_one_call_gets_the_turn(self) -> None:
+        runs: list[int] = []
+
+        async def main() -> list[bool]:
+            return list(await asyncio.gather(*(ringdaemon.once(self.name, lambda: runs.append(1), every=3600) for _ in range(3))))
+
+        self.assertEqual((sorted(asyncio.run(main())), runs), ([False, False, True], [1]))
+
+    def test_a_worker_waits_for_the_pool_that_another_creates(self) -> None:
+        held: set[str] = set()
+
+        async def poll(item: Item) -> None:
+            held.add(item.name)
+            try:
+                await item.wait(2 * PATIENCE)
+            finally:
+                held.remove(item.name)
+
+        with self.assertLogs("ringdaemon", "ERROR") as logs:
+            waiting = self.cleanup.enter_context(Worker(self.name, poll, id="a"))
+            until(lambda: logs.output)
+        with Worker(self.name, poll, id="b", items=["x", "y"]):
+            until(lambda: not waiting.problem)
+        until(lambda: held == {"x", "y"})
+        ringdaemon.add_items(self.name, ["z"])
+        ringdaemon.remove_items(self.name, ["x"])
+        until(lambda: held == {"y", "z"})
+        ringdaemon.set_items(self.name, ["w"])
+        until(lambda: held == {"w"})
+
+
+class Forks(WithDaemon):
+    def setUp(self) -> None:
+        super().setUp()
+        self.me = self.cleanup.enter_context(ringdaemon.register(self.name, port=9000, shared=True))
+        self.me.ready(PATIENCE)
+        self.leader: Leader | None = None
+
+    def fork(self) -> Connection:
+        """Starts a child, which answers each expression that it is sent."""
+        ours, theirs = multiprocessing.Pipe()
+
+        def answer() -> None:
+            while True:
+                theirs.send(eval(theirs.recv(), {"me": self.me, "leader": self.leader, "os": os}))
+
+        child = multiprocessing.get_context("fork").Process(target=answer)
+        child.start()
+        self.cleanup.callback(child.join)
+        self.cleanup.callback(child.kill)
+        return ours
+
+    def ask(self, child: Connection, expression: str) -> object:
+        child.send(expression)
+        self.assertTrue(child.poll(PATIENCE))
+        return child.recv()
+
+    def is_served(self) -> bool:
+        return bool(self.me.holders("key"))
+
+    def test_the_workers_take_over_from_their_master(self) -> None:
+        self.leader = self.me.lead(work_while_held)
+        first, second = self.fork(), self.fork()
+        for worker in first, second:
+            self.assertEqual(self.ask(worker, "me.is_mine('key'), me.incarnation"), (True, self.me.incarnation))
+        until(lambda: self.ask(first, "leader.held()") or self.ask(second, "leader.held()"))
+        until(lambda: not self.me._joined)
+        self.ask(first, "me.leave()")
+        until(lambda: self.ask(second, "me.is_mine('key') and leader.held()"))
+
+        second.send("os._exit(1)")
+        until(lambda: not self.is_served())  # although the master lives
+        self.assertIs(self.ask(self.fork(), "me.is_mine('key')"), True)
+
+    def test_the_instance_outlives_a_master_that_leaves(self) -> None:
+        worker = self.fork()
+        self.assertIs(self.ask(worker, "me.is_mine('key')"), True)
+        self.me.leave()
+        self.assertEqual(self.ask(worker, "me.is_mine('key'), me.problem"), (True, ""))
+
+    def test_a_helper_of_a_process_that_serves_does_not_keep_the_instance(self) -> None:
+        self.assertTrue(self.me.is_mine("key"))
+        helper = self.fork()
+        self.me.leave()
+        until(lambda: self.ask(helper, "me.holders('key')") == ())
+
+    def test_a_master_that_has_withdrawn_joins_again_when_it_serves(self) -> None:
+        self.ask(self.fork(), "me.leave()")
+        until(lambda: not self.is_served())
+        until(lambda: self.me.is_mine("key"))
