@@ -6,6 +6,7 @@ import contextlib
 import math
 import os
 import random
+import re
 import threading
 import time
 from collections.abc import AsyncIterator, Callable
@@ -23,7 +24,7 @@ from ._ring import Instance, Ring, _Registered
 from ._route import _Route
 from ._sharing import _Sharing
 from ._signals import _in_main_thread, _SignalDelay
-from ._worker import _worker_fields, _worker_id
+from ._worker import _worker_fields
 
 _UNCONFIRMED = _Confirmation("JOINING", "", -math.inf, -math.inf)
 
@@ -119,9 +120,7 @@ class Registration:
         """Like route(), but ends when every holder of the key has accepted the call once, and has no result. In a coroutine, await it."""
         return _Route(self, key, local, remote, timeout, idempotent).run(to_all=True)
 
-    def lead(
-        self, function: Callable[[Term], object] | None = None, *, id: str | None = None, lease: float = 15.0, stop_time: float = 2.0
-    ) -> Leader:
+    def lead(self, function: Callable[[Term], object] | None = None, *, lease: float = 15.0, stop_time: float = 2.0) -> Leader:
         """Makes this process a candidate for the leader of its ring, in the background, while it is ACTIVE. See Leader.
 
         leave() ends the candidacy first. Each process of a shared registration is a candidate of its own.
@@ -129,12 +128,11 @@ class Registration:
         self.ring._check_not_forked()
         _check_listener("function", function)
         fields = _worker_fields(None, None, lease, stop_time)
-        _worker_id(id)
         self._take_part()
         candidate = Leader.__new__(Leader)
 
         def start() -> None:
-            chosen = _worker_id(id)
+            chosen = f"{re.sub('[^!-~]', '_', self.id)[:100]}-{os.getpid()}"  # a restarted process needn't wait for the last one's lease
             candidate._set_up_candidate(self.ring._name, function, chosen, self._registrar.candidate_link(chosen, fields), stop_time, False)
             candidate._before_asking = self.ring._before_asking
             candidate._set_available(self._state == "ACTIVE")
