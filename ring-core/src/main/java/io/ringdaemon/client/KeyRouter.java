@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -200,7 +201,7 @@ public final class KeyRouter {
     /** Waits for a newer view. Throws if the time is up. */
     void pause() throws IOException, InterruptedException {
       Duration left = timeout.minusNanos(System.nanoTime() - began);
-      if (left.isNegative() || views.isClosed()) {
+      if (left.isNegative()) {
         throw new IOException(
             "can't route the key \"%s\" in ring %s%s: %s"
                 .formatted(
@@ -211,9 +212,12 @@ public final class KeyRouter {
             failure);
       }
       long placement = view.placement();
-      views.await(
-          () -> views.latest().placement() != placement,
-          left.compareTo(MAX_PAUSE) < 0 ? left : MAX_PAUSE);
+      Duration pause = left.compareTo(MAX_PAUSE) < 0 ? left : MAX_PAUSE;
+      if (views.isClosed()) { // this process has left, but the other one may still catch up
+        TimeUnit.NANOSECONDS.sleep(pause.toNanos());
+      } else {
+        views.await(() -> views.latest().placement() != placement, pause);
+      }
       view = views.latest();
     }
   }

@@ -61,6 +61,9 @@ public final class Registration implements AutoCloseable {
   /** Short, so that a registered process sees the ring soon after its daemon has restarted. */
   private static final Duration MAX_STREAM_PAUSE = Duration.ofMillis(350);
 
+  /** How long {@link #leave} waits for a view in which this instance has no keys. */
+  private static final Duration LAST_VIEW = Duration.ofSeconds(1);
+
   private final RingClient client;
   private final ClientViews views;
   private final OwnKeys own;
@@ -398,6 +401,11 @@ public final class Registration implements AutoCloseable {
         throw new TimeoutException(
             id() + " left ring " + views.name() + " without handing over its keys: " + whyLate());
       }
+      // Requests that are still served afterwards are routed by the last view.
+      var unused =
+          views.await(
+              () -> renewer.isLost() || !isShown(one -> one.state() != InstanceState.LEAVING),
+              LAST_VIEW);
     } finally {
       notRemoved = remove();
       left.countDown();

@@ -64,6 +64,13 @@ class KeyRouterTest {
   }
 
   @Test
+  void aProcessThatHasLeftSendsItsFormerKeysToOthers() throws Exception {
+    me.leave();
+    me.route(mine, () -> "here", owner -> failOnce(owner.id(), new NotOwnerException("409")));
+    assertThat(calls).containsExactly("b", "b");
+  }
+
+  @Test
   void aRefusedKeyIsTriedAgainEvenWithoutANewView() throws Exception {
     me.route(theirs, () -> "here", owner -> failOnce("b", new NotOwnerException("409")));
     assertThat(calls).containsExactly("b", "b");

@@ -116,7 +116,7 @@ final class MigrateCommand extends CliCommand {
         if (!pools.isEmpty()) {
           err()
               .println(
-                  "ring-daemon: Warning: The pools of %s aren't copied: %s. Pools exist only in gossip, so their work stops if the ring moves to etcd or Consul."
+                  "ring-daemon: Warning: The pools and elections of %s aren't copied: %s. They exist only in gossip, so their work stops if the ring moves to etcd or Consul."
                       .formatted(ring, String.join(", ", pools)));
           err().flush();
         }

@@ -67,7 +67,9 @@ class MigrateIT {
       for (String there : List.of("etcd://" + etcd.endpoint(), "consul://" + consul.endpoint())) {
         Said copied = migrate("--from", gossip, "--to", there);
         assertThat(copied.text())
-            .contains("default: copied 2 instances", "The pools of default aren't copied: cameras.")
+            .contains(
+                "default: copied 2 instances",
+                "The pools and elections of default aren't copied: cameras.")
             .contains("default: 2 of 2 instances agree", "default: 1 of 1 entries of jobs agree");
         assertThat(copied.code()).isZero();
 

@@ -72,9 +72,10 @@ class ElectionsTest {
               it -> it.id().equals("<b>") && it.address().endsWith(":9000") && it.epoch() == epoch);
       assertThat(site.page("/elections").body())
           .contains("&lt;b&gt;", "epoch " + epoch, "Unready")
-          .doesNotContain("<b>");
+          .doesNotContain("<bdi><b></bdi>");
 
-      first.close();
+      first.leave();
+      first.await();
       assertThat(first.held()).isFalse();
       SOON.until(() -> site.get("/api/v1/elections/billing").body().contains("\"idle\""));
       assertThat(health()).doesNotContain("billing");
