@@ -118,6 +118,7 @@ func (p *poolCreator) renew(ctx context.Context, request workRequest) (workAnswe
 }
 
 // SetItems replaces the items of a pool, and creates the pool if there is none. It needs an operator's token.
+// The daemon refuses an empty list, because that would stop all work.
 func SetItems(ctx context.Context, pool string, items []string, options Options) error {
 	return changeItems(ctx, "PUT", pool, itemsBody("items", items), options)
 }
@@ -128,6 +129,7 @@ func AddItems(ctx context.Context, pool string, items []string, options Options)
 }
 
 // RemoveItems removes items from a pool, which stops the work on them. It needs an operator's token.
+// The daemon refuses to remove the last one.
 func RemoveItems(ctx context.Context, pool string, items []string, options Options) error {
 	return changeItems(ctx, "PATCH", pool, itemsBody("remove", items), options)
 }
