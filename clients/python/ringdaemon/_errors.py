@@ -11,12 +11,20 @@ class NoOwnersError(Exception):
     """The ring is empty or not known yet, or too few owners of the key are healthy."""
 
 
+class NotOwnerError(Exception):
+    """Raise it in a function of route() or route_all() if the instance has refused the key and done nothing. The call is repeated."""
+
+
 class RegistrationError(Exception):
     """The daemon has refused a registration or can't be reached, or the registration has ended."""
 
 
 class PoolError(Exception):
-    """The daemon has refused a worker or a lookup, or a lookup can't reach it."""
+    """The daemon has refused a worker, a candidate, a lookup or a change of items, or one of the last two can't reach it."""
+
+
+class JobError(Exception):
+    """once() can't tell whether to run its function: the daemon has refused the request, or no leader has decided in time."""
 
 
 def _describe(error: BaseException) -> str:
