@@ -105,25 +105,32 @@ public final class Elections implements Feature {
         .get(
             "/api/v1/elections",
             HttpHandler.now(request -> ElectionReports.list(elections(), strength())))
-        .get(election, HttpHandler.now(this::one))
+        .get(election, HttpHandler.now(request -> one(request, state)))
         .on("POST", election + "/candidates/{id}/evict", candidates::evict)
         .on("POST", election + "/candidates/{id}", Access.WORK, request -> renew(request, state))
         .on("DELETE", election + "/candidates/{id}", Access.WORK, candidates::leave);
   }
 
-  private Response one(Request request) {
+  private Response one(Request request, DaemonState state) {
+    var unused = ringOfApplications(request, state);
     return ElectionReports.one(
         new ElectionView(ring().named(candidates.about(request).getPool())), strength());
   }
 
-  private CompletionStage<Response> renew(Request request, DaemonState state) {
+  /** The ring with the election's name. Throws a problem if that is a ring of daemons. */
+  private static Optional<Ring> ringOfApplications(Request request, DaemonState state) {
     String name = request.pathParam("election");
-    Optional<Ring> sameName = state.view(name);
-    if (sameName.filter(it -> !it.options().isOfApplications()).isPresent()) {
+    Optional<Ring> ring = state.view(name);
+    if (ring.filter(it -> !it.options().isOfApplications()).isPresent()) {
       throw refused(
           "\"%s\" is a ring of daemons, which elects one of them. Give the election another name."
               .formatted(name));
     }
+    return ring;
+  }
+
+  private CompletionStage<Response> renew(Request request, DaemonState state) {
+    Optional<Ring> sameName = ringOfApplications(request, state);
     PoolRenewal.Builder renewal = candidates.renewal(request).toBuilder();
     sameName
         .flatMap(it -> it.instance(renewal.getWorker().getInstance()))
