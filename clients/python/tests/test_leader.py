@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 import queue
+import signal
 import subprocess
 import sys
 import threading
@@ -26,6 +27,16 @@ import signal, threading, ringdaemon
 
 ringdaemon.lead("billing", task)
 print("returned")
+"""
+
+LEAVING_ON_SIGNAL = """
+import os, signal, time, ringdaemon
+me = ringdaemon.register("cache", id="a")
+me.ready()
+me.leave_on_signal(pause=0)
+os.kill(os.getpid(), signal.SIGTERM)
+for _ in range(600):
+    time.sleep(0.1)
 """
 
 
@@ -55,6 +66,10 @@ class Leading(HttpCase):
             output = subprocess.check_output([sys.executable, "-B", "-c", program], cwd=PROJECT, stderr=subprocess.STDOUT, timeout=PATIENCE)
             self.assertEqual(output, b"returned\n")
         self.assertEqual(len(self.daemon.sent("DELETE")), 2)
+
+    def test_a_signal_has_its_usual_effect_after_the_instance_has_left(self) -> None:
+        ended = subprocess.run([sys.executable, "-B", "-c", LEAVING_ON_SIGNAL], cwd=PROJECT, timeout=PATIENCE, check=False)
+        self.assertEqual((ended.returncode, len(self.daemon.sent("DELETE"))), (-signal.SIGTERM, 1))
 
     def test_an_instance_is_a_candidate_while_it_is_active_and_resigns_before_it_leaves(self) -> None:
         self.daemon.hold = {}

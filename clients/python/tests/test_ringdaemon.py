@@ -973,7 +973,7 @@ class WorkerRules(unittest.TestCase):
 
     def apply(self, now: float, kind: str, words: list[str]) -> str:
         if kind == "answer":
-            hold, release = ({one[0]: int(one[2:]) for one in word.split(",") if one != "-"} for word in words[2:])
+            hold, release = ({name: int(epoch) for name, epoch in re.findall(r"(\w+):(\d+)", word)} for word in words[2:])
             self.rules.answered(self.request, int(words[0]), int(words[1]), hold, release, now)
         elif kind == "refuse":
             self.rules.failed(self.request, words == ["410"], now)

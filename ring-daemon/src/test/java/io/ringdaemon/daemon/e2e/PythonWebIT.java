@@ -32,7 +32,7 @@ class PythonWebIT {
   private static final String GUNICORN =
       "gunicorn -k uvicorn_worker.UvicornWorker -w 2 --no-control-socket -b 127.0.0.1:$PORT ";
 
-  /** Installs the pinned versions once for each content of the file, and links them here. */
+  /** Installs the pinned versions once for each content of the file, and notes their folder. */
   private static final String INSTALL =
       """
       set -e
@@ -42,7 +42,7 @@ class PythonWebIT {
         "$venv/bin/pip" install -q --disable-pip-version-check -r '%1$s'
         touch "$venv/complete"
       fi
-      ln -s "$venv" venv
+      echo "$venv/bin" >bin
       """
           .formatted(EXAMPLES.resolve("fastapi-requirements.txt"));
 
@@ -73,7 +73,7 @@ class PythonWebIT {
       process =
           programs.start(
               node,
-              "export PORT=%d PYTHONPATH='%s:%s:.' PYTHONDONTWRITEBYTECODE=1; exec venv/bin/%s"
+              "export PORT=%d PYTHONPATH='%s:%s:.' PYTHONDONTWRITEBYTECODE=1; exec \"$(cat bin)\"/%s"
                   .formatted(port, CLIENT, EXAMPLES, command));
     }
 
