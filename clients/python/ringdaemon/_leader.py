@@ -29,6 +29,7 @@ class Leader(Worker):
     """
 
     _kind = "election"
+    _verb = "take part"
     _attempts = 1
 
     def __init__(

@@ -34,6 +34,7 @@ class Worker:
     """
 
     _kind = "pool"
+    _verb = "work"
     _attempts = 3  # for an item whose function raises
 
     def __init__(
@@ -161,7 +162,7 @@ class Worker:
     def _has_left(self) -> bool:
         done = self._done.is_set()
         if done and self._fatal:
-            raise PoolError(f"{self.id} can't take part in {self._title}: {self._fatal}")
+            raise PoolError(f"{self.id} can't {self._verb} in {self._title}: {self._fatal}")
         return done
 
     def _begin_leaving(self) -> None:

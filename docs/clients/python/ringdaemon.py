@@ -2467,6 +2467,7 @@ class Worker:
     """
 
     _kind = "pool"
+    _verb = "work"
     _attempts = 3  # for an item whose function raises
 
     def __init__(
@@ -2594,7 +2595,7 @@ class Worker:
     def _has_left(self) -> bool:
         done = self._done.is_set()
         if done and self._fatal:
-            raise PoolError(f"{self.id} can't take part in {self._title}: {self._fatal}")
+            raise PoolError(f"{self.id} can't {self._verb} in {self._title}: {self._fatal}")
         return done
 
     def _begin_leaving(self) -> None:
@@ -2830,6 +2831,7 @@ class Leader(Worker):
     """
 
     _kind = "election"
+    _verb = "take part"
     _attempts = 1
 
     def __init__(
