@@ -142,9 +142,8 @@ class PythonWebIT {
           IntStream.range(0, 3).mapToObj(unused -> new Thread(this::sendRequests)).toList();
       load.forEach(Thread::start);
       try {
-        for (Server server : servers) {
-          replace(server);
-        }
+        replace(servers.subList(0, 2));
+        replace(servers.subList(2, 4));
       } finally {
         loading = false;
         for (Thread thread : load) {
@@ -182,32 +181,38 @@ class PythonWebIT {
     Files.writeString(file, changed);
   }
 
-  /** Stops the server while it works on a slow request from a peer, and starts it again. */
-  private void replace(Server server) throws Exception {
-    String user = server.awaitServing();
-    behindBalancer.remove(server);
+  /** Stops the servers while each works on a slow request from a peer, and starts them again. */
+  private void replace(List<Server> batch) throws Exception {
+    behindBalancer.removeAll(batch);
     Server peer = behindBalancer.get(0);
-    cluster.until(
-        SOON,
-        "the peer forwards to it",
-        () -> peer.get("/users/" + user).join().contains("port " + server.port));
-    CompletableFuture<String> slow = peer.get("/users/" + user + "?seconds=4");
+    List<String> paths = batch.stream().map(server -> pathForwardedTo(server, peer)).toList();
+    var slow = paths.stream().map(path -> peer.get(path + "?seconds=4")).toList();
     int before = answered.get();
     cluster.until(SOON, "later requests are answered", () -> answered.get() > before + 10);
 
-    server.process.destroy();
-    cluster.until(
-        SOON, "its port is closed", () -> server.get("/").join().contains("ConnectException"));
-    assertThat(server.node.json("/api/v1/rings/users").path("instances").toString())
-        .as("it has left the ring before")
-        .contains(":" + peer.port)
-        .doesNotContain(":" + server.port + "\"");
-    assertThat(programs.result(server.process)).doesNotContain("Traceback", "ERROR");
-    assertThat(slow.join()).startsWith("200 ");
+    batch.forEach(server -> server.process.destroy());
+    for (Server server : batch) {
+      cluster.until(
+          SOON, "its port is closed", () -> server.get("/").join().contains("ConnectException"));
+      assertThat(server.node.json("/api/v1/rings/users").path("instances").toString())
+          .as("it has left the ring before")
+          .contains(":" + peer.port)
+          .doesNotContain(":" + server.port + "\"");
+    }
+    for (Server server : batch) {
+      assertThat(programs.result(server.process)).doesNotContain("Traceback", "ERROR");
+      server.start();
+    }
+    assertThat(slow).allSatisfy(answer -> assertThat(answer.join()).startsWith("200 "));
+    batch.forEach(Server::awaitServing);
+    behindBalancer.addAll(batch);
+  }
 
-    server.start();
-    server.awaitServing();
-    behindBalancer.add(server);
+  private String pathForwardedTo(Server owner, Server peer) {
+    String path = "/users/" + owner.awaitServing();
+    cluster.until(
+        SOON, "the peer forwards it", () -> peer.get(path).join().contains("port " + owner.port));
+    return path;
   }
 
   private void sendRequests() {
