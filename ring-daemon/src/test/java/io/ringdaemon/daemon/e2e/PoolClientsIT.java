@@ -115,7 +115,7 @@ class PoolClientsIT {
       for (String line : List.of(example.formatted("typo"), "./worker typo")) {
         assertThat(programs.run(node, line))
             .startsWith("1 ")
-            .contains("can't work in", "404", "typo")
+            .contains("the pool", "404", "typo")
             .doesNotContain("Traceback", "too old");
       }
       assertThat(findInPython(programs, node, "typo"))
