@@ -62,6 +62,7 @@ public final class Scenarios {
             RealMeshStories.ALL,
             LeaseStories.ALL,
             PoolStories.ALL,
+            ItemStories.ALL,
             CandidateStories.ALL,
             RegistrationStories.ALL)
         .flatMap(List::stream)
