@@ -36,10 +36,15 @@ public final class FakePool implements AutoCloseable {
 
   /** Starts the task for an item, with a higher epoch than before. */
   public Item grant(String name) {
+    return grant(name, "");
+  }
+
+  /** The same for an item that has data. */
+  public Item grant(String name, String data) {
     if (calls.containsKey(name)) {
       throw new IllegalStateException(name + " is granted already: revoke it first");
     }
-    Item item = new Item(name, ++epoch, LeaseTimes.DEFAULT::toMillis);
+    Item item = new Item(name, ++epoch, data, LeaseTimes.DEFAULT::toMillis);
     FutureTask<Item> result =
         new FutureTask<>(
             () -> {

@@ -1,5 +1,6 @@
 package io.ringdaemon.client;
 
+import io.ringdaemon.text.Passwords;
 import java.io.InterruptedIOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.time.Duration;
@@ -11,18 +12,28 @@ import java.util.function.LongSupplier;
 public final class Item {
   private final String name;
   private final long epoch;
+  private final String data;
   private final LongSupplier leaseLeft;
   private final CountDownLatch stopped = new CountDownLatch(1);
 
   /** {@code leaseLeft} returns milliseconds. */
-  Item(String name, long epoch, LongSupplier leaseLeft) {
+  Item(String name, long epoch, String data, LongSupplier leaseLeft) {
     this.name = name;
     this.epoch = epoch;
+    this.data = data;
     this.leaseLeft = leaseLeft;
   }
 
   public String name() {
     return name;
+  }
+
+  /**
+   * The item's data in the pool's list, or empty. A row of a table is a JSON object. Changed data
+   * comes with a new grant.
+   */
+  public String data() {
+    return data;
   }
 
   /** Higher with each grant. Give it to your storage, so that it can refuse a former worker. */
@@ -79,6 +90,6 @@ public final class Item {
 
   @Override
   public String toString() {
-    return name;
+    return Passwords.masked(name);
   }
 }

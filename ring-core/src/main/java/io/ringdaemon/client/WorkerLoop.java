@@ -183,7 +183,7 @@ final class WorkerLoop {
     for (Action action : actions) {
       switch (action.kind()) {
         case START ->
-            start(new Item(action.item(), action.epoch(), () -> leaseEnd - clock.millis()));
+            start(new Item(action.item(), action.epoch(), "", () -> leaseEnd - clock.millis()));
         case STOP -> stop(Objects.requireNonNull(running.get(action.item())));
         case OVERDUE -> onOverdue(Objects.requireNonNull(running.get(action.item())));
       }
