@@ -22,7 +22,7 @@ import (
 
 const (
 	maxAnswer       = 64 << 10 // of a registration or a refusal
-	maxLeaderAnswer = 1 << 20
+	maxLeaderAnswer = 16 << 20
 	leaderTimeout   = 8 * time.Second // without a leader, a daemon answers after about 4 s
 )
 
@@ -53,7 +53,7 @@ type refusal struct {
 	upgrade bool // the port only speaks TLS
 }
 
-func (r *refusal) Error() string { return r.status + ": " + r.Detail }
+func (r *refusal) Error() string { return r.status + ": " + masked(r.Detail) }
 
 // refusalIn returns an empty refusal if the error is no answer of a daemon.
 func refusalIn(err error) *refusal {
@@ -264,8 +264,8 @@ func (d *daemon) sendOnce(ctx context.Context, method, path, accept string, body
 	if err != nil {
 		var failed *url.Error
 		if errors.As(err, &failed) {
-			route, _, _ := strings.Cut(path, "?") // a job's query has kilobytes of its error
-			failed.URL = d.url + route            // Go would show a token that stands in place of the user
+			route, _, _ := strings.Cut(path, "?")         // a job's query has kilobytes of its error
+			failed.URL = d.url + masked(unescaped(route)) // Go would show a token that stands in place of the user
 		}
 		if ctx.Err() == nil {
 			d.upgraded.Store(false) // the daemon may come back without TLS

@@ -30,14 +30,17 @@ func NewFakePool(function func(context.Context, *Item) error) *FakePool {
 }
 
 // Grant starts the function for an item. Each grant has a higher epoch. It panics if the item is granted already.
-func (p *FakePool) Grant(name string) *Item {
+func (p *FakePool) Grant(name string) *Item { return p.GrantWithData(name, "") }
+
+// GrantWithData is like [FakePool.Grant], for an item that has data.
+func (p *FakePool) GrantWithData(name, data string) *Item {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
 	if p.calls[name] != nil {
-		panic(fmt.Sprintf("ringdaemon: %q is granted already: revoke it first", name))
+		panic(fmt.Sprintf("ringdaemon: %q is granted already: revoke it first", masked(name)))
 	}
 	p.epoch++
-	one := &fakeCall{item: newItem(context.Background(), name, p.epoch, func() time.Duration { return never }), returned: make(chan struct{})}
+	one := &fakeCall{item: newItem(context.Background(), name, data, p.epoch, func() time.Duration { return never }), returned: make(chan struct{})}
 	p.calls[name] = one
 	go one.item.run(p.function, func(err error) {
 		one.err = err
@@ -58,14 +61,14 @@ func (p *FakePool) Revoke(ctx context.Context, name string) error {
 func (p *FakePool) Wait(ctx context.Context, name string) error {
 	one := p.granted()[name]
 	if one == nil {
-		return fmt.Errorf("ringdaemon: %q isn't granted: call Grant first", name)
+		return fmt.Errorf("ringdaemon: %q isn't granted: call Grant first", masked(name))
 	}
 	ctx, cancel := limited(ctx, defaultTimeout)
 	defer cancel()
 	select {
 	case <-one.returned:
 	case <-ctx.Done():
-		return fmt.Errorf("ringdaemon: the work on %q still runs, but must return once its context has ended: %w", name, ctx.Err())
+		return fmt.Errorf("ringdaemon: the work on %q still runs, but must return once its context has ended: %w", masked(name), ctx.Err())
 	}
 	p.mutex.Lock()
 	defer p.mutex.Unlock()

@@ -1,6 +1,7 @@
 package ringdaemon
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -8,8 +9,12 @@ import (
 	"log/slog"
 	"net/http"
 	"net/url"
+	"slices"
 	"time"
 )
+
+// listTimeout is that of a request with a list. The voters store up to 4 MiB before the daemon answers.
+const listTimeout = time.Minute
 
 // ErrNoWorker means that no worker holds an item at the moment.
 var ErrNoWorker = errors.New("ringdaemon: the item has no worker")
@@ -29,6 +34,8 @@ type WorkOptions struct {
 	StopTime time.Duration
 	// Items create the pool if there is none. They never change an existing pool: see [SetItems].
 	Items []string
+	// ItemsWithData are like Items, with the [Item.Data] of each name. The list has those of both fields.
+	ItemsWithData map[string]string
 	// KeepTrying makes Work wait out refusals, such as that of a pool that doesn't exist yet. It stops all items, logs the refusal,
 	// and asks again every second. Only an invalid name or option still ends it.
 	KeepTrying bool
@@ -39,15 +46,17 @@ type Item struct {
 	Name string
 	// Epoch is higher with each grant. Give it to your storage, so that it can refuse a former worker.
 	Epoch int64
+	// Data is that of the item in the pool's list, or empty. A row of a table is a JSON object. Changed data comes with a new grant.
+	Data string
 
 	leaseEnd func() time.Duration
 	ctx      context.Context
 	stop     context.CancelFunc
 }
 
-func newItem(ctx context.Context, name string, epoch int64, leaseEnd func() time.Duration) *Item {
+func newItem(ctx context.Context, name, data string, epoch int64, leaseEnd func() time.Duration) *Item {
 	ctx, stop := context.WithCancel(ctx)
-	return &Item{name, epoch, leaseEnd, ctx, stop}
+	return &Item{name, epoch, data, leaseEnd, ctx, stop}
 }
 
 // Held says whether the work may go on. Once it is false, it stays false.
@@ -78,7 +87,7 @@ func (i *Item) run(function func(context.Context, *Item) error, report func(erro
 // Work makes this process a worker of a pool: it calls the function in a goroutine for each item that the process gets.
 //
 // The function's context is cancelled when the item is no longer held. If it returns nil earlier, the item is released.
-// After an error or a panic it is called again after 1 s and 2 s, and then another worker gets the item.
+// After an error or a panic in its first 10 s it is called again after 1 s and 2 s. Any other failure gives the item back.
 // While the lease is renewed, an item moves only when its call has returned.
 //
 // When ctx ends, Work stops all items, leaves the pool and returns nil. If a call still runs 10 s after StopTime,
@@ -93,8 +102,8 @@ func Work(ctx context.Context, pool string, function func(context.Context, *Item
 		return logged(err)
 	}
 	at := &daemonGrantor{daemon: daemonsOf(options.Options)[0], feature: "pools", path: poolPath(pool) + "/workers/" + url.PathEscape(w.id)}
-	if w.grantor, w.log = at, slog.With("pool", pool, "id", w.id); options.Items != nil {
-		w.grantor = &poolCreator{at, poolPath(pool), itemsBody("items", options.Items)}
+	if w.grantor, w.log = at, slog.With("pool", pool, "id", w.id); options.Items != nil || options.ItemsWithData != nil {
+		w.grantor = &poolCreator{at, poolPath(pool), itemsBody("items", options.Items, options.ItemsWithData)}
 	}
 	w.run(ctx)
 	return w.refusal
@@ -109,7 +118,7 @@ type poolCreator struct {
 
 func (p *poolCreator) renew(ctx context.Context, request workRequest) (workAnswer, error) {
 	if p.items != nil {
-		if err := p.daemon.ask(ctx, "POST", p.poolPath, p.items, nil); err != nil {
+		if err := p.daemon.askWithin(ctx, listTimeout, "POST", p.poolPath, p.items, nil); err != nil {
 			return workAnswer{}, fmt.Errorf("can't create the pool: %w", explainTooOld(err, "WorkOptions.Items"))
 		}
 		p.items = nil
@@ -120,23 +129,49 @@ func (p *poolCreator) renew(ctx context.Context, request workRequest) (workAnswe
 // SetItems replaces the items of a pool, and creates the pool if there is none. It needs an operator's token.
 // The daemon refuses an empty list, because that would stop all work.
 func SetItems(ctx context.Context, pool string, items []string, options Options) error {
-	return changeItems(ctx, "PUT", pool, itemsBody("items", items), options)
+	return changeItems(ctx, "PUT", pool, itemsBody("items", items, nil), options)
+}
+
+// SetItemsWithData is like [SetItems], with the [Item.Data] of each name.
+func SetItemsWithData(ctx context.Context, pool string, items map[string]string, options Options) error {
+	return changeItems(ctx, "PUT", pool, itemsBody("items", nil, items), options)
 }
 
 // AddItems adds items to a pool. It needs an operator's token.
 func AddItems(ctx context.Context, pool string, items []string, options Options) error {
-	return changeItems(ctx, "PATCH", pool, itemsBody("add", items), options)
+	return changeItems(ctx, "PATCH", pool, itemsBody("add", items, nil), options)
+}
+
+// AddItemsWithData is like [AddItems], with the [Item.Data] of each name.
+func AddItemsWithData(ctx context.Context, pool string, items map[string]string, options Options) error {
+	return changeItems(ctx, "PATCH", pool, itemsBody("add", nil, items), options)
 }
 
 // RemoveItems removes items from a pool, which stops the work on them. It needs an operator's token.
 // The daemon refuses to remove the last one.
 func RemoveItems(ctx context.Context, pool string, items []string, options Options) error {
-	return changeItems(ctx, "PATCH", pool, itemsBody("remove", items), options)
+	return changeItems(ctx, "PATCH", pool, itemsBody("remove", items, nil), options)
 }
 
-func itemsBody(field string, items []string) []byte {
-	body, _ := json.Marshal(map[string][]string{field: append([]string{}, items...)}) // nil would become null; strings can't fail
-	return body
+func itemsBody(field string, names []string, data map[string]string) []byte {
+	var withData []string
+	for name := range data {
+		withData = append(withData, name)
+	}
+	slices.Sort(withData) // so that the same map gives the same list
+	items := []any{}
+	for _, name := range slices.Concat(names, withData) {
+		if data[name] == "" {
+			items = append(items, name)
+		} else {
+			items = append(items, map[string]string{"name": name, "data": data[name]})
+		}
+	}
+	var body bytes.Buffer
+	encoder := json.NewEncoder(&body)
+	encoder.SetEscapeHTML(false)                     // each & of a URL would take six bytes
+	_ = encoder.Encode(map[string]any{field: items}) // strings can't fail
+	return bytes.TrimSpace(body.Bytes())
 }
 
 func changeItems(ctx context.Context, method, pool string, body []byte, options Options) error {
@@ -145,7 +180,7 @@ func changeItems(ctx context.Context, method, pool string, body []byte, options 
 	}
 	d := daemonsOf(options)[0]
 	defer d.http.CloseIdleConnections()
-	err := d.ask(ctx, method, poolPath(pool), body, nil)
+	err := d.askWithin(ctx, listTimeout, method, poolPath(pool), body, nil)
 	if refusalIn(err).code == http.StatusForbidden {
 		err = fmt.Errorf("%w (give an operator's token in Options.Token or RING_DAEMON_TOKEN_FILE)", err)
 	}
@@ -169,7 +204,7 @@ func FindWorker(ctx context.Context, pool, item string, options Options) (Assign
 	defer d.http.CloseIdleConnections()
 	var found Assignment
 	if err := d.ask(ctx, "GET", poolPath(pool)+"/items/"+url.PathEscape(item), nil, &found); err != nil {
-		return Assignment{}, fmt.Errorf("ringdaemon: can't find the worker of %q in the pool %q: %w", item, pool, explainTooOld(err, "pools"))
+		return Assignment{}, fmt.Errorf("ringdaemon: can't find the worker of %q in the pool %q: %w", masked(item), pool, explainTooOld(err, "pools"))
 	}
 	if found.Worker == "" {
 		return Assignment{}, ErrNoWorker

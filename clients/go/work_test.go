@@ -67,13 +67,13 @@ func (c *workerCase) apply(now time.Duration, kind string, words []string) strin
 	case "ask":
 		return c.ask(now)
 	case "answer":
-		c.rules.answered(c.request, workAnswer{c.number(words[0]), 1000 * c.number(words[1]), c.items(words[2]), c.items(words[3])}, now)
+		c.rules.answered(c.request, workAnswer{c.number(words[0]), 1000 * c.number(words[1]), c.items(words[2]), c.items(words[3]), nil}, now)
 	case "refuse":
 		c.rules.failed(c.request, words[0] == "410", now)
 	case "return":
 		c.rules.returned(words[0], nil, now)
 	case "fail":
-		c.rules.returned(words[0], errors.New("broken"), now)
+		c.rules.returned(words[0], errors.New(append(words, "broken")[1]), now)
 	case "leave":
 		c.rules.leave()
 	}
@@ -120,7 +120,7 @@ func TestReleasesAreSentInParts(t *testing.T) {
 	}
 	request := rules.request(workRequest{}, 0)
 	for _, count := range []string{"256", "44"} {
-		rules.answered(request, workAnswer{1, 15000, nil, recalled}, 0)
+		rules.answered(request, workAnswer{1, 15000, nil, recalled, nil}, 0)
 		rules.advance(0)
 		request = rules.request(workRequest{}, 0)
 		expect(t, len(request.Released), count)
@@ -172,6 +172,35 @@ func TestAWorkerSendsItsSettingsAndLeavesWithoutWaitingForAnAnswer(t *testing.T)
 	check(t, next(t, result))
 }
 
+func TestAnUnchangedAnswerKeepsTheItemsAndTheirData(t *testing.T) {
+	s := newScripted(t)
+	ctx, leave := context.WithCancel(patient(t))
+	defer leave()
+	items, result := s.work(ctx, WorkOptions{ID: "me"})
+	answer := func(query, fields string) {
+		request := next(t, s.renewals)
+		expect(t, request.line, "POST /api/v1/pools/cameras/workers/me?wait=3s"+query)
+		request.answer <- func(response http.ResponseWriter) {
+			fmt.Fprintf(response, `{"version": 1, "leaseMillis": 600000, %s}`, fields)
+		}
+	}
+	data := strings.Repeat("x", 2<<20)
+	answer("", `"digest": "d1", "hold": {"door": 7}, "release": {}, "data": {"door": "`+data+`"}`)
+	item := next(t, items)
+	answer("&known=d1", `"digest": "d1", "unchanged": true`)
+	answer("&known=d1", `"hold": {"door": 7}, "release": {}`) // from an older daemon
+	answer("", `"hold": {"door": 7}, "release": {}`)
+	expect(t, []any{item.Data == data, item.Held()}, "[true true]")
+	leave()
+	next(t, s.others).answer <- func(http.ResponseWriter) {}
+	check(t, next(t, result))
+}
+
+func TestAListHasNamesAndItemsWithData(t *testing.T) {
+	body := itemsBody("add", []string{"gate"}, map[string]string{"yard": "", "door": "a&b"})
+	expect(t, string(body), `{"add":["gate",{"data":"a&b","name":"door"},"yard"]}`)
+}
+
 func TestAnItemsContextEndsWithTheLeaseWhileTheDaemonIsSilent(t *testing.T) {
 	s := newScripted(t)
 	items, _ := s.work(patient(t), WorkOptions{})
@@ -208,7 +237,7 @@ func TestAWorkerRejoinsWithoutPreviousWhileACallHangs(t *testing.T) {
 
 func TestHeldReadsTheClockItselfAndStaysFalse(t *testing.T) {
 	leaseEnd := never
-	item := newItem(patient(t), "door", 1, func() time.Duration { return leaseEnd })
+	item := newItem(patient(t), "door", "", 1, func() time.Duration { return leaseEnd })
 	expect(t, item.Held(), "true")
 	leaseEnd = leaseClock()
 	expect(t, item.Held(), "false")

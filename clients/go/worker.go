@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net/http"
+	"net/url"
 	"os"
 	"sync/atomic"
 	"time"
@@ -29,21 +30,38 @@ type grantor interface {
 
 type daemonGrantor struct {
 	daemon  *daemon
-	feature string // "pools" or "elections"
-	path    string // of the worker
+	feature string       // "pools" or "elections"
+	path    string       // of the worker
+	known   daemonAnswer // the last answer that listed the items
 }
 
-func (g *daemonGrantor) renew(ctx context.Context, request workRequest) (answer workAnswer, err error) {
+type daemonAnswer struct {
+	workAnswer
+	Digest    string // empty if the daemon is older
+	Unchanged bool   // the items are those of the digest that the request has sent
+}
+
+func (g *daemonGrantor) renew(ctx context.Context, request workRequest) (workAnswer, error) {
 	query := "?wait=0s"
 	if request.waits {
 		query = "?wait=3s"
 	}
-	body, _ := json.Marshal(request) // strings and numbers can't fail
-	err = g.daemon.ask(ctx, "POST", g.path+query, body, &answer)
-	if err == nil && answer.Hold == nil && answer.LeaseMillis == 0 {
-		err = fmt.Errorf("%s: %w", g.daemon.url, errNoDaemon)
+	if g.known.Digest != "" {
+		query += "&known=" + url.QueryEscape(g.known.Digest)
 	}
-	return answer, explainTooOld(err, g.feature)
+	body, _ := json.Marshal(request) // strings and numbers can't fail
+	var answer daemonAnswer
+	switch err := g.daemon.ask(ctx, "POST", g.path+query, body, &answer); {
+	case err != nil:
+		return workAnswer{}, explainTooOld(err, g.feature)
+	case answer.Unchanged && g.known.Digest != "":
+		answer.Hold, answer.Release, answer.Data = g.known.Hold, g.known.Release, g.known.Data
+	case answer.Unchanged, answer.Hold == nil && answer.LeaseMillis == 0:
+		return workAnswer{}, fmt.Errorf("%s: %w", g.daemon.url, errNoDaemon)
+	default:
+		g.known = answer
+	}
+	return answer.workAnswer, nil
 }
 
 func (g *daemonGrantor) leave(ctx context.Context, incarnation string) error {
@@ -114,7 +132,7 @@ func (w *worker) run(ctx context.Context) {
 	w.loop(ctx)
 	for name := range w.items {
 		w.unclean = errors.New("the function still runs, but must return once its context has ended")
-		w.log.Error("ringdaemon: the work on an item still runs; the lease is no longer renewed, and the item moves when it ends", "item", name)
+		w.log.Error("ringdaemon: the work on an item still runs; the lease is no longer renewed, and the item moves when it ends", "item", masked(name))
 	}
 	if w.refusal != nil || !w.rules.hasLeft() {
 		return
@@ -174,12 +192,12 @@ func (w *worker) advance(ctx context.Context) {
 	for _, one := range actions {
 		switch one.kind {
 		case startCall:
-			w.start(newItem(ctx, one.item, one.epoch, func() time.Duration { return time.Duration(w.leaseEnd.Load()) }))
+			w.start(newItem(ctx, one.item, w.rules.data[one.item], one.epoch, func() time.Duration { return time.Duration(w.leaseEnd.Load()) }))
 		case stopCall:
 			w.items[one.item].stop()
 		case overdueCall:
 			if !w.lingers {
-				w.log.Warn("ringdaemon: the work on an item has outlasted StopTime, which delays its move: return when the context ends", "item", one.item)
+				w.log.Warn("ringdaemon: the work on an item has outlasted StopTime, which delays its move: return when the context ends", "item", masked(one.item))
 			}
 		}
 	}
@@ -194,7 +212,7 @@ func (w *worker) start(item *Item) {
 	w.newest.Store(item)
 	go item.run(w.function, func(err error) {
 		if err != nil {
-			w.log.Error("ringdaemon: the work on an item has failed", "item", name, "error", err)
+			w.log.Error("ringdaemon: the work on an item has failed", "item", masked(name), "error", masked(fmt.Sprint(err)))
 		}
 		w.post(func() {
 			delete(w.items, name)

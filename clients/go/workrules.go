@@ -1,8 +1,10 @@
 package ringdaemon
 
 import (
+	"container/heap"
 	"fmt"
 	"math"
+	"slices"
 	"time"
 )
 
@@ -10,6 +12,7 @@ const (
 	never         = time.Duration(math.MaxInt64)
 	maxReleased   = 256 // items in one request
 	maxFailures   = 3
+	earlyFailure  = 10 * time.Second       // work that fails after this long isn't tried again
 	maxReason     = 100                    // characters
 	requestGap    = 200 * time.Millisecond // between requests that are answered at once
 	retryPause    = 250 * time.Millisecond
@@ -19,6 +22,7 @@ const (
 
 // workRules are the loop of docs/pool-protocol.md, without goroutines, sockets or a clock. After each event, advance says what to do.
 // Times are readings of a clock that starts at 0 or later.
+// The end of one call or timer never causes a pass over all items, because there may be 10,000.
 type workRules struct {
 	randomName string
 	stopTime   time.Duration
@@ -33,7 +37,12 @@ type workRules struct {
 	givenUp               bool          // it has waited long enough for its calls, and renews no more
 	seen                  int64
 	hold                  map[string]int64
+	data                  map[string]string // of the items of hold
+	holdChanged           bool              // since the last advance
+	stoppedAll            bool              // ended or leaving, as of the last advance
 	tasks                 map[string]*task
+	timers                timers
+	stuck                 int // how many tasks are stuck
 	released              map[string]*task
 	orphans               map[string]bool // items of earlier incarnations whose call hasn't returned
 	hasNews               bool            // the daemon should hear something at once, so a request that is waiting there is ended
@@ -54,12 +63,36 @@ const (
 
 // task is an item that an incarnation has got.
 type task struct {
+	name     string
 	epoch    int64
 	state    taskState
 	until    time.Duration // when the state's time is up
+	index    int           // in timers, unless until is never
 	started  time.Duration // the latest call
 	failures int
 	givenUp  string // why another worker should try the item; empty if it needn't
+}
+
+// timers is a heap of the tasks whose state has a time limit, the earliest first.
+type timers []*task
+
+func (h timers) Len() int           { return len(h) }
+func (h timers) Less(i, j int) bool { return h[i].until < h[j].until }
+
+func (h timers) Swap(i, j int) {
+	h[i], h[j] = h[j], h[i]
+	h[i].index, h[j].index = i, j
+}
+
+func (h *timers) Push(t any) {
+	t.(*task).index = len(*h)
+	*h = append(*h, t.(*task))
+}
+
+func (h *timers) Pop() any {
+	last := (*h)[len(*h)-1]
+	*h = (*h)[:len(*h)-1]
+	return last
 }
 
 type actionKind string
@@ -97,6 +130,7 @@ type workAnswer struct {
 	Version       int64
 	LeaseMillis   int64 // from before the request was sent
 	Hold, Release map[string]int64
+	Data          map[string]string
 }
 
 func newWorkRules(randomName string, stopTime time.Duration) *workRules {
@@ -108,48 +142,44 @@ func newWorkRules(randomName string, stopTime time.Duration) *workRules {
 
 func (r *workRules) advance(now time.Duration) (actions []action) {
 	r.checkLease(now)
-	for name, t := range r.tasks {
-		if epoch, held := r.hold[name]; r.ended || r.leaving || !held || epoch != t.epoch {
-			switch t.state {
-			case taskWaiting, taskFinished:
-				t.enter(taskFinished, now)
-			case taskRunning:
-				t.enter(taskStopping, now+r.stopTime)
+	if r.holdChanged || r.stoppedAll != (r.ended || r.leaving) {
+		r.holdChanged, r.stoppedAll = false, r.ended || r.leaving
+		for name, t := range r.tasks {
+			switch epoch, held := r.hold[name]; {
+			case held && epoch == t.epoch && !r.stoppedAll:
+			case t.state == taskWaiting, t.state == taskFinished:
+				r.enter(t, taskFinished, now)
+			case t.state == taskRunning:
+				r.enter(t, taskStopping, now+r.stopTime)
 				actions = append(actions, action{stopCall, name, t.epoch})
 			}
 		}
-		switch {
-		case now < t.until:
+	}
+	for len(r.timers) > 0 && r.timers[0].until <= now {
+		t := r.timers[0]
+		switch name := t.name; {
 		case t.state == taskFinished:
+			heap.Pop(&r.timers)
 			delete(r.tasks, name)
 			r.released[name], r.hasNews = t, true
 		case t.state == taskStopping:
-			t.enter(taskStuck, never)
+			r.enter(t, taskStuck, never)
 			actions = append(actions, action{overdueCall, name, t.epoch})
 		case r.orphans[name]:
-			t.giveUp("an earlier call for this item hasn't returned", now+time.Second)
+			r.giveUp(t, "an earlier call for this item hasn't returned", now+time.Second)
 		default:
 			t.started = now
-			t.enter(taskRunning, never)
+			r.enter(t, taskRunning, never)
 			actions = append(actions, action{startCall, name, t.epoch})
 		}
 	}
 	if r.leaving {
 		r.giveUpAt = min(r.giveUpAt, now+r.stopTime+leavePatience)
 		r.givenUp = now >= r.giveUpAt
-	} else if r.ended && r.count(taskStuck) == len(r.tasks) {
+	} else if r.ended && r.stuck == len(r.tasks) {
 		r.beginIncarnation()
 	}
 	return actions
-}
-
-func (r *workRules) count(state taskState) (count int) {
-	for _, t := range r.tasks {
-		if t.state == state {
-			count++
-		}
-	}
-	return count
 }
 
 func (r *workRules) beginIncarnation() {
@@ -160,7 +190,7 @@ func (r *workRules) beginIncarnation() {
 	clear(r.released)
 	r.restarts++
 	r.previous, r.incarnation = r.incarnation, fmt.Sprint(r.randomName, "-", r.restarts)
-	r.ended, r.leaseEnd, r.seen, r.hold = false, 0, 0, nil
+	r.ended, r.leaseEnd, r.seen, r.hold, r.stuck = false, 0, 0, nil, 0
 }
 
 // advanceAt is when advance has something to do, unless an event comes first.
@@ -172,8 +202,8 @@ func (r *workRules) advanceAt() time.Duration {
 	if !r.givenUp {
 		at = min(at, r.giveUpAt)
 	}
-	for _, t := range r.tasks {
-		at = min(at, t.until)
+	if len(r.timers) > 0 {
+		at = min(at, r.timers[0].until)
 	}
 	return at
 }
@@ -186,33 +216,37 @@ func (r *workRules) returned(name string, failure error, now time.Duration) {
 	}
 	switch t := r.tasks[name]; {
 	case t.state != taskRunning:
-		t.enter(taskFinished, now)
+		r.enter(t, taskFinished, now)
 	case failure != nil && r.election:
-		t.giveUp(reasonOf(failure), t.started+time.Second)
+		r.giveUp(t, reasonOf(failure), t.started+time.Second)
+	case failure != nil && t.failures < maxFailures-1 && now-t.started < earlyFailure:
+		t.failures++
+		r.enter(t, taskWaiting, now+time.Duration(t.failures)*time.Second)
 	case failure != nil:
-		t.fail(reasonOf(failure), now)
+		r.giveUp(t, reasonOf(failure), now)
 	default:
-		t.enter(taskFinished, t.started+time.Second) // a function that returns at once mustn't keep the leader busy
+		r.enter(t, taskFinished, t.started+time.Second) // a function that returns at once mustn't keep the leader busy
 	}
 }
 
-func (t *task) enter(state taskState, until time.Duration) { t.state, t.until = state, until }
-
-func (t *task) fail(reason string, now time.Duration) {
-	if now-t.started >= time.Minute {
-		t.failures = 0
+func (r *workRules) enter(t *task, state taskState, until time.Duration) {
+	if t.until != never {
+		heap.Remove(&r.timers, t.index)
 	}
-	pauseEnd := now + time.Second<<t.failures
-	if t.failures++; t.failures < maxFailures {
-		t.enter(taskWaiting, pauseEnd)
-	} else {
-		t.giveUp(reason, pauseEnd)
+	if t.state == taskStuck {
+		r.stuck--
+	}
+	if state == taskStuck {
+		r.stuck++
+	}
+	if t.state, t.until = state, until; until != never {
+		heap.Push(&r.timers, t)
 	}
 }
 
-func (t *task) giveUp(reason string, releaseAt time.Duration) {
-	t.givenUp = fmt.Sprintf("%.*s", maxReason, reason)
-	t.enter(taskFinished, releaseAt)
+func (r *workRules) giveUp(t *task, reason string, releaseAt time.Duration) {
+	t.givenUp = fmt.Sprintf("%.*s", maxReason, masked(reason))
+	r.enter(t, taskFinished, releaseAt)
 }
 
 func (r *workRules) leave() { r.hasNews, r.leaving = r.hasNews || !r.leaving, true }
@@ -253,7 +287,7 @@ func (r *workRules) request(settings workRequest, now time.Duration) workRequest
 	if r.leaving {
 		request.Max = new(int)
 	}
-	request.waits = !r.hasNews && len(r.released) <= maxReleased && r.count(taskStopping) == 0
+	request.waits = !r.hasNews && len(r.released) <= maxReleased && !slices.ContainsFunc(r.timers, func(t *task) bool { return t.state == taskStopping })
 	r.hasNews, r.askAt = false, now+requestGap
 	return request
 }
@@ -268,6 +302,7 @@ func (r *workRules) answered(request workRequest, answer workAnswer, now time.Du
 		r.askAt = now // the leader waits for the version to be repeated
 	}
 	r.seen, r.hold, r.leaseEnd = answer.Version, answer.Hold, max(r.leaseEnd, leaseEnd)
+	r.data, r.holdChanged = answer.Data, true
 	for name, t := range r.released {
 		if answer.Hold[name] != t.epoch && answer.Release[name] != t.epoch {
 			delete(r.released, name)
@@ -276,7 +311,8 @@ func (r *workRules) answered(request workRequest, answer workAnswer, now time.Du
 	for _, items := range []map[string]int64{answer.Hold, answer.Release} {
 		for name, epoch := range items {
 			if r.tasks[name] == nil && r.released[name] == nil {
-				r.tasks[name] = &task{epoch: epoch, state: taskWaiting, until: now} // advance starts it, or releases it if it isn't to be held
+				r.tasks[name] = &task{name: name, epoch: epoch, until: never}
+				r.enter(r.tasks[name], taskWaiting, now) // advance starts it, or releases it if it isn't to be held
 			}
 		}
 	}

@@ -6,6 +6,8 @@ import inspect
 import math
 from collections.abc import Iterable, Mapping
 
+from ._passwords import _masked
+
 
 def _check_listener(name: str, value: object) -> None:
     if value is not None:
@@ -24,7 +26,7 @@ def _check_seconds(name: str, value: object) -> None:
 
 def _check_name(name: str, value: object) -> None:
     if not isinstance(value, str) or not value:
-        raise ValueError(f"{name} must be a str that isn't empty, not {value!r}")
+        raise ValueError(f"{name} must be a str that isn't empty, not {_masked(repr(value))}")
 
 
 def _check_number(name: str, value: object, highest: int) -> None:
@@ -46,11 +48,21 @@ def _check_labels(labels: Mapping[str, str] | None) -> None:
 
 def _checked_items(items: Iterable[str]) -> list[str]:
     if isinstance(items, (str, bytes)) or not isinstance(items, Iterable):
-        raise TypeError(f"items must be a list of names, not {items!r}")
+        raise TypeError(f"items must be a list of names, not {_masked(repr(items))}")
     names = list(items)
     for name in names:
         _check_name("each item", name)
     return names
+
+
+def _checked_list(items: Iterable[str] | Mapping[str, str]) -> list[object]:
+    """The items as the API takes them. A mapping has the data of each name."""
+    data = items if isinstance(items, Mapping) else {}
+    names = _checked_items(items)
+    for name, text in data.items():
+        if not isinstance(text, str):
+            raise TypeError(f"the data of {_masked(name)} must be a str, for example from json.dumps(), not a {type(text).__name__}")
+    return [{"name": name, "data": data[name]} if data.get(name) else name for name in names]
 
 
 def _check_job(name: str, function: object, every: float) -> None:

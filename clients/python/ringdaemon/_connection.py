@@ -15,13 +15,14 @@ from typing import Any
 
 from ._daemon import _Daemon
 from ._errors import _describe
+from ._passwords import _masked
 
 
 class _RequestError(Exception):
     """A request has failed. The status is 0 if there was no usable answer."""
 
     def __init__(self, message: str, status: int = 0, problem: Mapping[str, Any] | None = None):
-        super().__init__(message)
+        super().__init__(_masked(message))
         self.status = status
         self.problem = problem or {}  # the body of the answer
         self.problem_type = problem_type = self.problem.get("type", "")

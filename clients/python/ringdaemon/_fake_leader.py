@@ -6,8 +6,7 @@ import math
 import threading
 from collections.abc import Callable
 
-from ._pool_link import _PoolAnswer
-from ._worker_rules import _PoolRequest
+from ._worker_rules import _PoolAnswer, _PoolRequest
 
 
 class _FakeRingElection:

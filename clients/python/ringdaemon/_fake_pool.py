@@ -12,6 +12,7 @@ from ._calls import _Call, _Function
 from ._checks import _check_function, _check_name
 from ._item import Item, Term
 from ._loops import _in_thread, _running_loop
+from ._passwords import _masked
 
 
 class _FakeGrants:
@@ -28,14 +29,14 @@ class _FakeGrants:
         call.always_begins = True  # so that a test which revokes at once sees the same each time
         call.ended.add_done_callback(lambda _: item._stop())
         self.calls[item.name] = item, call
-        call.start("pool-fake-" + item.name)
+        call.start("pool-fake-" + _masked(item.name))
 
     def wait(self, name: str, timeout: float, method: str) -> None:
         call, deadline = self.calls[name][1], time.monotonic() + timeout
         while not call.wait(0):
             call.function.check_may_block(method)
             if not call.wait(min(0.05, timeout)) and time.monotonic() >= deadline:
-                raise TimeoutError(f"the work on {name} still runs after {timeout:g} s: it must return once held() is false")
+                raise TimeoutError(f"the work on {_masked(name)} still runs after {timeout:g} s: it must return once held() is false")
         del self.calls[name]
         error = call.failure()
         if error:
@@ -73,12 +74,12 @@ class FakePool:
     async def __aexit__(self, *exception: object) -> None:
         await self.close_async()
 
-    def grant(self, name: str) -> Item:
+    def grant(self, name: str, data: str = "") -> Item:
         """Starts the function for an item. Each grant has a higher epoch."""
         _check_name("name", name)
         if name in self._grants.calls:
-            raise ValueError(f"{name!r} is granted already: revoke it first")
-        item = Item(name, next(self._grants.epochs), lambda: math.inf)
+            raise ValueError(f"{_masked(name)!r} is granted already: revoke it first")
+        item = Item(name, next(self._grants.epochs), lambda: math.inf, data)
         self._grants.start(item)
         return item
 
@@ -107,7 +108,7 @@ class FakePool:
 
     def _find(self, name: str) -> Item:
         if name not in self._grants.calls:
-            raise ValueError(f"{name!r} isn't granted: call grant() first")
+            raise ValueError(f"{_masked(name)!r} isn't granted: call grant() first")
         return self._grants.calls[name][0]
 
 

@@ -13,6 +13,7 @@ from typing import Any
 
 from ._calls import _Call
 from ._loops import _MustAwait, _running_loop
+from ._passwords import _masked
 
 
 def _lease_clock() -> float:
@@ -23,9 +24,10 @@ def _lease_clock() -> float:
 class Item:
     """An item of a pool, as one call of the worker's function gets it. Any thread may use it."""
 
-    def __init__(self, name: str, epoch: int, lease_end: Callable[[], float]):
+    def __init__(self, name: str, epoch: int, lease_end: Callable[[], float], data: str = ""):
         self.name = name
         self.epoch = epoch  # higher with each grant; give it to your storage, so that it can refuse a former worker
+        self.data = data  # from the pool's list, or empty; a row of a table is a JSON object; changed data comes with a new grant
         self._lease_end = lease_end
         self._stopped = threading.Event()
         self._process = os.getpid()
@@ -33,7 +35,7 @@ class Item:
         self._sleepers: set[asyncio.Future[None]] = set()  # one for each coroutine in wait(); only the call's loop uses them
 
     def __repr__(self) -> str:
-        return f"{type(self).__name__}({self.name!r}, epoch={self.epoch})"
+        return f"{type(self).__name__}({_masked(self.name)!r}, epoch={self.epoch})"
 
     def held(self) -> bool:
         """Whether the work may go on. Once it is false, it stays false. It is false in a forked child."""

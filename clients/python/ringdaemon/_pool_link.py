@@ -6,21 +6,15 @@ import contextlib
 import json
 import urllib.parse
 from collections.abc import Mapping
-from typing import Any, NamedTuple, Protocol
+from typing import Any, Protocol
 
 from ._connection import _Connection, _RequestError
 from ._daemon import _Daemon
-from ._worker_rules import _PoolRequest
+from ._worker_rules import _PoolAnswer, _PoolRequest
 
-_MAX_POOL_ANSWER = 1 << 20  # bytes
+_MAX_POOL_ANSWER = 16 << 20  # bytes
 _POOL_TIMEOUT = 8  # seconds; without a leader, a daemon answers after about 4
-
-
-class _PoolAnswer(NamedTuple):
-    version: int
-    lease: float
-    hold: Mapping[str, int]
-    release: Mapping[str, int]
+_LIST_TIMEOUT = 60  # seconds; the voters store a list of up to 4 MiB before the daemon answers
 
 
 class _PoolLink(Protocol):
@@ -53,6 +47,8 @@ class _HttpPoolLink:
         self._fields = {field: value for field, value in fields.items() if value is not None}
         self._new_pool = new_pool  # None once it exists, so that a pool which an operator deletes stays deleted
         self._connection = _Connection(daemon)
+        self._known = _PoolAnswer(0, 0, {}, {})  # the last answer that listed the items
+        self._digest = ""  # of that answer; empty if the daemon is older
 
     def prepare(self) -> None:
         if self._connection._aborted:
@@ -60,11 +56,13 @@ class _HttpPoolLink:
             self._connection = _Connection(self._daemon)
 
     def ask(self, request: _PoolRequest) -> _PoolAnswer:
+        query = {"wait": "3s" if request.waits else "0s", "known": self._digest}
+        path = self._path + "?" + urllib.parse.urlencode({name: value for name, value in query.items() if value})
         try:
             if self._new_pool:
-                self._post(self._pool_path, self._new_pool)
+                self._post(self._pool_path, self._new_pool, _LIST_TIMEOUT)
                 self._new_pool = None
-            text = self._post(f"{self._path}?wait={3 if request.waits else 0}s", {**self._fields, **request.fields})
+            text = self._post(path, {**self._fields, **request.fields}, _POOL_TIMEOUT)
         except _RequestError as error:
             if error.status == 403:  # the connection does this only after a 401
                 with contextlib.suppress(OSError, ValueError):  # the 403 is reported
@@ -72,10 +70,16 @@ class _HttpPoolLink:
             raise _explained(error, "items=" if self._new_pool else self._kind) from None
         with self._connection.failing_as_request():
             answer = json.loads(text)
-            return _PoolAnswer(int(answer["version"]), answer["leaseMillis"] / 1000, dict(answer.get("hold") or {}), dict(answer.get("release") or {}))
+            version, lease = int(answer["version"]), answer["leaseMillis"] / 1000
+            if not answer.get("unchanged"):
+                hold, release, data = (dict(answer.get(name) or {}) for name in ("hold", "release", "data"))
+                self._known, self._digest = _PoolAnswer(version, lease, hold, release, data), answer.get("digest") or ""
+            elif not self._digest:
+                raise ValueError("the answer lacks the items")
+        return self._known._replace(version=version, lease=lease)
 
-    def _post(self, path: str, body: Mapping[str, Any]) -> bytes:
-        response = self._connection.request("POST", path, _POOL_TIMEOUT, json.dumps(body).encode())
+    def _post(self, path: str, body: Mapping[str, Any], timeout: float) -> bytes:
+        response = self._connection.request("POST", path, timeout, _json_body(body))
         with self._connection.failing_as_request():
             text = response.read(_MAX_POOL_ANSWER)
         if not response.isclosed():  # the rest of the answer would be in the way of the next one
@@ -91,6 +95,11 @@ class _HttpPoolLink:
 
     def close(self) -> None:
         self._connection.close()
+
+
+def _json_body(fields: Mapping[str, object]) -> bytes:
+    """In UTF-8, because escapes would make a list up to three times as large. Only a lone surrogate is escaped."""
+    return json.dumps(fields, ensure_ascii=False).encode(errors="backslashreplace")
 
 
 def _api_path(*segments: str) -> str:

@@ -7,11 +7,12 @@ import json
 from collections.abc import Iterable, Mapping
 from typing import NamedTuple
 
-from ._checks import _check_name, _checked_items
+from ._checks import _check_name, _checked_items, _checked_list
 from ._connection import _Connection, _RequestError
 from ._daemon import _Daemon
 from ._errors import PoolError
-from ._pool_link import _POOL_TIMEOUT, _api_path, _explained
+from ._passwords import _masked
+from ._pool_link import _LIST_TIMEOUT, _POOL_TIMEOUT, _api_path, _explained, _json_body
 
 
 class Assignment(NamedTuple):
@@ -34,17 +35,17 @@ def find_worker(pool: str, item: str, *, url: str | None = None, token: str = ""
                 answer = json.loads(response.read(100_000))
                 return Assignment(answer["worker"], answer["host"] or "", answer["address"] or "", answer["epoch"]) if answer["worker"] else None
     except _RequestError as error:
-        raise PoolError(f"can't find the worker of {item} in pool {pool}: {_explained(error, 'pools')}") from None
+        raise PoolError(f"can't find the worker of {_masked(item)} in pool {pool}: {_explained(error, 'pools')}") from None
 
 
-def set_items(pool: str, items: Iterable[str], *, url: str | None = None, token: str = "", ca_file: str | None = None) -> None:
-    """Replaces the items of a pool, which is created if there is none. Needs an operator's token. Raises PoolError."""
-    _change_items(_Daemon(url, token, ca_file), pool, "PUT", {"items": _checked_items(items)})
+def set_items(pool: str, items: Iterable[str] | Mapping[str, str], *, url: str | None = None, token: str = "", ca_file: str | None = None) -> None:
+    """Replaces the items of a pool, which is created if there is none. A mapping has each name's data. Needs an operator's token. Raises PoolError."""
+    _change_items(_Daemon(url, token, ca_file), pool, "PUT", {"items": _checked_list(items)})
 
 
-def add_items(pool: str, items: Iterable[str], *, url: str | None = None, token: str = "", ca_file: str | None = None) -> None:
-    """Adds items to a pool. Needs an operator's token. Raises PoolError."""
-    _change_items(_Daemon(url, token, ca_file), pool, "PATCH", {"add": _checked_items(items)})
+def add_items(pool: str, items: Iterable[str] | Mapping[str, str], *, url: str | None = None, token: str = "", ca_file: str | None = None) -> None:
+    """Adds items to a pool. A mapping has each name's data. Needs an operator's token. Raises PoolError."""
+    _change_items(_Daemon(url, token, ca_file), pool, "PATCH", {"add": _checked_list(items)})
 
 
 def remove_items(pool: str, items: Iterable[str], *, url: str | None = None, token: str = "", ca_file: str | None = None) -> None:
@@ -52,11 +53,11 @@ def remove_items(pool: str, items: Iterable[str], *, url: str | None = None, tok
     _change_items(_Daemon(url, token, ca_file), pool, "PATCH", {"remove": _checked_items(items)})
 
 
-def _change_items(daemon: _Daemon, pool: str, method: str, body: Mapping[str, list[str]]) -> None:
+def _change_items(daemon: _Daemon, pool: str, method: str, body: Mapping[str, object]) -> None:
     _check_name("pool", pool)
     try:
         with contextlib.closing(_Connection(daemon)) as connection:
-            connection.request(method, _api_path("pools", pool), _POOL_TIMEOUT, json.dumps(body).encode())
+            connection.request(method, _api_path("pools", pool), _LIST_TIMEOUT, _json_body(body))
     except _RequestError as error:
         advice = " (pass an operator's token, or name its file in RING_DAEMON_TOKEN_FILE)" if error.status in (401, 403) else ""
         raise PoolError(f"can't change the items of pool {pool}: {_explained(error, 'pools')}{advice}") from None

@@ -9,16 +9,18 @@ import os
 import socket
 import threading
 import time
-from collections.abc import Callable, Iterable, Iterator
+import traceback
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any
 
 from ._calls import _Call, _Function, _is_async
-from ._checks import _check_function, _check_name, _check_number, _check_seconds, _checked_items
+from ._checks import _check_function, _check_name, _check_number, _check_seconds, _checked_list
 from ._connection import _RequestError
 from ._daemon import _Daemon
 from ._errors import PoolError, _describe, _logger
 from ._item import Item, _lease_clock
 from ._loops import _running_loop
+from ._passwords import _masked
 from ._pool_link import _HttpPoolLink, _PoolLink
 from ._signals import _noting_signals
 from ._worker_rules import _PoolRequest, _WorkerRules
@@ -51,7 +53,7 @@ class Worker:
         url: str | None = None,
         token: str = "",
         ca_file: str | None = None,
-        items: Iterable[str] | int | None = None,
+        items: Iterable[str] | Mapping[str, str] | int | None = None,
         _blocking: bool = False,
     ):
         self.id = _worker_id(id)
@@ -204,7 +206,7 @@ class Worker:
             elif action == "stop":
                 self._calls[name][0]._stop()
             else:
-                self._warn_overdue(name)
+                self._warn_overdue(_masked(name))
         if rules.incarnation != incarnation and not self._refusals:
             _logger.warning("%s has lost its lease in %s, has stopped its work, and joins again", self.id, self._title)
         if self._request and (rules.is_over() or (rules.has_news and self._request.waits)):
@@ -214,7 +216,7 @@ class Worker:
 
     def _new_item(self, name: str, epoch: int) -> Item:
         rules = self._rules
-        return Item(name, epoch, lambda: rules.lease_end)
+        return Item(name, epoch, lambda: rules.lease_end, rules.data.get(name, ""))
 
     def _warn_overdue(self, name: str) -> None:
         _logger.warning("In %s, the work on %s has outlasted stop_time, which delays its move. Check held() more often", self._title, name)
@@ -223,13 +225,13 @@ class Worker:
         call = item._call = _Call(self._function, item)
         self._calls[name] = item, call
         call.ended.add_done_callback(lambda _: self._note_end(name, item, call.failure()))
-        call.start(f"{self._kind}-{self._name}-{name}")
+        call.start(f"{self._kind}-{self._name}-{_masked(name)}")
 
     def _note_end(self, name: str, item: Item, error: BaseException | None) -> None:
         if os.getpid() != self._process:
             return
         if error:
-            _logger.error("In %s, the work on %s has failed", self._title, name, exc_info=error)
+            self._log_failure(_masked(name), error)
         item._stop()
         with self._changed:
             if name in self._calls and self._calls[name][0] is item:  # otherwise it has outlasted a candidate that was started again
@@ -237,12 +239,19 @@ class Worker:
                 self._rules.returned(name, _describe(error) if error else "", _lease_clock())
                 self._changed.notify_all()
 
+    def _log_failure(self, name: str, error: BaseException) -> None:
+        trace = "".join(traceback.format_exception(type(error), error, error.__traceback__))
+        if _masked(trace) == trace:
+            _logger.error("In %s, the work on %s has failed", self._title, name, exc_info=error)
+        else:  # a handler that got the exception would show the password
+            _logger.error("In %s, the work on %s has failed\n%s", self._title, name, _masked(trace).rstrip())
+
     def _keep_asking(self) -> None:
         try:
             while request := self._next_request():
                 self._ask(request)
             with self._changed:
-                running = ", ".join(sorted(self._calls))
+                running = ", ".join(map(_masked, sorted(self._calls)))
             if running:
                 _logger.error("In %s, the work on %s still runs. The lease is no longer renewed, and the work moves when it ends", self._title, running)
             elif not self._refusals:
@@ -277,7 +286,7 @@ class Worker:
         with self._changed:
             self._request, self._failures, self._accepted, self.problem = None, 0, True, self._fatal
             self._refusals.clear()
-            self._rules.answered(request, *answer, _lease_clock())
+            self._rules.answered(request, answer, _lease_clock())
             self._advance()
 
     def _note_failure(self, request: _PoolRequest, error: _RequestError) -> None:
@@ -326,11 +335,11 @@ def _worker_fields(port: int | None, address: str | None, lease: float, stop_tim
     return {"port": port, "address": address, "lease": f"{round(lease * 1000)}ms", "stopTime": f"{round(stop_time * 1000)}ms"}
 
 
-def _new_pool(items: Iterable[str] | int | None) -> dict[str, Any] | None:
+def _new_pool(items: Iterable[str] | Mapping[str, str] | int | None) -> dict[str, Any] | None:
     if isinstance(items, int):
         _check_number("items", items, 2**31 - 1)
         return {"count": items}
-    return None if items is None else {"items": _checked_items(items)}
+    return None if items is None else {"items": _checked_list(items)}
 
 
 def _check_may_run_blocking(function: object, instead: str) -> None:
@@ -351,15 +360,15 @@ def work(
     url: str | None = None,
     token: str = "",
     ca_file: str | None = None,
-    items: Iterable[str] | int | None = None,
+    items: Iterable[str] | Mapping[str, str] | int | None = None,
 ) -> None:
     """Works in a pool: calls function(item) for each item that this process gets, in a thread or, if it is async, as a task.
 
-    The function works while item.held(); then a task is cancelled. If it returns earlier, the item is released. If it raises, it is
-    called again after 1 s and 2 s, and then another worker gets the item. While the lease is renewed, an item moves only when its call
-    has returned. In the main thread, SIGTERM and Ctrl-C make work() leave the pool and return.
+    The function works while item.held(); then a task is cancelled. If it returns earlier, the item is released. If it raises in its
+    first 10 s, it is called again after 1 s and 2 s. Any other failure gives the item back. While the lease is renewed, an item moves only
+    when its call has returned. In the main thread, SIGTERM and Ctrl-C make work() leave the pool and return.
 
-    items          creates the pool with these names, or with that many numbered items, if there is no such pool
+    items          creates the pool if there is none: with these names, a mapping of names to their data, or that many numbered items
     id             by default HOSTNAME-PID
     max            the most items that it takes; by default any number
     port, address  where other processes reach this one; see find_worker

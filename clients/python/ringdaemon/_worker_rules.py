@@ -3,11 +3,16 @@
 from __future__ import annotations
 
 import enum
+import heapq
+import itertools
 import math
 from collections.abc import Mapping
 from typing import Any, NamedTuple
 
+from ._passwords import _masked
+
 _MAX_RELEASED = 256  # items in one request of a worker
+_EARLY_FAILURE = 10  # seconds; work that fails after this long isn't tried again
 _LEAVE_PATIENCE = 10  # seconds beyond the stop time for which a worker that leaves waits for its calls
 
 
@@ -27,27 +32,10 @@ class _Task:
     def __init__(self, epoch: int, now: float):
         self.epoch = epoch
         self.state = _TaskState.WAITING
-        self.until = now  # when the state's time is up
+        self.until = math.inf  # when the state's time is up
         self.started = now  # the latest call
         self.failures = 0
         self.given_up = ""  # why another worker should try the item; empty if it needn't
-
-    def enter(self, state: _TaskState, until: float = math.inf) -> None:
-        self.state, self.until = state, until
-
-    def fail(self, reason: str, attempts: int, now: float) -> None:
-        if now - self.started >= 60:
-            self.failures = 0
-        pause_end = now + 2**self.failures
-        self.failures += 1
-        if self.failures < attempts:
-            self.enter(_TaskState.WAITING, pause_end)
-        else:
-            self.give_up(reason, pause_end if attempts > 1 else self.started + 1)
-
-    def give_up(self, reason: str, release_at: float) -> None:
-        self.given_up = reason[:100]
-        self.enter(_TaskState.FINISHED, release_at)
 
 
 class _PoolRequest(NamedTuple):
@@ -56,12 +44,24 @@ class _PoolRequest(NamedTuple):
     fields: dict[str, Any]
 
 
+class _PoolAnswer(NamedTuple):
+    version: int
+    lease: float  # from before the request was sent
+    hold: Mapping[str, int]
+    release: Mapping[str, int]
+    data: Mapping[str, str] = {}
+
+
 class _WorkerRules:
-    """The loop of docs/pool-protocol.md, without threads, sockets or a clock. After each event, advance() says what to do."""
+    """The loop of docs/pool-protocol.md, without threads, sockets or a clock. After each event, advance() says what to do.
+
+    The end of one call or timer never causes a pass over all items, because there may be 10,000.
+    """
 
     def __init__(self, random_name: str, stop_time: float, attempts: int):
         self.incarnation = random_name
         self.lease_end = -math.inf  # until the incarnation's first answer
+        self.data: Mapping[str, str] = {}  # of the items that are to be held
         self.leaving = False
         self.has_news = False  # the daemon should hear something at once, so a request that is waiting there is ended
         self._random_name = random_name
@@ -73,7 +73,11 @@ class _WorkerRules:
         self._ended = False  # the incarnation is over, and its work is stopping
         self._seen = 0
         self._hold: Mapping[str, int] = {}
+        self._hold_changed = False  # since the last advance()
+        self._stopped_all = False  # ended or leaving, as of the last advance()
         self._tasks: dict[str, _Task] = {}
+        self._timers: list[tuple[float, str]] = []  # a heap of the tasks' time limits, and of limits that no longer apply
+        self._stuck: set[str] = set()  # the tasks in that state
         self._released: dict[str, tuple[int, str]] = {}  # the epoch, and the reason if it was given up
         self._orphans: set[str] = set()  # items of earlier incarnations whose call hasn't returned
         self._give_up_at = math.inf  # set by the first advance() after leave()
@@ -85,35 +89,62 @@ class _WorkerRules:
         """Returns actions, each with item and epoch: "start", "stop", or "overdue" if a call has outlasted the stop time."""
         self._check_lease(now)
         actions = []
-        for name, task in list(self._tasks.items()):
-            if self._ended or self.leaving or self._hold.get(name) != task.epoch:
+        if self._hold_changed or self._stopped_all != (self._ended or self.leaving):
+            self._hold_changed, self._stopped_all = False, self._ended or self.leaving
+            for name, task in self._tasks.items():
+                if not self._stopped_all and self._hold.get(name) == task.epoch:
+                    continue
                 if task.state in (_TaskState.WAITING, _TaskState.FINISHED):
-                    task.enter(_TaskState.FINISHED, now)
+                    self._enter(name, _TaskState.FINISHED, now)
                 elif task.state is _TaskState.RUNNING:
-                    task.enter(_TaskState.STOPPING, now + self._stop_time)
+                    self._enter(name, _TaskState.STOPPING, now + self._stop_time)
                     actions.append(("stop", name, task.epoch))
-            if now < task.until:
-                continue
+        while self._next_timer() <= now:
+            name = heapq.heappop(self._timers)[1]
+            task = self._tasks[name]
             if task.state is _TaskState.FINISHED:
                 del self._tasks[name]
                 self._released[name], self.has_news = (task.epoch, task.given_up), True
             elif task.state is _TaskState.STOPPING:
-                task.enter(_TaskState.STUCK)
+                self._enter(name, _TaskState.STUCK)
                 actions.append(("overdue", name, task.epoch))
             elif name in self._orphans:
-                task.give_up("an earlier call for this item hasn't returned", now + 1)
+                self._give_up(name, "an earlier call for this item hasn't returned", now + 1)
             else:
                 task.started = now
-                task.enter(_TaskState.RUNNING)
+                self._enter(name, _TaskState.RUNNING)
                 actions.append(("start", name, task.epoch))
         if self.leaving:
             self._give_up_at = min(self._give_up_at, now + self._stop_time + _LEAVE_PATIENCE)
             self._given_up = now >= self._give_up_at
-        elif self._ended and all(task.state is _TaskState.STUCK for task in self._tasks.values()):
+        elif self._ended and len(self._stuck) == len(self._tasks):
             self._begin_incarnation()
         return actions
 
+    def _enter(self, name: str, state: _TaskState, until: float = math.inf) -> None:
+        task = self._tasks[name]
+        task.state, task.until = state, until
+        if state is _TaskState.STUCK:
+            self._stuck.add(name)
+        else:
+            self._stuck.discard(name)
+        if until < math.inf:
+            heapq.heappush(self._timers, (until, name))
+
+    def _give_up(self, name: str, reason: str, release_at: float) -> None:
+        self._tasks[name].given_up = _masked(reason)[:100]
+        self._enter(name, _TaskState.FINISHED, release_at)
+
+    def _next_timer(self) -> float:
+        while self._timers:
+            until, name = self._timers[0]
+            if name in self._tasks and self._tasks[name].until == until:
+                return until
+            heapq.heappop(self._timers)
+        return math.inf
+
     def _begin_incarnation(self) -> None:
+        self._stuck.clear()
         self._orphans.update(self._tasks)
         self._restarts += 1
         self._previous, self.incarnation = self.incarnation, f"{self._random_name}-{self._restarts}"
@@ -122,7 +153,7 @@ class _WorkerRules:
     def advance_at(self) -> float:
         """When advance() has something to do, unless an event comes first."""
         lease_end = self.lease_end if self._has_lease() and not self._ended else math.inf
-        return min([lease_end, math.inf if self._given_up else self._give_up_at, *(task.until for task in self._tasks.values())])
+        return min(lease_end, math.inf if self._given_up else self._give_up_at, self._next_timer())
 
     def returned(self, name: str, failure: str, now: float) -> None:
         """The call for an item has ended. The failure is empty if it didn't raise."""
@@ -131,11 +162,14 @@ class _WorkerRules:
             return
         task = self._tasks[name]
         if task.state is not _TaskState.RUNNING:
-            task.enter(_TaskState.FINISHED, now)
+            self._enter(name, _TaskState.FINISHED, now)
+        elif failure and task.failures + 1 < self._attempts and now - task.started < _EARLY_FAILURE:
+            task.failures += 1
+            self._enter(name, _TaskState.WAITING, now + task.failures)
         elif failure:
-            task.fail(failure, self._attempts, now)
+            self._give_up(name, failure, now if self._attempts > 1 else task.started + 1)
         else:
-            task.enter(_TaskState.FINISHED, task.started + 1)  # a function that returns at once mustn't keep the leader busy
+            self._enter(name, _TaskState.FINISHED, task.started + 1)  # a function that returns at once mustn't keep the leader busy
 
     def leave(self) -> None:
         self.has_news |= not self.leaving
@@ -158,7 +192,7 @@ class _WorkerRules:
 
     def request(self, now: float) -> _PoolRequest:
         """The next request. Read the time before it is sent."""
-        released = list(self._released.items())[:_MAX_RELEASED]
+        released = list(itertools.islice(self._released.items(), _MAX_RELEASED))
         fields: dict[str, Any] = {"incarnation": self.incarnation, "seen": self._seen}
         if self._previous and not self._orphans:  # it frees all items of that incarnation at once
             fields["previous"] = self._previous
@@ -174,17 +208,20 @@ class _WorkerRules:
         self.has_news, self._ask_at = False, now + 0.2
         return _PoolRequest(now, waits, fields)
 
-    def answered(self, request: _PoolRequest, version: int, lease: float, hold: Mapping[str, int], release: Mapping[str, int], now: float) -> None:
+    def answered(self, request: _PoolRequest, answer: _PoolAnswer, now: float) -> None:
+        version, lease, hold, release, data = answer
         self._check_lease(now)
         if self._ended or request.fields["incarnation"] != self.incarnation or version < self._seen or request.sent + lease <= now:
             return
         if version > self._seen:
             self._ask_at = now  # the leader waits for the version to be repeated
         self._seen, self._hold, self.lease_end = version, hold, max(self.lease_end, request.sent + lease)
+        self.data, self._hold_changed = data, True
         self._released = {name: one for name, one in self._released.items() if one[0] in (hold.get(name), release.get(name))}
         for name, epoch in {**release, **hold}.items():
             if name not in self._tasks and name not in self._released:
-                self._tasks[name] = _Task(epoch, now)  # advance() starts it, or releases it if it isn't to be held
+                self._tasks[name] = _Task(epoch, now)
+                self._enter(name, _TaskState.WAITING, now)  # advance() starts it, or releases it if it isn't to be held
 
     def failed(self, request: _PoolRequest, worker_ended: bool, now: float) -> None:
         self._ended |= worker_ended and request.fields["incarnation"] == self.incarnation

@@ -510,6 +510,7 @@ class ScriptedDaemon(socketserver.ThreadingTCPServer):
         self.refuse: Callable[[Request], Refusal | None] = lambda _: None
         self.valid_millis = 600_000
         self.hold: dict[str, int] = {}  # what a pool's worker gets
+        self.more: dict[str, Any] = {}  # further fields of its answers
         self.tls: ssl.SSLContext | None = None
         self.requests: list[Request] = []
         self.instances: list[dict[str, Any]] = []
@@ -543,7 +544,7 @@ class ScriptedHandler(BaseHTTPRequestHandler):
         elif refusal:
             self.reply(refusal.status, {"type": refusal.type, "detail": f"Detail of {refusal.status}.", **dict(refusal.fields)})
         elif self.command == "POST":
-            self.reply(200, {"version": 1, "leaseMillis": daemon.valid_millis, "hold": daemon.hold, "release": {}})
+            self.reply(200, {"version": 1, "leaseMillis": daemon.valid_millis, "hold": daemon.hold, "release": {}, **daemon.more})
         elif self.command == "GET":
             self.stream()
         elif self.command == "DELETE":
@@ -974,11 +975,11 @@ class WorkerRules(unittest.TestCase):
     def apply(self, now: float, kind: str, words: list[str]) -> str:
         if kind == "answer":
             hold, release = ({name: int(epoch) for name, epoch in re.findall(r"(\w+):(\d+)", word)} for word in words[2:])
-            self.rules.answered(self.request, int(words[0]), int(words[1]), hold, release, now)
+            self.rules.answered(self.request, ringdaemon._worker_rules._PoolAnswer(int(words[0]), int(words[1]), hold, release), now)
         elif kind == "refuse":
             self.rules.failed(self.request, words == ["410"], now)
         elif kind in ("return", "fail"):
-            self.rules.returned(words[0], "broken" if kind == "fail" else "", now)
+            self.rules.returned(words[0], [*words, "broken"][1] if kind == "fail" else "", now)
         elif kind == "leave":
             self.rules.leave()
         due = self.rules.advance_at() <= now
@@ -986,12 +987,18 @@ class WorkerRules(unittest.TestCase):
         self.assertTrue(due or kind != "tick" or not actions, "the timer would have slept")
         return ", ".join(actions + ["left" if self.rules.has_left() else "gave up"] * self.rules.is_over())
 
+    def test_the_password_cases_of_all_clients(self) -> None:
+        for line in VECTORS.with_name("passwords.txt").read_text(encoding="utf-8").splitlines():
+            sides = line.split(" => ")
+            if not line.startswith("#"):
+                self.assertEqual(ringdaemon._passwords._masked(sides[0]), sides[-1])
+
     def test_releases_are_sent_in_parts(self) -> None:
         rules = ringdaemon._worker_rules._WorkerRules("w", 2, attempts=3)
         recalled = {str(number): 1 for number in range(300)}
         request = rules.request(0)
         for version, count in (1, 256), (2, 44):
-            rules.answered(request, version, 15, {}, recalled, 0)
+            rules.answered(request, ringdaemon._worker_rules._PoolAnswer(version, 15, {}, recalled), 0)
             rules.advance(0)
             request = rules.request(0)
             self.assertEqual(len(request.fields["released"]), count)
@@ -1057,6 +1064,27 @@ class Working(HttpCase):
         self.daemon.refuse = delay
         with mock.patch("ringdaemon._pool_link._POOL_TIMEOUT", 2 * PATIENCE), Worker("cameras", lambda _: waiting.wait(PATIENCE)):
             until(lambda: any(one.body.get("released") == {"door": 7} for one in self.daemon.requests))
+
+    def test_an_unchanged_answer_keeps_the_items_and_their_data(self) -> None:
+        self.daemon.more = {"digest": "d1", "data": {"door": "x" * 2_000_000}}
+        with Worker("cameras", self.record, items={"door": "north", "yard": ""}):
+            item = self.items.get(timeout=PATIENCE)
+            self.daemon.more = {"digest": "d1", "unchanged": True, "hold": None}
+            count = len(self.daemon.requests)
+            until(lambda: len(self.daemon.requests) > count + 1)
+            self.assertEqual((len(item.data), item.held()), (2_000_000, True))
+            self.assertRegex(self.daemon.requests[-1].path, "&known=d1$")
+        self.assertEqual(self.daemon.requests[0].body, {"items": [{"name": "door", "data": "north"}, "yard"]})
+
+    def test_the_log_shows_no_password(self) -> None:
+        def fail(item: Item) -> None:
+            raise OSError(f"can't open {item.name}")
+
+        self.daemon.hold = {"rtsp://admin:secret@door": 7}
+        with self.assertLogs("ringdaemon", "ERROR") as logs, Worker("cameras", fail):
+            until(lambda: logs.output)
+        self.assertIn("OSError: can't open rtsp://admin:***@door", logs.output[0])
+        self.assertNotIn("secret", logs.output[0])
 
     def test_held_reads_the_clock_itself_and_stays_false(self) -> None:
         with Worker("cameras", self.record) as worker:

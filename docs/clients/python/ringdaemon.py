@@ -23,6 +23,7 @@ import contextlib
 import contextvars
 import enum
 import functools
+import heapq
 import http.client
 import inspect
 import ipaddress
@@ -323,6 +324,17 @@ def _is_async(function: object) -> bool:
 _current_call: contextvars.ContextVar[_Call] = contextvars.ContextVar("ringdaemon_call")
 
 
+# ---- Hides the passwords of URLs in a text that is shown or logged.
+
+# Up to the last @ of the word, because people write an @ or / in a password without encoding it.
+_USER_INFO = re.compile(r"(://[^\s:/@]*:)(?!\d+/)\S*@", re.ASCII)
+_SECRET_PARAMETER = re.compile(r"(?i)([?&;](?:password|passwd|pass|pwd|token|secret|key|api_?key|access_token)=)[^\s&;]+", re.ASCII)
+
+
+def _masked(text: str) -> str:
+    return _SECRET_PARAMETER.sub(r"\1***", _USER_INFO.sub(r"\1***@", text))
+
+
 # ---- Checks of the arguments that programs pass.
 
 def _check_listener(name: str, value: object) -> None:
@@ -342,7 +354,7 @@ def _check_seconds(name: str, value: object) -> None:
 
 def _check_name(name: str, value: object) -> None:
     if not isinstance(value, str) or not value:
-        raise ValueError(f"{name} must be a str that isn't empty, not {value!r}")
+        raise ValueError(f"{name} must be a str that isn't empty, not {_masked(repr(value))}")
 
 
 def _check_number(name: str, value: object, highest: int) -> None:
@@ -364,11 +376,21 @@ def _check_labels(labels: Mapping[str, str] | None) -> None:
 
 def _checked_items(items: Iterable[str]) -> list[str]:
     if isinstance(items, (str, bytes)) or not isinstance(items, Iterable):
-        raise TypeError(f"items must be a list of names, not {items!r}")
+        raise TypeError(f"items must be a list of names, not {_masked(repr(items))}")
     names = list(items)
     for name in names:
         _check_name("each item", name)
     return names
+
+
+def _checked_list(items: Iterable[str] | Mapping[str, str]) -> list[object]:
+    """The items as the API takes them. A mapping has the data of each name."""
+    data = items if isinstance(items, Mapping) else {}
+    names = _checked_items(items)
+    for name, text in data.items():
+        if not isinstance(text, str):
+            raise TypeError(f"the data of {_masked(name)} must be a str, for example from json.dumps(), not a {type(text).__name__}")
+    return [{"name": name, "data": data[name]} if data.get(name) else name for name in names]
 
 
 def _check_job(name: str, function: object, every: float) -> None:
@@ -514,7 +536,7 @@ class _RequestError(Exception):
     """A request has failed. The status is 0 if there was no usable answer."""
 
     def __init__(self, message: str, status: int = 0, problem: Mapping[str, Any] | None = None):
-        super().__init__(message)
+        super().__init__(_masked(message))
         self.status = status
         self.problem = problem or {}  # the body of the answer
         self.problem_type = problem_type = self.problem.get("type", "")
@@ -1519,6 +1541,7 @@ if hasattr(os, "register_at_fork"):  # Windows has no fork
 # ---- The rules of a pool's worker, without threads, clocks or requests.
 
 _MAX_RELEASED = 256  # items in one request of a worker
+_EARLY_FAILURE = 10  # seconds; work that fails after this long isn't tried again
 _LEAVE_PATIENCE = 10  # seconds beyond the stop time for which a worker that leaves waits for its calls
 
 
@@ -1538,27 +1561,10 @@ class _Task:
     def __init__(self, epoch: int, now: float):
         self.epoch = epoch
         self.state = _TaskState.WAITING
-        self.until = now  # when the state's time is up
+        self.until = math.inf  # when the state's time is up
         self.started = now  # the latest call
         self.failures = 0
         self.given_up = ""  # why another worker should try the item; empty if it needn't
-
-    def enter(self, state: _TaskState, until: float = math.inf) -> None:
-        self.state, self.until = state, until
-
-    def fail(self, reason: str, attempts: int, now: float) -> None:
-        if now - self.started >= 60:
-            self.failures = 0
-        pause_end = now + 2**self.failures
-        self.failures += 1
-        if self.failures < attempts:
-            self.enter(_TaskState.WAITING, pause_end)
-        else:
-            self.give_up(reason, pause_end if attempts > 1 else self.started + 1)
-
-    def give_up(self, reason: str, release_at: float) -> None:
-        self.given_up = reason[:100]
-        self.enter(_TaskState.FINISHED, release_at)
 
 
 class _PoolRequest(NamedTuple):
@@ -1567,12 +1573,24 @@ class _PoolRequest(NamedTuple):
     fields: dict[str, Any]
 
 
+class _PoolAnswer(NamedTuple):
+    version: int
+    lease: float  # from before the request was sent
+    hold: Mapping[str, int]
+    release: Mapping[str, int]
+    data: Mapping[str, str] = {}
+
+
 class _WorkerRules:
-    """The loop of docs/pool-protocol.md, without threads, sockets or a clock. After each event, advance() says what to do."""
+    """The loop of docs/pool-protocol.md, without threads, sockets or a clock. After each event, advance() says what to do.
+
+    The end of one call or timer never causes a pass over all items, because there may be 10,000.
+    """
 
     def __init__(self, random_name: str, stop_time: float, attempts: int):
         self.incarnation = random_name
         self.lease_end = -math.inf  # until the incarnation's first answer
+        self.data: Mapping[str, str] = {}  # of the items that are to be held
         self.leaving = False
         self.has_news = False  # the daemon should hear something at once, so a request that is waiting there is ended
         self._random_name = random_name
@@ -1584,7 +1602,11 @@ class _WorkerRules:
         self._ended = False  # the incarnation is over, and its work is stopping
         self._seen = 0
         self._hold: Mapping[str, int] = {}
+        self._hold_changed = False  # since the last advance()
+        self._stopped_all = False  # ended or leaving, as of the last advance()
         self._tasks: dict[str, _Task] = {}
+        self._timers: list[tuple[float, str]] = []  # a heap of the tasks' time limits, and of limits that no longer apply
+        self._stuck: set[str] = set()  # the tasks in that state
         self._released: dict[str, tuple[int, str]] = {}  # the epoch, and the reason if it was given up
         self._orphans: set[str] = set()  # items of earlier incarnations whose call hasn't returned
         self._give_up_at = math.inf  # set by the first advance() after leave()
@@ -1596,35 +1618,62 @@ class _WorkerRules:
         """Returns actions, each with item and epoch: "start", "stop", or "overdue" if a call has outlasted the stop time."""
         self._check_lease(now)
         actions = []
-        for name, task in list(self._tasks.items()):
-            if self._ended or self.leaving or self._hold.get(name) != task.epoch:
+        if self._hold_changed or self._stopped_all != (self._ended or self.leaving):
+            self._hold_changed, self._stopped_all = False, self._ended or self.leaving
+            for name, task in self._tasks.items():
+                if not self._stopped_all and self._hold.get(name) == task.epoch:
+                    continue
                 if task.state in (_TaskState.WAITING, _TaskState.FINISHED):
-                    task.enter(_TaskState.FINISHED, now)
+                    self._enter(name, _TaskState.FINISHED, now)
                 elif task.state is _TaskState.RUNNING:
-                    task.enter(_TaskState.STOPPING, now + self._stop_time)
+                    self._enter(name, _TaskState.STOPPING, now + self._stop_time)
                     actions.append(("stop", name, task.epoch))
-            if now < task.until:
-                continue
+        while self._next_timer() <= now:
+            name = heapq.heappop(self._timers)[1]
+            task = self._tasks[name]
             if task.state is _TaskState.FINISHED:
                 del self._tasks[name]
                 self._released[name], self.has_news = (task.epoch, task.given_up), True
             elif task.state is _TaskState.STOPPING:
-                task.enter(_TaskState.STUCK)
+                self._enter(name, _TaskState.STUCK)
                 actions.append(("overdue", name, task.epoch))
             elif name in self._orphans:
-                task.give_up("an earlier call for this item hasn't returned", now + 1)
+                self._give_up(name, "an earlier call for this item hasn't returned", now + 1)
             else:
                 task.started = now
-                task.enter(_TaskState.RUNNING)
+                self._enter(name, _TaskState.RUNNING)
                 actions.append(("start", name, task.epoch))
         if self.leaving:
             self._give_up_at = min(self._give_up_at, now + self._stop_time + _LEAVE_PATIENCE)
             self._given_up = now >= self._give_up_at
-        elif self._ended and all(task.state is _TaskState.STUCK for task in self._tasks.values()):
+        elif self._ended and len(self._stuck) == len(self._tasks):
             self._begin_incarnation()
         return actions
 
+    def _enter(self, name: str, state: _TaskState, until: float = math.inf) -> None:
+        task = self._tasks[name]
+        task.state, task.until = state, until
+        if state is _TaskState.STUCK:
+            self._stuck.add(name)
+        else:
+            self._stuck.discard(name)
+        if until < math.inf:
+            heapq.heappush(self._timers, (until, name))
+
+    def _give_up(self, name: str, reason: str, release_at: float) -> None:
+        self._tasks[name].given_up = _masked(reason)[:100]
+        self._enter(name, _TaskState.FINISHED, release_at)
+
+    def _next_timer(self) -> float:
+        while self._timers:
+            until, name = self._timers[0]
+            if name in self._tasks and self._tasks[name].until == until:
+                return until
+            heapq.heappop(self._timers)
+        return math.inf
+
     def _begin_incarnation(self) -> None:
+        self._stuck.clear()
         self._orphans.update(self._tasks)
         self._restarts += 1
         self._previous, self.incarnation = self.incarnation, f"{self._random_name}-{self._restarts}"
@@ -1633,7 +1682,7 @@ class _WorkerRules:
     def advance_at(self) -> float:
         """When advance() has something to do, unless an event comes first."""
         lease_end = self.lease_end if self._has_lease() and not self._ended else math.inf
-        return min([lease_end, math.inf if self._given_up else self._give_up_at, *(task.until for task in self._tasks.values())])
+        return min(lease_end, math.inf if self._given_up else self._give_up_at, self._next_timer())
 
     def returned(self, name: str, failure: str, now: float) -> None:
         """The call for an item has ended. The failure is empty if it didn't raise."""
@@ -1642,11 +1691,14 @@ class _WorkerRules:
             return
         task = self._tasks[name]
         if task.state is not _TaskState.RUNNING:
-            task.enter(_TaskState.FINISHED, now)
+            self._enter(name, _TaskState.FINISHED, now)
+        elif failure and task.failures + 1 < self._attempts and now - task.started < _EARLY_FAILURE:
+            task.failures += 1
+            self._enter(name, _TaskState.WAITING, now + task.failures)
         elif failure:
-            task.fail(failure, self._attempts, now)
+            self._give_up(name, failure, now if self._attempts > 1 else task.started + 1)
         else:
-            task.enter(_TaskState.FINISHED, task.started + 1)  # a function that returns at once mustn't keep the leader busy
+            self._enter(name, _TaskState.FINISHED, task.started + 1)  # a function that returns at once mustn't keep the leader busy
 
     def leave(self) -> None:
         self.has_news |= not self.leaving
@@ -1669,7 +1721,7 @@ class _WorkerRules:
 
     def request(self, now: float) -> _PoolRequest:
         """The next request. Read the time before it is sent."""
-        released = list(self._released.items())[:_MAX_RELEASED]
+        released = list(itertools.islice(self._released.items(), _MAX_RELEASED))
         fields: dict[str, Any] = {"incarnation": self.incarnation, "seen": self._seen}
         if self._previous and not self._orphans:  # it frees all items of that incarnation at once
             fields["previous"] = self._previous
@@ -1685,17 +1737,20 @@ class _WorkerRules:
         self.has_news, self._ask_at = False, now + 0.2
         return _PoolRequest(now, waits, fields)
 
-    def answered(self, request: _PoolRequest, version: int, lease: float, hold: Mapping[str, int], release: Mapping[str, int], now: float) -> None:
+    def answered(self, request: _PoolRequest, answer: _PoolAnswer, now: float) -> None:
+        version, lease, hold, release, data = answer
         self._check_lease(now)
         if self._ended or request.fields["incarnation"] != self.incarnation or version < self._seen or request.sent + lease <= now:
             return
         if version > self._seen:
             self._ask_at = now  # the leader waits for the version to be repeated
         self._seen, self._hold, self.lease_end = version, hold, max(self.lease_end, request.sent + lease)
+        self.data, self._hold_changed = data, True
         self._released = {name: one for name, one in self._released.items() if one[0] in (hold.get(name), release.get(name))}
         for name, epoch in {**release, **hold}.items():
             if name not in self._tasks and name not in self._released:
-                self._tasks[name] = _Task(epoch, now)  # advance() starts it, or releases it if it isn't to be held
+                self._tasks[name] = _Task(epoch, now)
+                self._enter(name, _TaskState.WAITING, now)  # advance() starts it, or releases it if it isn't to be held
 
     def failed(self, request: _PoolRequest, worker_ended: bool, now: float) -> None:
         self._ended |= worker_ended and request.fields["incarnation"] == self.incarnation
@@ -1715,15 +1770,9 @@ class _WorkerRules:
 
 # ---- The requests of a pool's worker, and of an election's candidate.
 
-_MAX_POOL_ANSWER = 1 << 20  # bytes
+_MAX_POOL_ANSWER = 16 << 20  # bytes
 _POOL_TIMEOUT = 8  # seconds; without a leader, a daemon answers after about 4
-
-
-class _PoolAnswer(NamedTuple):
-    version: int
-    lease: float
-    hold: Mapping[str, int]
-    release: Mapping[str, int]
+_LIST_TIMEOUT = 60  # seconds; the voters store a list of up to 4 MiB before the daemon answers
 
 
 class _PoolLink(Protocol):
@@ -1756,6 +1805,8 @@ class _HttpPoolLink:
         self._fields = {field: value for field, value in fields.items() if value is not None}
         self._new_pool = new_pool  # None once it exists, so that a pool which an operator deletes stays deleted
         self._connection = _Connection(daemon)
+        self._known = _PoolAnswer(0, 0, {}, {})  # the last answer that listed the items
+        self._digest = ""  # of that answer; empty if the daemon is older
 
     def prepare(self) -> None:
         if self._connection._aborted:
@@ -1763,11 +1814,13 @@ class _HttpPoolLink:
             self._connection = _Connection(self._daemon)
 
     def ask(self, request: _PoolRequest) -> _PoolAnswer:
+        query = {"wait": "3s" if request.waits else "0s", "known": self._digest}
+        path = self._path + "?" + urllib.parse.urlencode({name: value for name, value in query.items() if value})
         try:
             if self._new_pool:
-                self._post(self._pool_path, self._new_pool)
+                self._post(self._pool_path, self._new_pool, _LIST_TIMEOUT)
                 self._new_pool = None
-            text = self._post(f"{self._path}?wait={3 if request.waits else 0}s", {**self._fields, **request.fields})
+            text = self._post(path, {**self._fields, **request.fields}, _POOL_TIMEOUT)
         except _RequestError as error:
             if error.status == 403:  # the connection does this only after a 401
                 with contextlib.suppress(OSError, ValueError):  # the 403 is reported
@@ -1775,10 +1828,16 @@ class _HttpPoolLink:
             raise _explained(error, "items=" if self._new_pool else self._kind) from None
         with self._connection.failing_as_request():
             answer = json.loads(text)
-            return _PoolAnswer(int(answer["version"]), answer["leaseMillis"] / 1000, dict(answer.get("hold") or {}), dict(answer.get("release") or {}))
+            version, lease = int(answer["version"]), answer["leaseMillis"] / 1000
+            if not answer.get("unchanged"):
+                hold, release, data = (dict(answer.get(name) or {}) for name in ("hold", "release", "data"))
+                self._known, self._digest = _PoolAnswer(version, lease, hold, release, data), answer.get("digest") or ""
+            elif not self._digest:
+                raise ValueError("the answer lacks the items")
+        return self._known._replace(version=version, lease=lease)
 
-    def _post(self, path: str, body: Mapping[str, Any]) -> bytes:
-        response = self._connection.request("POST", path, _POOL_TIMEOUT, json.dumps(body).encode())
+    def _post(self, path: str, body: Mapping[str, Any], timeout: float) -> bytes:
+        response = self._connection.request("POST", path, timeout, _json_body(body))
         with self._connection.failing_as_request():
             text = response.read(_MAX_POOL_ANSWER)
         if not response.isclosed():  # the rest of the answer would be in the way of the next one
@@ -1794,6 +1853,11 @@ class _HttpPoolLink:
 
     def close(self) -> None:
         self._connection.close()
+
+
+def _json_body(fields: Mapping[str, object]) -> bytes:
+    """In UTF-8, because escapes would make a list up to three times as large. Only a lone surrogate is escaped."""
+    return json.dumps(fields, ensure_ascii=False).encode(errors="backslashreplace")
 
 
 def _api_path(*segments: str) -> str:
@@ -2000,9 +2064,10 @@ def _lease_clock() -> float:
 class Item:
     """An item of a pool, as one call of the worker's function gets it. Any thread may use it."""
 
-    def __init__(self, name: str, epoch: int, lease_end: Callable[[], float]):
+    def __init__(self, name: str, epoch: int, lease_end: Callable[[], float], data: str = ""):
         self.name = name
         self.epoch = epoch  # higher with each grant; give it to your storage, so that it can refuse a former worker
+        self.data = data  # from the pool's list, or empty; a row of a table is a JSON object; changed data comes with a new grant
         self._lease_end = lease_end
         self._stopped = threading.Event()
         self._process = os.getpid()
@@ -2010,7 +2075,7 @@ class Item:
         self._sleepers: set[asyncio.Future[None]] = set()  # one for each coroutine in wait(); only the call's loop uses them
 
     def __repr__(self) -> str:
-        return f"{type(self).__name__}({self.name!r}, epoch={self.epoch})"
+        return f"{type(self).__name__}({_masked(self.name)!r}, epoch={self.epoch})"
 
     def held(self) -> bool:
         """Whether the work may go on. Once it is false, it stays false. It is false in a forked child."""
@@ -2073,14 +2138,14 @@ class _FakeGrants:
         call.always_begins = True  # so that a test which revokes at once sees the same each time
         call.ended.add_done_callback(lambda _: item._stop())
         self.calls[item.name] = item, call
-        call.start("pool-fake-" + item.name)
+        call.start("pool-fake-" + _masked(item.name))
 
     def wait(self, name: str, timeout: float, method: str) -> None:
         call, deadline = self.calls[name][1], time.monotonic() + timeout
         while not call.wait(0):
             call.function.check_may_block(method)
             if not call.wait(min(0.05, timeout)) and time.monotonic() >= deadline:
-                raise TimeoutError(f"the work on {name} still runs after {timeout:g} s: it must return once held() is false")
+                raise TimeoutError(f"the work on {_masked(name)} still runs after {timeout:g} s: it must return once held() is false")
         del self.calls[name]
         error = call.failure()
         if error:
@@ -2118,12 +2183,12 @@ class FakePool:
     async def __aexit__(self, *exception: object) -> None:
         await self.close_async()
 
-    def grant(self, name: str) -> Item:
+    def grant(self, name: str, data: str = "") -> Item:
         """Starts the function for an item. Each grant has a higher epoch."""
         _check_name("name", name)
         if name in self._grants.calls:
-            raise ValueError(f"{name!r} is granted already: revoke it first")
-        item = Item(name, next(self._grants.epochs), lambda: math.inf)
+            raise ValueError(f"{_masked(name)!r} is granted already: revoke it first")
+        item = Item(name, next(self._grants.epochs), lambda: math.inf, data)
         self._grants.start(item)
         return item
 
@@ -2152,7 +2217,7 @@ class FakePool:
 
     def _find(self, name: str) -> Item:
         if name not in self._grants.calls:
-            raise ValueError(f"{name!r} isn't granted: call grant() first")
+            raise ValueError(f"{_masked(name)!r} isn't granted: call grant() first")
         return self._grants.calls[name][0]
 
 
@@ -2484,7 +2549,7 @@ class Worker:
         url: str | None = None,
         token: str = "",
         ca_file: str | None = None,
-        items: Iterable[str] | int | None = None,
+        items: Iterable[str] | Mapping[str, str] | int | None = None,
         _blocking: bool = False,
     ):
         self.id = _worker_id(id)
@@ -2637,7 +2702,7 @@ class Worker:
             elif action == "stop":
                 self._calls[name][0]._stop()
             else:
-                self._warn_overdue(name)
+                self._warn_overdue(_masked(name))
         if rules.incarnation != incarnation and not self._refusals:
             _logger.warning("%s has lost its lease in %s, has stopped its work, and joins again", self.id, self._title)
         if self._request and (rules.is_over() or (rules.has_news and self._request.waits)):
@@ -2647,7 +2712,7 @@ class Worker:
 
     def _new_item(self, name: str, epoch: int) -> Item:
         rules = self._rules
-        return Item(name, epoch, lambda: rules.lease_end)
+        return Item(name, epoch, lambda: rules.lease_end, rules.data.get(name, ""))
 
     def _warn_overdue(self, name: str) -> None:
         _logger.warning("In %s, the work on %s has outlasted stop_time, which delays its move. Check held() more often", self._title, name)
@@ -2656,13 +2721,13 @@ class Worker:
         call = item._call = _Call(self._function, item)
         self._calls[name] = item, call
         call.ended.add_done_callback(lambda _: self._note_end(name, item, call.failure()))
-        call.start(f"{self._kind}-{self._name}-{name}")
+        call.start(f"{self._kind}-{self._name}-{_masked(name)}")
 
     def _note_end(self, name: str, item: Item, error: BaseException | None) -> None:
         if os.getpid() != self._process:
             return
         if error:
-            _logger.error("In %s, the work on %s has failed", self._title, name, exc_info=error)
+            self._log_failure(_masked(name), error)
         item._stop()
         with self._changed:
             if name in self._calls and self._calls[name][0] is item:  # otherwise it has outlasted a candidate that was started again
@@ -2670,12 +2735,19 @@ class Worker:
                 self._rules.returned(name, _describe(error) if error else "", _lease_clock())
                 self._changed.notify_all()
 
+    def _log_failure(self, name: str, error: BaseException) -> None:
+        trace = "".join(traceback.format_exception(type(error), error, error.__traceback__))
+        if _masked(trace) == trace:
+            _logger.error("In %s, the work on %s has failed", self._title, name, exc_info=error)
+        else:  # a handler that got the exception would show the password
+            _logger.error("In %s, the work on %s has failed\n%s", self._title, name, _masked(trace).rstrip())
+
     def _keep_asking(self) -> None:
         try:
             while request := self._next_request():
                 self._ask(request)
             with self._changed:
-                running = ", ".join(sorted(self._calls))
+                running = ", ".join(map(_masked, sorted(self._calls)))
             if running:
                 _logger.error("In %s, the work on %s still runs. The lease is no longer renewed, and the work moves when it ends", self._title, running)
             elif not self._refusals:
@@ -2710,7 +2782,7 @@ class Worker:
         with self._changed:
             self._request, self._failures, self._accepted, self.problem = None, 0, True, self._fatal
             self._refusals.clear()
-            self._rules.answered(request, *answer, _lease_clock())
+            self._rules.answered(request, answer, _lease_clock())
             self._advance()
 
     def _note_failure(self, request: _PoolRequest, error: _RequestError) -> None:
@@ -2759,11 +2831,11 @@ def _worker_fields(port: int | None, address: str | None, lease: float, stop_tim
     return {"port": port, "address": address, "lease": f"{round(lease * 1000)}ms", "stopTime": f"{round(stop_time * 1000)}ms"}
 
 
-def _new_pool(items: Iterable[str] | int | None) -> dict[str, Any] | None:
+def _new_pool(items: Iterable[str] | Mapping[str, str] | int | None) -> dict[str, Any] | None:
     if isinstance(items, int):
         _check_number("items", items, 2**31 - 1)
         return {"count": items}
-    return None if items is None else {"items": _checked_items(items)}
+    return None if items is None else {"items": _checked_list(items)}
 
 
 def _check_may_run_blocking(function: object, instead: str) -> None:
@@ -2784,15 +2856,15 @@ def work(
     url: str | None = None,
     token: str = "",
     ca_file: str | None = None,
-    items: Iterable[str] | int | None = None,
+    items: Iterable[str] | Mapping[str, str] | int | None = None,
 ) -> None:
     """Works in a pool: calls function(item) for each item that this process gets, in a thread or, if it is async, as a task.
 
-    The function works while item.held(); then a task is cancelled. If it returns earlier, the item is released. If it raises, it is
-    called again after 1 s and 2 s, and then another worker gets the item. While the lease is renewed, an item moves only when its call
-    has returned. In the main thread, SIGTERM and Ctrl-C make work() leave the pool and return.
+    The function works while item.held(); then a task is cancelled. If it returns earlier, the item is released. If it raises in its
+    first 10 s, it is called again after 1 s and 2 s. Any other failure gives the item back. While the lease is renewed, an item moves only
+    when its call has returned. In the main thread, SIGTERM and Ctrl-C make work() leave the pool and return.
 
-    items          creates the pool with these names, or with that many numbered items, if there is no such pool
+    items          creates the pool if there is none: with these names, a mapping of names to their data, or that many numbered items
     id             by default HOSTNAME-PID
     max            the most items that it takes; by default any number
     port, address  where other processes reach this one; see find_worker
@@ -3879,17 +3951,17 @@ def find_worker(pool: str, item: str, *, url: str | None = None, token: str = ""
                 answer = json.loads(response.read(100_000))
                 return Assignment(answer["worker"], answer["host"] or "", answer["address"] or "", answer["epoch"]) if answer["worker"] else None
     except _RequestError as error:
-        raise PoolError(f"can't find the worker of {item} in pool {pool}: {_explained(error, 'pools')}") from None
+        raise PoolError(f"can't find the worker of {_masked(item)} in pool {pool}: {_explained(error, 'pools')}") from None
 
 
-def set_items(pool: str, items: Iterable[str], *, url: str | None = None, token: str = "", ca_file: str | None = None) -> None:
-    """Replaces the items of a pool, which is created if there is none. Needs an operator's token. Raises PoolError."""
-    _change_items(_Daemon(url, token, ca_file), pool, "PUT", {"items": _checked_items(items)})
+def set_items(pool: str, items: Iterable[str] | Mapping[str, str], *, url: str | None = None, token: str = "", ca_file: str | None = None) -> None:
+    """Replaces the items of a pool, which is created if there is none. A mapping has each name's data. Needs an operator's token. Raises PoolError."""
+    _change_items(_Daemon(url, token, ca_file), pool, "PUT", {"items": _checked_list(items)})
 
 
-def add_items(pool: str, items: Iterable[str], *, url: str | None = None, token: str = "", ca_file: str | None = None) -> None:
-    """Adds items to a pool. Needs an operator's token. Raises PoolError."""
-    _change_items(_Daemon(url, token, ca_file), pool, "PATCH", {"add": _checked_items(items)})
+def add_items(pool: str, items: Iterable[str] | Mapping[str, str], *, url: str | None = None, token: str = "", ca_file: str | None = None) -> None:
+    """Adds items to a pool. A mapping has each name's data. Needs an operator's token. Raises PoolError."""
+    _change_items(_Daemon(url, token, ca_file), pool, "PATCH", {"add": _checked_list(items)})
 
 
 def remove_items(pool: str, items: Iterable[str], *, url: str | None = None, token: str = "", ca_file: str | None = None) -> None:
@@ -3897,11 +3969,11 @@ def remove_items(pool: str, items: Iterable[str], *, url: str | None = None, tok
     _change_items(_Daemon(url, token, ca_file), pool, "PATCH", {"remove": _checked_items(items)})
 
 
-def _change_items(daemon: _Daemon, pool: str, method: str, body: Mapping[str, list[str]]) -> None:
+def _change_items(daemon: _Daemon, pool: str, method: str, body: Mapping[str, object]) -> None:
     _check_name("pool", pool)
     try:
         with contextlib.closing(_Connection(daemon)) as connection:
-            connection.request(method, _api_path("pools", pool), _POOL_TIMEOUT, json.dumps(body).encode())
+            connection.request(method, _api_path("pools", pool), _LIST_TIMEOUT, _json_body(body))
     except _RequestError as error:
         advice = " (pass an operator's token, or name its file in RING_DAEMON_TOKEN_FILE)" if error.status in (401, 403) else ""
         raise PoolError(f"can't change the items of pool {pool}: {_explained(error, 'pools')}{advice}") from None

@@ -3,16 +3,22 @@ package io.ringdaemon.client;
 import io.ringdaemon.client.internal.DaemonCaller;
 import io.ringdaemon.client.internal.Json;
 import io.ringdaemon.client.internal.RefusedException;
+import io.ringdaemon.text.Failures;
+import io.ringdaemon.text.Passwords;
 import io.ringdaemon.text.PercentEncoding;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** Sends the requests about one pool or election to a daemon. Any thread. */
 final class PoolRoutes implements AutoCloseable {
   /** Without a leader, a daemon answers after up to 6 s. */
   private static final Duration TIMEOUT = Duration.ofSeconds(8);
+
+  /** The voters store a list of up to 4 MiB before the daemon answers. */
+  private static final Duration LIST_TIMEOUT = Duration.ofSeconds(60);
 
   /** An election is a pool of one item, with routes and words of its own. */
   enum Kind {
@@ -32,10 +38,15 @@ final class PoolRoutes implements AutoCloseable {
     }
   }
 
+  /** An answer that lists the items. {@code digest} is empty if the daemon is older. */
+  private record FullAnswer(String digest, WorkerSession.Answer answer) {}
+
   private final Kind kind;
   private final String name;
   private final PoolTransport transport;
   private final Runnable onClose;
+  private volatile FullAnswer latest =
+      new FullAnswer("", new WorkerSession.Answer(0, 0, Map.of(), Map.of()));
 
   PoolRoutes(Kind kind, String name, PoolTransport transport) {
     this(kind, name, transport, () -> {});
@@ -64,18 +75,30 @@ final class PoolRoutes implements AutoCloseable {
 
   WorkerSession.Answer renew(String id, boolean waits, Map<String, Object> request)
       throws IOException {
-    Json.Fields body =
-        Json.object(
-            call("POST", pathOf(id) + (waits ? "?wait=3s" : "?wait=0s"), Json.write(request)));
-    return new WorkerSession.Answer(
-        body.number("version"),
-        body.millis("leaseMillis").toMillis(),
-        body.object("hold").numbers(),
-        body.object("release").numbers());
+    FullAnswer known = latest; // another request may replace it before this one is answered
+    String query =
+        (waits ? "?wait=3s" : "?wait=0s")
+            + (known.digest.isEmpty() ? "" : "&known=" + PercentEncoding.encode(known.digest));
+    Json.Fields body = Json.object(call("POST", pathOf(id) + query, Json.write(request), TIMEOUT));
+    long version = body.number("version");
+    long lease = body.millis("leaseMillis").toMillis();
+    if (!known.digest.isEmpty() && body.has("unchanged") && body.flag("unchanged")) {
+      return new WorkerSession.Answer(
+          version, lease, known.answer.hold(), known.answer.release(), known.answer.data());
+    }
+    var answer =
+        new WorkerSession.Answer(
+            version,
+            lease,
+            body.object("hold").numbers(),
+            body.object("release").numbers(),
+            body.has("data") ? body.object("data").texts() : Map.of());
+    latest = new FullAnswer(body.optional("digest"), answer);
+    return answer;
   }
 
   void leave(String id, String incarnation) throws IOException {
-    call("DELETE", pathOf(id) + "?incarnation=" + incarnation, "");
+    call("DELETE", pathOf(id) + "?incarnation=" + incarnation, "", TIMEOUT);
   }
 
   private String pathOf(String id) {
@@ -84,26 +107,38 @@ final class PoolRoutes implements AutoCloseable {
 
   /** {@code path} follows that of the pool or election. */
   Json.Fields get(String path) throws IOException {
-    return Json.object(call("GET", path, ""));
+    return Json.object(call("GET", path, "", TIMEOUT));
+  }
+
+  /** A list for {@link #sendItems}, from names and their data. */
+  static List<?> withData(Map<String, String> items) {
+    return items.entrySet().stream()
+        .map(
+            item ->
+                item.getValue().isEmpty()
+                    ? Objects.requireNonNull(item.getKey())
+                    : Map.of("name", item.getKey(), "data", item.getValue()))
+        .toList();
   }
 
   /** Creates the pool with POST, or changes its list with PUT or PATCH. */
-  void sendItems(String method, String field, List<String> items) throws IOException {
-    call(method, "", Json.write(Map.of(field, items)));
+  void sendItems(String method, String field, List<?> items) throws IOException {
+    call(method, "", Json.write(Map.of(field, items)), LIST_TIMEOUT);
   }
 
   /**
    * Returns the body of a success. A user's transport returns a refusal, and a {@link DaemonCaller}
    * throws it.
    */
-  private String call(String method, String path, String json) throws IOException {
+  private String call(String method, String path, String json, Duration timeout)
+      throws IOException {
     try {
       PoolTransport.Response response =
           transport.send(
               method,
               "/api/v1/" + kind.noun + "s/" + PercentEncoding.encode(name) + path,
               json,
-              TIMEOUT);
+              timeout);
       if (response.status() / 100 == 2) {
         return response.json();
       }
@@ -113,7 +148,7 @@ final class PoolRoutes implements AutoCloseable {
     } catch (RefusedException e) {
       if ((e.status() != 404 && e.status() != 405)
           || e.type().matches("/problems/unknown-(pool|item|election)")) {
-        throw e;
+        throw e.withMessage(Passwords.masked(Failures.message(e)));
       }
       throw e.withMessage(
           method.equals("POST") && path.isEmpty()

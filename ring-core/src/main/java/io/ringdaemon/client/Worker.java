@@ -130,7 +130,7 @@ public final class Worker implements AutoCloseable {
     private final DaemonFinder finder = DaemonFinder.ofApplication();
     private final Map<String, Object> fields = new HashMap<>();
     private Optional<String> id = Optional.empty();
-    private Optional<List<String>> items = Optional.empty();
+    private Optional<List<?>> items = Optional.empty();
     private Connector connector;
     private Duration stopTime = Duration.ofSeconds(2);
     private BiConsumer<Level, String> log = LOG::log;
@@ -154,6 +154,12 @@ public final class Worker implements AutoCloseable {
      */
     public Builder items(Collection<String> list) {
       items = Optional.of(List.copyOf(list));
+      return this;
+    }
+
+    /** The same with each item's {@linkplain Item#data data}, by its name. */
+    public Builder items(Map<String, String> data) {
+      items = Optional.of(PoolRoutes.withData(data));
       return this;
     }
 
@@ -309,20 +315,29 @@ public final class Worker implements AutoCloseable {
       }
     }
 
-    /** Creates the pool, or replaces its list. Needs an operator's token, like the next two. */
+    /** Creates the pool, or replaces its list. Needs an operator's token, like all changes. */
     public void setItems(Collection<String> list) throws IOException {
       change("PUT", "items", list);
+    }
+
+    /** The same with each item's {@linkplain Item#data data}, by its name. */
+    public void setItems(Map<String, String> data) throws IOException {
+      change("PUT", "items", PoolRoutes.withData(data));
     }
 
     public void addItems(Collection<String> list) throws IOException {
       change("PATCH", "add", list);
     }
 
+    public void addItems(Map<String, String> data) throws IOException {
+      change("PATCH", "add", PoolRoutes.withData(data));
+    }
+
     public void removeItems(Collection<String> list) throws IOException {
       change("PATCH", "remove", list);
     }
 
-    private void change(String method, String field, Collection<String> list) throws IOException {
+    private void change(String method, String field, Collection<?> list) throws IOException {
       try (PoolRoutes routes = connect()) {
         routes.sendItems(method, field, List.copyOf(list));
       }

@@ -5,6 +5,7 @@ import io.ringdaemon.client.WorkerSession.Action;
 import io.ringdaemon.client.WorkerSession.Request;
 import io.ringdaemon.client.internal.RefusedException;
 import io.ringdaemon.text.Failures;
+import io.ringdaemon.text.Passwords;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.security.SecureRandom;
@@ -47,7 +48,7 @@ final class WorkerLoop {
       String id,
       Duration stopTime,
       Map<String, Object> fields,
-      Optional<List<String>> items,
+      Optional<List<?>> items,
       BooleanSupplier eligible,
       Stop stop) {}
 
@@ -86,7 +87,7 @@ final class WorkerLoop {
     this.settings = settings;
     this.routes = routes;
     this.task = task;
-    this.log = log;
+    this.log = (level, text) -> log.accept(level, Passwords.masked(text));
     byte[] random = new byte[12];
     new SecureRandom().nextBytes(random);
     String name = HexFormat.of().formatHex(random);
@@ -183,7 +184,12 @@ final class WorkerLoop {
     for (Action action : actions) {
       switch (action.kind()) {
         case START ->
-            start(new Item(action.item(), action.epoch(), "", () -> leaseEnd - clock.millis()));
+            start(
+                new Item(
+                    action.item(),
+                    action.epoch(),
+                    session.dataOf(action.item()),
+                    () -> leaseEnd - clock.millis()));
         case STOP -> stop(Objects.requireNonNull(running.get(action.item())));
         case OVERDUE -> onOverdue(Objects.requireNonNull(running.get(action.item())));
       }

@@ -1,13 +1,17 @@
 package io.ringdaemon.client;
 
+import io.ringdaemon.text.Passwords;
 import io.ringdaemon.text.Printable;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -18,7 +22,8 @@ import java.util.stream.Stream;
  * earlier incarnation runs, no request has {@code previous}, and that item isn't started again.
  * {@link #hasLeft} is false while any work runs.
  *
- * <p>Pure. Times are milliseconds of a clock that starts at 0 or later.
+ * <p>Pure. Times are milliseconds of a clock that starts at 0 or later. The end of one call or
+ * timer never causes a pass over all items, because there may be 10,000.
  */
 public final class WorkerSession {
   /** A time that never comes. */
@@ -36,8 +41,10 @@ public final class WorkerSession {
   /** A worker that leaves waits this long beyond the stop time for work that hasn't ended. */
   private static final long LEAVE_PATIENCE = 10_000;
 
+  /** Work that fails after this long isn't tried again. */
+  private static final long EARLY_FAILURE = 10_000;
+
   private static final long SECOND = 1_000;
-  private static final long MINUTE = 60_000;
 
   /** What to do with the work on an item. */
   public record Action(Kind kind, String item, long epoch) {
@@ -62,7 +69,16 @@ public final class WorkerSession {
 
   /** {@code lease} counts from before the request was sent. */
   public record Answer(
-      long version, long lease, Map<String, Long> hold, Map<String, Long> release) {}
+      long version,
+      long lease,
+      Map<String, Long> hold,
+      Map<String, Long> release,
+      Map<String, String> data) {
+    /** For items without data. */
+    public Answer(long version, long lease, Map<String, Long> hold, Map<String, Long> release) {
+      this(version, lease, hold, release, Map.of());
+    }
+  }
 
   /** The states of a {@link Task}, and what happens when their time is up. */
   private enum State {
@@ -79,7 +95,8 @@ public final class WorkerSession {
   }
 
   /** An item that this incarnation has got. */
-  private static final class Task {
+  private final class Task {
+    private final String name;
     private final long epoch;
     private State state = State.WAITING;
     private long until; // when the state's time is up
@@ -87,32 +104,36 @@ public final class WorkerSession {
     private int failures;
     private String givenUp = ""; // why another worker should try the item; empty if it needn't
 
-    private Task(long epoch, long now) {
+    private Task(String name, long epoch, long now) {
+      this.name = name;
       this.epoch = epoch;
-      this.until = now;
+      enter(State.WAITING, now);
     }
 
     private void enter(State next, long limit) {
+      timers.remove(this);
+      stuck += (next == State.STUCK ? 1 : 0) - (state == State.STUCK ? 1 : 0);
       state = next;
       until = limit;
+      if (limit != NEVER) {
+        timers.add(this);
+      }
     }
 
-    private boolean isIn(Map<String, Long> items, String name) {
+    private boolean isIn(Map<String, Long> items) {
       return items.getOrDefault(name, -1L) == epoch;
     }
 
-    private void fail(String why, long now, int attempts) {
-      failures = now - started >= MINUTE ? 0 : failures;
-      long pauseEnd = now + (SECOND << failures);
-      if (++failures < attempts) {
-        enter(State.WAITING, pauseEnd);
+    private void fail(String why, long now) {
+      if (++failures < attempts && now - started < EARLY_FAILURE) {
+        enter(State.WAITING, now + failures * SECOND);
       } else {
-        giveUp(why, attempts == 1 ? started + SECOND : pauseEnd);
+        giveUp(why, attempts == 1 ? started + SECOND : now);
       }
     }
 
     private void giveUp(String why, long releaseAt) {
-      givenUp = Printable.text(why, MAX_REASON - 1, ' ');
+      givenUp = Printable.text(Passwords.masked(why), MAX_REASON - 1, ' ');
       enter(State.FINISHED, releaseAt);
     }
   }
@@ -121,6 +142,11 @@ public final class WorkerSession {
   private final long stopTime;
   private final int attempts; // for each grant
   private final Map<String, Task> tasks = new TreeMap<>();
+
+  /** The tasks whose state has a time limit, the earliest first. */
+  private final NavigableSet<Task> timers =
+      new TreeSet<>(
+          Comparator.<Task>comparingLong(task -> task.until).thenComparing(task -> task.name));
 
   /** Finished tasks whose release the leader hasn't confirmed yet. */
   private final Map<String, Task> released = new TreeMap<>();
@@ -138,6 +164,10 @@ public final class WorkerSession {
   private boolean givenUp; // it has waited long enough for its work, and renews no more
   private long seen;
   private Map<String, Long> hold = Map.of();
+  private Map<String, String> data = Map.of(); // of the items of hold
+  private int stuck; // how many tasks are STUCK
+  private boolean holdChanged; // since the last advance
+  private boolean stoppedAll; // ended or leaving, as of the last advance
   private boolean hasNews; // the daemon should hear something at once
   private long askAt; // unless there is news
   private long retryAt; // even if there is news
@@ -167,14 +197,30 @@ public final class WorkerSession {
     return leaseEnd;
   }
 
+  /** The data of an item that {@link #advance} has just started; empty if it has none. */
+  String dataOf(String item) {
+    return data.getOrDefault(item, "");
+  }
+
   public List<Action> advance(long now) {
     checkLease(now);
     List<Action> actions = new ArrayList<>();
-    new TreeMap<>(tasks).forEach((name, task) -> advance(name, task, now, actions));
+    if (holdChanged || stoppedAll != (ended || leaving)) {
+      holdChanged = false;
+      stoppedAll = ended || leaving;
+      for (Task task : tasks.values()) {
+        if (stoppedAll || !task.isIn(hold)) {
+          stop(task, now, actions);
+        }
+      }
+    }
+    while (!timers.isEmpty() && timers.first().until <= now) {
+      onTimeUp(timers.first(), now, actions);
+    }
     if (leaving) {
       giveUpAt = Math.min(giveUpAt, now + stopTime + LEAVE_PATIENCE);
       givenUp = now >= giveUpAt;
-    } else if (ended && tasks.values().stream().allMatch(task -> task.state == State.STUCK)) {
+    } else if (ended && stuck == tasks.size()) {
       beginIncarnation();
     }
     return actions;
@@ -183,6 +229,7 @@ public final class WorkerSession {
   private void beginIncarnation() {
     orphans.addAll(tasks.keySet());
     tasks.clear();
+    stuck = 0;
     released.clear();
     previous = incarnation;
     incarnation = randomName + "-" + ++restarts;
@@ -192,20 +239,19 @@ public final class WorkerSession {
     hold = Map.of();
   }
 
-  private void advance(String name, Task task, long now, List<Action> actions) {
-    if (ended || leaving || !task.isIn(hold, name)) {
-      switch (task.state) {
-        case WAITING, FINISHED -> task.enter(State.FINISHED, now);
-        case RUNNING -> {
-          task.enter(State.STOPPING, now + stopTime);
-          actions.add(new Action(Action.Kind.STOP, name, task.epoch));
-        }
-        case STOPPING, STUCK -> {}
+  private void stop(Task task, long now, List<Action> actions) {
+    switch (task.state) {
+      case WAITING, FINISHED -> task.enter(State.FINISHED, now);
+      case RUNNING -> {
+        task.enter(State.STOPPING, now + stopTime);
+        actions.add(new Action(Action.Kind.STOP, task.name, task.epoch));
       }
+      case STOPPING, STUCK -> {}
     }
-    if (now < task.until) {
-      return;
-    }
+  }
+
+  private void onTimeUp(Task task, long now, List<Action> actions) {
+    String name = task.name;
     switch (task.state) {
       case WAITING -> {
         if (orphans.contains(name)) {
@@ -221,6 +267,7 @@ public final class WorkerSession {
         actions.add(new Action(Action.Kind.OVERDUE, name, task.epoch));
       }
       case FINISHED -> {
+        timers.remove(task);
         tasks.remove(name);
         released.put(name, task);
         hasNews = true;
@@ -233,7 +280,7 @@ public final class WorkerSession {
   public long advanceAt() {
     long lease = leaseEnd == 0 || ended ? NEVER : leaseEnd;
     long limit = Math.min(lease, givenUp ? NEVER : giveUpAt);
-    return tasks.values().stream().mapToLong(task -> task.until).reduce(limit, Math::min);
+    return timers.isEmpty() ? limit : Math.min(limit, timers.first().until);
   }
 
   /** The work on an item has ended. {@code failure} is empty if it has succeeded. */
@@ -248,7 +295,7 @@ public final class WorkerSession {
       // Work that ends at once must not keep the leader busy.
       task.enter(State.FINISHED, task.started + SECOND);
     } else {
-      task.fail(failure, now, attempts);
+      task.fail(failure, now);
     }
   }
 
@@ -300,7 +347,7 @@ public final class WorkerSession {
     boolean waits =
         !hasNews
             && released.size() <= MAX_RELEASED
-            && tasks.values().stream().noneMatch(task -> task.state == State.STOPPING);
+            && timers.stream().noneMatch(task -> task.state == State.STOPPING);
     hasNews = false;
     askAt = now + REQUEST_GAP;
     // "previous" frees all items of that incarnation at once, so it waits for their work to end.
@@ -319,17 +366,16 @@ public final class WorkerSession {
     }
     seen = answer.version;
     hold = answer.hold;
+    data = answer.data;
+    holdChanged = true;
     leaseEnd = Math.max(leaseEnd, end);
-    released
-        .entrySet()
-        .removeIf(
-            it ->
-                !it.getValue().isIn(answer.hold, it.getKey())
-                    && !it.getValue().isIn(answer.release, it.getKey()));
+    released.values().removeIf(task -> !task.isIn(answer.hold) && !task.isIn(answer.release));
     // The next call of advance starts each new task, or releases it if it isn't to be held.
     Stream.concat(answer.hold.entrySet().stream(), answer.release.entrySet().stream())
         .filter(item -> !released.containsKey(item.getKey()))
-        .forEach(item -> tasks.putIfAbsent(item.getKey(), new Task(item.getValue(), now)));
+        .forEach(
+            item ->
+                tasks.computeIfAbsent(item.getKey(), name -> new Task(name, item.getValue(), now)));
   }
 
   /** {@code workerEnded}: the leader has said that the request's incarnation is over. */

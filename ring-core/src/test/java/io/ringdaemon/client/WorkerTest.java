@@ -4,14 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringdaemon.client.WorkerSession.Request;
+import io.ringdaemon.client.internal.Json;
+import io.ringdaemon.text.Passwords;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -82,7 +89,7 @@ class WorkerTest {
               now);
       case "refuse" -> session.onFailure(last, words[2].equals("410"), now);
       case "return" -> session.onReturned(words[2], "", now);
-      case "fail" -> session.onReturned(words[2], "broken", now);
+      case "fail" -> session.onReturned(words[2], words.length > 3 ? words[3] : "broken", now);
       case "leave" -> session.leave();
       default -> assertThat(words[1]).isEqualTo("tick");
     }
@@ -103,6 +110,84 @@ class WorkerTest {
             Collectors.toMap(
                 it -> it.substring(0, it.indexOf(':')),
                 it -> Long.parseLong(it.substring(it.indexOf(':') + 1))));
+  }
+
+  @Test
+  void masksPasswordsLikeTheOtherClients() throws IOException {
+    try (InputStream in = WorkerTest.class.getResourceAsStream("/client/passwords.txt")) {
+      assertThat(new String(in.readAllBytes(), StandardCharsets.UTF_8).lines())
+          .filteredOn(line -> !line.startsWith("#"))
+          .hasSizeGreaterThan(10)
+          .map(line -> line.split(" => ", 2))
+          .allSatisfy(it -> assertThat(Passwords.masked(it[0])).isEqualTo(it[it.length - 1]));
+    }
+  }
+
+  @Test
+  void tenThousandItemsEndOneByOne() {
+    Map<String, Long> hold =
+        IntStream.range(0, 10_000).boxed().collect(Collectors.toMap(String::valueOf, any -> 1L));
+    session.onAnswer(session.request(0), new WorkerSession.Answer(1, 15_000, hold, Map.of()), 0);
+    assertThat(session.advance(0)).hasSize(10_000);
+    session.leave();
+    assertThat(session.advance(1)).hasSize(10_000);
+    for (String item : hold.keySet()) {
+      assertThat(session.hasLeft()).isFalse();
+      session.onReturned(item, "", 2);
+      assertThat(session.advance(2)).isEmpty();
+    }
+    assertThat(session.hasLeft()).isTrue();
+  }
+
+  @Test
+  void anUnchangedAnswerHasTheItemsOfTheDigestThatItsRequestSent() throws IOException {
+    String full =
+        """
+        {"version": %d, "leaseMillis": 9, "digest": "%s", "hold": {"%s": 1}, "release": {}, "data": {"door": "x"}}""";
+    Iterator<String> answers =
+        List.of(
+                full.formatted(1, "d1", "door"),
+                full.formatted(3, "d2", "yard"),
+                "{\"version\": 2, \"leaseMillis\": 8, \"digest\": \"d1\", \"unchanged\": true}",
+                full.formatted(4, "", "yard"),
+                full.formatted(4, "", "yard"))
+            .iterator();
+    List<String> queries = new ArrayList<>();
+    PoolRoutes[] routes = new PoolRoutes[1];
+    routes[0] =
+        new PoolRoutes(
+            PoolRoutes.Kind.POOL,
+            "cameras",
+            (PoolTransport)
+                (method, path, json, timeout) -> {
+                  queries.add(path.replaceFirst(".*wait=0s", ""));
+                  if (queries.size() == 2) { // a later request overtakes this one
+                    routes[0].renew("w", false, Map.of());
+                  }
+                  return new PoolTransport.Response(200, answers.next());
+                });
+    routes[0].renew("w", false, Map.of());
+    assertThat(routes[0].renew("w", false, Map.of()))
+        .isEqualTo(
+            new WorkerSession.Answer(2, 8, Map.of("door", 1L), Map.of(), Map.of("door", "x")));
+    routes[0].renew("w", false, Map.of());
+    routes[0].renew("w", false, Map.of());
+    assertThat(queries).containsExactly("", "&known=d1", "&known=d1", "&known=d2", "");
+  }
+
+  @Test
+  void aListHasDataAndARefusalNoPassword() {
+    List<Object> sent = new ArrayList<>();
+    Worker.Builder pool =
+        Worker.of("cameras")
+            .transport(
+                (method, path, json, timeout) -> {
+                  sent.addAll(Json.object(json).list("items"));
+                  return new PoolTransport.Response(400, "{\"detail\": \"No rtsp://a:b@c\"}");
+                });
+    assertThatThrownBy(() -> pool.setItems(new TreeMap<>(Map.of("door", "{\"a\"}", "yard", ""))))
+        .hasMessage("No rtsp://a:***@c");
+    assertThat(sent).containsExactly(Map.of("name", "door", "data", "{\"a\"}"), "yard");
   }
 
   @Test
@@ -127,7 +212,8 @@ class WorkerTest {
           }
         };
     try (FakePool pool = new FakePool(task)) {
-      Item door = pool.grant("door");
+      Item door = pool.grant("door", "north");
+      assertThat(door.data()).isEqualTo("north");
       assertThat(door.held()).isTrue();
       pool.revoke("door");
       assertThat(door.held()).isFalse();

@@ -128,12 +128,17 @@ public final class Json {
     if (value instanceof Number) {
       return value.toString();
     }
-    return value
-        .toString()
-        .chars()
-        .mapToObj(
-            c -> c < ' ' || c == '"' || c == '\\' ? "\\u%04x".formatted(c) : Character.toString(c))
-        .collect(Collectors.joining("", "\"", "\""));
+    String text = value.toString();
+    StringBuilder quoted = new StringBuilder(text.length() + 2).append('"');
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      if (c < ' ') {
+        quoted.append("\\u%04x".formatted((int) c));
+      } else {
+        quoted.append(c == '"' || c == '\\' ? "\\" : "").append(c);
+      }
+    }
+    return quoted.append('"').toString();
   }
 
   private @Nullable Object value(int depth) throws IOException {
