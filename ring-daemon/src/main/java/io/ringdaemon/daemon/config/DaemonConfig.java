@@ -27,6 +27,7 @@ import java.util.stream.Stream;
  * @param nodeName empty only in {@link Defaults}: {@link ConfigSources} puts the host name in
  * @param restartGrace how long this node's instances keep their keys after it has announced a
  *     restart
+ * @param quickFailover whether to report the work of a crashed process as ended, given proof
  * @param discoverRings whether to observe every ring found in gossip
  * @param autoForgetDiscovered in which of them dead instances are forgotten
  * @param autoForgetDryRun whether to report such instances in all rings instead
@@ -35,6 +36,7 @@ public record DaemonConfig(
     String nodeName,
     String dataDir,
     Duration restartGrace,
+    boolean quickFailover,
     ServerConfig server,
     MemberlistConfig memberlist,
     Map<String, RingConfig> rings,
@@ -202,6 +204,7 @@ public record DaemonConfig(
         name,
         dataDir,
         restartGrace,
+        quickFailover,
         server,
         memberlist,
         rings,

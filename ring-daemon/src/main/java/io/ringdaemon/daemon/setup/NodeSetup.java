@@ -122,6 +122,7 @@ record NodeSetup(
     lines.add("node_name: " + quoted(name));
     lines.add("data_dir: " + quoted(dataDir));
     lines.add("restart_grace: 30s");
+    lines.add("quick_failover: true");
     lines.add("");
     lines.add("server:");
     lines.add("  http_listen_port: " + httpPort);

@@ -12,6 +12,10 @@ data_dir: data
 # moves the keys twice. SIGUSR1 and "systemctl restart" announce a restart. Can be reloaded.
 restart_grace: 0s
 
+# Whether the work of a process that has crashed on this host moves as soon as there is proof that it has ended. false: it moves
+# when its lease has ended. See docs/jobs-reference.md.
+quick_failover: false
+
 # The HTTP server for pages, API and commands. See docs/security.md.
 server:
   # Address to listen on; 0.0.0.0 means all IPv4 interfaces. Any address but loopback requires auth_file, tls_client_ca_path
