@@ -4,6 +4,7 @@ import io.ringdaemon.client.WorkerLoop.Stop;
 import io.ringdaemon.client.internal.DaemonCaller;
 import io.ringdaemon.client.internal.Json;
 import io.ringdaemon.client.internal.RefusedException;
+import io.ringdaemon.client.internal.Timing;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
@@ -205,11 +206,11 @@ public final class Candidate implements AutoCloseable {
      * is false, nobody else leads for the stop time, so a step must take less than that.
      */
     public Candidate start() throws IOException {
-      long stopTime = options.stopTime().toMillis();
+      Duration stopTime = options.stopTime();
       return start(
           lead -> {
             lead.awaitEnd();
-            Thread.sleep(stopTime);
+            Timing.REAL.sleep(stopTime);
           },
           Stop.NEVER);
     }

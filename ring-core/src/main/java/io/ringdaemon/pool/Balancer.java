@@ -33,11 +33,13 @@ final class Balancer {
     private final PoolWorker worker;
 
     /**
-     * The items that count, the oldest grant first. Recalling those spreads the moves of a deploy
-     * over all items.
+     * The items that count, in the order in which they are recalled. The latest grants come first,
+     * so in a deploy the items of a worker that has left go to its successor, and none moves more
+     * than twice. Suspects of a crash come last, or they would always stay together.
      */
-    private final Queue<Map.Entry<String, Grant>> kept =
-        new PriorityQueue<>(Comparator.comparingLong(it -> it.getValue().epoch()));
+    private final Queue<Kept> kept =
+        new PriorityQueue<>(
+            Comparator.comparingInt(Kept::suspicion).thenComparingLong(it -> -it.epoch));
 
     /** The kept items, and those that it is about to get. */
     private int load;

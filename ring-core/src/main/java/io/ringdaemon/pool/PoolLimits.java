@@ -108,13 +108,11 @@ public final class PoolLimits {
   public static Optional<String> tooLong(int items, long bytes) {
     if (items > MAX_ITEMS) {
       return Optional.of(
-          "A list of %d items is too long: a pool has up to 10,000. Use several pools, or hash your things onto a --count."
-              .formatted(items));
+          "The list is too long: a pool has up to 10,000 items. Use several pools, or hash your things onto a --count.");
     }
     return bytes > MAX_LIST_BYTES
         ? Optional.of(
-            "The names and data of the list have %d KiB, but the limit is 4,096. Leave out columns, or use several pools."
-                .formatted(bytes >> 10))
+            "The list is too long: its names and data may have 4 MiB. Leave out columns, or use several pools.")
         : Optional.empty();
   }
 

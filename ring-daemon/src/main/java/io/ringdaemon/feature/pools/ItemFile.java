@@ -3,7 +3,6 @@ package io.ringdaemon.feature.pools;
 import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.daemon.disk.DataDir;
-import io.ringdaemon.pool.PoolLimits;
 import io.ringdaemon.text.Printable;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -12,30 +11,38 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
-import java.util.LinkedHashSet;
-import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 
 /**
- * Reads a list of items as people save it: one on each line, in UTF-8 or, with a byte order mark,
- * UTF-16. Spaces at the ends, empty lines, duplicates and comments are left out. A comment begins
- * with a # at the start of a line or after a space.
+ * Reads a list of items as people save it: as lines, a table or JSON, in UTF-8 or, with a byte
+ * order mark, UTF-16.
+ *
+ * @param format empty: find it out
+ * @param column of a table or of JSON, with the names; by default "name"
  */
-final class ItemFile {
-  private static final int MAX_BYTES = 1 << 20;
+record ItemFile(Optional<Format> format, Optional<String> column) {
+  private static final int MAX_BYTES = 12 << 20;
 
-  private ItemFile() {}
+  enum Format {
+    LINES,
+    /** Lines without comments. */
+    LITERAL,
+    CSV,
+    JSON
+  }
 
   /** {@code file} is "-" for standard input. */
-  static List<String> read(String file) {
+  ItemRows read(String file) {
     if (file.equals("-")) {
       return read("standard input", () -> System.in);
     }
     return read(file, () -> Files.newInputStream(Path.of(file)));
   }
 
-  private static List<String> read(String name, Callable<InputStream> open) {
+  private ItemRows read(String name, Callable<InputStream> open) {
     byte[] bytes;
     try (InputStream in = open.call()) {
       bytes = in.readNBytes(MAX_BYTES + 1);
@@ -45,30 +52,65 @@ final class ItemFile {
               .formatted(DataDir.text(e)));
     }
     if (bytes.length > MAX_BYTES) {
-      throw usage(name + " has more than 1 MiB. A pool has room for about 1,000 names.");
+      throw usage(
+          name
+              + " has more than 12 MiB. A pool has room for 10,000 items, with 4 MiB of names and data.");
     }
     return parse(name, bytes);
   }
 
-  static List<String> parse(String name, byte[] bytes) {
-    List<String> lines = decode(name, bytes).lines().toList();
-    Set<String> items = new LinkedHashSet<>();
-    for (int i = 0; i < lines.size(); i++) {
-      // Files that were joined have a byte order mark in the middle, too.
-      String item =
-          lines
-              .get(i)
-              .replace("\uFEFF", "")
-              .replaceFirst("(^|\\h)#.*", "")
-              .replace('\u00A0', ' ')
-              .strip();
-      if (!item.isEmpty() && !PoolLimits.isItem(item)) {
-        throw usage("%s, line %d: %s".formatted(name, i + 1, PoolBodies.invalidItem(item)));
-      }
-      items.add(item);
+  ItemRows parse(String name, byte[] bytes) {
+    // Files that were joined have a byte order mark in the middle, too.
+    String text = decode(name, bytes).replace("\uFEFF", "");
+    ItemRows rows = new ItemRows(name);
+    switch (format.orElseGet(() -> formatOf(name.toLowerCase(Locale.ROOT), text))) {
+      case LINES -> ItemLines.read(text, true, rows);
+      case LITERAL -> ItemLines.read(text, false, rows);
+      case CSV -> ItemCsv.read(text, column.orElse("name"), rows);
+      case JSON -> ItemJsonFile.read(text, column.orElse("name"), rows);
     }
-    items.remove("");
-    return List.copyOf(items);
+    if (format.isEmpty() && column.isEmpty()) {
+      checkForRows(name, rows);
+    }
+    return rows;
+  }
+
+  private Format formatOf(String name, String text) {
+    boolean objects =
+        text.stripLeading().startsWith("{")
+            && (column.isPresent() || name.matches(".*\\.(nd)?jsonl?"));
+    if (objects || ItemJsonFile.isJson(text)) {
+      return Format.JSON;
+    }
+    return column.isPresent() || ItemCsv.isTable(text, isNamedAsTable(name))
+        ? Format.CSV
+        : Format.LINES;
+  }
+
+  private static boolean isNamedAsTable(String name) {
+    return name.matches("(?i).*\\.[ct]sv");
+  }
+
+  /**
+   * A table without a header is read as lines. That is right for coordinates, but not for its empty
+   * rows.
+   */
+  private static void checkForRows(String name, ItemRows rows) {
+    for (String item : rows.items().keySet()) {
+      if (item.matches("[,;\"\\[\\]{} ]+")) {
+        throw rows.refusal(
+            rows.lineOf(item).orElseThrow(),
+            "%s looks like a part of a table or of JSON. Give a table a header line, and name a column in --column. If each line is one item, use --format=lines."
+                .formatted(ItemRows.quoted(item)));
+      }
+    }
+    boolean plain = rows.items().values().stream().allMatch(String::isEmpty);
+    if (plain
+        && isNamedAsTable(name)
+        && rows.items().keySet().stream().anyMatch(item -> item.matches(".*[,;].*"))) {
+      rows.note(
+          "No header was found, so each whole line is one item. To read a table, use --column.");
+    }
   }
 
   private static String decode(String name, byte[] bytes) {
@@ -80,7 +122,8 @@ final class ItemFile {
           .decode(ByteBuffer.wrap(bytes))
           .toString();
     } catch (CharacterCodingException e) {
-      throw usage(name + " isn't text in UTF-8. Save it in that encoding.");
+      throw usage(
+          name + " isn't text in UTF-8. Save it in that encoding, and a spreadsheet as CSV.");
     }
   }
 

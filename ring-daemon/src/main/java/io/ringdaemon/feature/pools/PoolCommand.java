@@ -7,9 +7,11 @@ import io.ringdaemon.daemon.console.DaemonClient;
 import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.daemon.console.JsonTree;
 import io.ringdaemon.daemon.console.Table;
+import io.ringdaemon.text.Passwords;
 import io.ringdaemon.text.PercentEncoding;
 import io.ringdaemon.text.Printable;
 import io.ringdaemon.web.health.Wording;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -19,6 +21,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** {@code pool [NAME]}: lists pools, shows one, or changes its list. */
@@ -35,6 +38,7 @@ import tools.jackson.databind.node.ObjectNode;
       "",
       "Examples:",
       "  ring-daemon pool cameras --items=cameras.txt",
+      "  ring-daemon pool cameras --items=cameras.csv --column=serial",
       "  ring-daemon pool partitions --count=64",
       "  ring-daemon pool cameras --add=door --add=yard",
       "  ring-daemon pool cameras",
@@ -42,6 +46,11 @@ import tools.jackson.databind.node.ObjectNode;
       "Exit codes: 0 success, 1 no such pool or refused, 2 wrong usage, 3 can't reach the daemon"
     })
 public final class PoolCommand extends ClientCommand {
+  /** A longer list gets more time than other changes. */
+  private static final int SHORT_LIST = 1_000;
+
+  private static final Duration UPLOAD_TIME = Duration.ofMinutes(1);
+
   @Parameters(paramLabel = "NAME", arity = "0..1", description = "The pool. Default: all.")
   private Optional<String> name = Optional.empty();
 
@@ -49,8 +58,22 @@ public final class PoolCommand extends ClientCommand {
       names = "--items",
       paramLabel = "FILE",
       description =
-          "Set the list, and create the pool. One item on each line; - is standard input.")
+          "Set the list, and create the pool. One item on each line, or a table in CSV or JSON; - is standard input.")
   private Optional<String> items = Optional.empty();
+
+  @Option(
+      names = "--column",
+      paramLabel = "NAME",
+      description =
+          "The column of a table that has the items' names (default: name). The others are their data.")
+  private Optional<String> column = Optional.empty();
+
+  @Option(
+      names = "--format",
+      paramLabel = "FORMAT",
+      description =
+          "How to read --items: lines, literal (lines in which # begins no comment), csv or json. Default: find it out.")
+  private Optional<String> format = Optional.empty();
 
   @Option(names = "--count", paramLabel = "N", description = "The same with the items 0 to N-1.")
   private Optional<Integer> count = Optional.empty();
@@ -89,6 +112,9 @@ public final class PoolCommand extends ClientCommand {
       throw new CommandFailure(
           ExitCode.USAGE,
           "Name a pool, and use only one of --items, --count, --add, --remove, --delete and --evict.");
+    }
+    if (items.isEmpty() && (column.isPresent() || format.isPresent())) {
+      throw new CommandFailure(ExitCode.USAGE, "--column and --format belong to --items.");
     }
     String path = "/api/v1/pools" + name.map(it -> "/" + PercentEncoding.encode(it)).orElse("");
     if (delete) {
@@ -139,11 +165,26 @@ public final class PoolCommand extends ClientCommand {
   private void change(DaemonClient daemon, String path) {
     ObjectNode request = JsonTree.NODES.objectNode();
     count.ifPresent(number -> request.put("count", number));
-    items.ifPresent(file -> ItemFile.read(file).forEach(request.putArray("items")::add));
+    items.ifPresent(file -> readItems(file, request.putArray("items")));
     String method = request.isEmpty() ? "PATCH" : "PUT";
     add.forEach(item -> request.withArrayProperty("add").add(item));
     remove.forEach(item -> request.withArrayProperty("remove").add(item));
-    JsonNode changed = body(daemon.change(method, path + (force ? "?force=true" : ""), request));
+    String target = path + (force ? "?force=true" : "");
+    boolean isLong = count.orElse(request.path("items").size()) > SHORT_LIST;
+    Answer answer =
+        isLong
+            ? daemon.changeWithin(method, target, request, UPLOAD_TIME)
+            : daemon.change(method, target, request);
+    // The list has been checked here, so a daemon that finds it invalid or too large has other
+    // rules.
+    if (items.isPresent()
+        && (answer.status() == 413
+            || (answer.status() == 400 && request.findValue("data") != null))) {
+      throw new CommandFailure(
+          ExitCode.NO,
+          answer.problem() + " If the daemon is too old for long lists and data, upgrade it.");
+    }
+    JsonNode changed = body(answer);
     if (json()) {
       printJson(changed);
       return;
@@ -175,6 +216,32 @@ public final class PoolCommand extends ClientCommand {
     err().flush();
   }
 
+  private void readItems(String file, ArrayNode into) {
+    Optional<ItemFile.Format> given =
+        format.map(
+            word ->
+                Stream.of(ItemFile.Format.values())
+                    .filter(it -> it.name().equalsIgnoreCase(word))
+                    .findFirst()
+                    .orElseThrow(
+                        () ->
+                            new CommandFailure(
+                                ExitCode.USAGE,
+                                "Invalid --format: use lines, literal, csv or json.")));
+    ItemRows rows = new ItemFile(given, column).read(file);
+    rows.notes().forEach(err()::println);
+    err().flush();
+    rows.items()
+        .forEach(
+            (item, data) -> {
+              if (data.isEmpty()) {
+                into.add(item);
+              } else {
+                into.addObject().put("name", item).put("data", data);
+              }
+            });
+  }
+
   private void showAll(JsonNode body) {
     print(
         body,
@@ -187,7 +254,8 @@ public final class PoolCommand extends ClientCommand {
             "workers",
             "unassigned",
             "failing",
-            "stuck"));
+            "stuck",
+            "restarting"));
   }
 
   private void showOne(JsonNode pool) {
@@ -202,14 +270,24 @@ public final class PoolCommand extends ClientCommand {
     out()
         .println(
             text(table(pool.path("workers"), "id", "status", "host", "address", "items", "max")));
-    out().print(text(table(pool.path("items"), "item", "status", "worker", "epoch", "reason")));
+    out()
+        .print(
+            text(
+                table(
+                    pool.path("items"),
+                    "item",
+                    "status",
+                    "worker",
+                    "epoch",
+                    "restarts",
+                    "reason")));
     // The table lacks stuck items that were taken off the list.
     for (JsonNode worker : pool.path("workers")) {
       for (JsonNode item : worker.path("stuck")) {
         out()
             .printf(
                 "%s is stuck on the worker %s.%n",
-                Printable.text(item.asString()), Table.field(worker, "id"));
+                Printable.text(Passwords.masked(item.asString())), Table.field(worker, "id"));
       }
     }
   }
@@ -219,7 +297,11 @@ public final class PoolCommand extends ClientCommand {
     Table table =
         new Table(Stream.of(fields).map(it -> it.toUpperCase(Locale.ROOT)).toArray(String[]::new));
     rows.forEach(
-        row -> table.row(Stream.of(fields).map(it -> Table.field(row, it)).toArray(String[]::new)));
+        row ->
+            table.row(
+                Stream.of(fields)
+                    .map(it -> Passwords.masked(Table.field(row, it)))
+                    .toArray(String[]::new)));
     return table;
   }
 }

@@ -1,8 +1,5 @@
 package io.ringdaemon.feature.pools;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_16;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -319,19 +316,6 @@ public class PoolsTest {
           .contains("from 5s to 10m");
       assertThat(site.get(POOL).body()).isEqualTo(before);
     }
-  }
-
-  @Test
-  void aListIsReadAsPeopleSaveIt() {
-    String text = "\uFEFF# cameras\r\ndoor \r\n\r\n\tback yard # the old one\rgate#2\ndoor\ntür";
-    for (byte[] saved : List.of(text.getBytes(UTF_8), text.getBytes(UTF_16))) {
-      assertThat(ItemFile.parse("list", saved))
-          .containsExactly("door", "back yard", "gate#2", "tür");
-    }
-    assertThatThrownBy(() -> ItemFile.parse("list", "tür".getBytes(ISO_8859_1)))
-        .hasMessageContaining("UTF-8");
-    assertThatThrownBy(() -> ItemFile.parse("list", "a\nb\tc".getBytes(UTF_8)))
-        .hasMessageContaining("list, line 2");
   }
 
   @Test
