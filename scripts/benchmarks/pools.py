@@ -13,8 +13,8 @@ import pathlib
 import random
 import re
 import shutil
-import statistics
 import signal
+import statistics
 import subprocess
 import sys
 import tempfile

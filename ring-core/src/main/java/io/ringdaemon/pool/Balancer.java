@@ -1,25 +1,26 @@
 package io.ringdaemon.pool;
 
+import io.ringdaemon.kv.Hashes;
 import io.ringdaemon.proto.PoolWorker;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
-import java.util.Deque;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.stream.Stream;
 
 /**
  * Decides which items to grant and to recall. Pure.
  *
  * <p><b>Guarantees:</b> once all recalled items are released and granted again, the counts differ
  * by at most one among the responsive workers that have room and aren't paused. No more items move
- * than that needs. Items of unresponsive workers stay where they are. No item is recalled for the
- * worker that has given it up, so a failing item can delay the balance until it recovers.
+ * than that needs. Items of unresponsive workers stay where they are.
+ *
+ * <p>Failing items come and go, so they don't count, and no other item moves because of them. While
+ * there are any, the counts are only levelled when the workers or the list change.
  */
 final class Balancer {
   /** {@code grants}: from free items to the IDs of workers. */
@@ -28,10 +29,18 @@ final class Balancer {
   /** A responsive worker. */
   private static final class Share {
     private final PoolWorker worker;
-    private final Deque<String> kept = new ArrayDeque<>();
+
+    /**
+     * The items that count, the oldest grant first. Recalling those spreads the moves of a deploy
+     * over all items.
+     */
+    private final Queue<Map.Entry<String, Grant>> kept =
+        new PriorityQueue<>(Comparator.comparingLong(it -> it.getValue().epoch()));
 
     /** The kept items, and those that it is about to get. */
     private int load;
+
+    private int failing;
 
     private Share(PoolWorker worker) {
       this.worker = worker;
@@ -40,10 +49,15 @@ final class Balancer {
     private boolean isPaused() {
       return worker.getPaused() != 0;
     }
+
+    private boolean hasRoom() {
+      return load + failing < Pool.capacity(worker);
+    }
   }
 
   private final Map<String, Share> shares = new LinkedHashMap<>();
   private final Moves moves = new Moves(new LinkedHashMap<>(), new ArrayList<>());
+  private final Setbacks setbacks;
 
   /**
    * Listed items that are being released. They already count for their next worker; otherwise more
@@ -51,69 +65,112 @@ final class Balancer {
    */
   private int underWay;
 
-  private Balancer() {}
+  private Balancer(Setbacks setbacks) {
+    this.setbacks = setbacks;
+  }
 
-  /** {@code gaveUp}: from items to the worker that failed on them last. */
+  /**
+   * @param workers of those with equal counts, the first gets the next item
+   * @param changed whether the list or the workers that can take items have just changed
+   */
   static Moves plan(
-      List<String> listed,
-      Collection<PoolWorker> workers,
+      ItemList listed,
+      List<PoolWorker> workers,
       Map<String, Grant> grants,
-      Map<String, String> gaveUp) {
-    Balancer balancer = new Balancer();
+      Setbacks setbacks,
+      boolean changed) {
+    Balancer balancer = new Balancer(setbacks);
     workers.stream()
         .filter(Pool::isResponsive)
         .forEach(it -> balancer.shares.put(it.getId(), new Share(it)));
-    Set<String> wanted = new HashSet<>(listed);
-    grants.forEach((item, grant) -> balancer.count(item, grant, wanted.contains(item)));
+    grants.forEach((item, grant) -> balancer.count(item, grant, listed.contains(item)));
+    List<String> free =
+        listed.names().stream()
+            .filter(item -> !grants.containsKey(item) && setbacks.of(item).pausedAt() == 0)
+            .toList();
+    balancer.spread(free.stream().filter(item -> !setbacks.failing().contains(item)).toList());
     // If there isn't room for all items, those that have failed must not take that of others.
-    for (String item : listed.stream().sorted(Comparator.comparing(gaveUp::containsKey)).toList()) {
-      if (!grants.containsKey(item)) {
-        balancer
-            .place(gaveUp.getOrDefault(item, ""))
-            .ifPresent(id -> balancer.moves.grants.put(item, id));
-      }
-    }
+    free.stream().filter(setbacks.failing()::contains).forEach(balancer::tryAgain);
     for (int i = 0; i < balancer.underWay; i++) {
-      balancer.place("");
+      balancer.poorest().ifPresent(share -> share.load++);
     }
-    balancer.level(gaveUp);
+    if (changed || setbacks.failing().isEmpty()) {
+      balancer.level();
+    }
     return balancer.moves;
   }
 
   private void count(String item, Grant grant, boolean listed) {
     Share share = shares.get(grant.worker());
+    boolean counts = listed && !setbacks.failing().contains(item);
     if (grant.recalled()) {
-      underWay += listed ? 1 : 0;
-    } else if (!listed) {
+      underWay += counts ? 1 : 0;
+    } else if (!listed || (share != null && !share.hasRoom())) {
       moves.recalls.add(item);
-    } else if (share != null && share.load >= Pool.capacity(share.worker)) {
-      moves.recalls.add(item);
-      underWay++;
-    } else if (share != null) {
-      share.kept.addFirst(item);
+      underWay += counts ? 1 : 0;
+    } else if (share != null && counts) {
+      share.kept.add(Map.entry(item, grant));
       share.load++;
+    } else if (share != null) {
+      share.failing++;
     }
   }
 
-  /** Counts one more item for the best worker, and returns its ID. */
-  private Optional<String> place(String lastChoice) {
-    Optional<Share> best = poorest(lastChoice);
-    best.ifPresent(share -> share.load++);
-    return best.map(share -> share.worker.getId());
+  /**
+   * Shuffles the items first. Otherwise one worker would get every tenth, and those may be alike.
+   */
+  private void spread(List<String> items) {
+    long room =
+        withRoom()
+            .mapToLong(share -> Pool.capacity(share.worker) - share.load - share.failing)
+            .sum();
+    for (String item :
+        items.stream()
+            .limit(room)
+            .sorted(Comparator.comparingLong(it -> Hashes.mixed(it.hashCode())))
+            .toList()) {
+      Share share = poorest().orElseThrow();
+      share.load++;
+      moves.grants.put(item, share.worker.getId());
+    }
   }
 
-  private Optional<Share> poorest(String lastChoice) {
-    return shares.values().stream()
-        .filter(share -> share.load < Pool.capacity(share.worker))
+  /**
+   * The first time, an item goes to a worker on which others run. If it fails there too, it goes to
+   * any, so that two broken workers can't keep it between them.
+   */
+  private void tryAgain(String item) {
+    History history = setbacks.of(item);
+    Comparator<Share> choice =
+        history.streak() <= 1
+            ? Comparator.comparing((Share share) -> share.load == 0)
+                .thenComparingInt(share -> share.load + share.failing)
+            : Comparator.comparingInt(
+                share -> Hashes.scattered(item + history.restarts() + share.worker.getId()));
+    withRoom()
         .min(
-            Comparator.comparing((Share share) -> share.worker.getId().equals(lastChoice))
+            Comparator.comparing((Share share) -> share.worker.getId().equals(history.failedOn()))
                 .thenComparing(Share::isPaused)
-                .thenComparingInt(share -> share.load));
+                .thenComparing(choice))
+        .ifPresent(
+            share -> {
+              share.failing++;
+              moves.grants.put(item, share.worker.getId());
+            });
   }
 
-  private void level(Map<String, String> gaveUp) {
+  private Stream<Share> withRoom() {
+    return shares.values().stream().filter(Share::hasRoom);
+  }
+
+  private Optional<Share> poorest() {
+    return withRoom()
+        .min(Comparator.comparing(Share::isPaused).thenComparingInt(share -> share.load));
+  }
+
+  private void level() {
     while (true) {
-      Optional<Share> poor = poorest("").filter(share -> !share.isPaused());
+      Optional<Share> poor = poorest().filter(share -> !share.isPaused());
       Optional<Share> rich =
           shares.values().stream()
               .filter(it -> !it.kept.isEmpty())
@@ -121,16 +178,7 @@ final class Balancer {
       if (poor.isEmpty() || rich.isEmpty() || rich.get().load - poor.get().load < 2) {
         return;
       }
-      // Skip items that the receiver has given up: they would go to a third worker, and be recalled
-      // again.
-      String receiver = poor.get().worker.getId();
-      Optional<String> item =
-          rich.get().kept.stream().filter(it -> !receiver.equals(gaveUp.get(it))).findFirst();
-      if (item.isEmpty()) {
-        return;
-      }
-      rich.get().kept.remove(item.get());
-      moves.recalls.add(item.get());
+      moves.recalls.add(rich.get().kept.remove().getKey());
       rich.get().load--;
       poor.get().load++;
     }

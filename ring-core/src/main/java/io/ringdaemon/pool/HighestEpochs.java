@@ -33,7 +33,7 @@ final class HighestEpochs {
   }
 
   private static Seen compare(Pool pool, Map<String, Long> highest) {
-    highest.keySet().retainAll(Set.copyOf(pool.known()));
+    highest.keySet().retainAll(Set.copyOf(pool.known().all()));
     Map<String, Long> outdated = new HashMap<>();
     pool.grants()
         .forEach(

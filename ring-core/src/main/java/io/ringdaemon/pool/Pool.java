@@ -15,6 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -26,40 +28,122 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Pool {
   private final PoolRecord record;
-  private final List<String> known;
-  private final Map<String, PoolWorker> workers = new TreeMap<>();
-  private final Map<String, Grant> grants = new LinkedHashMap<>();
-  private final Map<String, Map<String, Grant>> grantsByWorker = new HashMap<>();
-  private final Set<String> failing = new LinkedHashSet<>();
-  private final Set<String> stuck = new LinkedHashSet<>();
-  private final int bytes;
+  private final Supplier<Items> items;
+  private volatile @Nullable State state;
 
-  /** The record must be consistent, as those from {@link PoolCodec} and {@link PoolDraft} are. */
-  Pool(PoolRecord record) {
-    this.record = record;
-    this.known =
-        Stream.concat(numbers(record.getCount()).stream(), record.getNamesList().stream()).toList();
-    record.getWorkersList().forEach(worker -> workers.put(worker.getId(), worker));
-    BitSet recalled = BitSet.valueOf(record.getRecalled().asReadOnlyByteBuffer());
-    BitSet failed = BitSet.valueOf(record.getFailing().asReadOnlyByteBuffer());
-    BitSet overdue = BitSet.valueOf(record.getStuck().asReadOnlyByteBuffer());
-    for (int i = 0; i < known.size(); i++) {
-      if (record.getHolders(i) > 0) {
-        String worker = record.getWorkers(record.getHolders(i) - 1).getId();
-        Grant grant = new Grant(worker, record.getEpochs(i), recalled.get(i));
-        grants.put(known.get(i), grant);
-        grantsByWorker
-            .computeIfAbsent(worker, id -> new LinkedHashMap<>())
-            .put(known.get(i), grant);
-        if (overdue.get(i)) {
-          stuck.add(known.get(i));
+  /**
+   * A pool's list, and the items that were taken off it. Those stay for as long as any of them is
+   * held. Free ones stay too, so that a shorter count remains a run of numbers, which takes no
+   * room.
+   */
+  record Items(ItemList listed, ItemList unlisted) {
+    static final Items NONE = new Items(ItemList.EMPTY, ItemList.EMPTY);
+
+    int size() {
+      return listed.names().size() + unlisted.names().size();
+    }
+
+    String at(int position) {
+      int count = listed.names().size();
+      return position < count
+          ? listed.names().get(position)
+          : unlisted.names().get(position - count);
+    }
+
+    List<String> all() {
+      return Stream.concat(listed.names().stream(), unlisted.names().stream()).toList();
+    }
+  }
+
+  /**
+   * The record by names. It is made on first use, because most versions are only stored and passed
+   * on.
+   */
+  private final class State {
+    private final Items items = Pool.this.items.get();
+    private final Map<String, PoolWorker> workers = new TreeMap<>();
+    private final Map<String, Grant> grants = new LinkedHashMap<>();
+    private final Map<String, Map<String, Grant>> grantsByWorker = new HashMap<>();
+    private final Set<String> recalled = named(record.getRecalled());
+    private final Set<String> failing = named(record.getFailing());
+    private final Set<String> stuck = named(record.getStuck());
+    private final Map<String, History> histories = new LinkedHashMap<>();
+    private final int bytes;
+
+    private State() {
+      record.getWorkersList().forEach(worker -> workers.put(worker.getId(), worker));
+      for (int i = 0; i < items.size(); i++) {
+        String item = items.at(i);
+        if (record.getHolders(i) > 0) {
+          Grant grant =
+              new Grant(idAt(record.getHolders(i)), record.getEpochs(i), recalled.contains(item));
+          grants.put(item, grant);
+          grantsByWorker
+              .computeIfAbsent(grant.worker(), id -> new LinkedHashMap<>())
+              .put(item, grant);
+        }
+        if (i < record.getRestartsCount()) {
+          histories.put(item, historyAt(i));
+          histories.remove(item, History.NONE);
         }
       }
-      if (failed.get(i)) {
-        failing.add(known.get(i));
-      }
+      recalled.retainAll(grants.keySet());
+      stuck.retainAll(grants.keySet());
+      bytes = record.getRemoved() ? 0 : PoolLimits.poolBytes(items, isLarge(), workers.values());
     }
-    this.bytes = record.getRemoved() ? 0 : PoolLimits.poolBytes(known, workers.values());
+
+    private Set<String> named(ByteString bits) {
+      return BitSet.valueOf(bits.asReadOnlyByteBuffer()).stream()
+          .filter(position -> position < items.size())
+          .mapToObj(items::at)
+          .collect(Collectors.toCollection(LinkedHashSet::new));
+    }
+
+    private History historyAt(int i) {
+      return new History(
+          record.getRestarts(i),
+          record.getStreaks(i),
+          record.getSuspicions(i),
+          record.getLasted(i),
+          record.getPauses(i),
+          record.getHolders(i) == 0 ? record.getEpochs(i) : 0,
+          idAt(record.getFailedOn(i)));
+    }
+
+    private String idAt(int position) {
+      return position == 0 ? "" : record.getWorkers(position - 1).getId();
+    }
+  }
+
+  /**
+   * The record must be consistent, as those from {@link PoolCodec} and {@link PoolDraft} are. The
+   * items of a large pool are only numbers here: see {@link LargePools}.
+   */
+  Pool(PoolRecord record) {
+    this.record = record;
+    this.items = this::itemsOfRecord;
+  }
+
+  Pool(PoolRecord record, Items items) {
+    this.record = record;
+    this.items = () -> items;
+  }
+
+  private Items itemsOfRecord() {
+    List<String> all =
+        Stream.concat(numbers(record.getCount()).stream(), record.getNamesList().stream()).toList();
+    return new Items(
+        ItemList.of(all.subList(0, record.getListed()), List.of()),
+        ItemList.of(all.subList(record.getListed(), all.size()), List.of()));
+  }
+
+  private State state() {
+    State known = state;
+    if (known == null) {
+      known = new State();
+      state = known;
+    }
+    return known;
   }
 
   /** The items "0" to {@code count - 1}. */
@@ -67,36 +151,60 @@ public final class Pool {
     return IntStream.range(0, count).mapToObj(Integer::toString).toList();
   }
 
-  /** The inverse of the constructor. {@code head} has the fields that aren't given here. */
+  /** The inverse of the constructors. {@code head} has the fields that aren't given here. */
   static Pool of(
       PoolRecord.Builder head,
-      List<String> known,
+      Items items,
+      boolean large,
       Collection<PoolWorker> workers,
       Map<String, Grant> grants,
-      Set<String> failing,
+      Setbacks setbacks,
       Set<String> stuck) {
     Map<String, Integer> positions = new HashMap<>();
     workers.forEach(worker -> positions.put(worker.getId(), positions.size() + 1));
     BitSet recalled = new BitSet();
     BitSet failed = new BitSet();
     BitSet overdue = new BitSet();
-    for (int i = 0; i < known.size(); i++) {
-      Grant grant = grants.get(known.get(i));
+    int listed = items.listed.names().size();
+    for (int i = 0; i < items.size(); i++) {
+      String item = items.at(i);
+      Grant grant = grants.get(item);
+      History history = setbacks.of(item);
       head.addHolders(grant == null ? 0 : positions.getOrDefault(grant.worker(), 0));
-      head.addEpochs(grant == null ? 0 : grant.epoch());
+      head.addEpochs(grant == null ? history.pausedAt() : grant.epoch());
       recalled.set(i, grant != null && grant.recalled());
-      failed.set(i, failing.contains(known.get(i)));
-      overdue.set(i, recalled.get(i) && stuck.contains(known.get(i)));
+      failed.set(i, setbacks.failing().contains(item));
+      overdue.set(i, recalled.get(i) && stuck.contains(item));
+      if (i < listed && !setbacks.histories().isEmpty()) {
+        head.addRestarts(history.restarts())
+            .addStreaks(history.streak())
+            .addSuspicions(history.suspicion())
+            .addLasted(history.lasted())
+            .addPauses(history.pause())
+            .addFailedOn(positions.getOrDefault(history.failedOn(), 0));
+      }
     }
-    int count = PoolLimits.counted(known);
+    if (large) {
+      head.setCount(items.size())
+          .addAllPieces(items.listed.pieceIds())
+          .addAllUnlistedPieces(items.unlisted.pieceIds());
+    } else {
+      List<String> all = items.all();
+      head.setCount(PoolLimits.counted(all)).addAllNames(all.subList(head.getCount(), all.size()));
+    }
     return new Pool(
-        head.setCount(count)
-            .addAllNames(known.subList(count, known.size()))
+        head.setListed(listed)
             .setRecalled(ByteString.copyFrom(recalled.toByteArray()))
             .setFailing(ByteString.copyFrom(failed.toByteArray()))
             .setStuck(ByteString.copyFrom(overdue.toByteArray()))
             .addAllWorkers(workers)
-            .build());
+            .build(),
+        items);
+  }
+
+  /** Whether its items are kept in pieces. */
+  boolean isLarge() {
+    return record.getPiecesCount() + record.getUnlistedPiecesCount() > 0;
   }
 
   PoolRecord record() {
@@ -109,6 +217,15 @@ public final class Pool {
 
   public long version() {
     return record.getIndex();
+  }
+
+  /** The head of a record that replaces this one. {@code timestamp}: Unix seconds. */
+  PoolRecord.Builder next(long votedEpoch, long minVersion, long timestamp) {
+    return PoolRecord.newBuilder()
+        .setName(name())
+        .setTerm(Math.max(votedEpoch, record.getTerm()))
+        .setIndex(Math.max(minVersion, version() + 1))
+        .setTimestamp(Math.max(timestamp, record.getTimestamp()));
   }
 
   boolean isSameVersion(Pool other) {
@@ -126,7 +243,9 @@ public final class Pool {
   /** The epoch of the latest grant; 0 if there has been none. */
   public long lastEpoch() {
     // Older leaders don't write the field.
-    return record.getEpochsList().stream().reduce(record.getGranted(), Math::max);
+    return record.getGranted() > 0
+        ? record.getGranted()
+        : record.getEpochsList().stream().reduce(0L, Math::max);
   }
 
   /** Also true for a pool that never existed. */
@@ -141,12 +260,30 @@ public final class Pool {
 
   /** The list, in the order in which it was given. */
   public List<String> items() {
-    return known.subList(0, record.getListed());
+    return known().listed.names();
   }
 
-  /** The list, followed by items that were taken off it, as long as any of those is held. */
-  List<String> known() {
-    return known;
+  /** Empty if the item has none. It may contain secrets. */
+  public String data(String item) {
+    return known().listed.data(item);
+  }
+
+  Items known() {
+    return state().items;
+  }
+
+  public History history(String item) {
+    return state().histories.getOrDefault(item, History.NONE);
+  }
+
+  /** Of the items that have one. */
+  Map<String, History> histories() {
+    return Collections.unmodifiableMap(state().histories);
+  }
+
+  /** The items whose workers have been told to release them. */
+  Set<String> recalled() {
+    return Collections.unmodifiableSet(state().recalled);
   }
 
   /** Sorted by ID. */
@@ -155,7 +292,7 @@ public final class Pool {
   }
 
   public Optional<PoolWorker> worker(String id) {
-    return Optional.ofNullable(workers.get(id));
+    return Optional.ofNullable(state().workers.get(id));
   }
 
   /** The stored worker with the ID and incarnation of {@code asking}. */
@@ -165,12 +302,12 @@ public final class Pool {
 
   /** By item. Includes items that are no longer listed. */
   public Map<String, Grant> grants() {
-    return Collections.unmodifiableMap(grants);
+    return Collections.unmodifiableMap(state().grants);
   }
 
   /** Empty unless a responsive worker has the item, and may keep it. */
   public Optional<Holder> holder(String item) {
-    return Optional.ofNullable(grants.get(item))
+    return Optional.ofNullable(grants().get(item))
         .filter(grant -> !grant.recalled())
         .flatMap(
             grant ->
@@ -180,7 +317,7 @@ public final class Pool {
   }
 
   public Map<String, Grant> grantsOf(String worker) {
-    return Collections.unmodifiableMap(grantsByWorker.getOrDefault(worker, Map.of()));
+    return Collections.unmodifiableMap(state().grantsByWorker.getOrDefault(worker, Map.of()));
   }
 
   /**
@@ -188,12 +325,12 @@ public final class Pool {
    * ended. Includes items that are no longer listed.
    */
   public List<String> stuckOf(String worker) {
-    return grantsOf(worker).keySet().stream().filter(stuck::contains).toList();
+    return grantsOf(worker).keySet().stream().filter(state().stuck::contains).toList();
   }
 
   /** The same for all workers. */
   Set<String> stuck() {
-    return Collections.unmodifiableSet(stuck);
+    return Collections.unmodifiableSet(state().stuck);
   }
 
   /** Whether an operator has had the renewals of this incarnation refused. */
@@ -201,9 +338,9 @@ public final class Pool {
     return incarnationOf(asking).filter(PoolWorker::getEvicted).isPresent();
   }
 
-  /** Items that a worker has given up, and that no worker has kept for a minute since. */
+  /** Items that a worker has given up, and that haven't recovered since. */
   public Set<String> failing() {
-    return Collections.unmodifiableSet(failing);
+    return Collections.unmodifiableSet(state().failing);
   }
 
   /** Why some of the {@link #failing} items were given up; the latest first. */
@@ -213,7 +350,7 @@ public final class Pool {
 
   /** The size that counts towards the limits. */
   int bytes() {
-    return bytes;
+    return state().bytes;
   }
 
   /** How many items a worker takes at most. */

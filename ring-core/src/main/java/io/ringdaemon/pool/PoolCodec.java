@@ -15,15 +15,19 @@ import io.ringdaemon.proto.PoolRequest;
 import io.ringdaemon.proto.PoolResult;
 import io.ringdaemon.proto.PoolWorker;
 import io.ringdaemon.table.TableDisk;
-import java.util.Set;
+import java.util.List;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /** Converts pools and requests about them to protobuf and back (docs/dev/formats.md, "Pools"). */
 public final class PoolCodec implements Codec<PoolTable> {
   public static final PoolCodec INSTANCE = new PoolCodec();
 
   /** Leaves room for fields of later releases. */
-  private static final int MAX_BYTES = 4 * PoolLimits.MAX_POOL_BYTES;
+  private static final int MAX_BYTES = 512 << 10;
+
+  /** Of one list. Only names that were chosen for their hashes make that many. */
+  static final int MAX_PIECES = 1_000;
 
   /** A request on its way to the leader. */
   record LeaderRequest(PoolRequest request) implements Command {
@@ -95,14 +99,41 @@ public final class PoolCodec implements Codec<PoolTable> {
             && record.getEpochsCount() == items
             && record.getHoldersList().stream()
                 .allMatch(it -> it >= 0 && it <= record.getWorkersCount())
-            && record.getNamesList().stream().allMatch(PoolLimits::isItem)
+            && hasValidHistories(record)
+            && isValid(record.getNamesList(), record.getDataList())
             && record.getWorkersList().stream().allMatch(PoolCodec::isValid));
     Pool pool = new Pool(record);
     check(
-        Set.copyOf(pool.known()).size() == items
+        (record.getNamesCount() == 0
+                || Stream.concat(
+                            Pool.numbers(record.getCount()).stream(),
+                            record.getNamesList().stream())
+                        .distinct()
+                        .count()
+                    == items)
             && pool.workers().stream().map(PoolWorker::getId).distinct().count()
                 == pool.workers().size());
     return pool;
+  }
+
+  private static boolean hasValidHistories(PoolRecord record) {
+    int count = record.getRestartsCount();
+    return count <= record.getListed()
+        && Stream.of(
+                record.getRestartsList(),
+                record.getStreaksList(),
+                record.getSuspicionsList(),
+                record.getLastedList(),
+                record.getPausesList(),
+                record.getFailedOnList())
+            .allMatch(values -> values.size() == count && values.stream().allMatch(it -> it >= 0))
+        && record.getFailedOnList().stream().allMatch(it -> it <= record.getWorkersCount());
+  }
+
+  private static boolean isValid(List<String> items, List<String> data) {
+    return items.stream().allMatch(PoolLimits::isItem)
+        && (data.isEmpty() || data.size() == items.size())
+        && data.stream().allMatch(PoolLimits::isData);
   }
 
   private static boolean isValid(PoolWorker worker) {
@@ -122,7 +153,10 @@ public final class PoolCodec implements Codec<PoolTable> {
           case EVICT -> isValid(request.getEvict());
           case EDIT ->
               request.getEdit().getVerb() != PoolEdit.Verb.UNRECOGNIZED
-                  && request.getEdit().getItemsList().stream().allMatch(PoolLimits::isItem);
+                  && request.getEdit().getPiecesCount() <= MAX_PIECES
+                  && isValid(request.getEdit().getItemsList(), request.getEdit().getDataList());
+          case PIECE ->
+              isValid(request.getPiece().getItemsList(), request.getPiece().getDataList());
           case REMOVE, RESIGN, OUTDATED -> true;
           case KIND_NOT_SET -> false;
         };

@@ -1,5 +1,7 @@
 package io.ringdaemon.pool;
 
+import io.ringdaemon.kv.Hashes;
+import io.ringdaemon.pool.Pool.Items;
 import io.ringdaemon.proto.PoolEdit;
 import io.ringdaemon.proto.PoolFailure;
 import io.ringdaemon.proto.PoolRecord;
@@ -8,19 +10,20 @@ import io.ringdaemon.proto.PoolRequest;
 import io.ringdaemon.proto.PoolResult;
 import io.ringdaemon.proto.PoolResult.Decision;
 import io.ringdaemon.proto.PoolWorker;
+import io.ringdaemon.time.LeaseTimes;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -38,37 +41,45 @@ final class PoolDraft {
   private static final long FIRST_PAUSE = Duration.ofMinutes(1).toMillis();
   private static final long MAX_PAUSE = Duration.ofHours(1).toMillis();
 
+  /** Leaves room for a whole list that is being replaced. */
+  private static final int MAX_KNOWN = 2 * PoolLimits.MAX_ITEMS;
+
+  /** A worker may have died this long after the date that the leader assumes. */
+  private static final long DEATH_UNCERTAINTY = 1_500;
+
   private final PoolKind kind;
+  private final PoolTable table;
   private final Pool before;
   private final long term;
   private final long version;
-  private final int room;
 
   private final Map<String, PoolWorker> workers = new TreeMap<>();
   private final Map<String, Grant> grants;
-  private final Set<String> failing;
+  private final Setbacks setbacks;
   private final Set<String> stuck; // counts only for items whose grant is still recalled
-  private final List<PoolFailure> failures;
-  private List<String> listed;
-  private List<String> known; // begins with the listed items
+  private Items items;
+  private boolean large; // once it is, it stays so until it is removed
   private boolean exists;
   private boolean closing;
+  private boolean edited;
   private long lastEpoch;
 
-  /** {@code room}: the bytes that the other pools leave for this one. */
-  PoolDraft(PoolKind kind, Pool before, long term, long version, int room) {
+  /**
+   * {@code table} has the pool {@code name}, unless that is new, and the others, with which it
+   * shares its room.
+   */
+  PoolDraft(PoolKind kind, PoolTable table, String name, boolean large, long term, long version) {
     this.kind = kind;
-    this.before = before;
+    this.table = table;
+    this.before = table.pool(name);
+    this.large = large;
     this.term = term;
     this.version = version;
-    this.room = room;
     before.workers().forEach(worker -> workers.put(worker.getId(), worker));
     this.grants = new LinkedHashMap<>(before.grants());
-    this.failing = new HashSet<>(before.failing());
+    this.setbacks = new Setbacks(before, version);
     this.stuck = new HashSet<>(before.stuck());
-    this.failures = new ArrayList<>(before.failures());
-    this.listed = before.items();
-    this.known = before.known();
+    this.items = before.known();
     this.exists = !before.isRemoved();
     this.closing = before.isClosing();
     this.lastEpoch = before.lastEpoch();
@@ -78,41 +89,18 @@ final class PoolDraft {
     return PoolResult.newBuilder().setDecision(decision).setReason(reason).build();
   }
 
-  /** A renewal that is DONE must be answered with {@link #answer}. */
+  /** A renewal that is DONE must be answered with {@link Answers}. */
   PoolResult apply(PoolRequest request) {
     return switch (request.getKindCase()) {
       case RENEWAL -> renew(request.getRenewal());
-      case LEAVE -> leave(request.getLeave());
+      case LEAVE -> leave(request.getLeave(), request.getCrashed());
       case EVICT -> evict(request.getEvict());
       case EDIT -> edit(request.getEdit());
       case REMOVE -> remove();
       case RESIGN -> resign(request.getResign());
       case OUTDATED -> recallBelow(request.getOutdated().getEpochsMap());
-      case KIND_NOT_SET -> throw new IllegalArgumentException("a request without a kind");
+      case PIECE, KIND_NOT_SET -> throw new IllegalArgumentException("no request about one pool");
     };
-  }
-
-  /** What a worker is told by a version that the voters have stored. */
-  static PoolResult answer(PoolKind kind, Pool pool, PoolWorker asking) {
-    Optional<PoolWorker> worker = pool.incarnationOf(asking);
-    if (worker.isEmpty() || worker.get().getEvicted()) {
-      return pool.isRemoved() && kind == PoolKind.POOL ? noPool(pool.name()) : ended();
-    }
-    PoolResult.Builder answer =
-        PoolResult.newBuilder()
-            .setDecision(Decision.DONE)
-            .setVersion(pool.version())
-            .setLease(worker.get().getLease());
-    pool.grantsOf(asking.getId())
-        .forEach(
-            (item, grant) -> {
-              if (grant.recalled()) {
-                answer.putRelease(item, grant.epoch());
-              } else {
-                answer.putHold(item, grant.epoch());
-              }
-            });
-    return answer.build();
   }
 
   /** Whether a renewal tells the leader nothing, except that the worker is alive. */
@@ -133,18 +121,24 @@ final class PoolDraft {
     workers.put(asking.getId(), renewed(stored, renewal));
     for (String item : renewal.getReleasedMap().keySet()) {
       if (releases(renewal, item, grants.get(item))) {
-        Grant ended = Objects.requireNonNull(grants.remove(item));
-        if (renewal.containsFailed(item)) {
-          noteFailure(item, asking.getId(), renewal.getFailedOrThrow(item));
-        }
-        if (kind == PoolKind.ELECTION && !ended.recalled()) { // its task has returned or failed
-          change(asking.getId(), worker -> worker.setPaused(version).setPause(FIRST_PAUSE));
-        } else if (renewal.containsFailed(item)) {
-          pause(asking.getId());
-        }
+        onReleased(item, Objects.requireNonNull(grants.remove(item)), renewal);
       }
     }
     return result(Decision.DONE, "");
+  }
+
+  private void onReleased(String item, Grant grant, PoolRenewal renewal) {
+    boolean byItself = !grant.recalled() && Pool.capacity(renewal.getWorker()) > 0;
+    if (renewal.containsFailed(item)) {
+      setbacks.onFailed(item, grant, renewal.getFailedOrThrow(item));
+    } else if (byItself && kind == PoolKind.POOL) {
+      setbacks.onEnded(item, grant);
+    } else {
+      setbacks.onStopped(item);
+    }
+    if (byItself && kind == PoolKind.ELECTION) { // it gives way
+      change(grant.worker(), worker -> worker.setPaused(version).setPause(FIRST_PAUSE));
+    }
   }
 
   private static PoolWorker renewed(PoolWorker stored, PoolRenewal renewal) {
@@ -195,8 +189,7 @@ final class PoolDraft {
     }
     if (!exists) { // an election, which its first candidate creates
       exists = true;
-      listed = List.of(PoolKind.LEAD);
-      known = listed;
+      items = new Items(ItemList.of(List.of(PoolKind.LEAD), List.of()), ItemList.EMPTY);
     }
     // A new incarnation inherits the pause, so that a worker that keeps failing stays the last
     // choice.
@@ -215,14 +208,14 @@ final class PoolDraft {
               "The pool %s has %d workers, which is the limit. Give each worker more items."
                   .formatted(before.name(), workers.size())));
     }
-    return lackOfRoom(
-        bytesWith(asking), "Use shorter IDs for its workers, or shorter names for its items.");
+    return lackOfRoom(bytesWith(asking), large);
   }
 
   /** An election has enough candidates long before it is full, so a further one just waits. */
   private Optional<PoolResult> noRoomForCandidate(PoolWorker asking) {
     if (workers.size() < PoolLimits.MAX_WORKERS
-        && bytesWith(asking) <= Math.min(room, PoolLimits.MAX_POOL_BYTES)) {
+        && bytesWith(asking)
+            <= Math.min(table.roomFor(before.name(), kind, false), PoolLimits.MAX_POOL_BYTES)) {
       return Optional.empty();
     }
     return Optional.of(
@@ -238,13 +231,8 @@ final class PoolDraft {
   }
 
   private int bytesWith(PoolWorker asking) {
-    return PoolLimits.poolBytes(known, workers.values()) + PoolLimits.workerBytes(asking);
-  }
-
-  private void noteFailure(String item, String id, String reason) {
-    failing.add(item);
-    failures.removeIf(failure -> failure.getItem().equals(item));
-    failures.add(0, PoolFailure.newBuilder().setItem(item).setWorker(id).setReason(reason).build());
+    return PoolLimits.poolBytes(kept(items), large, workers.values())
+        + PoolLimits.workerBytes(asking);
   }
 
   private void pause(String id) {
@@ -258,9 +246,12 @@ final class PoolDraft {
                     .setPause(Math.min(MAX_PAUSE, Math.max(FIRST_PAUSE, 2 * worker.getPause()))));
   }
 
-  private PoolResult leave(PoolWorker leaving) {
+  private PoolResult leave(PoolWorker leaving, boolean crashed) {
     PoolWorker stored = workers.get(leaving.getId());
     if (stored != null && stored.getIncarnation().equals(leaving.getIncarnation())) {
+      if (crashed) {
+        onCrash(leaving.getId(), version);
+      }
       drop(leaving.getId());
     }
     return result(Decision.DONE, "");
@@ -301,87 +292,108 @@ final class PoolDraft {
 
   private PoolResult edit(PoolEdit edit) {
     boolean open = exists && !closing;
-    boolean replaces =
-        edit.getVerb() == PoolEdit.Verb.SET || edit.getVerb() == PoolEdit.Verb.CREATE;
-    if (!open && !replaces) {
+    if (!open && !ListEdits.replaces(edit)) {
       return noPool(before.name());
     }
     if (open && edit.getVerb() == PoolEdit.Verb.CREATE) {
       return result(Decision.DONE, "");
     }
-    Set<String> old = Set.copyOf(listed);
-    Set<String> next = new LinkedHashSet<>(replaces ? List.of() : listed);
-    if (edit.getVerb() == PoolEdit.Verb.REMOVE) {
-      edit.getItemsList().forEach(next::remove);
-    } else {
-      next.addAll(edit.getItemsList());
-    }
-    List<String> list = List.copyOf(next);
-    Optional<PoolResult> refusal = refusal(list, edit.getForce());
+    ItemList old = items.listed();
+    Items next = ListEdits.apply(edit, items);
+    ItemList list = next.listed();
+    boolean nextIsLarge =
+        large
+            || !PoolLimits.fitsInline(list)
+            || lackOfRoom(PoolLimits.poolBytes(kept(next), false, workers.values()), false)
+                .isPresent();
+    Optional<PoolResult> refusal = refusal(next, nextIsLarge, edit.getForce());
     if (refusal.isPresent()) {
       return refusal.get();
     }
-    known = withUnlisted(list);
-    listed = list;
+    Predicate<String> differs =
+        item -> !list.contains(item) || !list.data(item).equals(old.data(item));
+    List.copyOf(grants.keySet()).stream().filter(differs).forEach(this::recall);
+    setbacks.forget(differs);
+    items = next;
+    large = nextIsLarge;
+    edited |= !list.names().equals(old.names());
     exists = true;
     closing = false;
-    int kept = (int) list.stream().filter(old::contains).count();
+    int kept = (int) list.names().stream().filter(old::contains).count();
     return PoolResult.newBuilder()
         .setDecision(Decision.DONE)
-        .setAdded(list.size() - kept)
-        .setRemoved(old.size() - kept)
+        .setAdded(list.names().size() - kept)
+        .setRemoved(old.names().size() - kept)
         .build();
   }
 
-  private Optional<PoolResult> refusal(List<String> list, boolean force) {
-    if (list.isEmpty() && !force) {
+  private Optional<PoolResult> refusal(Items next, boolean nextIsLarge, boolean force) {
+    if (next.listed().names().isEmpty() && !force) {
       return Optional.of(
           result(
               Decision.REFUSED,
               "The list would be empty, which stops all work. If you mean that, use --force, or force=true in the API."));
     }
-    Optional<String> tooLong = PoolLimits.tooLong(list);
-    if (tooLong.isPresent()) {
-      return Optional.of(result(Decision.FULL, tooLong.get()));
-    }
-    return lackOfRoom(
-        PoolLimits.poolBytes(withUnlisted(list), workers.values()),
-        "Removed items stay until their workers have released them, so remove the old items first, and then add the new ones.");
-  }
-
-  private Optional<PoolResult> lackOfRoom(int bytes, String advice) {
-    if (bytes > before.bytes() && bytes > PoolLimits.MAX_POOL_BYTES) {
+    if (kept(next).size() > MAX_KNOWN) {
       return Optional.of(
           result(
               Decision.FULL,
-              "The pool %s would exceed 64 KiB. %s".formatted(before.name(), advice)));
+              "Too many removed items haven't been released yet. Try again when their work has stopped."));
     }
-    return bytes > before.bytes() && bytes > room
+    return PoolLimits.tooLong(next.listed().names().size(), next.listed().bytes())
+        .map(why -> result(Decision.FULL, why))
+        .or(
+            () ->
+                lackOfRoom(
+                    PoolLimits.poolBytes(kept(next), nextIsLarge, workers.values()), nextIsLarge));
+  }
+
+  /** A pool may always keep the size that it has. */
+  private Optional<PoolResult> lackOfRoom(int bytes, boolean asLarge) {
+    if (asLarge == before.isLarge() && bytes <= before.bytes()) {
+      return Optional.empty();
+    }
+    if (!asLarge && bytes > PoolLimits.MAX_POOL_BYTES) {
+      return Optional.of(
+          result(
+              Decision.FULL,
+              "The pool %s would exceed 64 KiB. Use shorter IDs for its workers."
+                  .formatted(before.name())));
+    }
+    return bytes > table.roomFor(before.name(), kind, asLarge)
         ? Optional.of(
             result(
                 Decision.FULL,
-                "All pools together would exceed 256 KiB. Remove a pool, or shorten a list."))
+                asLarge
+                    ? "All pools together would have too many items: the limit is about 60,000. Remove a pool, or shorten a list."
+                    : "All small pools together would exceed 256 KiB. Remove a pool, or shorten a list."))
         : Optional.empty();
   }
 
-  /**
-   * The list, followed by the other known items if any of those is held. Free ones are kept too, so
-   * that a shorter count stays a run of numbers, which takes no room.
-   */
-  private List<String> withUnlisted(List<String> list) {
-    Set<String> all = new LinkedHashSet<>(list);
-    if (!all.containsAll(grants.keySet())) {
-      all.addAll(known);
-    }
-    return List.copyOf(all);
+  /** Without the unlisted items, unless one of them is held. */
+  private Items kept(Items all) {
+    return all.unlisted().names().stream().anyMatch(grants::containsKey)
+        ? all
+        : new Items(all.listed(), ItemList.EMPTY);
+  }
+
+  /** Whether the next version must be stored as a large pool. */
+  boolean isLarge() {
+    return large;
+  }
+
+  /** The lists whose pieces a large pool needs for its next version. */
+  Items items() {
+    return kept(items);
   }
 
   PoolResult remove() {
     if (!exists) {
       return noPool(before.name());
     }
-    int removed = listed.size();
-    listed = List.of();
+    int removed = items.listed().names().size();
+    items = ListEdits.unlisting(ItemList.EMPTY, items);
+    setbacks.forget(item -> true);
     closing = true;
     return PoolResult.newBuilder().setDecision(Decision.DONE).setRemoved(removed).build();
   }
@@ -390,8 +402,29 @@ final class PoolDraft {
     return List.copyOf(workers.values());
   }
 
+  /** Drops a worker whose lease has run out. Unless it was evicted, it counts as crashed. */
+  void expire(PoolWorker worker) {
+    if (worker.getMark() != 0 && !worker.getEvicted()) {
+      onCrash(worker.getId(), worker.getMark() - LeaseTimes.SILENT.toMillis());
+    }
+    drop(worker.getId());
+  }
+
+  private void onCrash(String id, long died) {
+    Map<String, Grant> held = new LinkedHashMap<>(grants);
+    held.entrySet()
+        .removeIf(
+            it ->
+                !it.getValue().worker().equals(id)
+                    || it.getValue().epoch() > died + DEATH_UNCERTAINTY
+                    || !items.listed().contains(it.getKey()));
+    if (kind == PoolKind.POOL) {
+      setbacks.onCrash(held, died);
+    }
+  }
+
   /** Frees a worker's items. Only for an incarnation whose work has certainly stopped. */
-  void drop(String id) {
+  private void drop(String id) {
     workers.remove(id);
     grants.values().removeIf(grant -> grant.worker().equals(id));
   }
@@ -405,11 +438,40 @@ final class PoolDraft {
     change(id, PoolWorker.Builder::clearPaused);
   }
 
-  /** The item's worker has kept this grant long enough. */
-  void recover(String item, Grant grant) {
-    if (grant.equals(grants.get(item))) {
-      failing.remove(item);
+  /** A worker has gone without blame for so long that its next pause is short again. */
+  void forgive(String id) {
+    change(id, worker -> worker.getPaused() == 0 ? worker.clearPause() : worker);
+  }
+
+  /** The item has sat out the pause that the version {@code pausedAt} began. */
+  void resume(String item, long pausedAt) {
+    if (setbacks.of(item).pausedAt() == pausedAt) {
+      setbacks.resume(item);
     }
+  }
+
+  /**
+   * These grants have outlasted their probation. That blames the workers on which the items had
+   * failed, unless other items run well there.
+   */
+  void recover(Map<String, Grant> lasting) {
+    Set<String> working = new HashSet<>();
+    grants.forEach(
+        (item, grant) -> {
+          if (!setbacks.failing().contains(item) || grant.equals(lasting.get(item))) {
+            working.add(grant.worker());
+          }
+        });
+    lasting.forEach(
+        (item, grant) -> {
+          if (grant.equals(grants.get(item))) {
+            String failedOn = setbacks.of(item).failedOn();
+            if (kind == PoolKind.POOL && !working.contains(failedOn)) {
+              pause(failedOn);
+            }
+            setbacks.recover(item);
+          }
+        });
   }
 
   /** The item's worker has kept this recalled grant beyond its stop time. */
@@ -426,13 +488,14 @@ final class PoolDraft {
   /** Whether some worker could get items, and none has ever had any. */
   boolean isBeforeFirstAssignment() {
     return lastEpoch == 0
-        && !listed.isEmpty()
+        && !items.listed().names().isEmpty()
         && workers.values().stream().anyMatch(Pool::isResponsive);
   }
 
   void assign() {
     Balancer.Moves moves = plan();
     moves.grants().forEach((item, worker) -> grants.put(item, new Grant(worker, version, false)));
+    moves.grants().keySet().forEach(setbacks::resume);
     moves.recalls().forEach(this::recall);
     if (!moves.grants().isEmpty()) {
       lastEpoch = version;
@@ -444,9 +507,43 @@ final class PoolDraft {
     if (kind == PoolKind.ELECTION) {
       return Succession.plan(before.name(), workers.values(), grants.get(PoolKind.LEAD));
     }
-    Map<String, String> gaveUp = new HashMap<>();
-    failures.forEach(failure -> gaveUp.put(failure.getItem(), failure.getWorker()));
-    return Balancer.plan(listed, workers.values(), grants, gaveUp);
+    boolean changed = edited || !takers(workers.values()).equals(takers(before.workers()));
+    return Balancer.plan(items.listed(), inOrderOfChoice(), grants, setbacks, changed);
+  }
+
+  /** What decides about the share of each worker. */
+  private static Map<String, List<Object>> takers(Collection<PoolWorker> all) {
+    return all.stream()
+        .filter(Pool::isResponsive)
+        .collect(
+            Collectors.toMap(
+                PoolWorker::getId,
+                it -> List.of(it.getIncarnation(), Pool.capacity(it), it.getPaused())));
+  }
+
+  /**
+   * Pools with fewer items than workers leave some workers idle. So that they don't all choose the
+   * same, those come first that have the fewest items of such pools, by their ID and then by their
+   * host.
+   */
+  private List<PoolWorker> inOrderOfChoice() {
+    Map<String, Integer> byId = new HashMap<>();
+    Map<String, Integer> byHost = new HashMap<>();
+    for (Pool other : table.pools()) {
+      if (!other.name().equals(before.name())
+          && other.record().getListed() < other.workers().size()) {
+        for (PoolWorker worker : other.workers()) {
+          byId.merge(worker.getId(), other.grantsOf(worker.getId()).size(), Integer::sum);
+          byHost.merge(worker.getNode(), other.grantsOf(worker.getId()).size(), Integer::sum);
+        }
+      }
+    }
+    return workers.values().stream()
+        .sorted(
+            Comparator.comparingInt((PoolWorker it) -> byId.getOrDefault(it.getId(), 0))
+                .thenComparingInt(it -> byHost.getOrDefault(it.getNode(), 0))
+                .thenComparingInt(it -> Hashes.scattered(before.name() + "/" + it.getId())))
+        .toList();
   }
 
   /** {@code timestamp}: Unix seconds. */
@@ -461,20 +558,21 @@ final class PoolDraft {
       return new Pool(head.setRemoved(true).build());
     }
     changedWorkers().forEach(id -> change(id, worker -> worker.setChanged(version)));
-    failing.retainAll(Set.copyOf(listed));
+    setbacks.forget(item -> !items.listed().contains(item));
     int bytes = 0;
-    for (PoolFailure failure : failures) {
+    for (PoolFailure failure : setbacks.failures()) {
       bytes += failure.getSerializedSize() + 3;
-      if (failing.contains(failure.getItem()) && bytes <= PoolLimits.MAX_FAILURE_BYTES) {
+      if (bytes <= PoolLimits.MAX_FAILURE_BYTES) {
         head.addFailures(failure);
       }
     }
     return Pool.of(
-        head.setClosing(closing).setGranted(lastEpoch).setListed(listed.size()),
-        withUnlisted(listed),
+        head.setClosing(closing).setGranted(lastEpoch),
+        kept(items),
+        large,
         workers.values(),
         grants,
-        failing,
+        setbacks,
         stuck);
   }
 
@@ -489,7 +587,7 @@ final class PoolDraft {
         .map(entry -> entry.getValue().worker());
   }
 
-  private static PoolResult noPool(String name) {
+  static PoolResult noPool(String name) {
     return result(
         Decision.NO_POOL,
         "There is no pool %s. Create it with \"ring-daemon pool %s --items=FILE\"."

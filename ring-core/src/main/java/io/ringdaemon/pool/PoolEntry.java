@@ -90,6 +90,8 @@ public record PoolEntry(Pool pool) implements EntryMap.Entry<PoolEntry> {
 
   @Override
   public int memory() {
-    return size() + ITEM_MEMORY * pool.known().size() + OBJECT_MEMORY * (1 + pool.workers().size());
+    return size()
+        + ITEM_MEMORY * record().getHoldersCount()
+        + OBJECT_MEMORY * (1 + pool.workers().size());
   }
 }

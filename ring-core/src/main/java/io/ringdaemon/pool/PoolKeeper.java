@@ -3,12 +3,10 @@ package io.ringdaemon.pool;
 import io.ringdaemon.command.CommandForwarder;
 import io.ringdaemon.command.Request;
 import io.ringdaemon.command.Result;
-import io.ringdaemon.kv.Key;
-import io.ringdaemon.kv.KvStore;
 import io.ringdaemon.member.RingMember;
 import io.ringdaemon.node.Courier;
-import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.pool.PoolCodec.LeaderRequest;
+import io.ringdaemon.proto.PoolEdit;
 import io.ringdaemon.proto.PoolRequest;
 import io.ringdaemon.proto.PoolResult;
 import io.ringdaemon.proto.PoolResult.Decision;
@@ -26,63 +24,57 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
- * Keeps the table of pools or of elections, and passes requests and time to the {@link PoolWriter}
- * of each pool.
+ * Keeps the pools or the elections, and passes requests and time to the {@link PoolWriter} of each.
  *
  * <p><b>Threading:</b> confined to the loop. <b>Bounds:</b> {@link PoolLimits}. A writer for a pool
  * that doesn't exist is dropped at the next tick.
  */
 final class PoolKeeper implements CommandForwarder.Executor<LeaderRequest, PoolResult> {
-  /** More than fit into the table. */
+  /** More than fit into the tables. */
   private static final int MAX_POOLS = 1_000;
 
-  private final World world;
+  private static final int TICKS_PER_SWEEP = 20;
+
   private final PoolKind kind;
-  private final KvStore store;
-  private final Key<PoolTable> key;
+  private final World world;
   private final RingMember member;
-  private final SharedTable<PoolTable> shared;
+  private final OlderDaemons older;
+  private final PoolStore store;
   private final VersionNumbers versions = new VersionNumbers(MAX_POOLS);
   private final Map<String, PoolWriter> writers = new HashMap<>();
+  private long ticks;
   private boolean awake;
   private boolean stopped;
 
   PoolKeeper(
       PoolKind kind,
-      World world,
-      KvStore store,
-      Key<PoolTable> key,
-      NodeLife self,
+      SharedTable.Context context,
       RingMember member,
       Courier courier,
-      TableDisk<PoolTable> disk) {
+      Function<String, TableDisk<PoolTable>> disks) {
     this.kind = kind;
-    this.world = world;
-    this.store = store;
-    this.key = key;
+    this.world = context.world();
     this.member = member;
-    var context =
-        new SharedTable.Context(
-            world, store, self, member::ring, member::decider, member.majority());
-    this.shared =
-        SharedTable.open(
-            context,
-            courier,
-            kind.plural(),
-            key,
-            disk,
-            () -> writers.values().forEach(PoolWriter::restart));
+    this.older = new OlderDaemons(member::ring);
+    this.store =
+        new PoolStore(kind, context, member.config().key(), courier, disks, this::onLeading);
+  }
+
+  private void onLeading() {
+    writers.values().forEach(PoolWriter::restart);
+    store.large().ifPresent(LargePools::countAnew);
+  }
+
+  PoolStore store() {
+    return store;
   }
 
   void stop() {
     stopped = true;
-    shared.stop();
-  }
-
-  Optional<String> obstacle() {
-    return shared.obstacle();
+    store.stop();
   }
 
   @Override
@@ -95,13 +87,13 @@ final class PoolKeeper implements CommandForwarder.Executor<LeaderRequest, PoolR
     return Optional.empty();
   }
 
+  /** The parts of a large pool arrive by gossip instead. */
   @Override
   public CompletionStage<?> mergeResult(Request<LeaderRequest> request, Result<PoolResult> result) {
     return result
         .effect()
-        .filter(PoolResult::hasPool)
-        .map(it -> PoolTable.of(List.of(new Pool(it.getPool()))))
-        .<CompletionStage<?>>map(entry -> store.cas(key, held -> held.merge(entry).value()))
+        .filter(it -> it.hasPool() && !it.getLarge())
+        .<CompletionStage<?>>map(it -> store.main().merge(new Pool(it.getPool())))
         .orElseGet(() -> CompletableFuture.completedFuture(""));
   }
 
@@ -110,12 +102,11 @@ final class PoolKeeper implements CommandForwarder.Executor<LeaderRequest, PoolR
     wake();
     // The rule names no entry and changes nothing, so it checks the lead without waiting for a
     // write.
-    return shared
+    return store
+        .main()
+        .shared()
         .applyTo(
-            "",
-            state ->
-                SharedTable.Outcome.unchanged(
-                    submit(request.command().request(), state.table()), state))
+            "", state -> SharedTable.Outcome.unchanged(submit(request.command().request()), state))
         .thenCompose(
             begun ->
                 begun
@@ -125,24 +116,67 @@ final class PoolKeeper implements CommandForwarder.Executor<LeaderRequest, PoolR
                         () -> CompletableFuture.completedFuture(Result.refused("", begun.why()))));
   }
 
-  private CompletionStage<PoolResult> submit(PoolRequest request, PoolTable table) {
-    Pool pool = table.pool(request.getPool());
-    Set<String> silent = shared.silentNodes();
-    if (PoolMember.creates(kind, request, pool)
-        && member.majority().isPresent()
-        && !silent.isEmpty()) {
-      return CompletableFuture.completedFuture(
-          PoolDraft.result(
-              Decision.WAIT,
-              "The voter %s doesn't answer about %s. If it runs an older release, upgrade it."
-                  .formatted(Collections.min(silent), kind.plural())));
+  private CompletionStage<PoolResult> submit(PoolRequest request) {
+    Pool pool = store.latest().pool(request.getPool());
+    Optional<String> unavailable =
+        store.whyUnavailable(pool.name()).or(() -> silentVoter(request, pool));
+    if (unavailable.isPresent()) {
+      return answer(Decision.WAIT, unavailable.get());
+    }
+    if (request.hasRenewal()
+        && store.isLarge(pool.name())
+        && !request.getRenewal().getReadsPieces()) {
+      return answer(
+          Decision.REFUSED,
+          "This daemon is too old for the pool %s, which is large or has data. Upgrade it."
+              .formatted(pool.name()));
+    }
+    if (request.hasPiece() || request.getEdit().getPiecesCount() > 0) {
+      return store
+          .large()
+          .map(large -> upload(large, request, pool))
+          .orElseGet(() -> answer(Decision.REFUSED, "An election has no list."));
     }
     return writerOf(pool).submit(request, pool);
   }
 
+  private Optional<String> silentVoter(PoolRequest request, Pool pool) {
+    Set<String> silent = store.main().shared().silentNodes();
+    return PoolMember.creates(kind, request, pool)
+            && member.majority().isPresent()
+            && !silent.isEmpty()
+        ? Optional.of(
+            "The voter %s doesn't answer about %s. If it runs an older release, upgrade it."
+                .formatted(Collections.min(silent), kind.plural()))
+        : Optional.empty();
+  }
+
+  /** Stores a piece, or applies the edit that names the pieces of an upload. */
+  private CompletionStage<PoolResult> upload(LargePools large, PoolRequest request, Pool pool) {
+    if (request.hasPiece()) {
+      return large.store(List.of(request.getPiece()));
+    }
+    Optional<ItemList> list = large.uploaded(request.getEdit().getPiecesList());
+    if (list.isEmpty()) {
+      return answer(Decision.WAIT, "The leader lacks a piece of the list. Send the list again.");
+    }
+    PoolEdit.Builder edit =
+        request.getEdit().toBuilder()
+            .clearPieces()
+            .clearItems()
+            .clearData()
+            .addAllItems(list.get().names());
+    list.get().names().forEach(item -> edit.addData(list.get().data(item)));
+    return writerOf(pool).submit(request.toBuilder().setEdit(edit).build(), pool);
+  }
+
+  private static CompletionStage<PoolResult> answer(Decision decision, String why) {
+    return CompletableFuture.completedFuture(PoolDraft.result(decision, why));
+  }
+
   private PoolWriter writerOf(Pool pool) {
     return writers.computeIfAbsent(
-        pool.name(), name -> new PoolWriter(world, shared, versions, kind, name));
+        pool.name(), name -> new PoolWriter(world, store, older, versions, kind, name));
   }
 
   /** Starts the timer. A ring without pools and voters has none, and sends no messages. */
@@ -158,17 +192,25 @@ final class PoolKeeper implements CommandForwarder.Executor<LeaderRequest, PoolR
       return;
     }
     world.loop().after(Duration.ofMillis(member.decides() ? 250 : 1_000), this::tick);
-    shared.tick();
-    PoolTable latest = shared.current().orElseGet(() -> store.get(key));
+    store.tick();
+    boolean leads = store.main().isWritable();
+    PoolTable latest = leads ? store.latest() : store.local();
     writers
         .entrySet()
         .removeIf(it -> it.getValue().isIdle() && latest.pool(it.getKey()).isRemoved());
     for (Pool pool : latest.pools()) {
-      if (shared.current().isPresent()) {
+      if (leads && store.whyUnavailable(pool.name()).isEmpty()) {
         writerOf(pool).tick(pool);
       } else {
         writerOf(pool).see(pool);
       }
+    }
+    if (leads && ++ticks % TICKS_PER_SWEEP == 0) {
+      // Without voters, a host that seems to be down may be on the other side of a partition.
+      boolean complete =
+          member.majority().isPresent()
+              || member.ring().instances().stream().noneMatch(one -> one.health().down());
+      store.large().ifPresent(large -> large.sweep(writers::containsKey, complete));
     }
   }
 }

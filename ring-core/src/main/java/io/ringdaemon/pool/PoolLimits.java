@@ -9,11 +9,17 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * What a pool may contain. Each change sends and saves a whole pool, up to four times a second, so
- * pools must stay small.
+ * What a pool may contain. Each change sends and saves a pool's whole entry, up to four times a
+ * second, so entries must stay small. A list that doesn't fit into one makes a {@linkplain
+ * LargePools large pool}.
  */
 public final class PoolLimits {
-  public static final int MAX_ITEMS = 4_096;
+  public static final int MAX_ITEMS = 10_000;
+  public static final int MAX_DATA_BYTES = 1 << 10;
+
+  /** Of all names and data of a list. */
+  public static final int MAX_LIST_BYTES = 4 << 20;
+
   public static final int MAX_WORKERS = 100;
   public static final int MAX_ITEM_BYTES = 200;
   public static final int MAX_ID_BYTES = 128;
@@ -30,15 +36,34 @@ public final class PoolLimits {
   static final int MAX_TABLE_BYTES = 256 << 10;
   static final int MAX_ELECTIONS_BYTES = 1 << 20;
 
-  /** Leaves room for {@link #MAX_WORKERS} with names of the usual length. */
-  private static final int MAX_LIST_BYTES = 44 << 10;
+  /**
+   * Of the entries of all large pools. That bounds their items, each of which takes a few hundred
+   * bytes of heap.
+   */
+  static final int MAX_LARGE_TABLE_BYTES = 512 << 10;
 
-  static final int MAX_FAILURE_BYTES = 2 << 10;
+  /**
+   * Holds the longest list three times: the old one, the new one, and the items that are taken off.
+   */
+  static final int MAX_PIECES_BYTES = 13 << 20;
+
+  /**
+   * A list in an entry. This leaves room for {@link #MAX_WORKERS} with names of the usual length.
+   */
+  private static final int MAX_INLINE_BYTES = 44 << 10;
+
+  private static final int MAX_INLINE_ITEMS = 4_096;
+
+  /**
+   * Reasons beyond this are dropped, the oldest first. Like histories, they may exceed an entry's
+   * limit.
+   */
+  static final int MAX_FAILURE_BYTES = 16 << 10;
 
   // The most that these take when encoded, whatever their values are.
   private static final int GRANT_BYTES = 8;
   private static final int WORKER_STATE_BYTES = 56;
-  private static final int HEAD_BYTES = 200;
+  private static final int HEAD_BYTES = 2_248;
 
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9._@:-]{0,127}");
   private static final Pattern INCARNATION = Pattern.compile("[A-Za-z0-9._-]{1,64}");
@@ -70,17 +95,34 @@ public final class PoolLimits {
         && Printable.text(text).equals(text);
   }
 
-  private static int bytes(String text) {
+  static int bytes(String text) {
     return text.getBytes(StandardCharsets.UTF_8).length;
   }
 
-  /** Why a list doesn't fit into a pool; empty if it does. */
-  public static Optional<String> tooLong(List<String> items) {
-    return items.size() <= MAX_ITEMS && listBytes(items) <= MAX_LIST_BYTES
-        ? Optional.empty()
-        : Optional.of(
-            "A list of %d such items is too long. A pool has room for about 1,000 names of 32 bytes, or 4,096 items by --count. Use shorter names, or hash your things onto a count."
-                .formatted(items.size()));
+  public static boolean isData(String text) {
+    return bytes(text) <= MAX_DATA_BYTES
+        && text.indexOf(0) < 0; // no environment can hold that character
+  }
+
+  /** Why a list with so many items and bytes of names and data is too long; empty if it isn't. */
+  public static Optional<String> tooLong(int items, long bytes) {
+    if (items > MAX_ITEMS) {
+      return Optional.of(
+          "A list of %d items is too long: a pool has up to 10,000. Use several pools, or hash your things onto a --count."
+              .formatted(items));
+    }
+    return bytes > MAX_LIST_BYTES
+        ? Optional.of(
+            "The names and data of the list have %d KiB, but the limit is 4,096. Leave out columns, or use several pools."
+                .formatted(bytes >> 10))
+        : Optional.empty();
+  }
+
+  /** Whether a list can be kept in its pool's entry, as the first release with pools keeps all. */
+  static boolean fitsInline(ItemList list) {
+    return list.names().size() <= MAX_INLINE_ITEMS
+        && !list.hasData()
+        && listBytes(list.names()) <= MAX_INLINE_BYTES;
   }
 
   /** How many of the first items are "0", "1" and so on. Only that number is stored of them. */
@@ -98,11 +140,12 @@ public final class PoolLimits {
         + items.stream().skip(counted(items)).mapToInt(item -> bytes(item) + 3).sum();
   }
 
-  /** The size that a pool can reach without new items or workers. */
-  static int poolBytes(List<String> items, Collection<PoolWorker> workers) {
+  /**
+   * The size that a pool's entry can reach without new items or workers, as long as nothing fails.
+   */
+  static int poolBytes(Pool.Items items, boolean large, Collection<PoolWorker> workers) {
     return HEAD_BYTES
-        + MAX_FAILURE_BYTES
-        + listBytes(items)
+        + (large ? items.size() * GRANT_BYTES : listBytes(items.all()))
         + workers.stream().mapToInt(PoolLimits::workerBytes).sum();
   }
 

@@ -1,6 +1,5 @@
 package io.ringdaemon.pool;
 
-import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.KvStore;
 import io.ringdaemon.member.LeaderCommands;
 import io.ringdaemon.member.RingMember;
@@ -9,11 +8,12 @@ import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.pool.PoolCodec.LeaderRequest;
 import io.ringdaemon.proto.PoolEdit;
 import io.ringdaemon.proto.PoolEpochs;
+import io.ringdaemon.proto.PoolPositions;
 import io.ringdaemon.proto.PoolRequest;
 import io.ringdaemon.proto.PoolResult;
 import io.ringdaemon.proto.PoolResult.Decision;
 import io.ringdaemon.proto.PoolWorker;
-import io.ringdaemon.ring.Instance;
+import io.ringdaemon.table.SharedTable;
 import io.ringdaemon.table.TableDisk;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.time.World;
@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -44,6 +45,9 @@ import java.util.stream.Stream;
 public final class PoolMember {
   /** A request is repeated this long, which outlasts a planned change of leader. */
   private static final long PATIENCE = 2_000;
+
+  /** The same for each step of an upload, which is too much work to begin again. */
+  private static final long UPLOAD_PATIENCE = 20_000;
 
   private static final Duration RETRY = Duration.ofMillis(250);
 
@@ -63,7 +67,6 @@ public final class PoolMember {
   private static final long BATCH_INTERVAL = 1_000;
 
   private static final int MANY_WORKERS = 20;
-  private static final int MAX_NAMES = 10;
 
   private static final Duration REPORT_INTERVAL = Duration.ofSeconds(2);
 
@@ -73,7 +76,8 @@ public final class PoolMember {
   private final RingMember member;
   private final PoolKeeper keeper;
   private final LeaderCommands<LeaderRequest, PoolResult> commands;
-  private final KvStore.Watch watch;
+  private final List<KvStore.Watch> watches;
+  private final OlderDaemons older;
   private final Set<Renewal> held = new LinkedHashSet<>();
   private final LocalLeads leads = new LocalLeads();
   private final HighestEpochs epochs = new HighestEpochs();
@@ -81,6 +85,7 @@ public final class PoolMember {
   private boolean reporting; // outdated grants were reported, and will be looked for again
   private boolean stopped;
   private volatile PoolTable table = PoolTable.EMPTY;
+  private volatile Set<String> incomplete = Set.of();
 
   /** A worker's request. */
   private final class Renewal {
@@ -100,6 +105,7 @@ public final class PoolMember {
           .getWorkerBuilder()
           .setNode(self.name())
           .setDrained(member.drained());
+      request.getRenewalBuilder().setReadsPieces(true);
       return request.build();
     }
 
@@ -126,7 +132,7 @@ public final class PoolMember {
     }
   }
 
-  /** Starts to take part. */
+  /** Starts to take part. {@code disks} has one for each of the kind's {@link PoolKind#tables}. */
   public PoolMember(
       PoolKind kind,
       World world,
@@ -134,24 +140,29 @@ public final class PoolMember {
       NodeLife self,
       RingMember member,
       Courier courier,
-      TableDisk<PoolTable> disk) {
-    Key<PoolTable> key = new Key<>(member.config().key() + "/" + kind.plural(), PoolCodec.INSTANCE);
+      Function<String, TableDisk<PoolTable>> disks) {
     this.kind = kind;
     this.world = world;
     this.self = self;
     this.member = member;
-    this.keeper = new PoolKeeper(kind, world, store, key, self, member, courier, disk);
+    this.older = new OlderDaemons(member::ring);
+    var context =
+        new SharedTable.Context(
+            world, store, self, member::ring, member::decider, member.majority());
+    this.keeper = new PoolKeeper(kind, context, member, courier, disks);
     this.commands =
         member.deciderCommands(
-            key.name(),
+            keeper.store().main().key().name(),
             courier,
             keeper,
             new PoolCodec.Commands(),
             result -> PoolCodec.memory(result.getSerializedSize()));
-    this.watch = store.watch(key, this::onTable);
+    this.watches = keeper.store().watch(this::onTable);
   }
 
-  private void onTable(PoolTable value) {
+  private void onTable() {
+    PoolTable value = keeper.store().local();
+    incomplete = keeper.store().large().map(LargePools::incomplete).orElse(Set.of());
     PoolTable before = table;
     table = value;
     // With voters, even an empty table is stored, so a voter without one is known to have lost its
@@ -219,7 +230,7 @@ public final class PoolMember {
 
   public void stop() {
     stopped = true;
-    watch.cancel();
+    watches.forEach(KvStore.Watch::cancel);
     commands.stop();
     keeper.stop();
   }
@@ -231,7 +242,7 @@ public final class PoolMember {
 
   /** Why this node leads but can't change pools; empty if it can. Any thread. */
   public Optional<String> obstacle() {
-    return keeper.obstacle();
+    return keeper.store().obstacle();
   }
 
   /**
@@ -239,14 +250,15 @@ public final class PoolMember {
    * thread.
    */
   public List<String> olderDaemons() {
-    return olderThan(kind.firstProtocol());
+    return older.before(kind.firstProtocol());
   }
 
-  private List<String> olderThan(long protocol) {
-    return member.ring().instances().stream()
-        .filter(one -> one.desc().protocol() > 0 && one.desc().protocol() < protocol)
-        .map(Instance::id)
-        .toList();
+  /**
+   * The large pools of which this node lacks a part, and which {@link #table} therefore lacks. Any
+   * thread.
+   */
+  public Set<String> incomplete() {
+    return incomplete;
   }
 
   /** Whether a request may create {@code pool}. */
@@ -259,21 +271,16 @@ public final class PoolMember {
 
   /** Refuses to create what some daemon couldn't keep if it led. */
   private Optional<PoolResult> refusal(PoolRequest request) {
-    if (!creates(kind, request, table.pool(request.getPool()))) {
+    Pool pool = table.pool(request.getPool());
+    if (!pool.isLarge() && (request.getEdit().getDataCount() > 0 || Uploads.isNeeded(request))) {
+      return older.refusalOfLargePool();
+    }
+    if (!creates(kind, request, pool)) {
       return Optional.empty();
     }
-    // The release that brought elections also brought CREATE.
-    boolean byProgram = request.getEdit().getVerb() == PoolEdit.Verb.CREATE;
-    List<String> older = byProgram ? olderThan(PoolKind.ELECTION.firstProtocol()) : olderDaemons();
-    return older.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            PoolDraft.result(
-                Decision.REFUSED,
-                "These daemons run an older release without %s: %s. Upgrade all daemons first, or forget those that are gone."
-                    .formatted(
-                        byProgram ? "pools that programs create" : kind.plural(),
-                        String.join(", ", older.stream().limit(MAX_NAMES).toList()))));
+    return request.getEdit().getVerb() == PoolEdit.Verb.CREATE
+        ? older.refusal(OlderDaemons.KNOWS_LARGE_POOLS, "pools that programs create")
+        : older.refusal(kind.firstProtocol(), kind.plural());
   }
 
   /**
@@ -282,7 +289,30 @@ public final class PoolMember {
    */
   public void submit(PoolRequest request, CompletableFuture<PoolResult> answer) {
     onRequest(request);
-    refusal(request).ifPresentOrElse(answer::complete, () -> attempt(request, millis(), answer));
+    Optional<PoolResult> refusal = refusal(request);
+    if (refusal.isPresent()) {
+      answer.complete(refusal.get());
+      return;
+    }
+    long patience = Uploads.isNeeded(request) ? UPLOAD_PATIENCE : PATIENCE;
+    Function<PoolRequest, CompletionStage<PoolResult>> send =
+        step -> attempt(step, millis() + patience, answer);
+    (Uploads.isNeeded(request) ? new Uploads(send).upload(request) : send.apply(request))
+        .thenAccept(result -> answerWhenShown(result, millis() + PATIENCE, answer));
+  }
+
+  /**
+   * Gives gossip some time to bring a large pool here, so that the client's next request sees it.
+   */
+  private void answerWhenShown(
+      PoolResult result, long until, CompletableFuture<PoolResult> answer) {
+    if (result.getLarge()
+        && table.pool(result.getPool().getName()).version() < result.getPool().getIndex()
+        && millis() < until) {
+      world.loop().after(CATCH_UP_PAUSE, () -> answerWhenShown(result, until, answer));
+    } else {
+      answer.complete(result);
+    }
   }
 
   private void onRequest(PoolRequest request) {
@@ -300,17 +330,18 @@ public final class PoolMember {
     renewal.answer.complete(result);
   }
 
-  private void attempt(PoolRequest request, long began, CompletableFuture<PoolResult> answer) {
-    send(request)
-        .thenAccept(
+  /** Repeats a request until there is a decision, the time is up, or its client has gone. */
+  private CompletionStage<PoolResult> attempt(
+      PoolRequest request, long until, CompletableFuture<PoolResult> client) {
+    return send(request)
+        .thenCompose(
             result -> {
-              if (result.getDecision() == Decision.WAIT
-                  && millis() - began < PATIENCE
-                  && !answer.isDone()) {
-                world.loop().after(RETRY, () -> attempt(request, began, answer));
-              } else {
-                answer.complete(result);
+              if (result.getDecision() != Decision.WAIT || millis() >= until || client.isDone()) {
+                return CompletableFuture.completedFuture(result);
               }
+              CompletableFuture<Void> pause = new CompletableFuture<>();
+              world.loop().after(RETRY, () -> pause.complete(null));
+              return pause.thenCompose(over -> attempt(request, until, client));
             });
   }
 
@@ -363,6 +394,7 @@ public final class PoolMember {
     }
     long sent = millis();
     send(renewal.request())
+        .thenApply(result -> named(renewal.asked.getPool(), result))
         .thenAccept(
             result -> {
               boolean done = result.getDecision() == Decision.DONE;
@@ -381,6 +413,25 @@ public final class PoolMember {
                     done ? result.toBuilder().setLease(result.getLease() + delay).build() : result);
               }
             });
+  }
+
+  private PoolResult named(String pool, PoolResult result) {
+    PoolPositions positions = result.getPositions();
+    return !result.hasPositions()
+        ? result
+        : keeper
+            .store()
+            .large()
+            .flatMap(
+                large ->
+                    large.localItems(
+                        pool, positions.getPiecesList(), positions.getUnlistedPiecesList()))
+            .flatMap(items -> Answers.named(result, items))
+            .orElseGet(
+                () ->
+                    PoolDraft.result(
+                        Decision.WAIT,
+                        "The list of the pool %s hasn't reached this daemon yet.".formatted(pool)));
   }
 
   /** Never fails. */

@@ -40,12 +40,18 @@ public final class PoolTable extends EntryMap<PoolEntry, PoolTable> {
         .orElseGet(() -> new Pool(PoolRecord.newBuilder().setName(name).setRemoved(true).build()));
   }
 
-  /** How large the pool or election {@code name} may become beside the others. */
-  int roomFor(String name, PoolKind kind) {
-    List<Pool> others = pools().stream().filter(pool -> !pool.name().equals(name)).toList();
+  /**
+   * How large the entry of {@code name} may become beside the others, if it is that of a large pool
+   * or not.
+   */
+  int roomFor(String name, PoolKind kind, boolean large) {
+    List<Pool> others =
+        pools().stream()
+            .filter(pool -> !pool.name().equals(name) && pool.isLarge() == large)
+            .toList();
     int used = others.stream().mapToInt(Pool::bytes).sum();
     return switch (kind) {
-      case POOL -> PoolLimits.MAX_TABLE_BYTES - used;
+      case POOL -> (large ? PoolLimits.MAX_LARGE_TABLE_BYTES : PoolLimits.MAX_TABLE_BYTES) - used;
       case ELECTION ->
           others.size() < PoolLimits.MAX_ELECTIONS ? PoolLimits.MAX_ELECTIONS_BYTES - used : 0;
     };

@@ -6,7 +6,9 @@ import io.ringdaemon.lease.LeaseTimers;
 import io.ringdaemon.proto.PoolWorker;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /**
  * Measures on one node how long the workers of a pool have been silent, marked or paused, and how
@@ -19,8 +21,10 @@ final class PoolTimers {
   /** The first assignment waits this long for more workers, so that items don't move right away. */
   private static final long GATHERING = 3_000;
 
-  /** A failing item has recovered once a worker has kept it this long. */
-  private static final long RECOVERY = 60_000;
+  /**
+   * A worker that hasn't been blamed for this long after its pause begins with a short one again.
+   */
+  private static final long FORGIVEN = 600_000;
 
   /**
    * Longer than a daemon delays a renewal, so that one of a dead process isn't taken for a sign of
@@ -52,8 +56,11 @@ final class PoolTimers {
 
   private final LeaseTimers<Incarnation, Mark> leases = new LeaseTimers<>(MAX_TIMERS);
   private final LeaseTimers<String, Long> pauses = new LeaseTimers<>(MAX_TIMERS);
-  private final LeaseTimers<String, Long> recoveries = new LeaseTimers<>(PoolLimits.MAX_ITEMS);
-  private final LeaseTimers<String, Long> recalls = new LeaseTimers<>(PoolLimits.MAX_ITEMS);
+
+  /** Since when each version has been known that has granted or paused an item with a setback. */
+  private final LeaseTimers<Long, Long> versions = new LeaseTimers<>(PoolLimits.MAX_ITEMS);
+
+  private final LeaseTimers<String, Long> recalls = new LeaseTimers<>(2 * PoolLimits.MAX_ITEMS);
 
   /** When each process first asked for an ID that was taken. */
   private final Map<Incarnation, Long> rivals = BoundedMap.lru(MAX_TIMERS);
@@ -86,9 +93,10 @@ final class PoolTimers {
     boolean due = gatheringSince.isPresent() && now - gatheringSince.getAsLong() >= GATHERING;
     for (PoolWorker worker : pool.workers()) { // ask about all, because that starts their timers
       due |= isOver(worker, now) || needsMark(worker, now);
-      due |= hasSatOutPause(worker, now);
+      due |= hasSatOutPause(worker, now) || isForgiven(worker, now);
     }
     due |= !newlyStuck(pool, now).isEmpty() || isAbandoned(pool, now);
+    due |= !resumed(pool, now).isEmpty();
     return !recovered(pool, now).isEmpty() || due;
   }
 
@@ -96,14 +104,17 @@ final class PoolTimers {
   void expire(Pool pool, PoolDraft draft, long now) {
     for (PoolWorker worker : draft.workers()) {
       if (isOver(worker, now)) {
-        draft.drop(worker.getId());
+        draft.expire(worker);
       } else if (needsMark(worker, now)) {
         draft.mark(worker.getId());
       } else if (hasSatOutPause(worker, now)) {
         draft.endPause(worker.getId());
+      } else if (isForgiven(worker, now)) {
+        draft.forgive(worker.getId());
       }
     }
-    recovered(pool, now).forEach(draft::recover);
+    draft.recover(recovered(pool, now));
+    resumed(pool, now).forEach(draft::resume);
     newlyStuck(pool, now).forEach(draft::markStuck);
     if (isAbandoned(pool, now) && draft.workers().isEmpty()) {
       draft.remove();
@@ -157,29 +168,56 @@ final class PoolTimers {
         && pauses.sinceMark(worker.getId(), worker.getPaused(), now) > worker.getPause();
   }
 
+  private boolean isForgiven(PoolWorker worker, long now) {
+    return worker.getPaused() == 0
+        && worker.getPause() > 0
+        && pauses.sinceMark(worker.getId(), 0L, now) > FORGIVEN;
+  }
+
   private Map<String, Grant> newlyStuck(Pool pool, long now) {
     Map<String, Grant> stuck = new HashMap<>();
-    pool.grants()
-        .forEach(
-            (item, grant) -> {
-              if (grant.recalled()
-                  && !pool.stuck().contains(item)
-                  && recalls.sinceMark(item, grant.epoch(), now)
-                      > pool.worker(grant.worker()).orElseThrow().getStopTime() + STUCK_MARGIN) {
-                stuck.put(item, grant);
-              }
-            });
+    for (String item : pool.recalled()) {
+      Grant grant = Objects.requireNonNull(pool.grants().get(item));
+      if (!pool.stuck().contains(item)
+          && recalls.sinceMark(item, grant.epoch(), now)
+              > pool.worker(grant.worker()).orElseThrow().getStopTime() + STUCK_MARGIN) {
+        stuck.put(item, grant);
+      }
+    }
     return stuck;
   }
 
   private Map<String, Grant> recovered(Pool pool, long now) {
     Map<String, Grant> recovered = new HashMap<>();
+    // An older leader leaves failing items without a history.
+    Stream.concat(
+            pool.failing().stream(),
+            pool.histories().keySet().stream().filter(item -> pool.history(item).isOnProbation()))
+        .forEach(
+            item -> {
+              Grant grant = pool.grants().get(item);
+              if (grant != null
+                  && age(grant.epoch(), now) > pool.history(item).probation().toMillis()
+                  && pool.holder(item).isPresent()) {
+                recovered.put(item, grant);
+              }
+            });
+    return recovered;
+  }
+
+  /** The items whose pause is over, each with the version that paused it. */
+  private Map<String, Long> resumed(Pool pool, long now) {
+    Map<String, Long> resumed = new HashMap<>();
     for (String item : pool.failing()) {
-      Grant grant = pool.grants().get(item);
-      if (grant != null && recoveries.sinceMark(item, grant.epoch(), now) > RECOVERY) {
-        recovered.put(item, grant);
+      History history = pool.history(item);
+      if (history.pausedAt() != 0 && age(history.pausedAt(), now) >= history.pause() * 1_000L) {
+        resumed.put(item, history.pausedAt());
       }
     }
-    return recovered;
+    return resumed;
+  }
+
+  private long age(long version, long now) {
+    return versions.sinceMark(version, version, now);
   }
 }

@@ -1,6 +1,7 @@
 package io.ringdaemon.pool;
 
 import io.ringdaemon.command.Result;
+import io.ringdaemon.proto.PoolRecord;
 import io.ringdaemon.proto.PoolRequest;
 import io.ringdaemon.proto.PoolResult;
 import io.ringdaemon.proto.PoolResult.Decision;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -45,10 +47,11 @@ final class PoolWriter {
   private record Waiting(PoolRequest request, CompletableFuture<PoolResult> answer) {}
 
   /** A version, and the decisions on the requests that it contains. */
-  private record Written(Pool pool, List<PoolResult> decisions) {}
+  private record Written(Pool pool, boolean large, List<PoolResult> decisions) {}
 
   private final World world;
-  private final SharedTable<PoolTable> shared;
+  private final PoolStore store;
+  private final OlderDaemons older;
   private final VersionNumbers versions;
   private final String name;
   private final PoolKind kind;
@@ -73,14 +76,16 @@ final class PoolWriter {
 
   PoolWriter(
       World world,
-      SharedTable<PoolTable> shared,
+      PoolStore store,
+      OlderDaemons older,
       VersionNumbers versions,
       PoolKind kind,
       String name) {
     this.kind = kind;
     this.timers = new PoolTimers(kind);
     this.world = world;
-    this.shared = shared;
+    this.store = store;
+    this.older = older;
     this.versions = versions;
     this.name = name;
     this.wroteAt = millis() - MIN_INTERVAL;
@@ -128,7 +133,7 @@ final class PoolWriter {
           answered.put(worker.getId(), request);
           writeSoon();
         }
-        return CompletableFuture.completedFuture(PoolDraft.answer(kind, stored, worker));
+        return CompletableFuture.completedFuture(Answers.of(kind, stored, request.getRenewal()));
       }
     }
     if (waitingBytes > MAX_WAITING_BYTES) {
@@ -168,32 +173,112 @@ final class PoolWriter {
 
   private void write() {
     List<Waiting> batch = List.copyOf(waiting);
-    List<PoolRequest> renewals = List.copyOf(answered.values());
     waiting.clear();
     waitingBytes = 0;
-    answered.clear();
     wroteAt = millis();
-    shared
-        .applyTo(name, state -> nextVersion(state, renewals, batch))
+    boolean large = store.isLarge(name);
+    List<Waiting> edits =
+        batch.stream().filter(it -> it.request.hasEdit() || it.request.hasRemove()).toList();
+    if (edits.isEmpty() || store.large().isEmpty()) {
+      write(batch, large);
+      return;
+    }
+    // A version may only name pieces that are stored, so try the edits first.
+    PoolDraft trial = new PoolDraft(kind, store.latest(), name, large, 0, 0);
+    edits.forEach(it -> trial.apply(it.request));
+    if (!trial.isLarge()) {
+      write(batch, false);
+      return;
+    }
+    storePieces(trial, large)
+        .thenAccept(
+            result -> {
+              if (result.getDecision() == Decision.DONE) {
+                write(batch, true);
+              } else {
+                edits.forEach(it -> it.answer.complete(result));
+                write(
+                    batch.stream().filter(it -> !it.answer.isDone()).toList(), store.isLarge(name));
+              }
+            });
+  }
+
+  private CompletionStage<PoolResult> storePieces(PoolDraft trial, boolean wasLarge) {
+    return older
+        .refusalOfLargePool()
+        .filter(any -> !wasLarge)
+        .<CompletionStage<PoolResult>>map(CompletableFuture::completedFuture)
+        .orElseGet(
+            () -> store.large().orElseThrow().storePieces(trial.items(), store.latest().pool(name)))
+        .exceptionally(
+            failure ->
+                PoolDraft.result(
+                    Decision.WAIT, "The list isn't stored: " + Failures.message(failure) + "."));
+  }
+
+  private void write(List<Waiting> batch, boolean large) {
+    List<PoolRequest> renewals = List.copyOf(answered.values());
+    answered.clear();
+    (large
+            ? writeLarge(renewals, batch)
+            : store
+                .main()
+                .shared()
+                .applyTo(name, state -> nextVersion(state, false, renewals, batch)))
         .exceptionally(failure -> Result.refused("", Failures.message(failure)))
         .thenAccept(result -> onWritten(result, batch));
   }
 
-  private SharedTable.Outcome<PoolTable, Written> nextVersion(
-      SharedTable.State<PoolTable> state, List<PoolRequest> renewals, List<Waiting> batch) {
-    Pool before = state.table().pool(name);
+  private CompletionStage<Result<Optional<Written>>> writeLarge(
+      List<PoolRequest> renewals, List<Waiting> batch) {
+    LargePools large = store.large().orElseThrow();
+    Pool inMain = store.main().latest().pool(name);
+    if (!large.has(name)) {
+      // Until its placeholder is written, the latest version doesn't show whom the next one drops.
+      confirmed = null;
+    }
+    return large
+        .entries()
+        .shared()
+        .applyTo(name, state -> nextVersion(state, true, renewals, batch))
+        .thenCompose(
+            result ->
+                result.effect().flatMap(written -> written).isEmpty()
+                    ? CompletableFuture.completedFuture(result)
+                    : large
+                        .storePlaceholder(inMain, result.effect().orElseThrow().orElseThrow().pool)
+                        .thenApply(
+                            placed ->
+                                placed.effect().orElse(false)
+                                    ? result
+                                    : Result.refused("", placed.why())));
+  }
+
+  /** The result is empty if the version doesn't belong into this table, or can't be made now. */
+  private SharedTable.Outcome<PoolTable, Optional<Written>> nextVersion(
+      SharedTable.State<PoolTable> state,
+      boolean large,
+      List<PoolRequest> renewals,
+      List<Waiting> batch) {
+    if (!store.main().isWritable()
+        || store.whyUnavailable(name).isPresent()
+        || (store.isLarge(name) && !large)) {
+      return SharedTable.Outcome.unchanged(Optional.empty(), state);
+    }
+    PoolTable table = store.latest();
+    Pool before = table.pool(name);
     checkOwn(before);
     Instant now = world.now();
+    PoolRecord leftover =
+        state.table().pool(name).record(); // of an earlier attempt to make it large
+    long last =
+        Math.max(
+            leftover.getIndex(), before.isRemoved() ? table.highestVersion() : before.version());
+    long term =
+        Math.max(state.votedEpoch(), Math.max(leftover.getTerm(), before.record().getTerm()));
     PoolDraft draft =
         new PoolDraft(
-            kind,
-            before,
-            Math.max(state.votedEpoch(), before.record().getTerm()),
-            versions.next(
-                name,
-                before.isRemoved() ? state.table().highestVersion() : before.version(),
-                now.toEpochMilli()),
-            state.table().roomFor(name, kind));
+            kind, table, name, large, term, versions.next(name, last, now.toEpochMilli()));
     renewals.forEach(draft::apply);
     List<PoolResult> decisions = batch.stream().map(it -> draft.apply(it.request)).toList();
     timers.expire(before, draft, millis());
@@ -201,50 +286,48 @@ final class PoolWriter {
       draft.assign();
     }
     Pool after = draft.build(Math.max(before.record().getTimestamp(), now.getEpochSecond()));
+    if (draft.isLarge() != large || (large && !store.large().orElseThrow().hasPieces(after))) {
+      return SharedTable.Outcome.unchanged(Optional.empty(), state);
+    }
     if (after.differsOnlyInVersion(before) && (confirmed != null || before.isRemoved())) {
-      return SharedTable.Outcome.unchanged(new Written(before, decisions), state);
+      return SharedTable.Outcome.unchanged(
+          Optional.of(new Written(before, large, decisions)), state);
     }
     proposed = after;
-    return new SharedTable.Outcome<>(
-        new Written(after, decisions),
-        state.table().with(new PoolEntry(after)),
-        PoolTable.of(List.of(after)),
-        Map.of());
+    return StoredTable.writing(
+        List.of(after), Optional.of(new Written(after, large, decisions)), state);
   }
 
-  private void onWritten(Result<Written> result, List<Waiting> batch) {
+  private void onWritten(Result<Optional<Written>> result, List<Waiting> batch) {
     writing = false;
-    result
-        .effect()
+    Optional<Written> written = result.effect().flatMap(it -> it);
+    written
         .map(Written::pool)
         .filter(pool -> pool.equals(proposed))
         .ifPresent(pool -> confirmed = pool);
+    String why = result.why().isEmpty() ? "the pool has changed meanwhile" : result.why();
     for (int i = 0; i < batch.size(); i++) {
       Waiting asked = batch.get(i);
-      int position = i;
       asked.answer.complete(
-          result
-              .effect()
-              .map(written -> answer(asked.request, written.decisions.get(position), written.pool))
-              .orElseGet(
-                  () ->
-                      PoolDraft.result(
-                          Decision.WAIT, "The change may not be stored: " + result.why() + ".")));
+          written.isPresent()
+              ? answer(asked.request, written.get().decisions.get(i), written.get())
+              : PoolDraft.result(Decision.WAIT, "The change may not be stored: " + why + "."));
     }
     if (!waiting.isEmpty() || !answered.isEmpty()) {
       writeSoon();
     }
   }
 
-  private PoolResult answer(PoolRequest request, PoolResult decision, Pool stored) {
+  private PoolResult answer(PoolRequest request, PoolResult decision, Written written) {
+    Pool stored = written.pool;
     PoolWorker asking = request.getRenewal().getWorker();
     return switch (decision.getDecision()) {
       case DONE ->
           request.hasRenewal()
-              ? PoolDraft.answer(kind, stored, asking)
+              ? Answers.of(kind, stored, request.getRenewal())
               : request.hasLeave() || request.hasEvict()
                   ? decision
-                  : decision.toBuilder().setPool(stored.record()).build();
+                  : decision.toBuilder().setPool(stored.record()).setLarge(written.large).build();
       case ID_TAKEN -> refuseOrWait(decision, stored, asking);
       default -> decision;
     };

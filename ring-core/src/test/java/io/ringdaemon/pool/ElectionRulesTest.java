@@ -33,10 +33,8 @@ class ElectionRulesTest {
   }
 
   private PoolResult join(String election, int number) {
-    PoolKind kind = PoolKind.ELECTION;
-    var draft =
-        new PoolDraft(kind, table.pool(election), 1, ++version, table.roomFor(election, kind));
-    PoolResult result =
+    var draft = new PoolDraft(PoolKind.ELECTION, table, election, false, 1, ++version);
+PoolResult result =
         draft.apply(renewal(election, PoolRenewal.newBuilder().setWorker(candidate(number))));
     table = table.with(new PoolEntry(draft.build(1_800_000_000)));
     return result;

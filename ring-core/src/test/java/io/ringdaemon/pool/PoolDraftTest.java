@@ -1,5 +1,7 @@
 package io.ringdaemon.pool;
 
+import java.util.Collections;
+import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -25,10 +27,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PoolDraftTest {
   private Pool pool = PoolTable.EMPTY.pool("p");
   private long version = 1_800_000_000_000L;
-  private int room = PoolLimits.MAX_TABLE_BYTES;
+  private PoolTable others = PoolTable.EMPTY;
 
   private PoolResult apply(PoolRequest.Builder request) {
-    PoolDraft draft = new PoolDraft(PoolKind.POOL, pool, 1_800_000_000, ++version, room);
+    PoolDraft draft = new PoolDraft(PoolKind.POOL, others.with(new PoolEntry(pool)), pool.name(), pool.isLarge(), 1_800_000_000, ++version);
     PoolResult result = draft.apply(request.build());
     draft.assign();
     pool = draft.build(1_800_000_000);
@@ -69,10 +71,12 @@ class PoolDraftTest {
   @ParameterizedTest
   @Tag("slow")
   @ValueSource(booleans = {false, true})
-  void theLargestPoolsFitAndAreReadBack(boolean counted) {
-    list(counted ? Pool.numbers(PoolLimits.MAX_ITEMS) : names("a"));
+  void theLargestListsInAnEntryFitAndAreReadBack(boolean counted) {
+    list(counted ? Pool.numbers(4_096) : names("a"));
     hire(PoolLimits.MAX_WORKERS);
-    Map<String, Long> all = new HashMap<>();
+    assertThat(pool.isLarge()).isFalse();
+ assertThat(pool.record().getSerializedSize()).isLessThanOrEqualTo(pool.bytes());
+Map<String, Long> all = new HashMap<>();
     pool.grantsOf(pool.workers().get(0).getId())
         .forEach((item, grant) -> all.put(item, grant.epoch()));
     renew(0, 1, all);
@@ -81,7 +85,7 @@ class PoolDraftTest {
 
     PoolTable table = PoolTable.of(List.of(pool));
     byte[] bytes = PoolCodec.INSTANCE.encode(table);
-    assertThat(bytes.length).isLessThanOrEqualTo(pool.bytes());
+    assertThat(bytes.length).as("what the first release with pools reads").isLessThan(256 << 10);
     assertThat(pool.bytes()).isLessThanOrEqualTo(PoolLimits.MAX_POOL_BYTES);
     assertThat(PoolCodec.INSTANCE.decode(bytes)).isEqualTo(table);
     assertThat(list(pool.items().subList(0, 64)).getDecision())
@@ -90,14 +94,70 @@ class PoolDraftTest {
   }
 
   @Test
-  void whatDoesNotFitIsRefused() {
+  void aListThatDoesNotFitIntoItsEntryIsKeptInPiecesAndAMoveNamesTheSameOnes() {
     list(names("a"));
     hire(1);
-    assertThat(list(names("b")).getReason()).contains("64 KiB", "remove the old items first");
-    room = pool.bytes();
-    assertThat(renew(1, 0, Map.of()).getReason()).contains("256 KiB");
-    assertThat(pool.items()).isEqualTo(names("a"));
-    assertThat(pool.workers()).hasSize(1);
+    assertThat(list(names("b")).getDecision()).isEqualTo(Decision.DONE);
+    assertThat(pool.isLarge()).as("beside the items that are still held").isTrue();
+    assertThat(pool.record().getNamesList()).isEmpty();
+    List<String> pieces = pool.record().getPiecesList();
+    renew(1, 0, Map.of());
+    renew(1, 1, Map.of());
+    assertThat(pool.grantsOf("worker-0000000000001")).hasSize(100);
+    assertThat(pool.record().getPiecesList()).isEqualTo(pieces);
+
+    list(names("b").subList(1, 1_000));
+    assertThat(pool.record().getPiecesList()).filteredOn(id -> !pieces.contains(id)).hasSize(1);
+  }
+
+  @Test
+  @Tag("slow")
+  void whatDoesNotFitIsRefused() {
+    assertThat(list(Pool.numbers(10_001)).getReason()).contains("up to 10,000");
+    for (int i = 0; i < 6; i++) {
+      pool = PoolTable.EMPTY.pool("p" + i);
+      assertThat(list(Pool.numbers(10_000)).getDecision()).isEqualTo(Decision.DONE);
+      others = others.with(new PoolEntry(pool));
+    }
+    pool = PoolTable.EMPTY.pool("p");
+    assertThat(list(Pool.numbers(10_000)).getReason()).contains("about 60,000");
+    assertThat(pool.isRemoved()).isTrue();
+  }
+
+  @Test
+  void otherDataRestartsItsItemAlone() {
+    PoolEdit.Builder edit = PoolEdit.newBuilder().addAllItems(List.of("door", "yard")).addAllData(List.of("1", "2"));
+    apply(PoolRequest.newBuilder().setEdit(edit));
+    hire(1);
+    apply(PoolRequest.newBuilder().setEdit(PoolEdit.newBuilder().setVerb(PoolEdit.Verb.ADD).addItems("door")));
+    apply(PoolRequest.newBuilder().setEdit(edit.setData(1, "3")));
+    assertThat(pool.recalled()).containsExactly("yard");
+    assertThat(pool.items().stream().map(pool::data)).containsExactly("1", "3");
+  }
+
+  @Test
+  void anAnswerNamesNoItemsThatTheWorkerHas() {
+    list(List.of("door"));
+    hire(1);
+    PoolRenewal.Builder renewal = PoolRenewal.newBuilder().setWorker(pool.workers().get(0));
+    renewal.setKnown(Answers.of(PoolKind.POOL, pool, renewal.build()).getDigest());
+    assertThat(Answers.of(PoolKind.POOL, pool, renewal.build())).matches(it -> it.getUnchanged() && it.getHoldCount() == 0);
+    list(List.of("yard"));
+    assertThat(Answers.of(PoolKind.POOL, pool, renewal.build()).getReleaseMap()).containsOnlyKeys("door");
+  }
+
+  @Test
+  void smallPoolsGoToDifferentWorkers() {
+    List<String> holders = new ArrayList<>();
+    for (int i = 0; i < 6; i++) {
+      pool = PoolTable.EMPTY.pool("p" + i);
+      apply(PoolRequest.newBuilder().setEdit(PoolEdit.newBuilder().setForce(true)));
+      hire(3);
+      list(List.of("only"));
+      holders.add(pool.grants().get("only").worker());
+      others = others.with(new PoolEntry(pool));
+    }
+    assertThat(holders).allMatch(worker -> Collections.frequency(holders, worker) == 2);
   }
 
   @Test
@@ -120,7 +180,7 @@ class PoolDraftTest {
             good.toBuilder().setListed(3),
             good.toBuilder().clearEpochs(),
             good.toBuilder().setNames(1, "a"),
-            good.toBuilder().setIndex(-1))) {
+            good.toBuilder().addRestarts(1), good.toBuilder().addData("one for two"), good.toBuilder().setIndex(-1))) {
       byte[] bytes = PoolList.newBuilder().addPools(bad).build().toByteArray();
       assertThatThrownBy(() -> PoolCodec.INSTANCE.decode(bytes))
           .isInstanceOf(MalformedValueException.class);

@@ -25,7 +25,7 @@ import io.ringdaemon.feature.jobs.Jobs;
 import io.ringdaemon.feature.jobs.RefusedJobs;
 import io.ringdaemon.feature.locks.Locks;
 import io.ringdaemon.feature.pairs.Pairs;
-import io.ringdaemon.feature.pools.Elections;
+import io.ringdaemon.feature.pools.ApplicationElections;
 import io.ringdaemon.feature.pools.Pools;
 import io.ringdaemon.feature.registrations.Registrations;
 import io.ringdaemon.feature.targets.Targets;
@@ -219,7 +219,7 @@ public final class Startup {
     Locks.start(node, rings).ifPresent(run);
     RefusedJobs refusedJobs = new RefusedJobs(loop::nanoTime, server.httpListenAddress());
     run.accept(Jobs.start(node, rings, refusedJobs));
-    run.accept(Elections.start(node, rings, applications));
+    run.accept(ApplicationElections.start(node, rings, applications));
     run.accept(Pools.start(node, rings));
     // Only now, because a leader that changed the voters any earlier would overlook their tables.
     loop.execute(() -> rings.values().forEach(ring -> ring.member().start()));

@@ -30,7 +30,7 @@ final class ElectionReports {
   private record CandidateJson(
       String id, String status, String host, @Nullable String address, @Nullable String instance) {}
 
-  private record Candidate(ElectionView election, PoolWorker worker) {
+  private record Candidate(ApplicationElection election, PoolWorker worker) {
     String status() {
       return election.status(worker);
     }
@@ -44,16 +44,16 @@ final class ElectionReports {
 
   private ElectionReports() {}
 
-  static Response list(List<ElectionView> elections, String strength) {
+  static Response list(List<ApplicationElection> elections, String strength) {
     return Json.response(
         200, new ListJson(elections.stream().map(it -> json(it, strength)).toList()));
   }
 
-  static Response one(ElectionView election, String strength) {
+  static Response one(ApplicationElection election, String strength) {
     return Json.response(200, json(election, strength));
   }
 
-  private static ElectionJson json(ElectionView election, String strength) {
+  private static ElectionJson json(ApplicationElection election, String strength) {
     return new ElectionJson(
         election.name(),
         election.status().word(),
@@ -82,13 +82,13 @@ final class ElectionReports {
         leader.epoch());
   }
 
-  static FeaturePage page(Feature.Summary summary, List<ElectionView> elections, String strength) {
-    Table<ElectionView> all =
+  static FeaturePage page(Feature.Summary summary, List<ApplicationElection> elections, String strength) {
+    Table<ApplicationElection> all =
         new Table<>(
                 "All elections", "The first process that calls \"lead\" creates one.", elections)
-            .text("Election", ElectionView::name)
+            .text("Election", ApplicationElection::name)
             .status(
-                "Status", it -> it.status().level(), it -> it.status().word(), ElectionView::reason)
+                "Status", it -> it.status().level(), it -> it.status().word(), ApplicationElection::reason)
             .text(
                 "Leader",
                 it -> it.leader().map(leader -> Pool.instanceOrId(leader.worker())).orElse(""),

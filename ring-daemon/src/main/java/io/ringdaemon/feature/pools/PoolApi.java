@@ -1,10 +1,12 @@
 package io.ringdaemon.feature.pools;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ringdaemon.feature.pools.PoolView.ItemView;
 import io.ringdaemon.feature.pools.PoolView.Status;
 import io.ringdaemon.proto.PoolEdit;
 import io.ringdaemon.proto.PoolResult;
 import io.ringdaemon.proto.PoolWorker;
+import io.ringdaemon.text.Passwords;
 import io.ringdaemon.text.Printable;
 import io.ringdaemon.web.api.Json;
 import io.ringdaemon.web.http.HttpProblem;
@@ -27,7 +29,8 @@ final class PoolApi {
       int workers,
       int unassigned,
       int failing,
-      int stuck) {}
+      int stuck,
+      int restarting) {}
 
   private record PoolJson(
       String pool,
@@ -55,7 +58,9 @@ final class PoolApi {
       @Nullable String host,
       @Nullable String address,
       @Nullable Long epoch,
-      @Nullable String reason) {}
+      @Nullable String reason,
+      int restarts,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) String data) {}
 
   private record ChangedJson(
       String pool, String strength, int items, int workers, int added, int removed) {}
@@ -84,7 +89,8 @@ final class PoolApi {
         pool.pool().workers().size(),
         pool.with(Status.UNASSIGNED).size(),
         pool.with(Status.FAILING).size(),
-        pool.stuckCount());
+        pool.stuckCount(),
+        pool.with(Status.RESTARTING).size());
   }
 
   Response one(Request request) {
@@ -97,24 +103,25 @@ final class PoolApi {
             ring.get().name(),
             ring.get().strength(),
             pool.pool().version(),
-            pool.pool().workers().stream().map(worker -> json(pool, worker)).toList(),
-            pool.items().stream().map(item -> json(pool, item)).toList()));
+            pool.pool().workers().stream().map(worker -> json(pool, worker, request)).toList(),
+            pool.items().stream().map(item -> json(pool, item, request)).toList()));
   }
 
   Response item(Request request) {
     PoolView pool = ring.get().named(request.pathParam("pool"));
     String name = request.pathParam("item");
     return pool.item(name)
-        .map(item -> Json.response(200, json(pool, item)))
+        .map(item -> Json.response(200, json(pool, item, request)))
         .orElseThrow(
             () ->
                 HttpProblem.notFound(
                         "The pool %s has no item %s."
-                            .formatted(pool.name(), Printable.text(name, 200, '?')))
+                            .formatted(
+                                pool.name(), Printable.text(Passwords.masked(name), 200, '?')))
                     .ofType("unknown-item"));
   }
 
-  private static WorkerJson json(PoolView pool, PoolWorker worker) {
+  private static WorkerJson json(PoolView pool, PoolWorker worker, Request request) {
     return new WorkerJson(
         worker.getId(),
         PoolView.status(worker),
@@ -122,20 +129,27 @@ final class PoolApi {
         Json.orNull(worker.getAddress()),
         pool.count(worker),
         worker.hasMax() ? worker.getMax() : null,
-        pool.stuck(worker));
+        pool.stuck(worker).stream().map(item -> shown(item, request)).toList());
   }
 
-  private static ItemJson json(PoolView pool, ItemView item) {
+  /** Workers get the names of their items anyway, and need them whole to look them up. */
+  private static String shown(String item, Request request) {
+    return request.mayWork() ? item : Passwords.masked(item);
+  }
+
+  private static ItemJson json(PoolView pool, ItemView item, Request request) {
     PoolWorker worker = item.worker().orElse(PoolWorker.getDefaultInstance());
     return new ItemJson(
         pool.name(),
-        item.name(),
+        shown(item.name(), request),
         item.status().word(),
         Json.orNull(worker.getId()),
         Json.orNull(worker.getNode()),
         Json.orNull(worker.getAddress()),
         item.worker().isPresent() ? item.epoch() : null,
-        Json.orNull(item.reason()));
+        Json.orNull(item.reason()),
+        item.restarts(),
+        request.mayChange() ? pool.pool().data(item.name()) : "");
   }
 
   CompletionStage<Response> put(Request request) {

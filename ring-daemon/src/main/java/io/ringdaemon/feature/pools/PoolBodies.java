@@ -8,12 +8,15 @@ import io.ringdaemon.pool.PoolLimits;
 import io.ringdaemon.proto.PoolEdit;
 import io.ringdaemon.proto.PoolRenewal;
 import io.ringdaemon.proto.PoolWorker;
+import io.ringdaemon.text.Passwords;
 import io.ringdaemon.text.Printable;
 import io.ringdaemon.time.GoDuration;
 import io.ringdaemon.time.LeaseTimes;
 import io.ringdaemon.web.api.Json;
 import io.ringdaemon.web.http.HttpProblem;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -53,7 +56,7 @@ final class PoolBodies {
   private final JsonNode body;
 
   private PoolBodies(String json, List<String> fields) {
-    this.body = Json.read(json, ObjectNode.class);
+    this.body = Json.readLarge(json, ObjectNode.class);
     for (String name : body.propertyNames()) {
       if (!fields.contains(name)) {
         throw HttpProblem.invalidParameter(
@@ -107,23 +110,21 @@ final class PoolBodies {
   static PoolEdit list(String json) {
     var body = new PoolBodies(json, List.of("items", "count"));
     body.requireOneOf("items", "count");
-    List<String> items =
-        body.has("count")
-            ? Pool.numbers((int) body.number("count", 0, PoolLimits.MAX_ITEMS))
-            : body.items("items");
-    return PoolEdit.newBuilder().addAllItems(items).build();
+    return body.has("count")
+        ? PoolEdit.newBuilder()
+            .addAllItems(Pool.numbers((int) body.number("count", 0, PoolLimits.MAX_ITEMS)))
+            .build()
+        : body.items("items").build();
   }
 
   /** The body of a PATCH. */
   static PoolEdit change(String json) {
     var body = new PoolBodies(json, List.of("add", "remove"));
     body.requireOneOf("add", "remove");
-    return body.has("add")
-        ? PoolEdit.newBuilder().setVerb(PoolEdit.Verb.ADD).addAllItems(body.items("add")).build()
-        : PoolEdit.newBuilder()
-            .setVerb(PoolEdit.Verb.REMOVE)
-            .addAllItems(body.items("remove"))
-            .build();
+    return (body.has("add")
+            ? body.items("add").setVerb(PoolEdit.Verb.ADD)
+            : body.items("remove").clearData().setVerb(PoolEdit.Verb.REMOVE))
+        .build();
   }
 
   static PoolRenewal renewal(PoolKind kind, String id, String json, Supplier<String> defaultHost) {
@@ -153,7 +154,11 @@ final class PoolBodies {
         .forEach(
             (item, why) ->
                 renewal.putFailed(
-                    item, Printable.text(why.asString(), PoolLimits.MAX_REASON, ' ')));
+                    item,
+                    Printable.text(
+                        Passwords.masked(Printable.text(why.asString(), 2_000, ' ')),
+                        PoolLimits.MAX_REASON,
+                        ' ')));
     return renewal.build();
   }
 
@@ -168,19 +173,60 @@ final class PoolBodies {
     }
   }
 
-  private List<String> items(String field) {
+  private PoolEdit.Builder items(String field) {
     JsonNode given = body.path(field);
-    if (!given.isArray() || !given.valueStream().allMatch(JsonNode::isString)) {
-      throw wrong(field, "a list of texts, such as [\"door\", \"yard\"]");
+    if (!given.isArray() || !given.valueStream().allMatch(PoolBodies::isItem)) {
+      throw HttpProblem.invalidParameter(
+          field,
+          "Invalid %s: use a list of texts, such as [\"door\", \"yard\"], or of objects with the texts \"name\" and \"data\"."
+              .formatted(field));
     }
-    List<String> items =
-        given.valueStream().map(it -> item(field, it.asString())).distinct().toList();
-    PoolLimits.tooLong(items)
+    Map<String, String> items = new LinkedHashMap<>();
+    long bytes = 0;
+    for (int i = 0; i < given.size(); i++) {
+      JsonNode entry = given.get(i);
+      String name =
+          item(field, entry.isString() ? entry.asString() : entry.path("name").asString());
+      String data = entry.path("data").asString("");
+      String before = items.putIfAbsent(name, data);
+      Optional<String> wrong =
+          before != null && !before.equals(data)
+              ? Optional.of("It is in the list twice, with different data.")
+              : invalidData(data);
+      if (wrong.isPresent()) {
+        throw HttpProblem.invalidParameter(
+            field, "Item %d, \"%s\": %s".formatted(i + 1, shown(name), wrong.get()));
+      }
+      bytes += before == null ? (name + data).getBytes(StandardCharsets.UTF_8).length : 0;
+    }
+    PoolLimits.tooLong(items.size(), bytes)
         .ifPresent(
             why -> {
               throw new HttpProblem(422, why).ofType("pool-full");
             });
-    return items;
+    PoolEdit.Builder edit = PoolEdit.newBuilder().addAllItems(items.keySet());
+    return items.values().stream().allMatch(String::isEmpty)
+        ? edit
+        : edit.addAllData(items.values());
+  }
+
+  private static boolean isItem(JsonNode entry) {
+    return entry.isString()
+        || (entry.path("name").isString()
+            && entry.size() == (entry.has("data") ? 2 : 1)
+            && (!entry.hasNonNull("data") || entry.path("data").isString()));
+  }
+
+  /** Why a text can't be an item's data; empty if it can. */
+  static Optional<String> invalidData(String data) {
+    return PoolLimits.isData(data)
+        ? Optional.empty()
+        : Optional.of(
+            data.indexOf(0) >= 0
+                ? "Its data contains the character NUL, which no command's environment can hold."
+                : "Its data has %d bytes, but the limit is %d."
+                    .formatted(
+                        data.getBytes(StandardCharsets.UTF_8).length, PoolLimits.MAX_DATA_BYTES));
   }
 
   private static String item(String field, String name) {
@@ -268,7 +314,8 @@ final class PoolBodies {
   }
 
   private static String shown(String text) {
-    return Printable.text(text, 80, '?');
+    return Printable.text(
+        Passwords.masked(text.substring(0, Math.min(text.length(), 2_000))), 80, '?');
   }
 
   private HttpProblem wrong(String field, String expected) {

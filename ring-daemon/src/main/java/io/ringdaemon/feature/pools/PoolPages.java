@@ -82,7 +82,7 @@ final class PoolPages {
                 ? "none is running"
                 : each + Wording.count(counts.getMax(), "item", "items") + " each"),
         alarming("Unassigned", pool.with(Status.UNASSIGNED), "without a worker"),
-        alarming("Failing", pool.with(Status.FAILING), "given up by a worker"));
+        alarming("Failing", pool.with(Status.FAILING), "tried again after a pause"));
   }
 
   private static Tile alarming(String name, List<String> items, String note) {
@@ -116,9 +116,10 @@ final class PoolPages {
 
   private static Table<ItemView> items(PoolView pool) {
     return new Table<>("Items", "The list is empty.", pool.items())
-        .text("Item", ItemView::name)
+        .text("Item", ItemView::shown)
         .status("Status", it -> it.status().level(), it -> it.status().word(), ItemView::reason)
         .text("Worker", it -> it.worker().map(PoolWorker::getId).orElse(""))
+        .number("Restarts", ItemView::restarts)
         .warnIf(it -> it.status().level() == Finding.Level.WARNING);
   }
 

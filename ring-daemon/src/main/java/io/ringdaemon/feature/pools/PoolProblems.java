@@ -1,7 +1,9 @@
 package io.ringdaemon.feature.pools;
 
+import io.ringdaemon.daemon.disk.TableFile;
 import io.ringdaemon.feature.pools.PoolView.Status;
 import io.ringdaemon.proto.PoolWorker;
+import io.ringdaemon.text.Passwords;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.health.Wording;
 import java.util.ArrayList;
@@ -27,7 +29,7 @@ final class PoolProblems {
               unassigned.size() + " unassigned",
               "The pool %s has %s without a worker."
                   .formatted(pool.name(), Wording.count(unassigned.size(), "item", "items")),
-              "Nobody works on %s.".formatted(Wording.names(unassigned)),
+              "Nobody works on %s.".formatted(names(unassigned)),
               pool.hasRoom()
                   ? "They get one within seconds, or when the lease of a silent worker has ended."
                   : "Start more workers, or raise their --max: ring-daemon work %s -- COMMAND"
@@ -41,14 +43,29 @@ final class PoolProblems {
               "The pool %s has %s."
                   .formatted(
                       pool.name(), Wording.count(failing.size(), "failing item", "failing items")),
-              "The workers take turns at %s. An item has recovered once it has run for a minute."
-                  .formatted(Wording.names(failing)),
+              "The workers take turns at %s, with growing pauses.".formatted(names(failing)),
               "See where and why: ring-daemon pool " + pool.name()));
+    }
+    List<String> restarting = pool.with(Status.RESTARTING);
+    if (!restarting.isEmpty()) {
+      problems.add(
+          warning(
+              restarting.size() + " restarting",
+              "The pool %s has %s whose work ends at once, again and again."
+                  .formatted(pool.name(), Wording.count(restarting.size(), "item", "items")),
+              "The work on %s reports no failure, but may not get anything done."
+                  .formatted(names(restarting)),
+              "See the worker's log. Work should go on until it is told to stop: ring-daemon pool "
+                  + pool.name()));
     }
     pool.pool().workers().stream()
         .filter(worker -> !pool.stuck(worker).isEmpty())
         .forEach(worker -> problems.add(stuck(pool, worker)));
     return problems;
+  }
+
+  private static String names(List<String> items) {
+    return Wording.names(items.stream().map(Passwords::masked).toList());
   }
 
   private static Finding stuck(PoolView pool, PoolWorker worker) {
@@ -60,7 +77,7 @@ final class PoolProblems {
                 pool.name(),
                 Wording.count(items.size(), "stuck item", "stuck items"),
                 worker.getId(),
-                Wording.names(items)),
+                names(items)),
         "The work was told to stop, but hasn't ended. No other worker gets an item before it has.",
         "Restart that worker on %s. If you can't, and the work may run twice: ring-daemon pool %s --evict=%s --force"
             .formatted(worker.getNode(), pool.name(), shellWord(worker.getId())));
@@ -84,6 +101,15 @@ final class PoolProblems {
               "Its workers stop when their leases end.",
               "Check the ring's leader and its voters, and this host's network."));
     }
+    if (!ring.member().incomplete().isEmpty()) {
+      problems.add(
+          warning(
+              "incomplete",
+              "This node lacks a part of these pools: %s."
+                  .formatted(Wording.names(ring.member().incomplete().stream().sorted().toList())),
+              "It can't show them, or tell its workers their items.",
+              "That passes within seconds after a change. If it lasts for 15 minutes on all hosts, set the list again."));
+    }
     List<String> older = ring.member().olderDaemons();
     if (!older.isEmpty()) {
       problems.add(
@@ -93,8 +119,9 @@ final class PoolProblems {
               "Their hosts have no workers, and if one of them leads, all workers stop.",
               "Upgrade them."));
     }
-    Optional<String> unsaved = ring.file().failure();
-    if (unsaved.isPresent() || ring.file().usesReserve()) {
+    Optional<String> unsaved =
+        ring.files().stream().flatMap(file -> file.failure().stream()).findFirst();
+    if (unsaved.isPresent() || ring.files().stream().anyMatch(TableFile::usesReserve)) {
       problems.add(
           warning(
               "not saved",

@@ -7,6 +7,7 @@ import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.daemon.runtime.RingStore;
 import io.ringdaemon.member.RingMember;
 import io.ringdaemon.node.Courier;
+import io.ringdaemon.pool.Pool;
 import io.ringdaemon.pool.PoolCodec;
 import io.ringdaemon.pool.PoolKind;
 import io.ringdaemon.pool.PoolMember;
@@ -17,10 +18,15 @@ import io.ringdaemon.time.World;
 import io.ringdaemon.web.health.Wording;
 import io.ringdaemon.web.http.HttpProblem;
 import java.nio.file.Files;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
  * All that a daemon runs for pools, or for elections. They belong to the same ring as jobs.
@@ -28,6 +34,9 @@ import java.util.concurrent.CompletionStage;
  * <p><b>Threading:</b> any thread. <b>Bounds:</b> one view for each pool.
  */
 final class PoolRing {
+  /** The only table that the first release with pools has. */
+  private static final String FIRST_TABLE = "pools";
+
   /** A table, and the views of its pools. */
   private record Views(PoolTable table, List<PoolView> pools) {}
 
@@ -35,16 +44,20 @@ final class PoolRing {
   private final World world;
   private final RingMember ring;
   private final PoolMember member;
-  private final TableFile<PoolTable> file;
+  private final List<TableFile<PoolTable>> files;
   private volatile Views views = new Views(PoolTable.EMPTY, List.of());
 
   PoolRing(
-      PoolKind kind, World world, RingMember ring, PoolMember member, TableFile<PoolTable> file) {
+      PoolKind kind,
+      World world,
+      RingMember ring,
+      PoolMember member,
+      List<TableFile<PoolTable>> files) {
     this.kind = kind;
     this.world = world;
     this.ring = ring;
     this.member = member;
-    this.file = file;
+    this.files = files;
   }
 
   /** Why a daemon can't have pools or elections in this ring; empty if it can. */
@@ -64,43 +77,56 @@ final class PoolRing {
                 .formatted(Wording.capital(kind.plural()), place.ring()));
   }
 
-  /** Reads the saved table, so it blocks. Elections must be started before pools. */
+  /** Reads the saved tables, so it blocks. Elections must be started before pools. */
   static PoolRing start(PoolKind kind, NodeContext node, RingRuntime runtime) {
     RingMember ring = runtime.member();
     RingStore place = runtime.store();
     boolean hasVoters = ring.majority().isPresent();
-    // A voter without a file may have lost its disk. But one that has only that of pools comes from
-    // a release without elections, so it has lost none. To keep the two apart, the file of
-    // elections is always written first.
-    boolean upgraded =
-        hasFile(node, place, PoolKind.POOL) && !hasFile(node, place, PoolKind.ELECTION);
-    TableFile<PoolTable> file =
-        new TableFile<>(
-            node.world(),
-            node.dataDir(),
-            fileName(place, kind),
-            PoolCodec::encodeCopy,
-            PoolCodec::decodeCopy,
-            hasVoters);
+    Map<String, TableFile<PoolTable>> files = new LinkedHashMap<>();
+    Map<String, TableDisk.Copy<PoolTable>> firstCopies = new LinkedHashMap<>();
+    for (String table : kind.tables()) {
+      // A voter without a file may have lost its disk. But one that has the file of pools comes
+      // from a
+      // release without the other tables, and has lost nothing. To keep the two apart, the other
+      // files are always written first.
+      if (hasVoters && !table.equals(FIRST_TABLE)) {
+        firstCopies.put(
+            table,
+            new TableDisk.Copy<>(
+                PoolTable.EMPTY,
+                hasFile(node, place, FIRST_TABLE) && !hasFile(node, place, table)));
+      }
+      files.put(
+          table,
+          new TableFile<>(
+              node.world(),
+              node.dataDir(),
+              fileName(place, table),
+              PoolCodec::encodeCopy,
+              PoolCodec::decodeCopy,
+              hasVoters));
+    }
     Courier courier = place.gossip().orElseThrow().courier();
+    Function<String, TableDisk<PoolTable>> disks =
+        table -> {
+          TableFile<PoolTable> file = Objects.requireNonNull(files.get(table));
+          Optional.ofNullable(firstCopies.get(table)).ifPresent(file::createIfMissing);
+          return file;
+        };
     PoolMember member =
         node.create(
-            () -> {
-              if (kind == PoolKind.ELECTION && hasVoters) {
-                file.createIfMissing(new TableDisk.Copy<>(PoolTable.EMPTY, upgraded));
-              }
-              return new PoolMember(
-                  kind, place.world(), place.store(), node.self(), ring, courier, file);
-            });
-    return new PoolRing(kind, place.world(), ring, member, file);
+            () ->
+                new PoolMember(
+                    kind, place.world(), place.store(), node.self(), ring, courier, disks));
+    return new PoolRing(kind, place.world(), ring, member, List.copyOf(files.values()));
   }
 
-  private static String fileName(RingStore place, PoolKind kind) {
-    return place.ring() + "." + kind.plural();
+  private static String fileName(RingStore place, String table) {
+    return place.ring() + "." + table;
   }
 
-  private static boolean hasFile(NodeContext node, RingStore place, PoolKind kind) {
-    return Files.exists(node.dataDir().resolve(fileName(place, kind)));
+  private static boolean hasFile(NodeContext node, RingStore place, String table) {
+    return Files.exists(node.dataDir().resolve(fileName(place, table)));
   }
 
   PoolKind kind() {
@@ -119,8 +145,8 @@ final class PoolRing {
     return member;
   }
 
-  TableFile<PoolTable> file() {
-    return file;
+  List<TableFile<PoolTable>> files() {
+    return files;
   }
 
   String name() {
@@ -142,7 +168,14 @@ final class PoolRing {
     Views last = views;
     PoolTable table = member.table();
     if (last.table != table) {
-      last = new Views(table, table.pools().stream().map(PoolView::new).toList());
+      Map<Pool, PoolView> known = new IdentityHashMap<>();
+      last.pools.forEach(view -> known.put(view.pool(), view));
+      last =
+          new Views(
+              table,
+              table.pools().stream()
+                  .map(pool -> known.computeIfAbsent(pool, PoolView::new))
+                  .toList());
       views = last;
     }
     return last.pools;
@@ -169,7 +202,7 @@ final class PoolRing {
     return CompletableFuture.runAsync(
         () -> {
           member.stop();
-          file.stop();
+          files.forEach(TableFile::stop);
         },
         world.loop());
   }

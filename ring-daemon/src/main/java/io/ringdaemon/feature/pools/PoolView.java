@@ -4,9 +4,11 @@ import io.ringdaemon.pool.Grant;
 import io.ringdaemon.pool.Pool;
 import io.ringdaemon.proto.PoolFailure;
 import io.ringdaemon.proto.PoolWorker;
+import io.ringdaemon.text.Passwords;
 import io.ringdaemon.web.Finding;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,7 +28,9 @@ final class PoolView {
     STUCK("stuck", Finding.Level.WARNING),
     /** It has no worker, or one that doesn't renew its lease. */
     UNASSIGNED("unassigned", Finding.Level.WARNING),
-    FAILING("failing", Finding.Level.WARNING);
+    FAILING("failing", Finding.Level.WARNING),
+    /** Its work ends at once without a failure, again and again. */
+    RESTARTING("restarting", Finding.Level.WARNING);
 
     private final String word;
     private final Finding.Level level;
@@ -51,10 +55,16 @@ final class PoolView {
       Status status,
       Optional<PoolWorker> worker,
       long epoch,
+      int restarts,
       Optional<PoolFailure> failure) {
+    /** For people, without a password. */
+    String shown() {
+      return Passwords.masked(name);
+    }
+
     /** Empty unless the item is failing. */
     String reason() {
-      return failure.map(it -> it.getWorker() + ": " + it.getReason()).orElse("");
+      return failure.map(it -> it.getWorker() + ": " + Passwords.masked(it.getReason())).orElse("");
     }
   }
 
@@ -73,14 +83,16 @@ final class PoolView {
       }
     }
     stuckByWorker.values().forEach(stuck::addAll);
+    Map<String, PoolFailure> failures = new HashMap<>();
+    pool.failures().forEach(failure -> failures.putIfAbsent(failure.getItem(), failure));
     for (String name : pool.items()) {
-      ItemView item = view(name);
+      ItemView item = view(name, Optional.ofNullable(failures.get(name)));
       items.put(name, item);
       byStatus.computeIfAbsent(item.status, any -> new ArrayList<>()).add(name);
     }
   }
 
-  private ItemView view(String name) {
+  private ItemView view(String name, Optional<PoolFailure> failure) {
     Optional<Grant> grant = Optional.ofNullable(pool.grants().get(name));
     Optional<PoolWorker> worker = grant.flatMap(it -> pool.worker(it.worker()));
     Status status;
@@ -88,14 +100,20 @@ final class PoolView {
       status = Status.STUCK;
     } else if (pool.failing().contains(name)) {
       status = Status.FAILING;
+    } else if (pool.history(name).keepsRestarting()) {
+      status = Status.RESTARTING;
     } else if (worker.filter(Pool::isResponsive).isEmpty()) {
       status = Status.UNASSIGNED;
     } else {
       status = grant.orElseThrow().recalled() ? Status.MOVING : Status.HELD;
     }
-    Optional<PoolFailure> failure =
-        pool.failures().stream().filter(it -> it.getItem().equals(name)).findFirst();
-    return new ItemView(name, status, worker, grant.map(Grant::epoch).orElse(0L), failure);
+    return new ItemView(
+        name,
+        status,
+        worker,
+        grant.map(Grant::epoch).orElse(0L),
+        pool.history(name).restarts(),
+        failure);
   }
 
   Pool pool() {
@@ -132,6 +150,7 @@ final class PoolView {
   boolean warns() {
     return !stuck.isEmpty()
         || !with(Status.FAILING).isEmpty()
+        || !with(Status.RESTARTING).isEmpty()
         || !with(Status.UNASSIGNED).isEmpty();
   }
 
@@ -144,6 +163,9 @@ final class PoolView {
     }
     if (!with(Status.FAILING).isEmpty()) {
       return "failing";
+    }
+    if (!with(Status.RESTARTING).isEmpty()) {
+      return "restarting";
     }
     return warns() ? "incomplete" : "healthy";
   }
@@ -172,10 +194,14 @@ final class PoolView {
     return pool.workers().stream().filter(worker -> worker.getNode().equals(node));
   }
 
-  /** Whether {@code node} is drained and has a worker, and some items have none. */
+  /**
+   * Whether {@code node} is drained and has a worker, and some items have none although they aren't
+   * failing.
+   */
   boolean isHandedOverBy(String node) {
     return workersOn(node).anyMatch(PoolWorker::getDrained)
-        && !pool.grants().keySet().containsAll(pool.items());
+        && pool.items().stream()
+            .anyMatch(item -> !pool.grants().containsKey(item) && !pool.failing().contains(item));
   }
 
   /** Whether the responsive workers have room for all items. */

@@ -73,12 +73,16 @@ public final class Pools implements Feature {
 
   @Override
   public Optional<Summary> summary() {
-    return Optional.of(pools()).filter(pools -> !pools.isEmpty()).map(this::summary);
+    return Optional.of(pools()).filter(this::hasAny).map(this::summary);
+  }
+
+  private boolean hasAny(List<PoolView> pools) {
+    return !pools.isEmpty() || ring.filter(it -> !it.member().incomplete().isEmpty()).isPresent();
   }
 
   private Summary summary(List<PoolView> pools) {
     return new Summary(
-        "Pools", "/pools", pools.isEmpty() ? List.of() : PoolProblems.of(ring(), pools));
+        "Pools", "/pools", hasAny(pools) ? PoolProblems.of(ring(), pools) : List.of());
   }
 
   @Override
@@ -132,8 +136,12 @@ public final class Pools implements Feature {
                             : pool.pool().items().size())
                 .add(
                     "ring_daemon_pool_failing_items",
-                    "Items that a worker has given up, and that none has kept for a minute since.",
+                    "Items whose work has failed or crashes its workers, and hasn't recovered since.",
                     pool -> pool.with(Status.FAILING).size())
+                .add(
+                    "ring_daemon_pool_restarting_items",
+                    "Items whose work ends at once without a failure, again and again.",
+                    pool -> pool.with(Status.RESTARTING).size())
                 .add(
                     "ring_daemon_pool_stuck_items",
                     "Items that can't move, because their work has outlasted the stop time.",

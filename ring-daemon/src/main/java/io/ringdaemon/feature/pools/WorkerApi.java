@@ -1,5 +1,6 @@
 package io.ringdaemon.feature.pools;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ringdaemon.daemon.config.HostPort;
 import io.ringdaemon.pool.PoolKind;
 import io.ringdaemon.pool.PoolLimits;
@@ -15,6 +16,7 @@ import io.ringdaemon.web.http.HttpProblem;
 import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Response;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -30,7 +32,14 @@ import java.util.function.Supplier;
 @SuppressWarnings("FutureReturnValueIgnored") // the response carries every failure
 final class WorkerApi {
   private record LeaseJson(
-      long version, long leaseMillis, Map<String, Long> hold, Map<String, Long> release) {}
+      long version,
+      long leaseMillis,
+      Map<String, Long> hold,
+      Map<String, Long> release,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) String digest,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> data) {}
+
+  private record UnchangedJson(long version, long leaseMillis, String digest, boolean unchanged) {}
 
   private final PoolKind kind;
   private final Supplier<PoolRing> ring;
@@ -57,22 +66,44 @@ final class WorkerApi {
 
   CompletionStage<Response> renew(Request request, PoolRenewal renewal) {
     Duration wait = request.query().first("wait").map(Numbers::wait).orElse(Duration.ZERO);
-    PoolRequest asked = about(request).setRenewal(renewal).build();
+    // The digest is in the query, because older daemons refuse a body with a field that they don't
+    // know.
+    long known =
+        request
+            .query()
+            .first("known")
+            .filter(it -> it.matches("\\p{XDigit}{16}"))
+            .map(HexFormat::fromHexDigitsToLong)
+            .orElse(0L);
+    PoolRequest asked = about(request).setRenewal(renewal.toBuilder().setKnown(known)).build();
     return ask(
         (member, answer) -> member.renew(asked, wait, answer), result -> lease(done(result)));
   }
 
   private static Response lease(PoolResult result) {
+    String digest =
+        result.getDigest() == 0
+            ? ""
+            : HexFormat.of().toHexDigits(result.getDigest()); // an older leader has none
     return Json.response(
         200,
-        new LeaseJson(
-            result.getVersion(), result.getLease(), result.getHoldMap(), result.getReleaseMap()));
+        result.getUnchanged()
+            ? new UnchangedJson(result.getVersion(), result.getLease(), digest, true)
+            : new LeaseJson(
+                result.getVersion(),
+                result.getLease(),
+                result.getHoldMap(),
+                result.getReleaseMap(),
+                digest,
+                result.getDataMap()));
   }
 
   CompletionStage<Response> leave(Request request) {
     PoolWorker.Builder worker =
         PoolBodies.worker(request.pathParam("id"), request.query().text("incarnation"));
-    return submit(about(request).setLeave(worker), result -> Response.empty(204));
+    return submit(
+        about(request).setLeave(worker).setCrashed(request.query().text("crashed").equals("true")),
+        result -> Response.empty(204));
   }
 
   /** Names the incarnation that this node shows as stuck, so that a restarted worker is spared. */

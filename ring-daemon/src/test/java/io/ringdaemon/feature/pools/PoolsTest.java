@@ -65,7 +65,7 @@ public class PoolsTest {
   }
 
   public static Feature elections(LoneNode node, Path folder) {
-    return new Elections(
+    return new ApplicationElections(
         Optional.of(ring(PoolKind.ELECTION, node, folder)),
         "",
         LoneMember.NODE.name(),
@@ -103,8 +103,8 @@ public class PoolsTest {
                     LoneMember.NODE,
                     node.member,
                     alone,
-                    TableDisk.none(PoolTable.EMPTY)));
-    return new PoolRing(kind, node.world, node.member, member, file);
+                    table -> TableDisk.none(PoolTable.EMPTY)));
+    return new PoolRing(kind, node.world, node.member, member, List.of(file));
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.ringdaemon.gossip.sim;
 
+import java.util.HashMap;
 import io.ringdaemon.election.EpochStore;
 import io.ringdaemon.job.JobTable;
 import io.ringdaemon.lifecycle.SavedInstance;
@@ -32,7 +33,7 @@ public final class Disk {
   private Optional<String> cluster = Optional.empty();
   private Optional<VoteStore.Saved> vote = Optional.empty();
   private Optional<TableDisk.Copy<JobTable>> jobs = Optional.empty();
-  private final Map<PoolKind, TableDisk.Copy<PoolTable>> pools = new EnumMap<>(PoolKind.class);
+  private final Map<String, TableDisk.Copy<PoolTable>> pools = new HashMap<>();
   private final Set<String> peers = new TreeSet<>();
   private boolean broken;
   private boolean refusesTables;
@@ -108,7 +109,7 @@ public final class Disk {
 
   /** Those of the pool of {@link SimPool}. */
   List<String> items() {
-    return Optional.ofNullable(pools.get(PoolKind.POOL))
+    return Optional.ofNullable(pools.get("pools"))
         .map(copy -> copy.table().pool(SimPool.POOL).items())
         .orElse(List.of());
   }
@@ -217,8 +218,8 @@ public final class Disk {
     return tableDisk(jobs, copy -> jobs = Optional.of(copy));
   }
 
-  TableDisk<PoolTable> poolDisk(PoolKind kind) {
-    return tableDisk(Optional.ofNullable(pools.get(kind)), copy -> pools.put(kind, copy));
+  TableDisk<PoolTable> poolDisk(String table) {
+    return tableDisk(Optional.ofNullable(pools.get(table)), copy -> pools.put(table, copy));
   }
 
   private <V> TableDisk<V> tableDisk(

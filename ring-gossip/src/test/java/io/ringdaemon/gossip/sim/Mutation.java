@@ -479,8 +479,8 @@ record Mutation(String name, String source, String text, String replacement, Str
           new Mutation(
               "pools: a worker is told a version that isn't stored",
               CORE + "pool/PoolWriter.java",
-              "PoolDraft.answer(stored, worker)",
-              "PoolDraft.answer(latest, worker)",
+              "completedFuture(Answers.of(kind, stored,",
+              "completedFuture(Answers.of(kind, latest,",
               "pool-loses-a-version"),
           new Mutation(
               "pools: a new leader answers before it has written",
@@ -533,8 +533,7 @@ record Mutation(String name, String source, String text, String replacement, Str
           new Mutation(
               "pools: items under way aren't counted",
               CORE + "pool/Balancer.java",
-              "underWay += listed ? 1 : 0;",
-              "",
+              "i < balancer.underWay", "i < 0",
               "pool-moves-little"),
           new Mutation(
               "pools: the first assignment doesn't wait",

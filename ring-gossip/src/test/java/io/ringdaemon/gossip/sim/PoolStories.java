@@ -51,20 +51,20 @@ final class PoolStories {
     return pool;
   }
 
-  private static SimPool created(Simulation sim, int count, boolean voters, int items) {
+  static SimPool created(Simulation sim, int count, boolean voters, int items) {
     SimPool pool = started(sim, count, voters, PoolKind.POOL);
     list(sim, pool, items);
     return pool;
   }
 
-  private static void list(Simulation sim, SimPool pool, int items) {
+  static void list(Simulation sim, SimPool pool, int items) {
     var answer = pool.list(Simulation.names(1).get(0), Pool.numbers(items));
     sim.runUntil(MINUTE, "the list is answered", answer::isDone);
     assertThat(answer.join().getDecision()).as(answer.join().getReason()).isEqualTo(Decision.DONE);
   }
 
   /** Workers that start within two seconds, spread over the hosts. Returns once they work. */
-  private static List<SimWorker> team(
+  static List<SimWorker> team(
       Simulation sim, SimPool pool, int hosts, int size, int items) {
     List<SimWorker> team = new ArrayList<>();
     for (int i = 0; i < size; i++) {
@@ -76,7 +76,7 @@ final class PoolStories {
     return team;
   }
 
-  private static List<Integer> counts(List<SimWorker> team) {
+  static List<Integer> counts(List<SimWorker> team) {
     return team.stream().map(worker -> worker.items().size()).toList();
   }
 
@@ -88,6 +88,8 @@ final class PoolStories {
     boolean election = kind == PoolKind.ELECTION;
     SimPool pool = election ? started(sim, count, voters, kind) : created(sim, count, voters, 8);
     pool.exclusive = voters;
+ pool.proves = sim.chance().nextBoolean();
+ boolean withData = sim.chance().nextBoolean();
     pool.hangs = item -> sim.chance().nextInt(10) == 0 ? sim.chance().nextInt(40_000) : 0;
     List<String> names = Simulation.names(count);
     double lateness = List.of(0.0, 0.05, 0.2).get(sim.chance().nextInt(3));
@@ -153,7 +155,11 @@ final class PoolStories {
           }
           team.set(i, hire.apply(i));
         }
-        case 12, 13 -> pool.tryList(host, Scenarios.shuffled(sim, Pool.numbers(10)).subList(0, 7));
+        case 12, 13 -> {
+          String data = withData && sim.chance().nextBoolean() ? "v" + sim.chance().nextInt(2) : ""; // makes it a large pool
+          pool.data = item -> data;
+          pool.tryList(host, Scenarios.shuffled(sim, Pool.numbers(10)).subList(0, 7));
+        }
         case 14 ->
             team.forEach(
                 worker -> {
@@ -188,6 +194,7 @@ final class PoolStories {
     pool.hangs = item -> 0;
     sim.runFor(MINUTE.plusSeconds(30));
     if (!election) {
+      pool.data = item -> withData ? "last" : "";
       list(sim, pool, 8);
     }
     for (int round = 0; round < 2; round++) {
@@ -199,18 +206,19 @@ final class PoolStories {
     sim.runFor(Duration.ofSeconds(10));
     assertThat(pool.starts()).as("starts at rest").isEqualTo(starts);
     assertAtRest(pool, team, election ? 1 : 8);
+    assertThat(pool.working()).allMatch(item -> pool.startedWith.get(item).equals(election ? "" : pool.data.apply(item)));
   }
 
   /**
    * A supervisor starts workers again that have exited, for example because the pool was removed.
    */
-  private static void replaceDead(List<SimWorker> team, IntFunction<SimWorker> hire) {
+  static void replaceDead(List<SimWorker> team, IntFunction<SimWorker> hire) {
     IntStream.range(0, team.size())
         .filter(i -> team.get(i).isDead())
         .forEach(i -> team.set(i, hire.apply(i)));
   }
 
-  private static void assertAtRest(SimPool pool, List<SimWorker> team, int items) {
+  static void assertAtRest(SimPool pool, List<SimWorker> team, int items) {
     int held = Math.min(items, team.stream().mapToInt(worker -> worker.max).sum());
     assertThat(pool.working()).hasSize(held);
     assertThat(team.stream().flatMap(worker -> worker.items().stream())).hasSize(held);
@@ -221,7 +229,7 @@ final class PoolStories {
             "even: " + counts(team));
   }
 
-  private static void resign(Simulation sim) {
+  static void resign(Simulation sim) {
     sim.leading().stream()
         .map(sim::node)
         .forEach(
@@ -249,6 +257,7 @@ final class PoolStories {
     }
     assertThat(pool.starts()).isEqualTo(70 + 3 * 20);
     assertThat(pool.longestRest).isLessThan(1_000);
+ assertThat(Collections.max(pool.startsOf.values())).as("starts of one item").isLessThanOrEqualTo(4);
 
     SimNode drained = sim.node(team.get(1).host);
     drained.loop().execute(() -> drained.member().drain(true));

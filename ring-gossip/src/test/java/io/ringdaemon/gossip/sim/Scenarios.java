@@ -61,7 +61,7 @@ public final class Scenarios {
             RestartStories.ALL,
             RealMeshStories.ALL,
             LeaseStories.ALL,
-            PoolStories.ALL,
+            PoolStories.ALL, ItemStories.ALL,
             CandidateStories.ALL,
             RegistrationStories.ALL)
         .flatMap(List::stream)

@@ -313,7 +313,7 @@ public final class SimNode {
                       mesh.self().id(),
                       member,
                       store.courier(),
-                      disk.poolDisk(kind))));
+                      disk::poolDisk)));
     }
     return pools.get(kind);
   }

@@ -1,5 +1,6 @@
 package io.ringdaemon.gossip.sim;
 
+import java.util.function.UnaryOperator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.client.Candidates;
@@ -60,6 +61,24 @@ final class SimPool {
   /** Whether the work of a worker on an item fails. */
   BiPredicate<String, String> fails = (worker, item) -> false;
 
+  /** After how many milliseconds the work on an item ends by itself; negative if it doesn't. */
+  ToLongFunction<String> lasts = item -> -1;
+
+  /** After how many milliseconds the work on an item kills its process; negative if it doesn't. */
+  ToLongFunction<String> crashesAfter = item -> -1;
+
+  /** Whether a host reports the death of a process, once its work has ended. */
+  boolean proves;
+
+  /** The data of the items of each list that is set from now on. */
+  UnaryOperator<String> data = item -> "";
+
+  /** How often each item has been started. */
+  final Map<String, Integer> startsOf = new HashMap<>();
+
+  /** The data with which each item was started last. */
+  final Map<String, String> startedWith = new HashMap<>();
+
   /** For how many milliseconds the work on an item ignores a stop; 0 if it stops in time. */
   ToLongFunction<String> hangs = item -> 0;
 
@@ -114,7 +133,11 @@ final class SimPool {
   }
 
   CompletableFuture<PoolResult> list(String host, List<String> items) {
-    return submit(host, PoolRequest.newBuilder().setEdit(PoolEdit.newBuilder().addAllItems(items)));
+    PoolEdit.Builder edit = PoolEdit.newBuilder().addAllItems(items);
+    if (items.stream().anyMatch(item -> !data.apply(item).isEmpty())) {
+      edit.addAllData(items.stream().map(data).toList());
+    }
+    return submit(host, PoolRequest.newBuilder().setEdit(edit));
   }
 
   CompletableFuture<PoolResult> submit(String host, PoolRequest.Builder request) {
@@ -166,7 +189,8 @@ final class SimPool {
     private final WorkerSession session;
     private final Map<String, Work> running = new TreeMap<>();
     private final List<WorkerSession.Request> underWay = new ArrayList<>();
-    private long wakeAt = -1;
+    private PoolResult full = PoolResult.getDefaultInstance(); // the last answer that named items
+private long wakeAt = -1;
     private long frozenUntil;
     private boolean dead;
 
@@ -203,6 +227,12 @@ final class SimPool {
     void kill() {
       dead = true;
       running.values().forEach(work -> work.until = Math.min(work.until, now() + stopTime));
+      if (proves) {
+        var report = PoolRequest.newBuilder().setLeave(worker(session.incarnation())).setCrashed(true);
+        sim.at(Duration.ofMillis(stopTime + 1), () -> {
+          var unused = submit(host, report);
+        });
+      }
     }
 
     void leave() {
@@ -285,7 +315,8 @@ final class SimPool {
       later(work.hanging ? hang : Math.max(0, work.until - now()), () -> end(item, work, ""));
     }
 
-    private void start(String item, long epoch) {
+    @SuppressWarnings("ReferenceEquality")
+private void start(String item, long epoch) {
       Work last = latest.get(item);
       if (last != null && exclusive) {
         assertThat(last.until)
@@ -301,10 +332,22 @@ final class SimPool {
       Work work = new Work(this, epoch, session.leaseEnd() + stopTime);
       latest.put(item, work);
       running.put(item, work);
+      startsOf.merge(item, 1, Integer::sum);
+      startedWith.put(item, full.getDataOrDefault(item, ""));
       if (fails.test(id, item)) {
-        later(10, () -> end(item, work, "broken"));
-      } else {
-        starts++;
+        later(Math.max(10, lasts.applyAsLong(item)), () -> end(item, work, "broken"));
+        return;
+      }
+      starts++;
+      if (lasts.applyAsLong(item) >= 0) {
+        later(lasts.applyAsLong(item), () -> end(item, work, ""));
+      }
+      if (crashesAfter.applyAsLong(item) >= 0) {
+        later(crashesAfter.applyAsLong(item), () -> {
+          if (running.get(item) == work) {
+            kill();
+          }
+        });
       }
     }
 
@@ -328,6 +371,7 @@ final class SimPool {
     }
 
     private void ask(WorkerSession.Request request) {
+ PoolResult known = full;
       PoolRequest renewal =
           PoolRequest.newBuilder()
               .setPool(POOL)
@@ -335,7 +379,7 @@ final class SimPool {
                   PoolRenewal.newBuilder()
                       .setWorker(worker(request.incarnation()).setMax(request.leaving() ? 0 : max))
                       .setPrevious(request.previous())
-                      .setSeen(request.seen())
+                      .setSeen(request.seen()).setKnown(known.getDigest())
                       .putAllReleased(request.released())
                       .putAllFailed(request.failed()))
               .build();
@@ -344,7 +388,7 @@ final class SimPool {
       var unused =
           answer.thenAccept(
               result ->
-                  sim.at(Duration.ZERO, () -> later(delay(), () -> onResult(request, result))));
+                  sim.at(Duration.ZERO, () -> later(delay(), () -> onResult(request, completed(result, known)))));
       sim.at(Duration.ofMillis(delay()), () -> deliver(request, renewal, answer));
       if (sim.chance().nextDouble() < lateness) { // a proxy repeats it
         sim.at(
@@ -352,6 +396,10 @@ final class SimPool {
             () -> deliver(request, renewal, new CompletableFuture<>()));
       }
       later(8_000, () -> onResult(request, PoolResult.getDefaultInstance()));
+    }
+
+    private static PoolResult completed(PoolResult result, PoolResult known) {
+      return result.getUnchanged() ? known.toBuilder().setVersion(result.getVersion()).setLease(result.getLease()).build() : result;
     }
 
     private void deliver(
@@ -384,6 +432,7 @@ final class SimPool {
       }
       Decision decision = deafUntil > now() ? Decision.WAIT : result.getDecision();
       if (decision == Decision.DONE) {
+ full = result.getVersion() >= full.getVersion() ? result : full;
         session.onAnswer(
             request,
             new WorkerSession.Answer(

@@ -6,6 +6,8 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -29,8 +31,31 @@ public final class Json {
 
   /** A body as {@code shape}; 400 when it isn't. */
   public static <T> T read(String body, Class<T> shape) {
+    return read(MAPPER, body, shape);
+  }
+
+  /** The same for a body that may be large. As objects, its tokens take many times their bytes. */
+  public static <T> T readLarge(String body, Class<T> shape) {
+    return read(Limited.MAPPER, body, shape);
+  }
+
+  /** Made on first use. */
+  private static final class Limited {
+    /** Three times what the longest list of a pool has. */
+    private static final int MAX_TOKENS = 200_000;
+
+    static final JsonMapper MAPPER =
+        JsonMapper.builder(
+                JsonFactory.builder()
+                    .streamReadConstraints(
+                        StreamReadConstraints.builder().maxTokenCount(MAX_TOKENS).build())
+                    .build())
+            .build();
+  }
+
+  private static <T> T read(JsonMapper mapper, String body, Class<T> shape) {
     try {
-      T value = MAPPER.readValue(body, shape);
+      T value = mapper.readValue(body, shape);
       if (value == null) {
         throw malformed("it is null");
       }

@@ -1,5 +1,6 @@
 package io.ringdaemon.web.http;
 
+import io.ringdaemon.text.Passwords;
 import io.ringdaemon.text.Printable;
 import java.util.Arrays;
 import java.util.Locale;
@@ -56,7 +57,7 @@ final class AuditLog {
         sanitize(request.method()),
         sanitize(
             request.path() + (request.query().equals(Params.NONE) ? "" : " " + request.query())),
-        sanitize(request.body().text().strip()),
+        sanitize(withoutSecrets(request.body().text().strip())),
         Integer.toString(status),
         sanitize(result));
   }
@@ -89,6 +90,11 @@ final class AuditLog {
     return body.length() <= 4 * MAX_LENGTH
         ? body
         : new Body.Bytes(Arrays.copyOf(body.array(), 4 * MAX_LENGTH));
+  }
+
+  /** The items of a pool can have passwords in their names, and anything in their data. */
+  private static String withoutSecrets(String body) {
+    return Passwords.masked(body.replaceFirst("(?s)(\"data\"\\s*:).*", "$1 …"));
   }
 
   static String sanitize(String text) {

@@ -309,8 +309,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
       failBody(request, problem);
       return;
     }
-    if (request.bodyBytes() > shared.limits.body()) {
-      failBody(request, IncomingRequest.tooLarge(shared.limits));
+    if (request.bodyBytes() > shared.limits.body(request.uri)) {
+      failBody(request, IncomingRequest.tooLarge(shared.limits.body(request.uri)));
     } else if (!updateMemory()) {
       failBody(request, overloaded(request.uri));
     } else if (content instanceof LastHttpContent) {

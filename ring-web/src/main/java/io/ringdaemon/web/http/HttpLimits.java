@@ -1,6 +1,7 @@
 package io.ringdaemon.web.http;
 
 import java.time.Duration;
+import java.util.regex.Pattern;
 
 /**
  * Limits of the server. Limits of memory and connections apply to all clients together.
@@ -34,6 +35,9 @@ public record HttpLimits(
     Duration grace,
     int streams,
     Duration heartbeat) {
+  private static final Pattern LIST = Pattern.compile("/api/v1/pools/[^/?]+(\\?.*)?");
+  private static final int LIST_FACTOR = 7;
+
   public static final HttpLimits DEFAULTS =
       new HttpLimits(
           16 << 10,
@@ -49,6 +53,14 @@ public record HttpLimits(
           Duration.ofSeconds(2),
           2000,
           Duration.ofSeconds(5));
+
+  /**
+   * The maximum bytes of a body for this target. A pool's list comes in one request, so it has
+   * more.
+   */
+  int body(String uri) {
+    return LIST.matcher(uri).matches() ? LIST_FACTOR * body : body;
+  }
 
   /** The same limits with another maximum of connections. */
   public HttpLimits withConnections(int max) {

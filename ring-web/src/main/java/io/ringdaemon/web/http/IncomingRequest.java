@@ -90,14 +90,14 @@ final class IncomingRequest {
     if (hasBody(head) && WITHOUT_BODY.contains(head.method().name())) {
       return new HttpProblem(413, head.method().name() + " can't have a request body.");
     }
-    if (HttpUtil.getContentLength(head, 0L) > limits.body()) {
-      return tooLarge(limits);
+    if (HttpUtil.getContentLength(head, 0L) > limits.body(head.uri())) {
+      return tooLarge(limits.body(head.uri()));
     }
     return null;
   }
 
-  static HttpProblem tooLarge(HttpLimits limits) {
-    return new HttpProblem(413, "A request body can have up to " + limits.body() + " bytes.");
+  static HttpProblem tooLarge(int limit) {
+    return new HttpProblem(413, "A request body can have up to " + limit + " bytes.");
   }
 
   /** The request without its body. {@code reader} reads the body when the handler needs it. */

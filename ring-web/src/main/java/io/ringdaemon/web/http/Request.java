@@ -91,6 +91,11 @@ public record Request(
     return !caller.identity().equals(Identity.UNKNOWN);
   }
 
+  /** Whether the caller has the role worker or operator. */
+  public boolean mayWork() {
+    return Access.WORK.allows(caller.identity().role());
+  }
+
   /** Whether the caller may change rings. */
   public boolean mayChange() {
     return Access.CHANGE.allows(caller.identity().role());

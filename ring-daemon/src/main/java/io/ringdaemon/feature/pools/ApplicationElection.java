@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** An election as people see it: its leader, its status, and what is wrong with it. */
-record ElectionView(PoolView view) {
+record ApplicationElection(PoolView view) {
   enum Status {
     HEALTHY("healthy", Finding.Level.WELL),
     /** No candidate wants to lead. That is normal while an application is stopped. */
@@ -20,7 +20,7 @@ record ElectionView(PoolView view) {
     VACANT("vacant", Finding.Level.WARNING),
     /** The leader's task has outlasted its stop time. */
     STUCK("stuck", Finding.Level.WARNING),
-    /** A leader's task has failed, and none has run for a minute since. */
+    /** A leader's task has failed, and none has run for long enough since. */
     FAILING("failing", Finding.Level.WARNING);
 
     private final String word;
@@ -113,7 +113,7 @@ record ElectionView(PoolView view) {
       case FAILING ->
           warning(
               "The task of the election %s has failed on %s".formatted(name(), reason()),
-              "The candidates take turns. The election has recovered once a leader has stayed for a minute.",
+              "The candidates take turns, until a task runs for well beyond the time after which that one failed.",
               "See the log of that process.");
     };
   }

@@ -29,14 +29,14 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /** Elections among the processes of applications (docs/leader.md). Each is a pool of one item. */
-public final class Elections implements Feature {
+public final class ApplicationElections implements Feature {
   private final Optional<PoolRing> ring;
   private final String refusal;
   private final String self;
   private final WorkerApi candidates;
 
   /** {@code refusal}: why there is no {@code ring}. */
-  Elections(
+  ApplicationElections(
       Optional<PoolRing> ring,
       String refusal,
       String self,
@@ -59,7 +59,7 @@ public final class Elections implements Feature {
             .map(it -> PoolRing.start(PoolKind.ELECTION, node, it));
     ring.ifPresent(
         it -> it.world().loop().execute(() -> applications.showLeaders(new ElectedLeaders(it))));
-    return new Elections(ring, obstacle.orElse(""), node.self().name(), node::host, node.answers());
+    return new ApplicationElections(ring, obstacle.orElse(""), node.self().name(), node::host, node.answers());
   }
 
   private PoolRing ring() {
@@ -70,8 +70,8 @@ public final class Elections implements Feature {
     return new HttpProblem(422, why).ofType("election-refused");
   }
 
-  private List<ElectionView> elections() {
-    return ring.stream().flatMap(it -> it.pools().stream()).map(ElectionView::new).toList();
+  private List<ApplicationElection> elections() {
+    return ring.stream().flatMap(it -> it.pools().stream()).map(ApplicationElection::new).toList();
   }
 
   private String strength() {
@@ -83,7 +83,7 @@ public final class Elections implements Feature {
     return Optional.of(elections()).filter(all -> !all.isEmpty()).map(this::summary);
   }
 
-  private Summary summary(List<ElectionView> elections) {
+  private Summary summary(List<ApplicationElection> elections) {
     List<Finding> problems = new ArrayList<>();
     if (elections.stream().anyMatch(it -> !it.candidates().isEmpty())) {
       problems.addAll(PoolProblems.ofRing(ring()));
@@ -114,7 +114,7 @@ public final class Elections implements Feature {
   private Response one(Request request, DaemonState state) {
     var unused = ringOfApplications(request, state);
     return ElectionReports.one(
-        new ElectionView(ring().named(candidates.about(request).getPool())), strength());
+        new ApplicationElection(ring().named(candidates.about(request).getPool())), strength());
   }
 
   /** The ring with the election's name. Throws a problem if that is a ring of daemons. */
@@ -152,21 +152,21 @@ public final class Elections implements Feature {
                     "ring_daemon_election_vacant",
                     "1 while the election has candidates that could lead, and no leader that this node can confirm.",
                     it ->
-                        it.status() != ElectionView.Status.IDLE
+                        it.status() != ApplicationElection.Status.IDLE
                                 && (it.leader().isEmpty() || !ring().hasLeader())
                             ? 1
                             : 0)
                 .add(
                     "ring_daemon_election_failing",
-                    "1 if a leader's task has failed, and none has run for a minute since.",
-                    it -> it.status() == ElectionView.Status.FAILING ? 1 : 0)
+                    "1 if a leader's task has failed, and none has run for long enough since.",
+                    it -> it.status() == ApplicationElection.Status.FAILING ? 1 : 0)
                 .build());
   }
 
   @Override
   public List<String> work() {
     List<String> work = new ArrayList<>();
-    for (ElectionView election : elections()) {
+    for (ApplicationElection election : elections()) {
       PoolView view = election.view();
       if (view.workersOn(self).anyMatch(worker -> view.count(worker) > 0)) {
         work.add("A process of this host still leads the election %s.".formatted(election.name()));

@@ -1,0 +1,145 @@
+package io.ringdaemon.pool;
+
+import io.ringdaemon.kv.Hashes;
+import io.ringdaemon.proto.PoolEdit;
+import io.ringdaemon.proto.PoolRecord;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Items in their order, each with its data. Immutable, so the versions of a pool share it.
+ *
+ * <p>A large pool stores its list in <i>pieces</i>, which are named by their hash. Where a piece
+ * ends depends on the names alone, so a small change of the list makes few new pieces.
+ */
+final class ItemList {
+  static final ItemList EMPTY = of(List.of(), List.of());
+
+  private static final int ITEMS_PER_PIECE = 256; // on average
+  private static final int MAX_PIECE_BYTES = 60 << 10;
+  private static final int ID_BYTES = 16;
+
+  private final List<String> names;
+  private final Map<String, String> data; // of each name; may be empty
+  private volatile @Nullable List<String> pieceIds;
+
+  private ItemList(Map<String, String> data) {
+    this.names = List.copyOf(data.keySet());
+    this.data = data;
+  }
+
+  /** {@code data} has one text for each name, or none. Of equal names the first counts. */
+  static ItemList of(List<String> names, List<String> data) {
+    Map<String, String> items = new LinkedHashMap<>();
+    add(names, data, items);
+    return new ItemList(items);
+  }
+
+  private static void add(List<String> names, List<String> data, Map<String, String> into) {
+    for (int i = 0; i < names.size(); i++) {
+      into.putIfAbsent(names.get(i), data.isEmpty() ? "" : data.get(i));
+    }
+  }
+
+  /** Joins pieces of a table. Empty if it lacks one. */
+  static Optional<ItemList> ofPieces(List<String> ids, PoolTable table) {
+    Map<String, String> items = new LinkedHashMap<>();
+    for (String id : ids) {
+      PoolRecord piece = table.pool(id).record();
+      if (piece.getRemoved()) {
+        return Optional.empty();
+      }
+      add(piece.getNamesList(), piece.getDataList(), items);
+    }
+    return Optional.of(new ItemList(items));
+  }
+
+  List<String> names() {
+    return names;
+  }
+
+  boolean contains(String name) {
+    return data.containsKey(name);
+  }
+
+  /** Empty if the item has none, or isn't in this list. */
+  String data(String name) {
+    return data.getOrDefault(name, "");
+  }
+
+  boolean hasData() {
+    return data.values().stream().anyMatch(text -> !text.isEmpty());
+  }
+
+  /** An item that is here already keeps its place, and its data unless {@code more} has some. */
+  ItemList with(ItemList more) {
+    Map<String, String> items = new LinkedHashMap<>(data);
+    more.data.forEach(
+        (name, text) -> items.merge(name, text, (old, given) -> given.isEmpty() ? old : given));
+    return new ItemList(items);
+  }
+
+  ItemList without(ItemList others) {
+    Map<String, String> items = new LinkedHashMap<>(data);
+    others.names.forEach(items::remove);
+    return new ItemList(items);
+  }
+
+  /** Of names and data. */
+  int bytes() {
+    return names.stream().mapToInt(this::bytes).sum();
+  }
+
+  private int bytes(String name) {
+    return PoolLimits.bytes(name) + PoolLimits.bytes(data(name));
+  }
+
+  /** Each has only items and data. */
+  List<PoolEdit> pieces() {
+    List<PoolEdit> pieces = new ArrayList<>();
+    int from = 0;
+    int bytes = 0;
+    for (int i = 0; i < names.size(); i++) {
+      bytes += bytes(names.get(i)) + 8;
+      if (i == names.size() - 1
+          || bytes > MAX_PIECE_BYTES
+          || Hashes.scattered(names.get(i)) % ITEMS_PER_PIECE == 0) {
+        List<String> part = names.subList(from, i + 1);
+        List<String> texts = part.stream().map(this::data).toList();
+        pieces.add(
+            PoolEdit.newBuilder()
+                .addAllItems(part)
+                .addAllData(texts.stream().allMatch(String::isEmpty) ? List.of() : texts)
+                .build());
+        from = i + 1;
+        bytes = 0;
+      }
+    }
+    return pieces;
+  }
+
+  List<String> pieceIds() {
+    List<String> ids = pieceIds;
+    if (ids == null) {
+      ids = pieces().stream().map(ItemList::idOf).toList();
+      pieceIds = ids;
+    }
+    return ids;
+  }
+
+  static String idOf(PoolEdit piece) {
+    try {
+      return HexFormat.of()
+          .formatHex(MessageDigest.getInstance("SHA-256").digest(piece.toByteArray()), 0, ID_BYTES);
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java has SHA-256", e);
+    }
+  }
+}

@@ -1,0 +1,46 @@
+package io.ringdaemon.pool;
+
+import io.ringdaemon.proto.PoolResult;
+import io.ringdaemon.ring.Instance;
+import io.ringdaemon.ring.Ring;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Finds the daemons of a ring that lack a feature, and couldn't keep its data if they led. Any
+ * thread.
+ */
+record OlderDaemons(Supplier<Ring> ring) {
+  /**
+   * The first {@link io.ringdaemon.model.InstanceDesc#PROTOCOL} with large pools, and with CREATE.
+   */
+  static final long KNOWS_LARGE_POOLS = 7;
+
+  private static final int MAX_NAMES = 10;
+
+  /** The IDs of their instances. */
+  List<String> before(long protocol) {
+    return ring.get().instances().stream()
+        .filter(one -> one.desc().protocol() > 0 && one.desc().protocol() < protocol)
+        .map(Instance::id)
+        .toList();
+  }
+
+  /** Empty if there is none. */
+  Optional<PoolResult> refusal(long protocol, String feature) {
+    List<String> older = before(protocol);
+    return older.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            PoolDraft.result(
+                PoolResult.Decision.REFUSED,
+                "These daemons run an older release without %s: %s. Upgrade all daemons first, or forget those that are gone."
+                    .formatted(
+                        feature, String.join(", ", older.stream().limit(MAX_NAMES).toList()))));
+  }
+
+  Optional<PoolResult> refusalOfLargePool() {
+    return refusal(KNOWS_LARGE_POOLS, "data for items, or lists of more than about 1,000 names");
+  }
+}
