@@ -1,11 +1,12 @@
-"""A cache that keeps each key on two hosts, and loses none when its processes are restarted one after the other.
+"""A cache that keeps each key on two hosts. A rolling deploy fails no request, loses no key and brings back no old value.
 
     PYTHONPATH=clients/python python3 docs/examples/sharded_cache.py 9000     (on each host; further ports for more processes)
     curl -X PUT -d Alice http://127.0.0.1:9000/user-17
     curl http://127.0.0.1:9000/user-17                                            (ask any process)
+    curl -X DELETE http://127.0.0.1:9000/user-17
 
-The processes send each other lines of "KEY VERSION VALUE", with KEY and VALUE percent-encoded. ShardedCache.java does the same,
-so both can share a ring. Unlike a real cache, it has no authentication and never evicts a key.
+The processes send each other lines of "KEY VERSION VALUE", with KEY and VALUE percent-encoded. The line of a deleted key has no
+VALUE. ShardedCache.java does the same, so both can share a ring. Unlike a real cache, it has no authentication and never evicts a key.
 """
 
 from __future__ import annotations
@@ -24,9 +25,15 @@ from urllib.parse import quote, unquote_to_bytes
 
 import ringdaemon
 
+TOMBSTONE_SECONDS = 600  # much longer than a copy can be on its way
+ROUTE_SECONDS = 30  # long enough for the ring to notice a dead host
+
 
 class Entry(NamedTuple):
-    version: int  # Unix microseconds of the write; the greater one wins
+    """Of two entries, the greater one wins. That of a deleted key is a tombstone: it keeps older copies from coming back."""
+
+    version: int  # Unix microseconds of the write
+    deleted: bool
     value: bytes
 
 
@@ -36,12 +43,13 @@ me: ringdaemon.Registration
 
 
 def encode(some: dict[bytes, Entry]) -> bytes:
-    return "".join(f"{quote(key, safe='')} {one.version} {quote(one.value, safe='')}\n" for key, one in some.items()).encode()
+    lines = (f"{quote(key, safe='')} {one.version}" + ("" if one.deleted else " " + quote(one.value, safe="")) for key, one in some.items())
+    return "".join(line + "\n" for line in lines).encode()
 
 
 def decode(lines: bytes) -> dict[bytes, Entry]:
-    fields = (line.split(b" ") for line in lines.splitlines())
-    return {unquote_to_bytes(key): Entry(int(version), unquote_to_bytes(value)) for key, version, value in fields}
+    fields = (line.split(b" ", 2) for line in lines.splitlines())
+    return {unquote_to_bytes(key): Entry(int(version), not value, unquote_to_bytes(b"".join(value))) for key, version, *value in fields}
 
 
 def merge(some: dict[bytes, Entry]) -> None:
@@ -55,19 +63,25 @@ def snapshot() -> dict[bytes, Entry]:
         return dict(entries)
 
 
-def call(address: str, method: str, path: str, body: bytes | None = None) -> bytes | None:
-    """Asks another process. Returns None if a GET finds nothing, and raises OSError for any failure."""
+def drop_old_tombstones() -> None:
+    oldest = (time.time() - TOMBSTONE_SECONDS) * 1_000_000
+    with lock:
+        for key in [key for key, entry in entries.items() if entry.deleted and entry.version < oldest]:
+            del entries[key]
+
+
+def call(address: str, method: str, path: str, body: bytes | None = None) -> bytes:
+    """Asks another process. Raises NotOwnerError if that doesn't hold a key, and OSError for any other failure."""
     try:
         with contextlib.closing(http.client.HTTPConnection(address, timeout=10)) as connection:
             connection.request(method, path, body)
             response = connection.getresponse()
             answer = response.read()
     except (OSError, http.client.HTTPException) as error:
-        raise OSError(f"{address}: {error}") from None
-    if response.status == 404 and method == "GET":
-        return None
+        raise OSError(f"{address}: {error}") from error
     if response.status >= 300:
-        raise OSError(f"{address} answers {response.status} to {method} {path}")
+        failure = ringdaemon.NotOwnerError if response.status == 409 else OSError
+        raise failure(f"{address} answers {response.status} to {method} {path}")
     return answer
 
 
@@ -75,7 +89,7 @@ def hand_over(change: ringdaemon.Handover) -> None:
     """Runs after each change of the ring. If it raises, the client calls it again."""
     if change.gained:
         for peer in change.peers:  # ask all, because any of them may have the only copy
-            merge(decode(call(peer.address, "POST", "/_fetch", str(change.gained).encode()) or b""))
+            merge(decode(call(peer.address, "POST", "/_fetch", str(change.gained).encode())))
 
     sent: dict[bytes, Entry] = {}
     batches: dict[str, dict[bytes, Entry]] = {}
@@ -87,39 +101,47 @@ def hand_over(change: ringdaemon.Handover) -> None:
 
     with lock:
         for key, entry in sent.items():
-            if change.lost(key) and entries[key] == entry:  # the key may have come back meanwhile, or have a newer value
+            if change.lost(key) and entries.get(key) == entry:  # the key may have come back meanwhile, or have a newer value
                 del entries[key]
 
 
-def put(key: bytes, value: bytes) -> tuple[int, bytes]:
-    holders = me.holders(key)
-    if not holders:
-        return 503, b"no process holds this key\n"
-    line = encode({key: Entry(time.time_ns() // 1000, value)})
-    for holder in holders:
-        call(holder.address, "POST", "/_store", line)
-    return 204, b""
+def write(key: bytes, value: bytes | None) -> None:
+    """None deletes the key. All attempts carry one version, so repeating them is harmless."""
+    some = {key: Entry(time.time_ns() // 1000, value is None, value or b"")}
+    me.route_all(
+        key,
+        local=lambda: store(some),
+        remote=lambda holder: call(holder.address, "POST", "/_store", encode(some)),
+        timeout=ROUTE_SECONDS,
+        idempotent=True,
+    )
 
 
-def get(key: bytes) -> tuple[int, bytes]:
-    status = 503
-    for holder in me.holders(key):
-        try:
-            value = call(holder.address, "GET", "/_local/" + quote(key, safe=""))
-        except OSError:
-            continue  # the next one has a copy
-        if value is not None:
-            return 200, value
-        status = 404  # a holder that is JOINING may not have fetched it yet, so ask the others, too
-    return status, b""
+def read(key: bytes) -> bytes | None:
+    """Asks all holders, because one that has just gained the key may not have fetched it yet."""
+    copies: list[Entry] = []
+    me.route_all(
+        key,
+        local=lambda: copies.extend(load(key).values()),
+        remote=lambda holder: copies.extend(decode(call(holder.address, "GET", "/_local/" + quote(key, safe=""))).values()),
+        timeout=ROUTE_SECONDS,
+        idempotent=True,
+    )
+    return max(copies).value if copies and not max(copies).deleted else None
 
 
-def store(some: dict[bytes, Entry]) -> tuple[int, bytes]:
+def store(some: dict[bytes, Entry]) -> None:
     with lock:  # so that a hand-over either finds these keys, or they are refused
         if not all(me.holds(key) for key in some):
-            return 409, b"this process doesn't hold all of these keys\n"
+            raise ringdaemon.NotOwnerError("this process doesn't hold all of these keys")
         merge(some)
-    return 204, b""
+
+
+def load(key: bytes) -> dict[bytes, Entry]:
+    with lock:
+        if not me.holds(key):
+            raise ringdaemon.NotOwnerError("this process doesn't hold this key")
+        return {key: entries[key]} if key in entries else {}
 
 
 def answer(method: str, path: str, body: bytes) -> tuple[int, bytes]:
@@ -129,14 +151,18 @@ def answer(method: str, path: str, body: bytes) -> tuple[int, bytes]:
             return 503, b"the ring isn't known yet\n"
         return 200, encode({key: entry for key, entry in snapshot().items() if view.token_of(key) in ranges})
     if (method, path) == ("POST", "/_store"):
-        return store(decode(body))
+        store(decode(body))
+        return 204, b""
     if method == "GET" and path.startswith("/_local/"):
-        entry = entries.get(unquote_to_bytes(path[len("/_local/") :]))
-        return (200, entry.value) if entry else (404, b"")
+        return 200, encode(load(unquote_to_bytes(path[len("/_local/") :])))
     key = unquote_to_bytes(path[1:])
     if not key or method == "POST":
-        return 400, b"use GET /KEY or PUT /KEY\n"
-    return put(key, body) if method == "PUT" else get(key)
+        return 400, b"use GET, PUT or DELETE /KEY\n"
+    if method == "GET":
+        value = read(key)
+        return (404, b"") if value is None else (200, value)
+    write(key, body if method == "PUT" else None)
+    return 204, b""
 
 
 class Handler(BaseHTTPRequestHandler):
@@ -149,6 +175,8 @@ class Handler(BaseHTTPRequestHandler):
             status, body = answer(self.command, self.path.partition("?")[0], body)
         except ValueError as error:
             status, body = 400, f"{error}\n".encode()
+        except ringdaemon.NotOwnerError as error:
+            status, body = 409, f"{error}\n".encode()
         except OSError as error:
             status, body = 503, f"{error}\n".encode()
         self.send_response_only(status)
@@ -157,7 +185,7 @@ class Handler(BaseHTTPRequestHandler):
         self.end_headers()
         self.wfile.write(body)
 
-    do_GET = do_PUT = do_POST = serve
+    do_GET = do_PUT = do_DELETE = do_POST = serve
 
 
 class Server(socketserver.ThreadingTCPServer):
@@ -168,14 +196,18 @@ class Server(socketserver.ThreadingTCPServer):
 
 def main(port: int) -> None:
     global me
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit())  # so that the end of `with` leaves the ring
+    signal.signal(signal.SIGTERM, signal.default_int_handler)  # like Ctrl-C, so that the end of `with` leaves the ring
     server = Server(("", port), Handler)  # listens already, because peers write to this process as soon as it has registered
     with ringdaemon.register("cache", port=port, replicas=2, on_handover=hand_over) as me:
         threading.Thread(target=server.serve_forever, daemon=True).start()  # also serves while this process leaves
-        me.ready()
-        print("ready", flush=True)
-        while True:
-            time.sleep(3600)
+        with contextlib.suppress(KeyboardInterrupt):
+            me.ready()
+            print("ready", flush=True)
+            while True:
+                for _ in range(50):
+                    time.sleep(0.2)  # short, because a signal that another thread receives doesn't wake this one
+                drop_old_tombstones()
+    time.sleep(1)  # the port stays open until the other hosts have heard that this process has left
 
 
 if __name__ == "__main__":
