@@ -688,6 +688,13 @@
         </plugins>
       </build>
     </profile>
+    <!-- Apart, so that building the daemon downloads nothing of Spring. -->
+    <profile>
+      <id>spring</id>
+      <modules>
+        <module>clients/spring</module>
+      </modules>
+    </profile>
     <!-- The formatter that runs on 17 refuses JVMs from 25 on; the format is checked with 17. -->
     <profile>
       <id>newer-jdk</id>

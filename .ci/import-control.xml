@@ -433,4 +433,13 @@
       <allow pkg="com.fasterxml.jackson.annotation"/>
     </subpackage>
   </subpackage>
+
+  <!-- clients/spring: it uses only what any application may use. -->
+  <subpackage name="spring">
+    <allow pkg="io.ringdaemon.client" exact-match="true"/>
+    <allow class="io.ringdaemon.model.Spread"/>
+    <allow class="java.io.IOException"/>
+    <allow class="java.nio.file.Path"/>
+    <allow pkg="org.(springframework|aopalliance|apache.commons.logging)" regex="true"/>
+  </subpackage>
 </import-control>

@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.ringdaemon.client.Handover;
+import io.ringdaemon.client.NotOwnerException;
 import io.ringdaemon.client.Registration;
+import io.ringdaemon.client.Router;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.token.TokenRanges;
@@ -20,40 +22,53 @@ import java.nio.charset.Charset;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 
 /**
- * A cache that keeps each key on two hosts, and loses none when its processes are restarted one
- * after the other.
+ * A cache that keeps each key on two hosts. A rolling deploy fails no request, loses no key and
+ * brings back no old value.
  *
  * <pre>
  * java -cp 'ring-daemon/target/lib/*' docs/examples/ShardedCache.java 9000     (on each host)
  * curl -X PUT -d Alice http://127.0.0.1:9000/user-17
  * curl http://127.0.0.1:9000/user-17                          (ask any process)
+ * curl -X DELETE http://127.0.0.1:9000/user-17
  * </pre>
  *
- * <p>The processes send each other lines of "KEY VERSION
- * VALUE", with KEY and VALUE percent-encoded. sharded_cache.py does the same, so both can share a
- * ring. Unlike a real cache, it has no authentication and never evicts a key.
+ * <p>The processes send each other lines of "KEY VERSION VALUE", with KEY and VALUE
+ * percent-encoded. The line of a deleted key has no VALUE. sharded_cache.py does the same, so both
+ * can share a ring. Unlike a real cache, it has no authentication and never evicts a key.
  */
 public final class ShardedCache {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
+  /** Long enough for the ring to notice a dead host. */
+  private static final Duration ROUTE_TIMEOUT = Duration.ofSeconds(30);
+
+  /** Much longer than a copy can be on its way. */
+  private static final Duration TOMBSTONE_TIME = Duration.ofMinutes(10);
+
   /**
    * The version is the time of the write in Unix microseconds. Each char of the value is a byte.
+   * The entry of a deleted key is a tombstone: it keeps older copies from coming back.
    */
-  private record Entry(long version, String value) {}
+  private record Entry(long version, boolean deleted, String value) {}
 
   private record Answer(int status, String body) {}
 
   private static final BinaryOperator<Entry> NEWER =
-      BinaryOperator.maxBy(Comparator.comparingLong(Entry::version).thenComparing(Entry::value));
+      BinaryOperator.maxBy(
+          Comparator.comparingLong(Entry::version)
+              .thenComparing(Entry::deleted)
+              .thenComparing(Entry::value));
 
   private final Map<String, Entry> entries = new HashMap<>(); // guarded by this
   private final HttpClient http =
@@ -84,12 +99,15 @@ public final class ShardedCache {
     me = Registration.builder("cache").port(port).replicas(2).onHandover(this::handOver).register();
     server.start();
     Runtime.getRuntime().addShutdownHook(new Thread(this::leave)); // for SIGTERM and Ctrl-C
+    Executors.newSingleThreadScheduledExecutor()
+        .scheduleWithFixedDelay(this::dropOldTombstones, 10, 10, TimeUnit.SECONDS);
     me.ready();
   }
 
   private void leave() {
     try {
       me.leave();
+      Thread.sleep(1_000); // the port stays open until the other hosts have heard of it
     } catch (Exception e) {
       System.err.println(e.getMessage()); // Java's logging has ended by now
     }
@@ -132,7 +150,9 @@ public final class ShardedCache {
         answer = answer(exchange.getRequestMethod(), exchange.getRequestURI().getPath(), body);
       } catch (IllegalArgumentException e) {
         answer = new Answer(400, e.getMessage() + "\n");
-      } catch (IOException e) {
+      } catch (NotOwnerException e) {
+        answer = new Answer(409, e.getMessage() + "\n");
+      } catch (IOException | InterruptedException e) {
         answer = new Answer(503, e.getMessage() + "\n");
       }
       byte[] bytes = answer.body().getBytes(ISO_8859_1);
@@ -141,69 +161,84 @@ public final class ShardedCache {
     }
   }
 
-  private Answer answer(String method, String path, String body) throws IOException {
+  private Answer answer(String method, String path, String body)
+      throws IOException, InterruptedException {
     if (method.equals("POST") && path.equals("/_fetch")) {
       TokenRanges ranges = TokenRanges.parse(body);
       Ring view = me.ring().ring();
       return new Answer(200, encode(select(key -> ranges.contains(view.tokenOf(key)))));
     } else if (method.equals("POST") && path.equals("/_store")) {
-      return store(decode(body));
+      store(decode(body));
+      return new Answer(204, "");
     } else if (method.equals("GET") && path.startsWith("/_local/")) {
-      return local(path.substring("/_local/".length()));
+      return new Answer(200, encode(load(path.substring("/_local/".length()))));
     } else if (method.equals("GET") && path.length() > 1) {
-      return get(path.substring(1));
+      return read(path.substring(1));
     } else if (method.equals("PUT") && path.length() > 1) {
-      return put(path.substring(1), body);
+      return write(path.substring(1), new Entry(micros(Instant.now()), false, body));
+    } else if (method.equals("DELETE") && path.length() > 1) {
+      return write(path.substring(1), new Entry(micros(Instant.now()), true, ""));
     }
-    throw new IllegalArgumentException("use GET /KEY or PUT /KEY");
+    throw new IllegalArgumentException("use GET, PUT or DELETE /KEY");
   }
 
-  private Answer put(String key, String value) throws IOException {
-    List<Instance> holders = me.holders(key);
-    if (holders.isEmpty()) {
-      throw new IOException("no process holds this key");
-    }
-    long version = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
-    for (Instance holder : holders) {
-      post(holder.address(), "/_store", encode(Map.of(key, new Entry(version, value))));
-    }
+  /** All attempts of a write carry one version, so repeating them is harmless. */
+  private Router router() {
+    return me.router().timeout(ROUTE_TIMEOUT).idempotent();
+  }
+
+  private Answer write(String key, Entry entry) throws IOException, InterruptedException {
+    Map<String, Entry> some = Map.of(key, entry);
+    router()
+        .routeAll(
+            key, () -> store(some), holder -> post(holder.address(), "/_store", encode(some)));
     return new Answer(204, "");
   }
 
-  private Answer get(String key) {
-    int status = 503;
-    for (Instance holder : me.holders(key)) {
-      try {
-        Answer answer = call(holder.address(), "GET", "/_local/" + escape(key, UTF_8), "");
-        if (answer.status() == 200) {
-          return answer;
-        }
-        status = 404; // a holder that is JOINING may not have fetched it yet, so ask the others
-      } catch (IOException e) {
-        // the next holder has a copy
-      }
-    }
-    return new Answer(status, "");
+  /** Asks all holders, because one that has just gained the key may not have fetched it yet. */
+  private Answer read(String key) throws IOException, InterruptedException {
+    List<Entry> copies = new ArrayList<>();
+    String path = "/_local/" + escape(key, UTF_8);
+    router()
+        .routeAll(
+            key,
+            () -> copies.addAll(load(key).values()),
+            holder -> copies.addAll(decode(call(holder.address(), "GET", path, "")).values()));
+    return copies.stream()
+        .reduce(NEWER)
+        .filter(newest -> !newest.deleted())
+        .map(newest -> new Answer(200, newest.value()))
+        .orElse(new Answer(404, ""));
   }
 
   /**
    * Checks and stores in one step, so that a hand-over either finds these keys or they are refused.
    */
-  private synchronized Answer store(Map<String, Entry> some) {
+  private synchronized void store(Map<String, Entry> some) throws NotOwnerException {
     if (!some.keySet().stream().allMatch(me::holds)) {
-      return new Answer(409, "this process doesn't hold all of these keys\n");
+      throw new NotOwnerException("this process doesn't hold all of these keys");
     }
     merge(some);
-    return new Answer(204, "");
+  }
+
+  private synchronized Map<String, Entry> load(String key) throws NotOwnerException {
+    if (!me.holds(key)) {
+      throw new NotOwnerException("this process doesn't hold this key");
+    }
+    return entries.containsKey(key) ? Map.of(key, entries.get(key)) : Map.of();
   }
 
   private synchronized void merge(Map<String, Entry> some) {
     some.forEach((key, entry) -> entries.merge(key, entry, NEWER));
   }
 
-  private synchronized Answer local(String key) {
-    Entry entry = entries.get(key);
-    return entry == null ? new Answer(404, "") : new Answer(200, entry.value());
+  private synchronized void dropOldTombstones() {
+    long oldest = micros(Instant.now().minus(TOMBSTONE_TIME));
+    entries.values().removeIf(entry -> entry.deleted() && entry.version() < oldest);
+  }
+
+  private static long micros(Instant time) {
+    return ChronoUnit.MICROS.between(Instant.EPOCH, time);
   }
 
   private synchronized Map<String, Entry> select(Predicate<String> wanted) {
@@ -213,41 +248,38 @@ public final class ShardedCache {
   }
 
   private String post(String address, String path, String body) throws IOException {
-    Answer answer = call(address, "POST", path, body);
-    if (answer.status() >= 300) {
-      throw new IOException(address + " answers " + answer.status() + " to POST " + path);
-    }
-    return answer.body();
+    return call(address, "POST", path, body);
   }
 
-  private Answer call(String address, String method, String path, String body) throws IOException {
+  private String call(String address, String method, String path, String body) throws IOException {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("http://" + address + path))
             .method(method, HttpRequest.BodyPublishers.ofString(body))
             .timeout(TIMEOUT)
             .build();
+    HttpResponse<String> response;
     try {
-      var response = http.send(request, HttpResponse.BodyHandlers.ofString(ISO_8859_1));
-      return new Answer(response.statusCode(), response.body());
+      response = http.send(request, HttpResponse.BodyHandlers.ofString(ISO_8859_1));
     } catch (IOException e) {
       throw new IOException(address + ": " + e, e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted while asking " + address, e);
     }
+    if (response.statusCode() >= 300) {
+      String why = address + " answers " + response.statusCode() + " to " + method + " " + path;
+      throw response.statusCode() == 409 ? new NotOwnerException(why) : new IOException(why);
+    }
+    return response.body();
   }
 
   private static String encode(Map<String, Entry> some) {
     StringBuilder lines = new StringBuilder();
     some.forEach(
-        (key, entry) ->
-            lines.append(
-                escape(key, UTF_8)
-                    + " "
-                    + entry.version()
-                    + " "
-                    + escape(entry.value(), ISO_8859_1)
-                    + "\n"));
+        (key, entry) -> {
+          lines.append(escape(key, UTF_8)).append(' ').append(entry.version());
+          lines.append(entry.deleted() ? "" : " " + escape(entry.value(), ISO_8859_1)).append('\n');
+        });
     return lines.toString();
   }
 
@@ -255,11 +287,13 @@ public final class ShardedCache {
     Map<String, Entry> some = new HashMap<>();
     for (String line : lines.lines().toList()) {
       // URLDecoder is for forms, where a plus means a space.
-      String[] fields = line.replace("+", "%2B").split(" ", -1);
-      if (fields.length != 3) {
-        throw new IllegalArgumentException("a line must be KEY VERSION VALUE");
+      String[] fields = line.replace("+", "%2B").split(" ", 3);
+      if (fields.length < 2) {
+        throw new IllegalArgumentException("a line must be KEY VERSION VALUE, or KEY VERSION");
       }
-      Entry entry = new Entry(Long.parseLong(fields[1]), URLDecoder.decode(fields[2], ISO_8859_1));
+      boolean deleted = fields.length == 2;
+      String value = deleted ? "" : URLDecoder.decode(fields[2], ISO_8859_1);
+      Entry entry = new Entry(Long.parseLong(fields[1]), deleted, value);
       some.put(URLDecoder.decode(fields[0], UTF_8), entry);
     }
     return some;

@@ -22,6 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -49,6 +51,8 @@ class ApplicationsIT {
 
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private final Map<String, String> loadAnswers = new HashMap<>(); // of one Load after the other
+  private int loadRequests;
   private Path folder;
   private Cluster cluster;
   private Programs programs;
@@ -102,7 +106,60 @@ class ApplicationsIT {
           .substring(4)
           .lines()
           .map(line -> line.split(" ", 2)[0])
+          .filter(key -> key.startsWith("user-"))
           .collect(Collectors.toSet());
+    }
+  }
+
+  /** Overwrites and deletes keys, and checks before each write that the last one still holds. */
+  private final class Load implements AutoCloseable {
+    private final AtomicBoolean running = new AtomicBoolean(true);
+    private final FutureTask<Integer> requests;
+
+    Load(List<Cache> caches) {
+      requests = new FutureTask<>(() -> send(caches));
+      new Thread(requests).start();
+    }
+
+    private int send(List<Cache> caches) throws Exception {
+        while (running.get()) {
+          int number = ++loadRequests;
+          String key = "/load-" + number % 100;
+          assertThat(caches.get(number % caches.size()).send("GET", key, ""))
+              .as(key)
+              .isEqualTo(loadAnswers.getOrDefault(key, "404 "));
+          Cache other = caches.get((number + 1) % caches.size());
+          boolean delete = number % 3 == 0;
+          assertThat(delete ? other.send("DELETE", key, "") : other.send("PUT", key, "" + number))
+              .isEqualTo("204 ");
+          loadAnswers.put(key, delete ? "404 " : "200 " + number);
+          Thread.sleep(10); // leaves processor time to the cache that starts
+        }
+      return loadRequests;
+    }
+
+    void assertAllAnswersWereRight() throws Exception {
+      running.set(false);
+      requests.get();
+    }
+
+    @Override
+    public void close() {
+      running.set(false);
+    }
+  }
+
+  /** Sends an old copy to all holders, as a slow hand-over would, after a write and a delete. */
+  private static void assertLateCopiesLose(List<Cache> caches, Cache via) throws Exception {
+    for (int i = 0; i < 40; i++) { // enough keys that the Java cache holds some
+      String key = "late-" + i;
+      boolean delete = i % 2 == 0;
+      assertThat(via.send(delete ? "DELETE" : "PUT", "/" + key, "")).isEqualTo("204 ");
+      for (Cache cache : caches) {
+        assertThat(cache.send("POST", "/_store", key + " 1 old\n")).matches("(?s)(204|409) .*");
+        assertThat(cache.send("GET", "/_local/" + key, "")).doesNotContain(" 1 old");
+      }
+      assertThat(via.send("GET", "/" + key, "")).isEqualTo(delete ? "404 " : "200 ");
     }
   }
 
@@ -216,22 +273,22 @@ class ApplicationsIT {
       cluster.until(SOON, "six instances serve", () -> serving(node, "cache").size() == 6);
     }
     for (int i = 0; i < KEYS; i++) {
-      Cache via = caches.get(i % 6);
-      String key = "/user-" + i;
-      if (!via.send("PUT", key, "value " + i).startsWith("204")) { // a view was late
-        String value = "value " + i;
-        cluster.until(
-            SOON, key + " is written", () -> via.send("PUT", key, value).startsWith("204"));
-      }
+      assertThat(caches.get(i % 6).send("PUT", "/user-" + i, "value " + i)).isEqualTo("204 ");
     }
     List<Set<String>> atFirst = awaitTwoCopies(caches, "at first");
+    for (Cache pythonOrJava : List.of(caches.get(0), caches.get(2))) {
+      assertLateCopiesLose(caches, pythonOrJava);
+    }
     assertThat(cluster.nodes.get(0).page("/cache/ring"))
         .contains("All 6 instances are up", "host-2");
 
     for (boolean kill : List.of(false, true)) {
       for (Cache cache : caches) {
-        cache.stop(kill);
-        cache.start().awaitReady();
+        try (Load load = new Load(caches.stream().filter(other -> other != cache).toList())) {
+          cache.stop(kill);
+          cache.start().awaitReady();
+          load.assertAllAnswersWereRight();
+        }
       }
       assertThat(awaitTwoCopies(caches, kill ? "after kill -9" : "after leave()"))
           .isEqualTo(atFirst);

@@ -1,0 +1,31 @@
+package io.ringdaemon.spring;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Runs a {@code @Scheduled} method on one instance only. Each call asks for the turn of a cron job,
+ * so the runs and their exceptions appear on the daemons' page of jobs.
+ *
+ * <p>A call returns without running the method if another instance has the turn. If the daemon
+ * can't decide that within a minute, the call throws, and Spring logs the cause.
+ *
+ * <p>The method must return {@code void}, and must not be private, static or final.
+ */
+@Documented
+@Retention(RetentionPolicy.RUNTIME)
+@Target(ElementType.METHOD)
+public @interface RunOnce {
+  /** The name of the job, which must be unique in the cluster. Can contain placeholders. */
+  String value();
+
+  /**
+   * The period, such as {@code 24h}, from 1 s to 366 days. After a run has begun, no other begins
+   * for five sixths of it. By default the shortest pause of the method's {@code @Scheduled}. Can
+   * contain placeholders.
+   */
+  String every() default "";
+}
