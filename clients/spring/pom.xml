@@ -12,6 +12,7 @@
 
   <properties>
     <spring-boot.version>4.2.1</spring-boot.version>
+    <jackson.version>3.1.9</jackson.version> <!-- that of Spring Boot, in place of the daemon's -->
   </properties>
 
   <dependencyManagement>
@@ -38,6 +39,11 @@
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-health</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency> <!-- The compiler warns of the annotations on Spring's Health without it. -->
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-annotations</artifactId>
       <optional>true</optional>
     </dependency>
     <dependency>

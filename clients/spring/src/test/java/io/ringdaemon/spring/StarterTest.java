@@ -10,7 +10,6 @@ import io.ringdaemon.client.FakeRing;
 import io.ringdaemon.client.HandoverListener;
 import io.ringdaemon.client.LeaderTask;
 import io.ringdaemon.client.Registration;
-import io.ringdaemon.client.RingClient;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.ring.Instance;
 import java.io.IOException;
@@ -72,7 +71,7 @@ final class StarterTest {
     @Bean
     HandoverListener listener(Registration me, Environment environment) {
       return change -> {
-        InstanceState state = me.ring().ring().instances().get(0).state();
+        InstanceState state = change.ring().instance(me.id()).orElseThrow().state();
         int port = environment.getRequiredProperty("local.server.port", Integer.class);
         try (Socket open = new Socket(InetAddress.getLoopbackAddress(), port)) {
           steps.add("listener " + state + " " + open.isConnected());
@@ -149,10 +148,9 @@ final class StarterTest {
 
   @Test
   void aContextThatIsStartedAgainJoinsAgain() {
-    try (var context = start(Plain.class, "ring-daemon.fake=true");
-        RingClient ring = context.getBean(FakeRing.class).client()) {
+    try (var context = start(Plain.class, "ring-daemon.fake=true")) {
       context.stop();
-      assertThat(ring.ring().instances()).isEmpty();
+      assertThat(context.getBean(Registration.class).isMine("key")).isFalse();
       context.start();
       assertThat(context.getBean(Registration.class).isMine("key")).isTrue();
     }
@@ -207,6 +205,11 @@ final class StarterTest {
   @Test
   void anOldDaemonIsNamed(CapturedOutput output) throws IOException {
     HttpServer noRoutes = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    noRoutes.createContext("/", exchange -> {
+      exchange.getResponseHeaders().add("X-Ring-Daemon", "1");
+      exchange.sendResponseHeaders(404, -1);
+      exchange.close();
+    });
     noRoutes.start();
     try {
       String url = "ring-daemon.url=http://127.0.0.1:" + noRoutes.getAddress().getPort();

@@ -122,19 +122,19 @@ class ApplicationsIT {
     }
 
     private int send(List<Cache> caches) throws Exception {
-        while (running.get()) {
-          int number = ++loadRequests;
-          String key = "/load-" + number % 100;
-          assertThat(caches.get(number % caches.size()).send("GET", key, ""))
-              .as(key)
-              .isEqualTo(loadAnswers.getOrDefault(key, "404 "));
-          Cache other = caches.get((number + 1) % caches.size());
-          boolean delete = number % 3 == 0;
-          assertThat(delete ? other.send("DELETE", key, "") : other.send("PUT", key, "" + number))
-              .isEqualTo("204 ");
-          loadAnswers.put(key, delete ? "404 " : "200 " + number);
-          Thread.sleep(10); // leaves processor time to the cache that starts
-        }
+      while (running.get()) {
+        int number = ++loadRequests;
+        String key = "/load-" + number % 100;
+        assertThat(caches.get(number % caches.size()).send("GET", key, ""))
+            .as(key)
+            .isEqualTo(loadAnswers.getOrDefault(key, "404 "));
+        Cache other = caches.get((number + 1) % caches.size());
+        boolean delete = number % 3 == 0;
+        assertThat(delete ? other.send("DELETE", key, "") : other.send("PUT", key, "" + number))
+            .isEqualTo("204 ");
+        loadAnswers.put(key, delete ? "404 " : "200 " + number);
+        Thread.sleep(10); // leaves processor time to the cache that starts
+      }
       return loadRequests;
     }
 
