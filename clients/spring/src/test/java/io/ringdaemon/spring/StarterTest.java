@@ -205,11 +205,13 @@ final class StarterTest {
   @Test
   void anOldDaemonIsNamed(CapturedOutput output) throws IOException {
     HttpServer noRoutes = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
-    noRoutes.createContext("/", exchange -> {
-      exchange.getResponseHeaders().add("X-Ring-Daemon", "1");
-      exchange.sendResponseHeaders(404, -1);
-      exchange.close();
-    });
+    noRoutes.createContext(
+        "/",
+        exchange -> {
+          exchange.getResponseHeaders().add("X-Ring-Daemon", "1");
+          exchange.sendResponseHeaders(404, -1);
+          exchange.close();
+        });
     noRoutes.start();
     try {
       String url = "ring-daemon.url=http://127.0.0.1:" + noRoutes.getAddress().getPort();
