@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.ringdaemon.client.Handover;
+import io.ringdaemon.client.KeyRouter;
 import io.ringdaemon.client.NotOwnerException;
 import io.ringdaemon.client.Registration;
-import io.ringdaemon.client.Router;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.token.TokenRanges;
@@ -183,7 +183,7 @@ public final class ShardedCache {
   }
 
   /** All attempts of a write carry one version, so repeating them is harmless. */
-  private Router router() {
+  private KeyRouter router() {
     return me.router().timeout(ROUTE_TIMEOUT).idempotent();
   }
 
