@@ -75,12 +75,14 @@ final class GuideIT {
     final Process process;
     int port;
 
-    Service(DaemonProcess host, String... arguments) throws IOException {
+    Service(DaemonProcess host) throws IOException {
+      this(host, host.dataDir.resolve("worker.token").toString());
+    }
+
+    Service(DaemonProcess host, String tokenFile) throws IOException {
       this.host = host;
       List<String> command =
-          new ArrayList<>(
-              List.of(
-                  Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+List.of(                  Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                   "-Xmx128m",
                   "-XX:TieredStopAtLevel=1",
                   "-XX:+UseSerialGC",
@@ -92,8 +94,7 @@ final class GuideIT {
                   "--server.address=127.0.0.1",
                   "--server.port=0",
                   "--report.cron=*/2 * * * * *",
-                  "--management.endpoint.health.show-details=always"));
-      command.addAll(List.of(arguments));
+                  "--management.endpoint.health.show-details=always");
       ProcessBuilder builder =
           new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
       builder
@@ -103,7 +104,7 @@ final class GuideIT {
                   "RING_DAEMON_URL",
                   "http://127.0.0.1:" + host.httpPort,
                   "RING_DAEMON_TOKEN_FILE",
-                  host.dataDir.resolve("worker.token").toString()));
+                  tokenFile));
       process = builder.start();
       services.add(this);
       cluster.otherLogs.add(log);
@@ -347,12 +348,12 @@ final class GuideIT {
 
   @Test
   void aMissingRoleFailsTheStartWithTheNextStep() throws Exception {
-    Service service = new Service(cluster.nodes.get(0), "--ring-daemon.token=not-a-token");
+    Service service = new Service(cluster.nodes.get(0), "");
 
     service.awaitEnd();
 
     assertThat(service.output())
         .containsSubsequence(
-            "APPLICATION FAILED TO START", "can't join its ring", "token", "Action:");
+            "APPLICATION FAILED TO START", "can't join its ring", "worker", "Action:");
   }
 }
