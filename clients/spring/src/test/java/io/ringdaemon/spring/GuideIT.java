@@ -82,19 +82,20 @@ final class GuideIT {
     Service(DaemonProcess host, String tokenFile) throws IOException {
       this.host = host;
       List<String> command =
-List.of(                  Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                  "-Xmx128m",
-                  "-XX:TieredStopAtLevel=1",
-                  "-XX:+UseSerialGC",
-                  "-cp",
-                  folder.resolve("classes")
-                      + File.pathSeparator
-                      + System.getProperty("java.class.path"),
-                  "shop.Shop",
-                  "--server.address=127.0.0.1",
-                  "--server.port=0",
-                  "--report.cron=*/2 * * * * *",
-                  "--management.endpoint.health.show-details=always");
+          List.of(
+              Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+              "-Xmx128m",
+              "-XX:TieredStopAtLevel=1",
+              "-XX:+UseSerialGC",
+              "-cp",
+              folder.resolve("classes")
+                  + File.pathSeparator
+                  + System.getProperty("java.class.path"),
+              "shop.Shop",
+              "--server.address=127.0.0.1",
+              "--server.port=0",
+              "--report.cron=*/2 * * * * *",
+              "--management.endpoint.health.show-details=always");
       ProcessBuilder builder =
           new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
       builder

@@ -204,7 +204,8 @@ final class StarterTest {
 
   @Test
   void anOldDaemonIsNamed(CapturedOutput output) throws IOException {
-    HttpServer noRoutes = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    HttpServer noRoutes =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     noRoutes.createContext(
         "/",
         exchange -> {
