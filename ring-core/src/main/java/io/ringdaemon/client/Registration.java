@@ -54,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threading:</b> any thread. Daemon threads renew the registration, follow the ring and call
  * the listener.
  */
-public final class Registration implements AutoCloseable {
+public class Registration implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(Registration.class.getName());
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(60);
 
@@ -74,7 +74,8 @@ public final class Registration implements AutoCloseable {
   private final Supplier<DaemonCaller> daemon;
   private volatile Optional<Candidate> candidate = Optional.empty(); // set while this is locked
 
-  private Registration(Link link, Renewer renewer, Optional<HandoverListener> listener) {
+  /** Not private, and the class not final, because the starter for Spring Boot injects a proxy. */
+  Registration(Link link, Renewer renewer, Optional<HandoverListener> listener) {
     this.client = link.follow.get();
     this.views = client.views();
     this.own = OwnKeys.ofRegistration(renewer.request().id(), renewer.request().incarnation());
