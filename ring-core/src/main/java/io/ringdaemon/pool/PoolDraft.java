@@ -419,7 +419,7 @@ final class PoolDraft {
                     || it.getValue().epoch() > died + DEATH_UNCERTAINTY
                     || !items.listed().contains(it.getKey()));
     if (kind == PoolKind.POOL) {
-      setbacks.onCrash(held, died);
+      setbacks.onCrash(id, held, died);
     }
   }
 

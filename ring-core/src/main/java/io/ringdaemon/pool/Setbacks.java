@@ -3,7 +3,6 @@ package io.ringdaemon.pool;
 import io.ringdaemon.proto.PoolFailure;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -29,8 +28,14 @@ final class Setbacks {
   private static final int FIRST_CRASH_PAUSE = 60;
   private static final int MAX_CRASH_PAUSE = 3_600;
 
-  /** Five crashes, or three that each follow the start of the work at once. */
-  private static final int MAX_SUSPICION = 5;
+  /**
+   * The suspicion at which the search begins: five crashes, or three that each follow the start at
+   * once.
+   */
+  private static final int SEARCH = 5;
+
+  /** The suspicion of an item that the search has found. */
+  private static final int BLAMED = 50;
 
   private static final int AT_ONCE = 3;
 
@@ -114,46 +119,64 @@ final class Setbacks {
         item, PoolFailure.newBuilder().setItem(item).setWorker(worker).setReason(reason).build());
   }
 
-  /** A worker has died at the date {@code died}, while it had these grants. */
-  void onCrash(Map<String, Grant> held, long died) {
+  /** A worker has died at the date {@code died}, while it held these items. */
+  void onCrash(String worker, Map<String, Grant> held, long died) {
     held.forEach(
         (item, grant) -> {
           int lasted = secondsSince(grant, died);
-          put(item, of(item).suspected(of(item).suspicion() + (lasted < AT_ONCE ? 2 : 1), lasted));
+          int before = of(item).suspicion();
+          put(
+              item,
+              of(item).suspected(before + (lasted < AT_ONCE && before < SEARCH ? 2 : 1), lasted));
         });
-    // Of equal suspects, those that have started last are the more likely cause.
-    Comparator<String> likelier =
-        Comparator.comparingInt((String item) -> of(item).suspicion())
-            .thenComparingLong(item -> held.get(item).epoch());
-    held.keySet().stream()
-        .max(likelier)
-        .filter(item -> of(item).suspicion() >= MAX_SUSPICION)
-        .ifPresent(
-            top ->
-                narrowDown(
-                    held,
-                    held.keySet().stream()
-                        .filter(item -> likelier.compare(item, top) == 0)
-                        .toList()));
+    int highest = held.keySet().stream().mapToInt(item -> of(item).suspicion()).max().orElse(0);
+    if (highest >= SEARCH) {
+      narrowDown(
+          worker, held.keySet().stream().filter(item -> of(item).suspicion() == highest).toList());
+    }
   }
 
-  private void narrowDown(Map<String, Grant> held, List<String> suspects) {
-    String worker = held.values().iterator().next().worker();
-    for (String item : held.keySet()) { // the others mustn't catch up
-      put(item, of(item).suspected(0, of(item).lasted()));
+  /**
+   * One of {@code suspects} is the cause, so all other items are cleared, also those that were
+   * paused.
+   */
+  private void narrowDown(String worker, List<String> suspects) {
+    Set<String> remaining = Set.copyOf(suspects);
+    for (String item : List.copyOf(histories.keySet())) {
+      History history = of(item);
+      if (!remaining.contains(item) && history.suspicion() < BLAMED) {
+        if (history.suspicion() >= SEARCH && history.streak() == 0) {
+          recover(item);
+        } else {
+          put(item, history.suspected(0, history.streak() > 0 ? history.lasted() : 0));
+        }
+      }
     }
     for (int i = 0; i < suspects.size(); i++) {
       String item = suspects.get(i);
-      History history = of(item).suspected(MAX_SUSPICION, of(item).lasted());
+      History history = of(item);
       if (suspects.size() == 1) {
-        int pause = Math.max(FIRST_CRASH_PAUSE, Math.min(MAX_CRASH_PAUSE, 4 * history.pause()));
-        put(item, history.ended(history.lasted()).paused(pause, version, ""));
+        int pause =
+            history.suspicion() < BLAMED
+                ? FIRST_CRASH_PAUSE
+                : Math.min(MAX_CRASH_PAUSE, 4 * Math.max(FIRST_CRASH_PAUSE, history.pause()));
+        put(
+            item,
+            history
+                .suspected(BLAMED, history.lasted())
+                .ended(history.lasted())
+                .paused(pause, version, ""));
         fail(item, worker, "its workers crash, one after the other");
       } else if (i % 2 == 1) {
-        put(item, history.paused(DETECTION + 2 * history.lasted(), version, ""));
+        // If the pause ends, the other half hasn't crashed. Then this half is the more suspicious.
+        put(
+            item,
+            history
+                .suspected(SEARCH + 1, history.lasted())
+                .paused(DETECTION + 2 * history.lasted(), version, ""));
         fail(item, worker, "paused to find out which item crashes its workers");
       } else {
-        put(item, history);
+        put(item, history.suspected(SEARCH, history.lasted()));
       }
     }
   }
