@@ -12,15 +12,16 @@ import os
 import pathlib
 import random
 import re
+import secrets
 import shutil
 import signal
 import statistics
 import subprocess
 import sys
 import tempfile
-import threading
 import time
-from collections.abc import Callable, Iterator
+import uuid
+from collections.abc import Callable, Collection, Iterator
 from typing import Any
 
 BASE = 24000
@@ -35,10 +36,21 @@ def task(term):
     term.wait(3600)
 ringdaemon.lead("billing", task)
 """
+POLLER = """
+import ringdaemon
+running = set()
+async def poll(item):
+    if len(item.data) == 100:
+        running.add(item.name)
+        if len(running) == 500:
+            print("all run", flush=True)
+    await item.wait(3600)
+ringdaemon.work("large", poll)
+"""
 
 
 def connect(port: int) -> http.client.HTTPConnection:
-    return http.client.HTTPConnection("127.0.0.1", port, timeout=10)
+    return http.client.HTTPConnection("127.0.0.1", port, timeout=60)
 
 
 def ask(connection: http.client.HTTPConnection, method: str, path: str, body: object = None) -> Any:
@@ -62,12 +74,26 @@ def until(what: str, condition: Callable[[], object]) -> None:
         time.sleep(0.5)
 
 
+def python(program: str, port: int, *arguments: str) -> subprocess.Popen[bytes]:
+    """Starts a program that uses the client."""
+    environment = {**os.environ, "PYTHONPATH": "clients/python", "RING_DAEMON_URL": f"http://127.0.0.1:{port}"}
+    return subprocess.Popen([sys.executable, "-B", "-c", program, *arguments], env=environment, stdout=subprocess.PIPE)
+
+
+def stop(processes: Collection[subprocess.Popen[bytes]]) -> None:
+    for process in processes:
+        process.terminate()
+    for process in processes:
+        process.wait()
+
+
 @contextlib.contextmanager
 def cluster(log: pathlib.Path) -> Iterator[list[int]]:
     """Yields the process IDs of the daemons."""
     shutil.rmtree(f"target/local-cluster-{BASE}", ignore_errors=True)  # the pools of an earlier run
     voters = ",".join(f"127.0.0.1:{port + 100}" for port in PORTS)
     command = ["scripts/local-cluster", "3", f"--port-base={BASE}", "--", f"--set=rings.default.leader_election.voters=[{voters}]"]
+    command.append("--set=quick_failover=true")
     with log.open("w") as output, subprocess.Popen(command, stdout=output, stderr=output) as process:
         try:
             until("the daemons start", lambda: "\nCtrl-C" in log.read_text() or process.poll() is not None)
@@ -129,10 +155,7 @@ def hand_overs(events: pathlib.Path) -> None:
             cameras.measure("one gets SIGTERM", worker.terminate, 5)
         cameras.measure("one is killed", cameras.workers[3].kill, 4)
     finally:
-        for worker in cameras.workers:
-            worker.terminate()
-        for worker in cameras.workers:
-            worker.wait()
+        stop(cameras.workers)
 
 
 def successions(events: pathlib.Path) -> None:
@@ -145,8 +168,7 @@ def successions(events: pathlib.Path) -> None:
 
     def succession(number: signal.Signals) -> float:
         while len(candidates) < 3:
-            environment = {**os.environ, "PYTHONPATH": "clients/python", "RING_DAEMON_URL": f"http://127.0.0.1:{next(ports)}"}
-            process = subprocess.Popen([sys.executable, "-B", "-c", CANDIDATE, str(events)], env=environment)
+            process = python(CANDIDATE, next(ports), str(events))
             candidates[process.pid] = process
         until("one leads", terms)
         time.sleep(2 + random.random())  # the newcomer joins, and the signal falls anywhere between two renewals
@@ -165,19 +187,7 @@ def successions(events: pathlib.Path) -> None:
             times = [succession(number) for _ in range(runs)]
             print(f"{number.name:16}{runs:6}{statistics.median(times):10.2f}{max(times):10.2f}", flush=True)
     finally:
-        for process in candidates.values():
-            process.terminate()
-            process.wait()
-
-
-def renew(number: int, done: threading.Event) -> None:
-    """A worker that does no work, and so releases an item as soon as it is told to."""
-    request: dict[str, object] = {"incarnation": f"{number:024}"}
-    with contextlib.closing(connect(PORTS[number % 3])) as connection:
-        while not done.wait(0.05):
-            answer = ask(connection, "POST", f"/pools/large/workers/worker-{number}?wait=3s", request)
-            if answer:
-                request.update(seen=answer["version"], released=dict(list(answer["release"].items())[:256]))
+        stop(candidates.values())
 
 
 def processor_seconds(pid: int) -> float:
@@ -185,24 +195,30 @@ def processor_seconds(pid: int) -> float:
     return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
 
 
-def at_rest(pids: list[int]) -> None:
-    until("the pool exists", lambda: ask_once("PUT", "/pools/large", {"count": 4096}))
-    done = threading.Event()
-    for number in range(100):
-        threading.Thread(target=renew, args=(number, done), daemon=True).start()
-    until("the shares are even", lambda: {worker["items"] for worker in ask_once("GET", "/pools/large")["workers"]} == {40, 41})
-    time.sleep(WARM_UP)
-    version = ask_once("GET", "/pools/large")["version"]
-    before = [processor_seconds(pid) for pid in pids]
-    time.sleep(60)
-    used = [(processor_seconds(pid) - seconds) / 60 for pid, seconds in zip(pids, before, strict=True)]
-    written = ask_once("GET", "/pools/large")["version"] != version
-    print(f"4,096 items on 100 workers, for a minute {'with' if written else 'without'} writes")
-    print("leader: " + ask_once("GET", "/rings/default/leader")["leaderId"])
-    for number, share in enumerate(used, 1):
-        print(f"ring-{number}: {share:.1%} of a core")
-    done.set()
-    time.sleep(3)  # the requests that wait
+def at_size(pids: list[int]) -> None:
+    """10,000 items with data, on 20 workers of the Python client."""
+    until("the pool exists", lambda: ask_once("PUT", "/pools/large", {"count": 1}))
+    workers = [python(POLLER, PORTS[number % 3]) for number in range(20)]
+    try:
+        until("all workers have joined", lambda: sum(worker["status"] == "active" for worker in ask_once("GET", "/pools/large")["workers"]) == 20)
+        items = [{"name": str(uuid.uuid4()), "data": secrets.token_hex(50)} for _ in range(10_000)]
+        began = time.monotonic()
+        ask_once("PUT", "/pools/large", {"items": items})
+        print(f"10,000 UUIDs with 100 bytes each: stored after {time.monotonic() - began:.1f} s")
+        for worker in workers:
+            assert worker.stdout is not None and worker.stdout.readline()
+        print(f"20 workers run 500 each after {time.monotonic() - began:.1f} s", flush=True)
+        time.sleep(WARM_UP)
+        version = ask_once("GET", "/pools/large")["version"]
+        before = [processor_seconds(pid) for pid in pids]
+        time.sleep(60)
+        used = [(processor_seconds(pid) - seconds) / 60 for pid, seconds in zip(pids, before, strict=True)]
+        written = ask_once("GET", "/pools/large")["version"] != version
+        print(f"For a minute {'with' if written else 'without'} writes, while {ask_once('GET', '/rings/default/leader')['leaderId']} leads:")
+        for number, share in enumerate(used, 1):
+            print(f"ring-{number}: {share:.1%} of a core")
+    finally:
+        stop(workers)
 
 
 def main() -> None:
@@ -211,7 +227,7 @@ def main() -> None:
             successions(pathlib.Path(name, "events"))
         else:
             hand_overs(pathlib.Path(name, "events"))
-            at_rest(pids)
+            at_size(pids)
 
 
 if __name__ == "__main__":
