@@ -238,6 +238,16 @@ groups:
           description: "The page /pools of any daemon shows where and why."
           runbook: "docs/runbooks.md#ringpoolfailing"
 
+      - alert: RingPoolRestarting
+        expr: min by (job, name) (ring_daemon_pool_restarting_items) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "pool {{ $labels.name }} has items whose work keeps ending at once: {{ $value }}"
+          description: "The page /pools of any daemon shows which."
+          runbook: "docs/runbooks.md#ringpoolrestarting"
+
       - alert: RingPoolStuck
         expr: min by (job, name) (ring_daemon_pool_stuck_items) > 0
         for: 2m

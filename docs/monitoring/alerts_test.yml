@@ -385,6 +385,23 @@ tests:
               description: "The page /pools of any daemon shows where and why."
               runbook: "docs/runbooks.md#ringpoolfailing"
 
+  - name: pool cameras has items whose work keeps ending at once
+    interval: 1m
+    input_series:
+      - series: 'ring_daemon_pool_restarting_items{job="r", name="cameras"}'
+        values: 0x4 2x20
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: RingPoolRestarting
+      - eval_time: 20m
+        alertname: RingPoolRestarting
+        exp_alerts:
+          - exp_labels: {severity: warning, job: r, name: cameras}
+            exp_annotations:
+              summary: "pool cameras has items whose work keeps ending at once: 2"
+              description: "The page /pools of any daemon shows which."
+              runbook: "docs/runbooks.md#ringpoolrestarting"
+
   - name: pool cameras has stuck items
     interval: 1m
     input_series:
