@@ -286,14 +286,15 @@ public class PoolsTest {
       site.ask("PUT", POOL, JSON, "{\"count\": 1}");
       String before = site.get(POOL).body();
       String many =
-          IntStream.range(0, 1_200)
+          IntStream.range(0, 10_001)
               .mapToObj("\"%032d\""::formatted)
               .collect(Collectors.joining(","));
       Map.of(
               "{\"items\": [" + many + "]}",
-              "1200 such items is too long",
-              "{\"count\": 4097}",
-              "from 0 to 4096",
+              "up to 10,000 items",
+              "{\"count\": 10001}",
+              "from 0 to 10000",
+ "{\"items\": [{\"name\": \"a\", \"data\": \"" + "x".repeat(1_025) + "\"}]}", "the limit is 1024",
               "{\"items\": [\"a\\n\"]}",
               "Invalid item",
               "{\"items\": [\"..\"]}",
