@@ -98,6 +98,9 @@ final class CandidateStories {
         .cutBetween(
             List.of(host),
             Simulation.names(count).stream().filter(it -> !it.equals(host)).toList());
+    if (sim.chance().nextBoolean()) {
+      team.get(0).kill(); // so it never tells its daemon that its lease has ended
+    }
     awaitLeader(sim, MINUTE, team.get(1));
     assertThat(seenBy(sim, host).grantsOf(team.get(0).id)).isNotEmpty();
     assertThat(election.localLeaders())

@@ -343,14 +343,15 @@ final class PoolStories {
     Simulation.names(count).forEach(name -> sim.node(name).kill());
     others.forEach(name -> sim.disk(name).slow(Duration.ZERO));
     others.forEach(pool::startDaemon);
-    List<String> items = Scenarios.shuffled(sim, Pool.numbers(12));
+    // With another list, the items go to other workers than in the lost version.
+List<String> items = Pool.numbers(13 + sim.chance().nextInt(8));
     for (int second = 0; second < 20; second++) {
       pool.tryList(others.get(0), items);
       sim.runFor(Duration.ofSeconds(1));
     }
     pool.startDaemon(first);
     sim.runFor(Duration.ofSeconds(30));
-    assertAtRest(pool, team, 12);
+    assertAtRest(pool, team, items.size());
   }
 
   /**
