@@ -80,6 +80,9 @@
     <allow pkg="java.nio.file"/>
     <allow class="java.nio.channels.ClosedByInterruptException"/>
     <allow pkg="javax.net.ssl"/>
+    <file name="ProofConnection">
+      <allow pkg="java.nio"/>
+    </file>
     <!-- What the library shares with the commands. It doesn't know the library. -->
     <subpackage name="internal">
       <disallow pkg="io.ringdaemon.client" exact-match="true"/>

@@ -30,6 +30,10 @@ type LeadOptions struct {
 	Lease time.Duration
 	// StopTime is how long the function may take to return once its context has ended; default 2 s.
 	StopTime time.Duration
+	// QuickFailover makes the next candidate lead at once when this process dies, if its daemon is on the same host.
+	// The work must then stay in this process: a subprocess would run beside the next leader.
+	// If it is false, the daemon's quick_failover decides, and setting StopTime turns it off.
+	QuickFailover bool
 }
 
 // Term is the time for which a process leads, as one call of the leader's function gets it. Any goroutine can use it.
@@ -86,9 +90,12 @@ func newCandidacy(election string, function func(context.Context, *Term) error, 
 		}
 	}
 	w, err := newWorker(fmt.Sprintf("the election %q", election), forItem(function),
-		WorkOptions{ID: options.ID, Address: options.Address, Port: options.Port, Lease: options.Lease, StopTime: options.StopTime})
+		WorkOptions{ID: options.ID, Address: options.Address, Port: options.Port, Lease: options.Lease, StopTime: options.StopTime, QuickFailover: options.QuickFailover})
 	if err != nil {
 		return nil, err
+	}
+	if !options.QuickFailover && options.StopTime == 0 { // a stop time suggests work that goes on outside this process
+		w.proof.mode = proofConfigured
 	}
 	w.log, w.lingers, w.rules.election = slog.With("election", election, "id", w.id), lingers, true
 	return w, nil

@@ -32,6 +32,9 @@ type WorkOptions struct {
 	Lease time.Duration
 	// StopTime is how long the function may take to return once its context has ended; default 2 s. After that the item is stuck.
 	StopTime time.Duration
+	// QuickFailover makes the items move at once when this process dies, if its daemon is on the same host.
+	// The work must then stay in this process: a subprocess would run beside the next worker.
+	QuickFailover bool
 	// Items create the pool if there is none. They never change an existing pool: see [SetItems].
 	Items []string
 	// ItemsWithData are like Items, with the [Item.Data] of each name. The list has those of both fields.

@@ -51,7 +51,7 @@ func (g *daemonGrantor) renew(ctx context.Context, request workRequest) (workAns
 	}
 	body, _ := json.Marshal(request) // strings and numbers can't fail
 	var answer daemonAnswer
-	switch err := g.daemon.ask(ctx, "POST", g.path+query, body, &answer); {
+	switch err := g.daemon.ask(ctx, "POST", g.path+query+request.proof, body, &answer); {
 	case err != nil:
 		return workAnswer{}, explainTooOld(err, g.feature)
 	case answer.Unchanged && g.known.Digest != "":
@@ -84,6 +84,7 @@ type worker struct {
 	done       chan struct{} // closed when it takes no more events
 
 	// For any goroutine:
+	proof    proofConnection
 	leaseEnd atomic.Int64          // that of the rules
 	newest   atomic.Pointer[Item]  // of the call that was started last
 	problem  atomic.Pointer[error] // why the last request failed; nil if it succeeded
@@ -118,6 +119,9 @@ func newWorker(place string, function func(context.Context, *Item) error, option
 		rules: newWorkRules(incarnation, stopTime), items: map[string]*Item{}, events: make(chan func()), done: make(chan struct{}),
 		settings: workRequest{Port: options.Port, Address: options.Address, Lease: millis(cmp.Or(options.Lease, defaultLease)), StopTime: millis(stopTime)},
 	}
+	if options.QuickFailover {
+		w.proof.mode = proofAlways
+	}
 	if options.Max > 0 {
 		w.settings.Max = &options.Max
 	}
@@ -130,6 +134,9 @@ func millis(duration time.Duration) string { return fmt.Sprint(duration.Millisec
 func (w *worker) run(ctx context.Context) {
 	defer w.grantor.close()
 	w.loop(ctx)
+	if w.rules.hasLeft() { // otherwise the connection stays open until the process ends
+		w.proof.close()
+	}
 	for name := range w.items {
 		w.unclean = errors.New("the function still runs, but must return once its context has ended")
 		w.log.Error("ringdaemon: the work on an item still runs; the lease is no longer renewed, and the item moves when it ends", "item", masked(name))
@@ -227,7 +234,9 @@ func (w *worker) ask(ctx context.Context) {
 	w.abort, w.waits = abort, request.waits
 	go func() {
 		defer abort()
+		request.proof = w.proof.query()
 		answer, err := w.grantor.renew(ctx, request)
+		w.proof.offered(answer.ProofSocket)
 		w.post(func() {
 			w.abort = nil
 			if err == nil {

@@ -111,7 +111,8 @@ type action struct {
 
 type workRequest struct {
 	sent  time.Duration
-	waits bool // whether the daemon may delay its answer
+	waits bool   // whether the daemon may delay its answer
+	proof string // is added to the query
 
 	Incarnation string            `json:"incarnation"`
 	Previous    string            `json:"previous,omitempty"`
@@ -131,6 +132,7 @@ type workAnswer struct {
 	LeaseMillis   int64 // from before the request was sent
 	Hold, Release map[string]int64
 	Data          map[string]string
+	ProofSocket   string // where to connect for quick failover
 }
 
 func newWorkRules(randomName string, stopTime time.Duration) *workRules {

@@ -61,7 +61,7 @@ class _FakeCandidate:
     def prepare(self) -> None:
         self._aborted.clear()
 
-    def ask(self, request: _PoolRequest) -> _PoolAnswer:
+    def ask(self, request: _PoolRequest, proof: object) -> _PoolAnswer:
         election = self._election
         with election.changed:
             self.seen = request.fields["seen"]

@@ -41,7 +41,8 @@ class Leader(Worker):
         port: int | None = None,
         address: str | None = None,
         lease: float = 15.0,
-        stop_time: float = 2.0,
+        stop_time: float | None = None,
+        quick_failover: bool | None = None,
         url: str | None = None,
         token: str = "",
         ca_file: str | None = None,
@@ -49,12 +50,13 @@ class Leader(Worker):
     ):
         _check_name("election", election)
         id = _worker_id(id)
+        stop_time, proof = _stop_time_and_proof(stop_time, quick_failover)
         link = _HttpPoolLink(_Daemon(url, token, ca_file), "elections", election, id, _worker_fields(port, address, lease, stop_time))
-        self._set_up_candidate(election, function, id, link, stop_time, _blocking)
+        self._set_up_candidate(election, function, id, link, stop_time, proof, _blocking)
         self._start()
 
     def _set_up_candidate(
-        self, election: str, function: Callable[[Term], object] | None, id: str, link: _PoolLink, stop_time: float, blocking: bool
+        self, election: str, function: Callable[[Term], object] | None, id: str, link: _PoolLink, stop_time: float, proof: str, blocking: bool
     ) -> None:
         if function is not None:
             _check_function("function", function)
@@ -64,7 +66,7 @@ class Leader(Worker):
         self._term: Term | None = None  # the latest
         self._before_asking: Callable[[], None] | None = None  # set for the candidate of a shared registration
         called = _Function(self._keep_lead if function is None else function, None if blocking else _running_loop())
-        self._set_up(election, called, link, stop_time, blocking)
+        self._set_up(election, called, link, stop_time, proof, blocking)
 
     def __enter__(self) -> Leader:  # noqa: PYI034 - typing.Self needs Python 3.11
         return self
@@ -105,6 +107,12 @@ class Leader(Worker):
             self._advance()
 
 
+def _stop_time_and_proof(stop_time: float | None, quick_failover: bool | None) -> tuple[float, str]:
+    """Fills in a candidate's defaults. A given stop time suggests work that goes on outside this process."""
+    by_default = "configured" if quick_failover is None and stop_time is None else ""
+    return 2.0 if stop_time is None else stop_time, "always" if quick_failover else by_default
+
+
 def lead(
     election: str,
     function: Callable[[Term], object],
@@ -113,7 +121,8 @@ def lead(
     port: int | None = None,
     address: str | None = None,
     lease: float = 15.0,
-    stop_time: float = 2.0,
+    stop_time: float | None = None,
+    quick_failover: bool | None = None,
     url: str | None = None,
     token: str = "",
     ca_file: str | None = None,
@@ -122,6 +131,7 @@ def lead(
 
     The function works while term.held(); then an async one is cancelled. If it returns earlier or raises, another candidate leads.
     In the main thread, SIGTERM and Ctrl-C make lead() give up the lead and return. The options are those of work().
+    stop_time is 2 s by default. quick_failover is by default as the daemon is configured, but off if stop_time is given.
 
     It keeps trying while the daemon is away, and raises PoolError if the daemon refuses the candidate.
     """
@@ -129,7 +139,18 @@ def lead(
     _check_may_run_blocking(function, "Leader")
     with _noting_signals() as signalled:
         Leader(
-            election, function, id=id, port=port, address=address, lease=lease, stop_time=stop_time, url=url, token=token, ca_file=ca_file, _blocking=True
+            election,
+            function,
+            id=id,
+            port=port,
+            address=address,
+            lease=lease,
+            stop_time=stop_time,
+            quick_failover=quick_failover,
+            url=url,
+            token=token,
+            ca_file=ca_file,
+            _blocking=True,
         )._run_until(signalled)
 
 

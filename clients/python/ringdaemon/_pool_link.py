@@ -10,6 +10,7 @@ from typing import Any, Protocol
 
 from ._connection import _Connection, _RequestError
 from ._daemon import _Daemon
+from ._proof import _ProofConnection
 from ._worker_rules import _PoolAnswer, _PoolRequest
 
 _MAX_POOL_ANSWER = 16 << 20  # bytes
@@ -23,7 +24,7 @@ class _PoolLink(Protocol):
     def prepare(self) -> None:
         """Comes before each ask(). From then on, abort() ends that request."""
 
-    def ask(self, request: _PoolRequest) -> _PoolAnswer:
+    def ask(self, request: _PoolRequest, proof: _ProofConnection) -> _PoolAnswer:
         """Renews the lease."""
 
     def abort(self) -> None:
@@ -55,8 +56,8 @@ class _HttpPoolLink:
             self._connection.close()
             self._connection = _Connection(self._daemon)
 
-    def ask(self, request: _PoolRequest) -> _PoolAnswer:
-        query = {"wait": "3s" if request.waits else "0s", "known": self._digest}
+    def ask(self, request: _PoolRequest, proof: _ProofConnection) -> _PoolAnswer:
+        query = {"wait": "3s" if request.waits else "0s", "known": self._digest, "proof": proof.mode, "proofKey": proof.key}
         path = self._path + "?" + urllib.parse.urlencode({name: value for name, value in query.items() if value})
         try:
             if self._new_pool:
@@ -71,6 +72,7 @@ class _HttpPoolLink:
         with self._connection.failing_as_request():
             answer = json.loads(text)
             version, lease = int(answer["version"]), answer["leaseMillis"] / 1000
+            proof.offered(answer.get("proofSocket") or "")
             if not answer.get("unchanged"):
                 hold, release, data = (dict(answer.get(name) or {}) for name in ("hold", "release", "data"))
                 self._known, self._digest = _PoolAnswer(version, lease, hold, release, data), answer.get("digest") or ""

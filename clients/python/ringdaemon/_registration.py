@@ -17,7 +17,7 @@ from ._client import RingClient
 from ._connection import _RequestError
 from ._errors import PoolError, RegistrationError, _logger
 from ._item import Term
-from ._leader import Leader
+from ._leader import Leader, _stop_time_and_proof
 from ._loops import _T, _in_thread
 from ._registrar import _STATES, _Confirmation, _HttpRegistrar, _Registrar
 from ._ring import Instance, Ring, _Registered
@@ -120,20 +120,23 @@ class Registration:
         """Like route(), but ends when every holder of the key has accepted the call once, and has no result. In a coroutine, await it."""
         return _Route(self, key, local, remote, timeout, idempotent).run(to_all=True)
 
-    def lead(self, function: Callable[[Term], object] | None = None, *, lease: float = 15.0, stop_time: float = 2.0) -> Leader:
+    def lead(
+        self, function: Callable[[Term], object] | None = None, *, lease: float = 15.0, stop_time: float | None = None, quick_failover: bool | None = None
+    ) -> Leader:
         """Makes this process a candidate for the leader of its ring, in the background, while it is ACTIVE. See Leader.
 
         leave() ends the candidacy first. Each process of a shared registration is a candidate of its own.
         """
         self.ring._check_not_forked()
         _check_listener("function", function)
-        fields = _worker_fields(None, None, lease, stop_time)
+        seconds, proof = _stop_time_and_proof(stop_time, quick_failover)
+        fields = _worker_fields(None, None, lease, seconds)
         self._take_part()
         candidate = Leader.__new__(Leader)
 
         def start() -> None:
             chosen = f"{re.sub('[^!-~]', '_', self.id)[:100]}-{os.getpid()}"  # a restarted process needn't wait for the last one's lease
-            candidate._set_up_candidate(self.ring._name, function, chosen, self._registrar.candidate_link(chosen, fields), stop_time, False)
+            candidate._set_up_candidate(self.ring._name, function, chosen, self._registrar.candidate_link(chosen, fields), seconds, proof, False)
             candidate._before_asking = self.ring._before_asking
             candidate._set_available(self._state == "ACTIVE")
             candidate._start()

@@ -22,6 +22,7 @@ from ._item import Item, _lease_clock
 from ._loops import _running_loop
 from ._passwords import _masked
 from ._pool_link import _HttpPoolLink, _PoolLink
+from ._proof import _ProofConnection
 from ._signals import _noting_signals
 from ._worker_rules import _PoolRequest, _WorkerRules
 
@@ -50,6 +51,7 @@ class Worker:
         address: str | None = None,
         lease: float = 15.0,
         stop_time: float = 2.0,
+        quick_failover: bool = False,
         url: str | None = None,
         token: str = "",
         ca_file: str | None = None,
@@ -63,15 +65,16 @@ class Worker:
             _check_number("max", max, 2**31 - 1)
         fields = {"max": max, **_worker_fields(port, address, lease, stop_time)}
         link = _HttpPoolLink(_Daemon(url, token, ca_file), "pools", pool, self.id, fields, _new_pool(items))
-        self._set_up(pool, _Function(function, None if _blocking else _running_loop()), link, stop_time, _blocking)
+        self._set_up(pool, _Function(function, None if _blocking else _running_loop()), link, stop_time, "always" if quick_failover else "", _blocking)
         self._start()
 
-    def _set_up(self, name: str, function: _Function, link: _PoolLink, stop_time: float, blocking: bool) -> None:
+    def _set_up(self, name: str, function: _Function, link: _PoolLink, stop_time: float, proof: str, blocking: bool) -> None:
         self.problem = "no daemon has answered yet"  # or why the last request has failed; otherwise empty
         self._name = name
         self._title = f"{self._kind} {name}"  # for messages
         self._function = function
         self._link = link
+        self._proof = _ProofConnection(proof)
         self._process = os.getpid()
         self._changed = threading.Condition()  # the lock of the fields below; notified after each event
         self._rules = _WorkerRules(os.urandom(12).hex(), stop_time, self._attempts)
@@ -254,7 +257,9 @@ class Worker:
                 running = ", ".join(map(_masked, sorted(self._calls)))
             if running:
                 _logger.error("In %s, the work on %s still runs. The lease is no longer renewed, and the work moves when it ends", self._title, running)
-            elif not self._refusals:
+                return  # the connection for proof stays open until the process ends
+            self._proof.close()
+            if not self._refusals:
                 self._link.delete(self._rules.incarnation)
         except _RequestError as error:
             if self._accepted and error.status != 410:
@@ -277,7 +282,7 @@ class Worker:
 
     def _ask(self, request: _PoolRequest) -> None:
         try:
-            answer = self._link.ask(request)
+            answer = self._link.ask(request, self._proof)
         except _RequestError as error:
             self._note_failure(request, error)
             return
@@ -357,6 +362,7 @@ def work(
     address: str | None = None,
     lease: float = 15.0,
     stop_time: float = 2.0,
+    quick_failover: bool = False,
     url: str | None = None,
     token: str = "",
     ca_file: str | None = None,
@@ -374,6 +380,7 @@ def work(
     port, address  where other processes reach this one; see find_worker
     lease          the seconds for which the work goes on without an answer of the leader
     stop_time      the seconds that the function may take to return once held() is false; after that the item is stuck
+    quick_failover  the items move at once when this process and its forks have died; the work must not run in a subprocess
     url, token, ca_file  of this host's daemon; by default they are found as the commands find them
 
     It keeps trying while the daemon is away, and raises PoolError if the daemon refuses the worker.
@@ -389,6 +396,7 @@ def work(
             address=address,
             lease=lease,
             stop_time=stop_time,
+            quick_failover=quick_failover,
             url=url,
             token=token,
             ca_file=ca_file,

@@ -1538,6 +1538,75 @@ if hasattr(os, "register_at_fork"):  # Windows has no fork
     os.register_at_fork(after_in_child=_after_fork)
 
 
+# ---- Lets the daemon notice that this process has ended, so that its work moves at once (docs/pool-protocol.md).
+
+_fork_mark = object()  # replaced before each fork
+
+
+class _ProofConnection:
+    """A worker's connection to its daemon's Unix socket. The mode is "always", "configured", or empty for none. One thread uses it.
+
+    Once its key is known, it is closed only when no work runs, or after the daemon has closed its side. So it is kept as a bare
+    descriptor, which neither the garbage collector nor the interpreter's exit closes. Forks inherit it, and keep it open.
+    """
+
+    def __init__(self, mode: str):
+        self.mode = mode if sys.platform == "linux" else ""
+        self.key = ""  # empty without a connection
+        self._descriptor = -1
+        self._fork_mark = _fork_mark
+
+    def offered(self, path: str) -> None:
+        """Connects to the socket that an answer has named. If that fails, as on another host, the lease decides."""
+        # The offer may come from another daemon, so an open connection stays.
+        if not self.mode or not re.fullmatch(r"/(.*/)?ring-daemon-[\w-]+\.sock", path) or self._is_open_at_daemon():
+            return
+        self._discard()
+        with contextlib.suppress(OSError, ValueError), socket.socket(socket.AF_UNIX) as opened:
+            if self._fork_mark is not _fork_mark:  # that fork lacks this socket, and may still work when this process has died
+                self.mode = ""
+                return
+            opened.settimeout(0.5)
+            opened.connect(path)
+            key = opened.recv(64).decode()
+            if re.fullmatch("[0-9a-f]{32}", key):
+                self.key, self._descriptor = key, opened.detach()
+
+    def _copy(self) -> socket.socket:
+        copy = socket.socket(fileno=os.dup(self._descriptor))
+        copy.setblocking(False)
+        return copy
+
+    def _is_open_at_daemon(self) -> bool:
+        if not self.key:
+            return False
+        with contextlib.suppress(OSError), self._copy() as copy:  # an open one has nothing to read, which raises
+            return copy.recv(1) != b""
+        return True
+
+    def close(self) -> None:
+        """Must be called only once no work runs. The byte tells the daemon that this is no crash."""
+        if self.key:
+            with contextlib.suppress(OSError), self._copy() as copy:  # the daemon may have closed its side
+                copy.send(b"\0", socket.MSG_NOSIGNAL)
+        self._discard()
+
+    def _discard(self) -> None:
+        if self.key:
+            self.key = ""
+            with contextlib.suppress(OSError):  # the program has closed all descriptors
+                os.close(self._descriptor)
+
+
+def _note_fork() -> None:
+    global _fork_mark
+    _fork_mark = object()
+
+
+if hasattr(os, "register_at_fork"):  # Windows has no fork
+    os.register_at_fork(before=_note_fork)
+
+
 # ---- The rules of a pool's worker, without threads, clocks or requests.
 
 _MAX_RELEASED = 256  # items in one request of a worker
@@ -1781,7 +1850,7 @@ class _PoolLink(Protocol):
     def prepare(self) -> None:
         """Comes before each ask(). From then on, abort() ends that request."""
 
-    def ask(self, request: _PoolRequest) -> _PoolAnswer:
+    def ask(self, request: _PoolRequest, proof: _ProofConnection) -> _PoolAnswer:
         """Renews the lease."""
 
     def abort(self) -> None:
@@ -1813,8 +1882,8 @@ class _HttpPoolLink:
             self._connection.close()
             self._connection = _Connection(self._daemon)
 
-    def ask(self, request: _PoolRequest) -> _PoolAnswer:
-        query = {"wait": "3s" if request.waits else "0s", "known": self._digest}
+    def ask(self, request: _PoolRequest, proof: _ProofConnection) -> _PoolAnswer:
+        query = {"wait": "3s" if request.waits else "0s", "known": self._digest, "proof": proof.mode, "proofKey": proof.key}
         path = self._path + "?" + urllib.parse.urlencode({name: value for name, value in query.items() if value})
         try:
             if self._new_pool:
@@ -1829,6 +1898,7 @@ class _HttpPoolLink:
         with self._connection.failing_as_request():
             answer = json.loads(text)
             version, lease = int(answer["version"]), answer["leaseMillis"] / 1000
+            proof.offered(answer.get("proofSocket") or "")
             if not answer.get("unchanged"):
                 hold, release, data = (dict(answer.get(name) or {}) for name in ("hold", "release", "data"))
                 self._known, self._digest = _PoolAnswer(version, lease, hold, release, data), answer.get("digest") or ""
@@ -2328,7 +2398,7 @@ class _FakeCandidate:
     def prepare(self) -> None:
         self._aborted.clear()
 
-    def ask(self, request: _PoolRequest) -> _PoolAnswer:
+    def ask(self, request: _PoolRequest, proof: object) -> _PoolAnswer:
         election = self._election
         with election.changed:
             self.seen = request.fields["seen"]
@@ -2546,6 +2616,7 @@ class Worker:
         address: str | None = None,
         lease: float = 15.0,
         stop_time: float = 2.0,
+        quick_failover: bool = False,
         url: str | None = None,
         token: str = "",
         ca_file: str | None = None,
@@ -2559,15 +2630,16 @@ class Worker:
             _check_number("max", max, 2**31 - 1)
         fields = {"max": max, **_worker_fields(port, address, lease, stop_time)}
         link = _HttpPoolLink(_Daemon(url, token, ca_file), "pools", pool, self.id, fields, _new_pool(items))
-        self._set_up(pool, _Function(function, None if _blocking else _running_loop()), link, stop_time, _blocking)
+        self._set_up(pool, _Function(function, None if _blocking else _running_loop()), link, stop_time, "always" if quick_failover else "", _blocking)
         self._start()
 
-    def _set_up(self, name: str, function: _Function, link: _PoolLink, stop_time: float, blocking: bool) -> None:
+    def _set_up(self, name: str, function: _Function, link: _PoolLink, stop_time: float, proof: str, blocking: bool) -> None:
         self.problem = "no daemon has answered yet"  # or why the last request has failed; otherwise empty
         self._name = name
         self._title = f"{self._kind} {name}"  # for messages
         self._function = function
         self._link = link
+        self._proof = _ProofConnection(proof)
         self._process = os.getpid()
         self._changed = threading.Condition()  # the lock of the fields below; notified after each event
         self._rules = _WorkerRules(os.urandom(12).hex(), stop_time, self._attempts)
@@ -2750,7 +2822,9 @@ class Worker:
                 running = ", ".join(map(_masked, sorted(self._calls)))
             if running:
                 _logger.error("In %s, the work on %s still runs. The lease is no longer renewed, and the work moves when it ends", self._title, running)
-            elif not self._refusals:
+                return  # the connection for proof stays open until the process ends
+            self._proof.close()
+            if not self._refusals:
                 self._link.delete(self._rules.incarnation)
         except _RequestError as error:
             if self._accepted and error.status != 410:
@@ -2773,7 +2847,7 @@ class Worker:
 
     def _ask(self, request: _PoolRequest) -> None:
         try:
-            answer = self._link.ask(request)
+            answer = self._link.ask(request, self._proof)
         except _RequestError as error:
             self._note_failure(request, error)
             return
@@ -2853,6 +2927,7 @@ def work(
     address: str | None = None,
     lease: float = 15.0,
     stop_time: float = 2.0,
+    quick_failover: bool = False,
     url: str | None = None,
     token: str = "",
     ca_file: str | None = None,
@@ -2870,6 +2945,7 @@ def work(
     port, address  where other processes reach this one; see find_worker
     lease          the seconds for which the work goes on without an answer of the leader
     stop_time      the seconds that the function may take to return once held() is false; after that the item is stuck
+    quick_failover  the items move at once when this process and its forks have died; the work must not run in a subprocess
     url, token, ca_file  of this host's daemon; by default they are found as the commands find them
 
     It keeps trying while the daemon is away, and raises PoolError if the daemon refuses the worker.
@@ -2885,6 +2961,7 @@ def work(
             address=address,
             lease=lease,
             stop_time=stop_time,
+            quick_failover=quick_failover,
             url=url,
             token=token,
             ca_file=ca_file,
@@ -2915,7 +2992,8 @@ class Leader(Worker):
         port: int | None = None,
         address: str | None = None,
         lease: float = 15.0,
-        stop_time: float = 2.0,
+        stop_time: float | None = None,
+        quick_failover: bool | None = None,
         url: str | None = None,
         token: str = "",
         ca_file: str | None = None,
@@ -2923,12 +3001,13 @@ class Leader(Worker):
     ):
         _check_name("election", election)
         id = _worker_id(id)
+        stop_time, proof = _stop_time_and_proof(stop_time, quick_failover)
         link = _HttpPoolLink(_Daemon(url, token, ca_file), "elections", election, id, _worker_fields(port, address, lease, stop_time))
-        self._set_up_candidate(election, function, id, link, stop_time, _blocking)
+        self._set_up_candidate(election, function, id, link, stop_time, proof, _blocking)
         self._start()
 
     def _set_up_candidate(
-        self, election: str, function: Callable[[Term], object] | None, id: str, link: _PoolLink, stop_time: float, blocking: bool
+        self, election: str, function: Callable[[Term], object] | None, id: str, link: _PoolLink, stop_time: float, proof: str, blocking: bool
     ) -> None:
         if function is not None:
             _check_function("function", function)
@@ -2938,7 +3017,7 @@ class Leader(Worker):
         self._term: Term | None = None  # the latest
         self._before_asking: Callable[[], None] | None = None  # set for the candidate of a shared registration
         called = _Function(self._keep_lead if function is None else function, None if blocking else _running_loop())
-        self._set_up(election, called, link, stop_time, blocking)
+        self._set_up(election, called, link, stop_time, proof, blocking)
 
     def __enter__(self) -> Leader:  # noqa: PYI034 - typing.Self needs Python 3.11
         return self
@@ -2979,6 +3058,12 @@ class Leader(Worker):
             self._advance()
 
 
+def _stop_time_and_proof(stop_time: float | None, quick_failover: bool | None) -> tuple[float, str]:
+    """Fills in a candidate's defaults. A given stop time suggests work that goes on outside this process."""
+    by_default = "configured" if quick_failover is None and stop_time is None else ""
+    return 2.0 if stop_time is None else stop_time, "always" if quick_failover else by_default
+
+
 def lead(
     election: str,
     function: Callable[[Term], object],
@@ -2987,7 +3072,8 @@ def lead(
     port: int | None = None,
     address: str | None = None,
     lease: float = 15.0,
-    stop_time: float = 2.0,
+    stop_time: float | None = None,
+    quick_failover: bool | None = None,
     url: str | None = None,
     token: str = "",
     ca_file: str | None = None,
@@ -2996,6 +3082,7 @@ def lead(
 
     The function works while term.held(); then an async one is cancelled. If it returns earlier or raises, another candidate leads.
     In the main thread, SIGTERM and Ctrl-C make lead() give up the lead and return. The options are those of work().
+    stop_time is 2 s by default. quick_failover is by default as the daemon is configured, but off if stop_time is given.
 
     It keeps trying while the daemon is away, and raises PoolError if the daemon refuses the candidate.
     """
@@ -3003,7 +3090,18 @@ def lead(
     _check_may_run_blocking(function, "Leader")
     with _noting_signals() as signalled:
         Leader(
-            election, function, id=id, port=port, address=address, lease=lease, stop_time=stop_time, url=url, token=token, ca_file=ca_file, _blocking=True
+            election,
+            function,
+            id=id,
+            port=port,
+            address=address,
+            lease=lease,
+            stop_time=stop_time,
+            quick_failover=quick_failover,
+            url=url,
+            token=token,
+            ca_file=ca_file,
+            _blocking=True,
         )._run_until(signalled)
 
 
@@ -3364,20 +3462,23 @@ class Registration:
         """Like route(), but ends when every holder of the key has accepted the call once, and has no result. In a coroutine, await it."""
         return _Route(self, key, local, remote, timeout, idempotent).run(to_all=True)
 
-    def lead(self, function: Callable[[Term], object] | None = None, *, lease: float = 15.0, stop_time: float = 2.0) -> Leader:
+    def lead(
+        self, function: Callable[[Term], object] | None = None, *, lease: float = 15.0, stop_time: float | None = None, quick_failover: bool | None = None
+    ) -> Leader:
         """Makes this process a candidate for the leader of its ring, in the background, while it is ACTIVE. See Leader.
 
         leave() ends the candidacy first. Each process of a shared registration is a candidate of its own.
         """
         self.ring._check_not_forked()
         _check_listener("function", function)
-        fields = _worker_fields(None, None, lease, stop_time)
+        seconds, proof = _stop_time_and_proof(stop_time, quick_failover)
+        fields = _worker_fields(None, None, lease, seconds)
         self._take_part()
         candidate = Leader.__new__(Leader)
 
         def start() -> None:
             chosen = f"{re.sub('[^!-~]', '_', self.id)[:100]}-{os.getpid()}"  # a restarted process needn't wait for the last one's lease
-            candidate._set_up_candidate(self.ring._name, function, chosen, self._registrar.candidate_link(chosen, fields), stop_time, False)
+            candidate._set_up_candidate(self.ring._name, function, chosen, self._registrar.candidate_link(chosen, fields), seconds, proof, False)
             candidate._before_asking = self.ring._before_asking
             candidate._set_available(self._state == "ACTIVE")
             candidate._start()

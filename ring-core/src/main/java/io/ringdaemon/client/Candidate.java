@@ -4,6 +4,7 @@ import io.ringdaemon.client.WorkerLoop.Stop;
 import io.ringdaemon.client.internal.DaemonCaller;
 import io.ringdaemon.client.internal.Json;
 import io.ringdaemon.client.internal.RefusedException;
+import io.ringdaemon.client.internal.Timing;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
@@ -145,6 +146,16 @@ public final class Candidate implements AutoCloseable {
       return this;
     }
 
+    /**
+     * Whether the next candidate leads at once when this process dies, if its daemon is on the same
+     * host. The work must then stay in this process: a subprocess would run beside the next leader.
+     * Default: the daemon's {@code quick_failover}, but false with a {@link #stopTime}.
+     */
+    public Builder quickFailover(boolean on) {
+      options.quickFailover(on);
+      return this;
+    }
+
     /** The URL of the daemon. */
     @Override
     public Builder daemon(String url) {
@@ -205,11 +216,11 @@ public final class Candidate implements AutoCloseable {
      * is false, nobody else leads for the stop time, so a step must take less than that.
      */
     public Candidate start() throws IOException {
-      long stopTime = options.stopTime().toMillis();
+      Duration stopTime = options.stopTime();
       return start(
           lead -> {
             lead.awaitEnd();
-            Thread.sleep(stopTime);
+            Timing.REAL.sleep(stopTime);
           },
           Stop.NEVER);
     }

@@ -73,13 +73,16 @@ final class PoolRoutes implements AutoCloseable {
     return kind;
   }
 
-  WorkerSession.Answer renew(String id, boolean waits, Map<String, Object> request)
+  WorkerSession.Answer renew(
+      String id, boolean waits, Map<String, Object> request, ProofConnection proof)
       throws IOException {
     FullAnswer known = latest; // another request may replace it before this one is answered
     String query =
         (waits ? "?wait=3s" : "?wait=0s")
-            + (known.digest.isEmpty() ? "" : "&known=" + PercentEncoding.encode(known.digest));
+            + (known.digest.isEmpty() ? "" : "&known=" + PercentEncoding.encode(known.digest))
+            + proof.query();
     Json.Fields body = Json.object(call("POST", pathOf(id) + query, Json.write(request), TIMEOUT));
+    proof.onOffer(body.optional("proofSocket"));
     long version = body.number("version");
     long lease = body.millis("leaseMillis").toMillis();
     if (!known.digest.isEmpty() && body.has("unchanged") && body.flag("unchanged")) {

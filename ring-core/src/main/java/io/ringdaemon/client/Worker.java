@@ -133,6 +133,8 @@ public final class Worker implements AutoCloseable {
     private Optional<List<?>> items = Optional.empty();
     private Connector connector;
     private Duration stopTime = Duration.ofSeconds(2);
+    private Optional<Boolean> quickFailover = Optional.empty();
+    private boolean hasStopTime;
     private BiConsumer<Level, String> log = LOG::log;
 
     private interface Connector {
@@ -202,7 +204,26 @@ public final class Worker implements AutoCloseable {
      */
     public Builder stopTime(Duration length) {
       stopTime = length;
+      hasStopTime = true;
       return this;
+    }
+
+    /**
+     * Whether the items move at once when this process dies, if its daemon is on the same host. The
+     * work must then stay in this process: a subprocess would run beside the next worker. Default:
+     * false.
+     */
+    public Builder quickFailover(boolean on) {
+      quickFailover = Optional.of(on);
+      return this;
+    }
+
+    /** A stop time suggests work that goes on outside this process. */
+    private ProofConnection.Mode proof() {
+      boolean byDefault = kind == PoolRoutes.Kind.ELECTION && !hasStopTime;
+      return quickFailover
+          .map(on -> on ? ProofConnection.Mode.ALWAYS : ProofConnection.Mode.OFF)
+          .orElse(byDefault ? ProofConnection.Mode.CONFIGURED : ProofConnection.Mode.OFF);
     }
 
     /** The URL of the daemon. */
@@ -279,7 +300,7 @@ public final class Worker implements AutoCloseable {
       Worker worker =
           new Worker(
               new WorkerLoop(
-                  new WorkerLoop.Settings(name, stopTime, all, items, eligible, stop),
+                  new WorkerLoop.Settings(name, stopTime, all, items, eligible, stop, proof()),
                   routes,
                   task,
                   log));

@@ -50,7 +50,8 @@ final class WorkerLoop {
       Map<String, Object> fields,
       Optional<List<?>> items,
       BooleanSupplier eligible,
-      Stop stop) {}
+      Stop stop,
+      ProofConnection.Mode proof) {}
 
   /** When the thread of a task that must stop is interrupted. */
   enum Stop {
@@ -69,6 +70,7 @@ final class WorkerLoop {
   private final BiConsumer<Level, String> log;
   private final LeaseClock clock = new LeaseClock(System::nanoTime, System::currentTimeMillis);
   private final WorkerSession session;
+  private final ProofConnection proof;
   private final BlockingQueue<Runnable> events = new LinkedBlockingQueue<>();
   private final ExecutorService requests =
       Executors.newCachedThreadPool(work -> daemonThread(work, "ring-worker-request"));
@@ -87,6 +89,7 @@ final class WorkerLoop {
     this.settings = settings;
     this.routes = routes;
     this.task = task;
+    this.proof = new ProofConnection(settings.proof);
     this.log = (level, text) -> log.accept(level, Passwords.masked(text));
     byte[] random = new byte[12];
     new SecureRandom().nextBytes(random);
@@ -150,6 +153,9 @@ final class WorkerLoop {
           Level.ERROR,
           "%s still runs. The %s stops renewing its lease, and others take over when that ends."
               .formatted(work(String.join(", ", running.keySet())), routes.kind().member()));
+    }
+    if (session.hasLeft()) { // otherwise the connection stays open until the process ends
+      proof.close();
     }
     if (refusal != null) {
       throw refusal.withMessage(problem);
@@ -286,7 +292,7 @@ final class WorkerLoop {
         routes.sendItems("POST", "items", settings.items.get());
         created = true;
       }
-      WorkerSession.Answer answer = routes.renew(settings.id, request.waits(), body);
+      WorkerSession.Answer answer = routes.renew(settings.id, request.waits(), body, proof);
       return () -> onAnswer(request, answer);
     } catch (IOException | RuntimeException e) {
       return () -> onFailure(request, e);
