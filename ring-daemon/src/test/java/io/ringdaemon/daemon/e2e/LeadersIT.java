@@ -21,7 +21,7 @@ import tools.jackson.databind.JsonNode;
 
 /**
  * The examples of docs/leader.md. Each program appends its name and epoch to the file "charges"
- * once a second while it leads. With an argument it calls {@code once} instead.
+ * once a second while it leads. With the argument "crash" it is a candidate of that election instead, and with any other it calls {@code once}.
  */
 @Tag("slow")
 class LeadersIT {
@@ -37,7 +37,9 @@ class LeadersIT {
               print("python", fence, file=file)
       def send_report():
           print("sent")
-      if sys.argv[1:]:
+      if sys.argv[1:] == ["crash"]:
+          ringdaemon.lead("crash", lambda term: term.wait(900), id="python", lease=600)
+      elif sys.argv[1:]:
           %s
           sys.exit()
       %s
@@ -53,7 +55,9 @@ class LeadersIT {
           Files.writeString(Path.of("charges"), "java " + fence + "\\n", StandardOpenOption.APPEND);
         }
         public static void main(String[] words) throws Exception {
-          if (words.length > 0) {
+          if (java.util.List.of(words).contains("crash")) {
+            Candidate.of("crash").id("java").lease(Duration.ofMinutes(10)).lead(term -> term.await(Duration.ofHours(1)));
+          } else if (words.length > 0) {
             Once.run(words[0], Duration.ofHours(1), () -> System.out.println(words[0].equals("report") ? "sent" : words[1]));
             return;
           }
@@ -77,7 +81,10 @@ class LeadersIT {
       func main() {
         ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
         defer stop()
-        if len(os.Args) > 1 {
+        if os.Args[len(os.Args)-1] == "crash" {
+          wait := func(ctx context.Context, _ *ringdaemon.Term) error { <-ctx.Done(); return nil }
+          log.Fatal(ringdaemon.Lead(ctx, "crash", wait, ringdaemon.LeadOptions{ID: "go", Lease: 10 * time.Minute}))
+        } else if len(os.Args) > 1 {
           send := func(context.Context) error { fmt.Println("sent"); return nil }
           if _, err := ringdaemon.Once(ctx, "report", time.Hour, send, ringdaemon.OnceOptions{}); err != nil {
             log.Fatal(err)
@@ -114,7 +121,9 @@ class LeadersIT {
     Map<String, String> commands = build(any);
     Map<String, DaemonProcess> hosts = Map.of("python", any, "java", others.get(1), "go", any);
     Map<String, Process> running = new HashMap<>();
+    Map<String, Process> crashing = new HashMap<>();
     for (String language : commands.keySet()) {
+      crashing.put(language, programs.startAsWorker(hosts.get(language), commands.get(language) + " crash"));
       running.put(language, programs.startAsWorker(hosts.get(language), commands.get(language)));
     }
     awaitCandidates(any, 3);
@@ -139,6 +148,8 @@ class LeadersIT {
     Charge third = awaitTermAfter(second.epoch);
     assertShown(third, hosts.get(third.language));
 
+    String crashLeader = crashLeader(any);
+    programs.run(any, "kill -STOP " + crashing.get(crashLeader).pid());
     long frozen = running.get(third.language).pid();
     programs.run(any, "kill -STOP " + frozen);
     Charge fourth = awaitTermAfter(third.epoch);
@@ -151,7 +162,22 @@ class LeadersIT {
         .hasSizeLessThanOrEqualTo(1);
     assertThat(charges().stream().distinct().map(Charge::epoch)).doesNotHaveDuplicates();
 
+    assertThat(crashLeader(any)).as("a frozen process is no proof").isEqualTo(crashLeader);
+    assertQuickFailover(any, crashing);
     assertOnce(commands, hosts);
+  }
+
+  private static String crashLeader(DaemonProcess node) {
+    return node.json("/api/v1/elections/crash").path("leader").path("id").asString("");
+  }
+
+  /** The leases last ten minutes, so only proof can end them. The daemons have restarted since the candidates joined. */
+  private void assertQuickFailover(DaemonProcess node, Map<String, Process> candidates) {
+    while (!candidates.isEmpty()) {
+      String leader = cluster.await(SOON, "one of " + candidates.keySet() + " leads", () -> crashLeader(node), candidates::containsKey);
+      candidates.remove(leader).destroyForcibly();
+    }
+    cluster.until(SOON, "nobody leads", () -> crashLeader(node).isEmpty());
   }
 
   /** Returns the command of each language. */
