@@ -45,6 +45,7 @@ final class PoolRing {
   private final RingMember ring;
   private final PoolMember member;
   private final List<TableFile<PoolTable>> files;
+  private final CrashedClients crashes;
   private volatile Views views = new Views(PoolTable.EMPTY, List.of());
 
   PoolRing(
@@ -52,12 +53,13 @@ final class PoolRing {
       World world,
       RingMember ring,
       PoolMember member,
-      List<TableFile<PoolTable>> files) {
+      List<TableFile<PoolTable>> files, CrashedClients crashes) {
     this.kind = kind;
     this.world = world;
     this.ring = ring;
     this.member = member;
     this.files = files;
+ this.crashes = crashes;
   }
 
   /** Why a daemon can't have pools or elections in this ring; empty if it can. */
@@ -118,7 +120,7 @@ final class PoolRing {
             () ->
                 new PoolMember(
                     kind, place.world(), place.store(), node.self(), ring, courier, disks));
-    return new PoolRing(kind, place.world(), ring, member, List.copyOf(files.values()));
+    return new PoolRing(kind, place.world(), ring, member, List.copyOf(files.values()), CrashedClients.of(kind, node));
   }
 
   private static String fileName(RingStore place, String table) {
@@ -148,6 +150,10 @@ final class PoolRing {
   List<TableFile<PoolTable>> files() {
     return files;
   }
+
+  CrashedClients crashes() {
+ return crashes;
+}
 
   String name() {
     return ring.ring().name();
@@ -199,6 +205,7 @@ final class PoolRing {
   }
 
   CompletionStage<Void> stop() {
+ crashes.stop();
     return CompletableFuture.runAsync(
         () -> {
           member.stop();

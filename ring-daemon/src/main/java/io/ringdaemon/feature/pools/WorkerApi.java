@@ -37,9 +37,9 @@ final class WorkerApi {
       Map<String, Long> hold,
       Map<String, Long> release,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) String digest,
-      @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> data) {}
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> data, @JsonInclude(JsonInclude.Include.NON_EMPTY) String proofSocket) {}
 
-  private record UnchangedJson(long version, long leaseMillis, String digest, boolean unchanged) {}
+  private record UnchangedJson(long version, long leaseMillis, String digest, boolean unchanged, @JsonInclude(JsonInclude.Include.NON_EMPTY) String proofSocket) {}
 
   private final PoolKind kind;
   private final Supplier<PoolRing> ring;
@@ -76,11 +76,12 @@ final class WorkerApi {
             .map(HexFormat::fromHexDigitsToLong)
             .orElse(0L);
     PoolRequest asked = about(request).setRenewal(renewal.toBuilder().setKnown(known)).build();
+    String socket = ring.get().crashes().onRenewal(request.query(), asked, this::decide).orElse("");
     return ask(
-        (member, answer) -> member.renew(asked, wait, answer), result -> lease(done(result)));
+        (member, answer) -> member.renew(asked, wait, answer), result -> lease(done(result), socket));
   }
 
-  private static Response lease(PoolResult result) {
+  private static Response lease(PoolResult result, String socket) {
     String digest =
         result.getDigest() == 0
             ? ""
@@ -88,14 +89,14 @@ final class WorkerApi {
     return Json.response(
         200,
         result.getUnchanged()
-            ? new UnchangedJson(result.getVersion(), result.getLease(), digest, true)
+            ? new UnchangedJson(result.getVersion(), result.getLease(), digest, true, socket)
             : new LeaseJson(
                 result.getVersion(),
                 result.getLease(),
                 result.getHoldMap(),
                 result.getReleaseMap(),
                 digest,
-                result.getDataMap()));
+                result.getDataMap(), socket));
   }
 
   CompletionStage<Response> leave(Request request) {
