@@ -287,6 +287,11 @@
         <version>${jackson.version}</version>
       </dependency>
       <dependency>
+        <groupId>tools.jackson.dataformat</groupId>
+        <artifactId>jackson-dataformat-csv</artifactId>
+        <version>${jackson.version}</version>
+      </dependency>
+      <dependency>
         <groupId>io.prometheus</groupId>
         <artifactId>prometheus-metrics-core</artifactId>
         <version>${prometheus.version}</version>
@@ -687,6 +692,13 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <!-- Apart, so that building the daemon downloads nothing of Spring. -->
+    <profile>
+      <id>spring</id>
+      <modules>
+        <module>clients/spring</module>
+      </modules>
     </profile>
     <!-- The formatter that runs on 17 refuses JVMs from 25 on; the format is checked with 17. -->
     <profile>
