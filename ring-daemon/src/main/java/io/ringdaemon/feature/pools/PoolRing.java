@@ -53,13 +53,14 @@ final class PoolRing {
       World world,
       RingMember ring,
       PoolMember member,
-      List<TableFile<PoolTable>> files, CrashedClients crashes) {
+      List<TableFile<PoolTable>> files,
+      CrashedClients crashes) {
     this.kind = kind;
     this.world = world;
     this.ring = ring;
     this.member = member;
     this.files = files;
- this.crashes = crashes;
+    this.crashes = crashes;
   }
 
   /** Why a daemon can't have pools or elections in this ring; empty if it can. */
@@ -120,7 +121,13 @@ final class PoolRing {
             () ->
                 new PoolMember(
                     kind, place.world(), place.store(), node.self(), ring, courier, disks));
-    return new PoolRing(kind, place.world(), ring, member, List.copyOf(files.values()), CrashedClients.of(kind, node));
+    return new PoolRing(
+        kind,
+        place.world(),
+        ring,
+        member,
+        List.copyOf(files.values()),
+        CrashedClients.of(kind, node));
   }
 
   private static String fileName(RingStore place, String table) {
@@ -152,8 +159,8 @@ final class PoolRing {
   }
 
   CrashedClients crashes() {
- return crashes;
-}
+    return crashes;
+  }
 
   String name() {
     return ring.ring().name();
@@ -205,7 +212,7 @@ final class PoolRing {
   }
 
   CompletionStage<Void> stop() {
- crashes.stop();
+    crashes.stop();
     return CompletableFuture.runAsync(
         () -> {
           member.stop();

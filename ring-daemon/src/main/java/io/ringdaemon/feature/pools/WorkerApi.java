@@ -37,9 +37,15 @@ final class WorkerApi {
       Map<String, Long> hold,
       Map<String, Long> release,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) String digest,
-      @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> data, @JsonInclude(JsonInclude.Include.NON_EMPTY) String proofSocket) {}
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> data,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) String proofSocket) {}
 
-  private record UnchangedJson(long version, long leaseMillis, String digest, boolean unchanged, @JsonInclude(JsonInclude.Include.NON_EMPTY) String proofSocket) {}
+  private record UnchangedJson(
+      long version,
+      long leaseMillis,
+      String digest,
+      boolean unchanged,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) String proofSocket) {}
 
   private final PoolKind kind;
   private final Supplier<PoolRing> ring;
@@ -78,7 +84,8 @@ final class WorkerApi {
     PoolRequest asked = about(request).setRenewal(renewal.toBuilder().setKnown(known)).build();
     String socket = ring.get().crashes().onRenewal(request.query(), asked, this::decide).orElse("");
     return ask(
-        (member, answer) -> member.renew(asked, wait, answer), result -> lease(done(result), socket));
+        (member, answer) -> member.renew(asked, wait, answer),
+        result -> lease(done(result), socket));
   }
 
   private static Response lease(PoolResult result, String socket) {
@@ -96,7 +103,8 @@ final class WorkerApi {
                 result.getHoldMap(),
                 result.getReleaseMap(),
                 digest,
-                result.getDataMap(), socket));
+                result.getDataMap(),
+                socket));
   }
 
   CompletionStage<Response> leave(Request request) {

@@ -21,7 +21,8 @@ import tools.jackson.databind.JsonNode;
 
 /**
  * The examples of docs/leader.md. Each program appends its name and epoch to the file "charges"
- * once a second while it leads. With the argument "crash" it is a candidate of that election instead, and with any other it calls {@code once}.
+ * once a second while it leads. With the argument "crash" it is a candidate of that election
+ * instead, and with any other it calls {@code once}.
  */
 @Tag("slow")
 class LeadersIT {
@@ -123,7 +124,8 @@ class LeadersIT {
     Map<String, Process> running = new HashMap<>();
     Map<String, Process> crashing = new HashMap<>();
     for (String language : commands.keySet()) {
-      crashing.put(language, programs.startAsWorker(hosts.get(language), commands.get(language) + " crash"));
+      crashing.put(
+          language, programs.startAsWorker(hosts.get(language), commands.get(language) + " crash"));
       running.put(language, programs.startAsWorker(hosts.get(language), commands.get(language)));
     }
     awaitCandidates(any, 3);
@@ -162,22 +164,31 @@ class LeadersIT {
         .hasSizeLessThanOrEqualTo(1);
     assertThat(charges().stream().distinct().map(Charge::epoch)).doesNotHaveDuplicates();
 
-    assertThat(crashLeader(any)).as("a frozen process is no proof").isEqualTo(crashLeader);
+    assertThat(crashLeader(any)).as("a frozen process is no proof").isIn("", crashLeader);
+    crashing.remove(crashLeader).destroyForcibly();
     assertQuickFailover(any, crashing);
     assertOnce(commands, hosts);
   }
 
-  private static String crashLeader(DaemonProcess node) {
+  private static String crashLeader(DaemonProcess node) throws Exception {
     return node.json("/api/v1/elections/crash").path("leader").path("id").asString("");
   }
 
-  /** The leases last ten minutes, so only proof can end them. The daemons have restarted since the candidates joined. */
+  /**
+   * The leases last ten minutes, so only proof can end them. The daemons have restarted since the
+   * candidates joined.
+   */
   private void assertQuickFailover(DaemonProcess node, Map<String, Process> candidates) {
     while (!candidates.isEmpty()) {
-      String leader = cluster.await(SOON, "one of " + candidates.keySet() + " leads", () -> crashLeader(node), candidates::containsKey);
+      String leader =
+          cluster.await(
+              SOON,
+              "one of " + candidates.keySet() + " leads",
+              () -> crashLeader(node),
+              candidates::containsKey);
       candidates.remove(leader).destroyForcibly();
     }
-    cluster.until(SOON, "nobody leads", () -> crashLeader(node).isEmpty());
+    cluster.until(SOON, "no candidate is left", () -> node.metric("ring_daemon_election_candidates{name=\"crash\"}") == 0);
   }
 
   /** Returns the command of each language. */

@@ -40,6 +40,7 @@ class PoolClientsIT {
         "os"
         "os/signal"
         "syscall"
+        "time"
 
         "ring-daemon.local/ringdaemon"
       )
@@ -52,11 +53,11 @@ class PoolClientsIT {
           return
         }
         err := ringdaemon.Work(ctx, os.Args[1], func(ctx context.Context, item *ringdaemon.Item) error {
-          fmt.Println("start", item.Name)
+          fmt.Println("start", item.Name, item.Data)
           <-ctx.Done()
           fmt.Println("stop", item.Name)
           return nil
-        }, ringdaemon.WorkOptions{ID: "go", Port: 9000})
+        }, ringdaemon.WorkOptions{ID: "go", Port: 9000, Lease: 10 * time.Minute, QuickFailover: true})
         if err != nil {
           log.Fatal(err)
         }
@@ -74,8 +75,8 @@ class PoolClientsIT {
           "needs Python, Go and curl");
       buildGo(programs, node, folder);
       String create =
-          "curl -fsS -X PUT -H 'Content-Type: application/json' -d '{\"items\": [\"%s\"]}' "
-                  .formatted(String.join("\", \"", DEVICES))
+          "curl -fsS -X PUT -H 'Content-Type: application/json' -d '{\"items\": [\"%s\", {\"name\": \"f\", \"data\": \"north\"}]}' "
+                  .formatted(String.join("\", \"", DEVICES.subList(0, 5)))
               + "$RING_DAEMON_URL/api/v1/pools/devices";
       cluster.until(SOON, "the pool exists", () -> programs.run(node, create).startsWith("0 "));
       assertThat(programs.run(node, "./worker devices a")).contains("the item has no worker");
@@ -111,11 +112,14 @@ class PoolClientsIT {
       assertThat(programs.result(python)).matches("0 (Polling \\w with epoch \\d+\n){9}");
       cluster.until(SOON, "Go starts all items", () -> count(programs, next, "start ") == 6);
       assertThat(itemsOf(node, "go")).isEqualTo(DEVICES);
+      assertThat(programs.output(next)).contains("start f north\n");
+      next.destroyForcibly();
+      cluster.until(SOON, "proof ends the long lease", () -> node.metric("ring_daemon_pool_workers{name=\"devices\"}") == 0);
 
       for (String line : List.of(example.formatted("typo"), "./worker typo")) {
         assertThat(programs.run(node, line))
             .startsWith("1 ")
-            .contains("the pool", "404", "typo")
+            .contains("no pool", "404", "typo")
             .doesNotContain("Traceback", "too old");
       }
       assertThat(findInPython(programs, node, "typo"))

@@ -101,7 +101,13 @@ public class PoolsTest {
                     node.member,
                     alone,
                     table -> TableDisk.none(PoolTable.EMPTY)));
-    return new PoolRing(kind, node.world, node.member, member, List.of(file), new CrashedClients(kind, false, folder.resolve("ring-daemon-test.sock")));
+    return new PoolRing(
+        kind,
+        node.world,
+        node.member,
+        member,
+        List.of(file),
+        new CrashedClients(kind, false, folder.resolve("ring-daemon-test.sock")));
   }
 
   /**
