@@ -188,7 +188,10 @@ class LeadersIT {
               candidates::containsKey);
       candidates.remove(leader).destroyForcibly();
     }
-    cluster.until(SOON, "no candidate is left", () -> node.metric("ring_daemon_election_candidates{name=\"crash\"}") == 0);
+    cluster.until(
+        SOON,
+        "no candidate is left",
+        () -> node.metric("ring_daemon_election_candidates{name=\"crash\"}") == 0);
   }
 
   /** Returns the command of each language. */

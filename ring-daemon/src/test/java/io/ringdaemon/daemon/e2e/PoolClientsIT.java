@@ -114,7 +114,10 @@ class PoolClientsIT {
       assertThat(itemsOf(node, "go")).isEqualTo(DEVICES);
       assertThat(programs.output(next)).contains("start f north\n");
       next.destroyForcibly();
-      cluster.until(SOON, "proof ends the long lease", () -> node.metric("ring_daemon_pool_workers{name=\"devices\"}") == 0);
+      cluster.until(
+          SOON,
+          "proof ends the long lease",
+          () -> node.metric("ring_daemon_pool_workers{name=\"devices\"}") == 0);
 
       for (String line : List.of(example.formatted("typo"), "./worker typo")) {
         assertThat(programs.run(node, line))
