@@ -2616,11 +2616,11 @@ class Worker:
         address: str | None = None,
         lease: float = 15.0,
         stop_time: float = 2.0,
-        quick_failover: bool = False,
         url: str | None = None,
         token: str = "",
         ca_file: str | None = None,
         items: Iterable[str] | Mapping[str, str] | int | None = None,
+        quick_failover: bool = False,
         _blocking: bool = False,
     ):
         self.id = _worker_id(id)
@@ -2927,11 +2927,11 @@ def work(
     address: str | None = None,
     lease: float = 15.0,
     stop_time: float = 2.0,
-    quick_failover: bool = False,
     url: str | None = None,
     token: str = "",
     ca_file: str | None = None,
     items: Iterable[str] | Mapping[str, str] | int | None = None,
+    quick_failover: bool = False,
 ) -> None:
     """Works in a pool: calls function(item) for each item that this process gets, in a thread or, if it is async, as a task.
 

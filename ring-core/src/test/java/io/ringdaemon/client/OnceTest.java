@@ -19,9 +19,8 @@ import org.junit.jupiter.api.Test;
 /** The answers that a real daemon seldom gives, and the stand-in. LeadersIT has real daemons. */
 class OnceTest {
   private static final Duration HOUR = Duration.ofHours(1);
-  private static final IOException NO_LEADER =
-      new RefusedException(503, "", "No leader has decided");
 
+  private final IOException noLeader = new RefusedException(503, "", "No leader has decided");
   private final Deque<IOException> failures = new ArrayDeque<>();
   private final List<String> requests = new CopyOnWriteArrayList<>();
   private final AtomicLong now = new AtomicLong();
@@ -60,7 +59,7 @@ class OnceTest {
 
   @Test
   void withoutALeaderItFailsInsteadOfSayingThatAnotherProcessRanIt() {
-    failures.addAll(List.of(NO_LEADER, NO_LEADER, NO_LEADER, NO_LEADER, NO_LEADER));
+    failures.addAll(List.of(noLeader, noLeader, noLeader, noLeader, noLeader));
     assertThatThrownBy(() -> once().run(() -> {}))
         .hasMessageContainingAll("perhaps nobody runs it", "No leader");
     failures.add(new RefusedException(404, "", "no such path"));
@@ -69,14 +68,14 @@ class OnceTest {
 
   @Test
   void aFailureIsReportedUntilTheDaemonHasItAndThrownOn() {
-    failures.addAll(List.of(NO_LEADER, new RefusedException(409, "/problems/job-waiting", "")));
+    failures.addAll(List.of(noLeader, new RefusedException(409, "/problems/job-waiting", "")));
     IllegalStateException broken = new IllegalStateException("a&b");
     assertThatThrownBy(
             () ->
                 once()
                     .run(
                         () -> {
-                          failures.add(NO_LEADER);
+                          failures.add(noLeader);
                           throw broken;
                         }))
         .isSameAs(broken);
