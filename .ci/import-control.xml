@@ -348,6 +348,7 @@
       <allow pkg="io.ringdaemon.(feature.jobs|job|proto)" regex="true"/>
     </subpackage>
     <subpackage name="pools">
+      <allow pkg="com.fasterxml.jackson.annotation"/>
       <allow pkg="io.ringdaemon.(feature.pools|pool|proto)" regex="true"/>
     </subpackage>
     <subpackage name="targets">

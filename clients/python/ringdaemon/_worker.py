@@ -203,13 +203,16 @@ class Worker:
         """Does what the rules say. The caller has the lock."""
         rules = self._rules
         incarnation = rules.incarnation
+        overdue = []
         for action, name, epoch in rules.advance(_lease_clock()):
             if action == "start":
                 self._call(name, self._new_item(name, epoch))
             elif action == "stop":
                 self._calls[name][0]._stop()
             else:
-                self._warn_overdue(_masked(name))
+                overdue.append(name)
+        if overdue:
+            self._warn_overdue(_some_names(overdue))
         if rules.incarnation != incarnation and not self._refusals:
             _logger.warning("%s has lost its lease in %s, has stopped its work, and joins again", self.id, self._title)
         if self._request and (rules.is_over() or (rules.has_news and self._request.waits)):
@@ -254,7 +257,7 @@ class Worker:
             while request := self._next_request():
                 self._ask(request)
             with self._changed:
-                running = ", ".join(map(_masked, sorted(self._calls)))
+                running = _some_names(sorted(self._calls))
             if running:
                 _logger.error("In %s, the work on %s still runs. The lease is no longer renewed, and the work moves when it ends", self._title, running)
                 return  # the connection for proof stays open until the process ends
@@ -324,6 +327,11 @@ class Worker:
         if final:
             self._fatal = self.problem
             self._rules.leave()
+
+
+def _some_names(items: list[str]) -> str:
+    """For a line of the log. A worker may have thousands of items."""
+    return ", ".join(map(_masked, items[:5])) + (f" and {len(items) - 5} more" if len(items) > 5 else "")
 
 
 def _worker_id(given: str | None) -> str:

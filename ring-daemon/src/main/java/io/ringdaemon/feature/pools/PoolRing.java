@@ -181,7 +181,7 @@ final class PoolRing {
     Views last = views;
     PoolTable table = member.table();
     if (last.table != table) {
-      Map<Pool, PoolView> known = new IdentityHashMap<>();
+      IdentityHashMap<Pool, PoolView> known = new IdentityHashMap<>();
       last.pools.forEach(view -> known.put(view.pool(), view));
       last =
           new Views(

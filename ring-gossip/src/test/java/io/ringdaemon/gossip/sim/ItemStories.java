@@ -34,7 +34,7 @@ final class ItemStories {
     return sim.node(Simulation.names(1).get(0)).pools().table().pool(SimPool.POOL);
   }
 
-  private static List<SimWorker> hire(Simulation sim, SimPool pool, int hosts, int size) {
+  private static List<SimWorker> hire(SimPool pool, int hosts, int size) {
     return new ArrayList<>(
         IntStream.range(0, size)
             .mapToObj(i -> pool.hire("w" + i, Simulation.names(hosts).get(i % hosts)))
@@ -48,7 +48,7 @@ final class ItemStories {
   private static void failing(Simulation sim, int count) {
     SimPool pool = PoolStories.created(sim, count, true, 60);
     pool.fails = (worker, item) -> item.endsWith("0");
-    List<SimWorker> team = hire(sim, pool, count, 5);
+    List<SimWorker> team = hire(pool, count, 5);
     sim.runFor(MINUTE.multipliedBy(12));
     assertThat(pool.starts()).isEqualTo(54);
     assertThat(Collections.min(PoolStories.counts(team))).isGreaterThanOrEqualTo(9);
@@ -73,7 +73,7 @@ final class ItemStories {
     SimPool pool = PoolStories.created(sim, count, true, 4);
     pool.lasts = item -> Map.of("0", 50L, "1", 62_000L).getOrDefault(item, -1L);
     pool.fails = (worker, item) -> item.equals("1");
-    hire(sim, pool, count, 2);
+    hire(pool, count, 2);
     sim.runFor(SECOND.multipliedBy(70));
     for (int i = 0; i < 30; i++) {
       assertThat(seen(sim).history("0").keepsRestarting()).isTrue();
@@ -119,7 +119,7 @@ final class ItemStories {
     pool.proves = sim.chance().nextBoolean();
     pool.crashesAfter = item -> item.equals(poison) ? after : -1;
     sim.tell("%d workers, a crash after %d ms, proofs: %s".formatted(workers, after, pool.proves));
-    List<SimWorker> team = hire(sim, pool, count, workers);
+    List<SimWorker> team = hire(pool, count, workers);
     int deaths = supervise(sim, pool, team, MINUTE.multipliedBy(20));
     assertThat(seen(sim).failing()).containsExactly(poison);
     assertThat(seen(sim).failures().get(0).getReason()).contains("crash");

@@ -548,10 +548,25 @@ record Mutation(String name, String source, String text, String replacement, Str
               "if (!held.isEmpty()) {",
               "if (false) {",
               "pool-moves-little"),
-          new Mutation("pools: a failing item doesn't pause", CORE + "pool/Balancer.java", "&& setbacks.of(item).pausedAt() == 0", "", "items-that-fail"),
-          new Mutation("pools: nobody looks for the item that crashes workers", CORE + "pool/Setbacks.java", "if (highest >= SEARCH) {", "if (false) {", "item-that-crashes-its-workers"),
-          new Mutation("pools: changed data restarts nothing", CORE + "pool/PoolDraft.java", "|| !list.data(item).equals(old.data(item))", "", "items-with-data"),
- new Mutation(
+          new Mutation(
+              "pools: a failing item doesn't pause",
+              CORE + "pool/Balancer.java",
+              "&& setbacks.of(item).pausedAt() == 0",
+              "",
+              "items-that-fail"),
+          new Mutation(
+              "pools: nobody looks for the item that crashes workers",
+              CORE + "pool/Setbacks.java",
+              "if (highest >= SEARCH) {",
+              "if (false) {",
+              "item-that-crashes-its-workers"),
+          new Mutation(
+              "pools: changed data restarts nothing",
+              CORE + "pool/PoolDraft.java",
+              "|| !list.data(item).equals(old.data(item))",
+              "",
+              "items-with-data"),
+          new Mutation(
               "elections: a daemon's leader outlasts its lease",
               CORE + "pool/LocalLeads.java",
               ".filter(lead -> now < lead.until)",

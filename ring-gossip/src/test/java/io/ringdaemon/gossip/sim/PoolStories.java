@@ -344,7 +344,7 @@ final class PoolStories {
     others.forEach(name -> sim.disk(name).slow(Duration.ZERO));
     others.forEach(pool::startDaemon);
     // With another list, the items go to other workers than in the lost version.
-List<String> items = Pool.numbers(13 + sim.chance().nextInt(8));
+    List<String> items = Pool.numbers(13 + sim.chance().nextInt(8));
     for (int second = 0; second < 20; second++) {
       pool.tryList(others.get(0), items);
       sim.runFor(Duration.ofSeconds(1));
