@@ -29,15 +29,21 @@ public final class CallerState {
 
   private CallerState() {}
 
-  /** A command line that runs {@code command} in that state, with {@code added} variables. */
+  /**
+   * A command line that runs {@code command} in that state, with {@code added} variables. It names
+   * them without their values, so they must be in its own environment.
+   */
   public static List<String> restoring(List<String> command, Map<String, String> added) {
     List<String> line = new ArrayList<>();
     String references = references();
     if (!references.isEmpty() && references.length() <= MAX_REFERENCES) {
       line.add("env");
       line.addAll(signalOptions());
-      line.addAll(List.of("-i", "-S", "--" + references));
-      added.forEach((name, value) -> line.add(name + "=" + value));
+      String own =
+          added.keySet().stream()
+              .map(name -> " " + name + "=${" + name + "}")
+              .collect(Collectors.joining());
+      line.addAll(List.of("-i", "-S", "--" + references + own));
       if (command.get(0).contains("=")) { // env would take it for a variable
         line.addAll(List.of("nice", "-n", "0", "--"));
       }
