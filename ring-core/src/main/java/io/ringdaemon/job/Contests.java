@@ -18,6 +18,8 @@ final class Contests {
   /** How long a host waits for those before it, from the first request of any host. */
   private enum Place {
     OWNER(0),
+    /** The service has crashed on another host. That is often the owner, so nobody waits for it. */
+    AFTER_CRASH(0),
     NEXT_ON_THE_RING(2_000),
     OTHER(2_300),
     /** The last run of the service was lost there, so the next one may be lost, too. */
@@ -69,6 +71,9 @@ final class Contests {
         && job.getRuns(0).getState() == JobRun.State.LOST
         && job.getRuns(0).getNode().equals(node)) {
       return Place.LOST_IT;
+    }
+    if (!job.getRemoved() && JobRules.hasCrashed(job.getRuns(0))) {
+      return Place.AFTER_CRASH;
     }
     return switch (owners.indexOf(node)) {
       case 0 -> Place.OWNER;
