@@ -79,7 +79,7 @@ final class LivingProcess {
   }
 
   /** Empty if the process has ended meanwhile. */
-  private static String text(String pid, String file) {
+  static String text(String pid, String file) {
     byte[] bytes = new byte[MAX_BYTES];
     try (InputStream in = new FileInputStream(PROC.concat(pid).concat(file))) {
       return new String(bytes, 0, Math.max(0, in.read(bytes)), StandardCharsets.ISO_8859_1);

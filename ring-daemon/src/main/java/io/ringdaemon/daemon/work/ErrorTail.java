@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.work;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
@@ -15,19 +16,26 @@ final class ErrorTail {
 
   /** Closes {@code copy} at its end. */
   ErrorTail(InputStream copy) {
-    reader = new Thread(() -> read(copy), "command-errors");
+    this(copy, OutputStream.nullOutputStream());
+  }
+
+  /** Also writes all of it to {@code next}, and closes that. */
+  ErrorTail(InputStream copy, OutputStream next) {
+    reader = new Thread(() -> read(copy, next), "command-errors");
     reader.setDaemon(true);
     reader.start();
   }
 
-  private void read(InputStream copy) {
-    byte[] buffer = new byte[16 * MAX_BYTES];
-    try (copy) {
+  private void read(InputStream copy, OutputStream next) {
+    byte[] buffer = new byte[4 * MAX_BYTES];
+    try (copy;
+        next) {
       for (int length = 0; ; length = kept.length) {
         int read = copy.read(buffer, length, buffer.length - length);
         if (read < 0) {
           return;
         }
+        next.write(buffer, length, read);
         byte[] last = last(buffer, length + read);
         System.arraycopy(last, 0, buffer, 0, last.length);
         kept = last;
@@ -47,6 +55,17 @@ final class ErrorTail {
     // The replacement of an invalid byte takes three.
     byte[] valid = new String(kept, StandardCharsets.UTF_8).getBytes(StandardCharsets.UTF_8);
     return new String(last(valid, valid.length), StandardCharsets.UTF_8);
+  }
+
+  /**
+   * The last line of such a {@code text} that isn't blank; empty if there is none. If the line's
+   * start was cut off, its first word is left out: that may be the rest of a URL with a password.
+   */
+  static String lastLine(String text) {
+    String whole = text.stripTrailing();
+    int start = Math.max(whole.lastIndexOf('\n'), whole.lastIndexOf('\r')) + 1;
+    boolean cut = start == 0 && text.getBytes(StandardCharsets.UTF_8).length > MAX_BYTES - 4;
+    return (cut ? whole.replaceFirst("^\\S*", "") : whole.substring(start)).strip();
   }
 
   /** The last bytes before {@code end}, without the rest of a character that is cut. */

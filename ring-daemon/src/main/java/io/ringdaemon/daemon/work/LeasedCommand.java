@@ -8,6 +8,7 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.PrintStream;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryNotEmptyException;
@@ -79,6 +80,8 @@ public final class LeasedCommand implements AutoCloseable {
   /** Without the product's name, which would be in the command line of the starting script. */
   private static final String FOLDER_PREFIX = "leased-command";
 
+  private static final Duration LAST_OUTPUT = Duration.ofSeconds(1);
+
   private static final String LEASED = ProcessGroup.script(LeasedCommand.class, "leased.sh");
   private static final String WATCHDOG = ProcessGroup.script(LeasedCommand.class, "watchdog.sh");
 
@@ -93,26 +96,35 @@ public final class LeasedCommand implements AutoCloseable {
 
   private final ProcessGroup group;
   private final OutputStream watchdog;
-  private final ErrorTail errors;
+  private final Streams streams;
+  private final Guarded guarded;
   private final Path directory;
   private final Path mark; // exists once the watchdog has begun to stop the command
-  private final Path termClaim; // exists once this program or the watchdog has sent TERM
+  private final Path termClaim; // exists once this program, the watchdog or the guard has sent TERM
   private final AtomicBoolean termPassedOn = new AtomicBoolean();
   private final Grace grace;
   private Renewal.Granted lease;
   private boolean emptied; // no process is left
 
+  /** The readers of the command's standard output and error. */
+  private record Streams(ErrorTail output, ErrorTail errors) {}
+
+  /** The command's number at its guard. */
+  private record Guarded(Guard guard, int number) {}
+
   private LeasedCommand(
       ProcessGroup group,
       OutputStream watchdog,
-      ErrorTail errors,
+      Streams streams,
+      Guarded guarded,
       Path directory,
       Grace grace,
       Renewal.Granted lease) {
     this.grace = grace;
     this.group = group;
     this.watchdog = watchdog;
-    this.errors = errors;
+    this.streams = streams;
+    this.guarded = guarded;
     this.directory = directory;
     this.mark = directory.resolve("ended");
     this.termClaim = directory.resolve("term");
@@ -127,16 +139,29 @@ public final class LeasedCommand implements AutoCloseable {
       Grace grace,
       Renewal.Granted lease)
       throws IOException {
+    return start(kind, command, environment, grace, lease, Guard.none(), "");
+  }
+
+  /**
+   * The same under a {@code guard}. Unless {@code prefix} is empty, it is put before each line of
+   * the command's output.
+   */
+  public static LeasedCommand start(
+      Kind kind,
+      List<String> command,
+      Map<String, String> environment,
+      Grace grace,
+      Renewal.Granted lease,
+      Guard guard,
+      String prefix)
+      throws IOException {
     Path directory = makeDirectory();
     Path pipe = directory.resolve("pipe");
-    Path copy = directory.resolve("copy");
-    // Only the runs of jobs are recorded with their standard error.
-    List<Path> pipes =
-        kind == Kind.SERVICE || kind == Kind.CRON
-            ? List.of(pipe, copy, directory.resolve("errors"))
-            : List.of(pipe);
+    List<Path> pipes = pipeNames(kind, prefix).stream().map(directory::resolve).toList();
     List<RandomAccessFile> both = new ArrayList<>();
     OutputStream watchdog = null;
+    Guarded guarded = null;
+    ProcessGroup group = null;
     try {
       makePipes(pipes, kind.starting);
       // Opening a named pipe only to read or to write would wait for its other end, so open both.
@@ -146,15 +171,23 @@ public final class LeasedCommand implements AutoCloseable {
       watchdog = new FileOutputStream(pipe.toFile());
       tell(watchdog, "grace " + grace.early.toMillis() / 10);
       watchdog.write(deadlines(lease, grace));
-      var errors =
-          new ErrorTail(
-              pipes.contains(copy)
-                  ? new FileInputStream(copy.toFile())
-                  : InputStream.nullInputStream());
-      ProcessGroup group = startGroup(command, environment, directory);
+      var streams =
+          new Streams(
+              read(directory.resolve("output"), prefix, System.out),
+              read(directory.resolve("copy"), prefix, System.err));
+      String tag = ProcessGroup.newTag();
+      List<String> line = commandLine(command, environment, directory, tag);
+      ProcessBuilder settings = new ProcessBuilder().inheritIO();
+      settings.environment().putAll(environment);
+      guarded = new Guarded(guard, guard.onStarting());
+      group = ProcessGroup.start(line, settings, tag);
+      guard.onStarted(guarded.number, tag, group.process(), directory);
       awaitOpened(pipe, group, kind.starting);
-      return new LeasedCommand(group, watchdog, errors, directory, grace, lease);
+      return new LeasedCommand(group, watchdog, streams, guarded, directory, grace, lease);
     } catch (IOException | RuntimeException failed) {
+      if (guarded != null) {
+        guard.onEnded(guarded.number, group == null || group.killAfter(Duration.ZERO));
+      }
       if (watchdog != null) {
         tell(watchdog, "gone"); // the watchdog, if it is there, ends what was started
         watchdog.close();
@@ -169,6 +202,24 @@ public final class LeasedCommand implements AutoCloseable {
         file.close();
       }
     }
+  }
+
+  /** The named pipes that leased.sh finds decide what becomes of the command's output. */
+  private static List<String> pipeNames(Kind kind, String prefix) {
+    if (!prefix.isEmpty()) {
+      return List.of("pipe", "copy", "output");
+    }
+    boolean keepsErrors = kind == Kind.SERVICE || kind == Kind.CRON || kind == Kind.ITEM;
+    return keepsErrors ? List.of("pipe", "copy", "errors") : List.of("pipe");
+  }
+
+  /** Reads the pipe, if there is one. With a prefix, only this program passes its lines on. */
+  private static ErrorTail read(Path pipe, String prefix, PrintStream target) throws IOException {
+    InputStream in =
+        Files.exists(pipe) ? new FileInputStream(pipe.toFile()) : InputStream.nullInputStream();
+    return prefix.isEmpty()
+        ? new ErrorTail(in)
+        : new ErrorTail(in, new PrefixedLines(prefix, target));
   }
 
   /** A job must also run if the disk is full or read-only: it may be the one that cleans up. */
@@ -191,9 +242,8 @@ public final class LeasedCommand implements AutoCloseable {
         .getBytes(StandardCharsets.US_ASCII);
   }
 
-  private static ProcessGroup startGroup(
-      List<String> command, Map<String, String> environment, Path directory) throws IOException {
-    String tag = ProcessGroup.newTag();
+  private static List<String> commandLine(
+      List<String> command, Map<String, String> environment, Path directory, String tag) {
     List<String> whole =
         new ArrayList<>(
             List.of(
@@ -207,9 +257,7 @@ public final class LeasedCommand implements AutoCloseable {
                 ProcessGroup.SESSION,
                 Long.toString(ProcessHandle.current().pid())));
     whole.addAll(CallerState.restoring(command, environment));
-    ProcessBuilder settings = new ProcessBuilder().inheritIO();
-    settings.environment().putAll(environment);
-    return ProcessGroup.start(whole, settings, tag);
+    return whole;
   }
 
   private static void makePipes(List<Path> pipes, Duration limit) throws IOException {
@@ -262,7 +310,16 @@ public final class LeasedCommand implements AutoCloseable {
 
   /** The last 4 KiB of its standard error, once it has ended. */
   String errors() {
-    return errors.text(Duration.ofSeconds(group.awaitEmpty(Duration.ZERO) ? 5 : 1));
+    return streams.errors.text(Duration.ofSeconds(group.awaitEmpty(Duration.ZERO) ? 5 : 1));
+  }
+
+  /**
+   * After {@link #end}: waits a moment until its output has been passed on, and returns the last
+   * line of its standard error. Empty if there is none, or if that goes to a terminal directly.
+   */
+  public String lastError() {
+    var unused = streams.output.text(LAST_OUTPUT);
+    return ErrorTail.lastLine(streams.errors.text(LAST_OUTPUT));
   }
 
   /**
@@ -366,6 +423,7 @@ public final class LeasedCommand implements AutoCloseable {
   /** Lets the watchdog go; to be called when the command has ended. */
   @Override
   public void close() throws IOException {
+    guarded.guard.onEnded(guarded.number, emptied);
     tell(watchdog, emptied ? "leave" : "gone"); // "gone" makes it search all processes
     watchdog.close();
     Files.deleteIfExists(mark);

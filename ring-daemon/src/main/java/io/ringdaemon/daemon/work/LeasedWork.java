@@ -48,6 +48,7 @@ public final class LeasedWork {
   private String said = "";
   private String plannedStop = ""; // why the running command is stopping while its lease goes on
   private Runnable afterRun = () -> {};
+  private Guard guard = Guard.none();
 
   /** Handles the signals of this process from now on. */
   public LeasedWork(
@@ -94,7 +95,9 @@ public final class LeasedWork {
   /** Synchronized, so that a signal waits for a command that is starting. */
   private synchronized LeasedCommand start(Map<String, String> environment, Renewal.Granted lease)
       throws IOException {
-    LeasedCommand started = LeasedCommand.start(kind, command, environment, grace, lease);
+    guard.mayRunElsewhere(true);
+    LeasedCommand started =
+        LeasedCommand.start(kind, command, environment, grace, lease, guard, "");
     running = started;
     return started;
   }
@@ -102,6 +105,11 @@ public final class LeasedWork {
   /** {@code step} waits for what the command has started elsewhere, such as a systemd unit. */
   public void afterEachRun(Runnable step) {
     afterRun = step;
+  }
+
+  /** For the commands that {@link #run} starts from now on. */
+  public void guardWith(Guard value) {
+    guard = value;
   }
 
   /** Whether the command was asked to stop, and may take its time. */
@@ -153,6 +161,7 @@ public final class LeasedWork {
       throw new CommandFailure(ExitCode.NO, "Can't run the command: " + failed.getMessage());
     } finally {
       afterRun.run();
+      guard.mayRunElsewhere(false);
       running = null;
     }
   }

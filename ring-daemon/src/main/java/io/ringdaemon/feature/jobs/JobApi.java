@@ -1,5 +1,6 @@
 package io.ringdaemon.feature.jobs;
 
+import io.ringdaemon.daemon.work.GuardWatch;
 import io.ringdaemon.job.DaylightSaving;
 import io.ringdaemon.job.JobRules;
 import io.ringdaemon.proto.Job;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * The routes of jobs. Only a host that may run the job gets a 2xx status, so {@code curl -f} is
  * enough for a crontab.
  */
-record JobApi(JobRings rings, JobErrors errors) {
+record JobApi(JobRings rings, JobErrors errors, GuardWatch guards) {
   private static final Duration BEGIN_WAIT = Duration.ofMinutes(1);
   private static final Duration CHANGE_WAIT = Duration.ofSeconds(3);
   private static final Pattern DAYS = Pattern.compile("(\\d{1,3})d");
@@ -187,11 +188,28 @@ record JobApi(JobRings rings, JobErrors errors) {
   }
 
   CompletionStage<Response> renew(Request request) {
-    return submit(of(request, Verb.RENEW), Duration.ZERO);
+    JobRequest.Builder renewal = of(request, Verb.RENEW);
+    CompletionStage<Response> response = submit(renewal, Duration.ZERO);
+    guards.watch(request.query(), "the job " + renewal.getName(), () -> endCrashed(renewal));
+    return response;
+  }
+
+  /** Completes with whether the leader has decided. */
+  private CompletionStage<Boolean> endCrashed(JobRequest.Builder renewal) {
+    JobRequest end =
+        JobRequest.newBuilder()
+            .setVerb(Verb.END)
+            .setName(renewal.getName())
+            .setRun(JobRules.crashed(renewal.getRun()))
+            .build();
+    CompletableFuture<JobResult> result = new CompletableFuture<>();
+    rings.world().loop().execute(() -> rings.submit(end, Duration.ZERO, result));
+    return result.thenApply(it -> it.getDecision() != JobResult.Decision.WAIT);
   }
 
   CompletionStage<Response> end(Request request) {
     JobRequest.Builder end = withResult(request, Verb.END);
+    guards.forget(request.query());
     JobRun.Builder run = end.getRunBuilder();
     if (flag(request.query(), "lost")) {
       run.setState(State.LOST);

@@ -4,6 +4,7 @@ import io.ringdaemon.daemon.console.Answer;
 import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.DaemonClient;
 import io.ringdaemon.daemon.console.Table;
+import io.ringdaemon.daemon.work.Guard;
 import io.ringdaemon.daemon.work.Moment;
 import io.ringdaemon.daemon.work.Renewal;
 import io.ringdaemon.text.PercentEncoding;
@@ -25,9 +26,15 @@ final class JobClient {
   private final DaemonClient daemon;
   private final String name;
   private final String terms;
+  private final Guard guard;
   private final String holder = UUID.randomUUID().toString();
 
   JobClient(DaemonClient daemon, String name, String terms) {
+    this(daemon, name, terms, Guard.none());
+  }
+
+  JobClient(DaemonClient daemon, String name, String terms, Guard guard) {
+    this.guard = guard;
     this.daemon = daemon;
     this.name = name;
     this.terms = terms;
@@ -48,7 +55,7 @@ final class JobClient {
    */
   Renewal renew() {
     Moment asked = now();
-    Answer answer = send("renew", terms, LeaseTimes.REQUEST_TIMEOUT);
+    Answer answer = send("renew", terms + guard.parameters(), LeaseTimes.REQUEST_TIMEOUT);
     if (answer.status() == 404 || answer.status() == 409) {
       return new Renewal.Refused(answer.problem());
     }
@@ -78,7 +85,7 @@ final class JobClient {
     Moment began = now();
     while (true) {
       try {
-        post("end", how.query + result(exitCode, reason, errors), TIMEOUT);
+        post("end", how.query + guard.parameters() + result(exitCode, reason, errors), TIMEOUT);
         return;
       } catch (CommandFailure failure) {
         if (!errors.isEmpty() && !failure.temporary()) { // the end matters more than its text

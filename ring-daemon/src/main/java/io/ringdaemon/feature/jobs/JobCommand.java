@@ -8,6 +8,7 @@ import io.ringdaemon.daemon.console.DaemonClient;
 import io.ringdaemon.daemon.console.DaemonOptions;
 import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.daemon.console.Prompt;
+import io.ringdaemon.daemon.work.Guard;
 import io.ringdaemon.daemon.work.LeasedCommand;
 import io.ringdaemon.daemon.work.LeasedWork;
 import io.ringdaemon.text.Failures;
@@ -94,6 +95,9 @@ public final class JobCommand extends CliCommand {
       description = "Extra time for the service between SIGTERM and SIGKILL.")
   private Optional<String> stopTime;
 
+  @Option(names = "--quick-failover", description = Guard.OPTION)
+  private Optional<Boolean> quickFailover;
+
   @Option(
       names = "--lease",
       paramLabel = "DURATION",
@@ -144,6 +148,11 @@ public final class JobCommand extends CliCommand {
               ? "--retry, --now and --max-time are for cron jobs: add --every."
               : "--check, --lease, --start-time and --stop-time are for services: leave out --every.");
     }
+    if (every.isPresent() && quickFailover.isPresent()) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "--quick-failover is for services: leave out --every.");
+    }
+    Guard.Mode mode = Guard.Mode.of(quickFailover, stopTime.isPresent());
     Optional<SystemdUnit> unit = unitName.map(it -> SystemdUnit.of(it, every.isPresent()));
     if (unit.isPresent()) {
       command = unit.get().command();
@@ -172,7 +181,11 @@ public final class JobCommand extends CliCommand {
     var grace = LeasedCommand.Grace.ofService(duration("stop_time", stopTime.orElse("0")));
     var work = new LeasedWork(LeasedCommand.Kind.SERVICE, command, grace, err());
     unit.ifPresent(it -> work.afterEachRun(it::awaitGone));
-    return new ServiceLoop(() -> new JobClient(client, name, leased), work, checked).run();
+    var elsewhere = unit.map(SystemdUnit::forGuard).orElse(Guard.Elsewhere.NOWHERE);
+    try (Guard guard = Guard.start(mode, grace, elsewhere, work::say)) {
+      work.guardWith(guard);
+      return new ServiceLoop(() -> new JobClient(client, name, leased, guard), work, checked).run();
+    }
   }
 
   /**

@@ -5,6 +5,7 @@ import io.prometheus.metrics.model.snapshots.Labels;
 import io.ringdaemon.daemon.hooks.HookThread;
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.RingRuntime;
+import io.ringdaemon.daemon.work.GuardWatch;
 import io.ringdaemon.proto.JobRequest;
 import io.ringdaemon.time.World;
 import io.ringdaemon.web.DaemonState;
@@ -35,11 +36,17 @@ public final class Jobs implements Feature {
   private final RefusedJobs refused;
   private final JobApi api;
 
-  Jobs(String self, JobRings rings, JobErrors errors, JobHooks hooks, RefusedJobs refused) {
+  Jobs(
+      String self,
+      JobRings rings,
+      JobErrors errors,
+      JobHooks hooks,
+      RefusedJobs refused,
+      GuardWatch guards) {
     this.world = rings.world();
     this.self = self;
     this.rings = rings;
-    this.api = new JobApi(rings, errors);
+    this.api = new JobApi(rings, errors, guards);
     this.errors = errors;
     this.hooks = hooks;
     this.refused = refused;
@@ -55,7 +62,8 @@ public final class Jobs implements Feature {
         JobErrors.start(node),
         new JobHooks(
             started, node.config().jobs(), new HookThread(node.world(), "jobs", node.metrics())),
-        refused);
+        refused,
+        GuardWatch.of(node.config().quickFailover(), node.answers()));
   }
 
   @Override

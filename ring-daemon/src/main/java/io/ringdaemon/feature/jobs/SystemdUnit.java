@@ -3,10 +3,12 @@ package io.ringdaemon.feature.jobs;
 import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.daemon.process.ProcessGroup;
+import io.ringdaemon.daemon.work.Guard;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 
 /**
  * A systemd unit as the work of a job. The job's command is a script that stands for the unit
@@ -40,14 +42,35 @@ record SystemdUnit(String name, boolean cron) {
   /** Kills what the command has left of the unit, and returns when the unit is inactive. */
   void awaitGone() {
     ProcessBuilder kill = new ProcessBuilder("sh", "-c", KILL, "unit-kill", name, kind());
-    kill.environment().put("JOB_LOCK", lock());
-    kill.environment().put("JOB_ENV_FILE", UNITS + "/" + name + ".d/ring-daemon-job.env");
+    kill.environment().putAll(killEnvironment());
     try {
       kill.inheritIO().start().onExit().join();
     } catch (IOException failed) {
       throw new CommandFailure(
           ExitCode.NO, "Can't check that " + name + " has stopped: " + failed.getMessage());
     }
+  }
+
+  /**
+   * The same for a {@link Guard}. That runs in a scope of its own, because systemd kills the other
+   * processes of this program's unit when this program dies.
+   */
+  Guard.Elsewhere forGuard() {
+    return new Guard.Elsewhere(
+        List.of(
+            "systemd-run",
+            "--scope",
+            "--quiet",
+            "--collect",
+            "--property=DefaultDependencies=no",
+            "--description=Proves that " + name + " has ended if its job is killed"),
+        "set -- " + name + " " + kind() + "\n" + KILL,
+        killEnvironment());
+  }
+
+  private Map<String, String> killEnvironment() {
+    return Map.of(
+        "JOB_LOCK", lock(), "JOB_ENV_FILE", UNITS + "/" + name + ".d/ring-daemon-job.env");
   }
 
   private String kind() {

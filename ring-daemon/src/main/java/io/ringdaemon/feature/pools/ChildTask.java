@@ -2,11 +2,14 @@ package io.ringdaemon.feature.pools;
 
 import io.ringdaemon.client.Item;
 import io.ringdaemon.client.ItemTask;
+import io.ringdaemon.daemon.work.Guard;
 import io.ringdaemon.daemon.work.LeasedCommand;
 import io.ringdaemon.daemon.work.LeasedWork;
 import io.ringdaemon.daemon.work.Moment;
 import io.ringdaemon.daemon.work.Renewal;
 import io.ringdaemon.text.Failures;
+import io.ringdaemon.text.Passwords;
+import io.ringdaemon.text.Printable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -26,15 +29,28 @@ final class ChildTask implements ItemTask {
   /** The watchdog gets a new deadline once the lease has grown by this much. */
   private static final Duration MIN_RENEWAL = Duration.ofMillis(500);
 
+  private static final int MAX_ERROR = 300;
+
   private final String pool;
   private final List<String> command;
   private final LeasedCommand.Grace grace;
+  private final Guard guard;
+  private final boolean prefixed;
   private final Consumer<String> say;
 
-  ChildTask(String pool, List<String> command, Duration stopTime, Consumer<String> say) {
+  /** {@code prefixed}: whether the item's name is put before each line of a child's output. */
+  ChildTask(
+      String pool,
+      List<String> command,
+      LeasedCommand.Grace grace,
+      Guard guard,
+      boolean prefixed,
+      Consumer<String> say) {
     this.pool = pool;
     this.command = command;
-    this.grace = LeasedCommand.Grace.ofService(stopTime);
+    this.grace = grace;
+    this.guard = guard;
+    this.prefixed = prefixed;
     this.say = say;
   }
 
@@ -84,17 +100,30 @@ final class ChildTask implements ItemTask {
     if (lease.overdue() || !item.held()) {
       return;
     }
+    if (item.data().contains("\0")) { // Java's own message would show the data
+      throw new IOException("its data has a NUL character, which POOL_DATA can't hold");
+    }
     say.accept("Starting %s with epoch %s.".formatted(item.name(), item.epoch()));
     try (LeasedCommand child =
         LeasedCommand.start(
             LeasedCommand.Kind.ITEM,
             command.stream().map(word -> word.replace("{}", item.name())).toList(),
             Map.of(
-                "POOL", pool, "POOL_ITEM", item.name(), "POOL_EPOCH", Long.toString(item.epoch())),
+                "POOL",
+                pool,
+                "POOL_ITEM",
+                item.name(),
+                "POOL_EPOCH",
+                Long.toString(item.epoch()),
+                "POOL_DATA",
+                item.data()),
             grace,
-            lease)) {
+            lease,
+            guard,
+            prefixed ? Printable.text(Passwords.masked(item.name())) + ": " : "")) {
+      boolean failed;
       try {
-        keep(child, item, lease);
+        failed = keep(child, item, lease);
       } finally {
         if (!child.end()) { // also ends what it has left behind
           say.accept(
@@ -103,11 +132,19 @@ final class ChildTask implements ItemTask {
           child.awaitGone();
         }
       }
+      // With a prefix, this also keeps the worker from exiting before the last lines are written.
+      String error = failed || prefixed ? Passwords.masked(child.lastError()) : "";
+      if (failed) {
+        throw new IOException(
+            "exit code "
+                + child.process().exitValue()
+                + (error.isEmpty() ? "" : ": " + Printable.text(error, MAX_ERROR, ' ')));
+      }
     }
   }
 
-  /** Returns when the child must stop, or has ended without a failure. */
-  private void keep(LeasedCommand child, Item item, Renewal.Granted first)
+  /** Waits until the child must stop, or has ended. Returns whether it has failed. */
+  private boolean keep(LeasedCommand child, Item item, Renewal.Granted first)
       throws IOException, InterruptedException {
     Renewal.Granted told = first;
     while (item.await(STEP) && child.process().isAlive() && !child.overdue()) {
@@ -122,11 +159,12 @@ final class ChildTask implements ItemTask {
     } else if (!item.held()) {
       say.accept("Stopping %s.".formatted(item.name()));
     } else if (child.process().exitValue() != 0) {
-      throw new IOException("exit code " + child.process().exitValue());
+      return true;
     } else {
       say.accept(
           "The command for %s has ended, so the item is assigned anew.".formatted(item.name()));
     }
+    return false;
   }
 
   private static void renew(LeasedCommand child, Renewal.Granted lease) throws IOException {

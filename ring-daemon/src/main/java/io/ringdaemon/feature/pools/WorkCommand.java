@@ -9,8 +9,11 @@ import io.ringdaemon.daemon.console.DaemonClient;
 import io.ringdaemon.daemon.console.DaemonOptions;
 import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.daemon.console.Signals;
+import io.ringdaemon.daemon.work.Guard;
+import io.ringdaemon.daemon.work.LeasedCommand;
 import io.ringdaemon.daemon.work.LeasedWork;
 import io.ringdaemon.text.Failures;
+import io.ringdaemon.text.Passwords;
 import io.ringdaemon.text.Printable;
 import io.ringdaemon.time.GoDuration;
 import io.ringdaemon.time.LeaseTimes;
@@ -33,7 +36,7 @@ import picocli.CommandLine.Parameters;
       "Run a program for this host's share of a pool",
       "",
       "Joins the pool NAME, and runs COMMAND once for each item that this worker gets. {} in an"
-          + " argument stands for the item; POOL_ITEM and POOL_EPOCH are in the environment. A command"
+          + " argument stands for the item; POOL_ITEM, POOL_DATA and POOL_EPOCH are in the environment. A command"
           + " gets SIGTERM when its item moves, and has ended before the next one starts. After three"
           + " failures another worker tries the item. SIGTERM or Ctrl-C hands all items over."
     },
@@ -73,7 +76,13 @@ public final class WorkCommand extends CliCommand {
       names = "--stop-time",
       paramLabel = "DURATION",
       description = "Extra time for a command between SIGTERM and SIGKILL (default: 1s).")
-  private String stopTime = "1s";
+  private Optional<String> stopTime = Optional.empty();
+
+  @Option(names = "--quick-failover", description = Guard.OPTION)
+  private Optional<Boolean> quickFailover = Optional.empty();
+
+  @Option(names = "--prefix", description = "Put the item's name before each line of its output.")
+  private boolean prefix;
 
   @Option(
       names = "--lease",
@@ -105,27 +114,30 @@ public final class WorkCommand extends CliCommand {
   @Override
   public Integer call() throws InterruptedException {
     checkUsage();
-    Duration extra = duration("--stop-time", stopTime, Duration.ZERO, Duration.ofMinutes(30));
+    Duration extra =
+        duration("--stop-time", stopTime.orElse("1s"), Duration.ZERO, Duration.ofMinutes(30));
     Worker.Builder options =
         Worker.of(pool)
             .max(max)
             .lease(duration("--lease", lease, LeaseTimes.MIN, LeaseTimes.MAX))
             .stopTime(extra.plus(STOP_MARGIN))
-            .transport(transport())
             .log((level, text) -> say(text));
     id.ifPresent(options::id);
     port.ifPresent(options::port);
     address.ifPresent(options::address);
+    DaemonClient client = daemon.client(ticker());
     LeasedWork.requireProgram(command.get(0));
-    try {
-      ChildTask task = new ChildTask(pool, command, extra, this::say);
+    var grace = LeasedCommand.Grace.ofService(extra);
+    Guard.Mode mode = Guard.Mode.of(quickFailover, stopTime.isPresent());
+    try (Guard guard = Guard.start(mode, grace, Guard.Elsewhere.NOWHERE, this::say)) {
+      ChildTask task = new ChildTask(pool, command, grace, guard, prefix, this::say);
       task.rehearse();
-      Worker worker = options.start(task);
+      Worker worker = options.transport(transport(client, guard)).start(task);
       Signals.handle(signal -> worker.leave(), "TERM", "INT", "HUP");
       worker.await();
       return ExitCode.OK;
     } catch (IOException refused) {
-      throw new CommandFailure(ExitCode.NO, Printable.text(Failures.message(refused)));
+      throw new CommandFailure(ExitCode.NO, shown(Failures.message(refused)));
     }
   }
 
@@ -162,10 +174,13 @@ public final class WorkCommand extends CliCommand {
     return false;
   }
 
-  private PoolTransport transport() {
-    DaemonClient client = daemon.client(ticker());
-    return (method, path, json, timeout) ->
-        new PoolTransport.Response(200, client.call(method, path, json, timeout));
+  /** Each renewal names the guard, so the daemon knows it for the incarnation that gets items. */
+  private static PoolTransport transport(DaemonClient client, Guard guard) {
+    return (method, path, json, timeout) -> {
+      boolean renewal = method.equals("POST") && path.contains("?");
+      String target = renewal ? path + guard.parameters() : path;
+      return new PoolTransport.Response(200, client.call(method, target, json, timeout));
+    };
   }
 
   private static Duration duration(String option, String text, Duration min, Duration max) {
@@ -178,11 +193,15 @@ public final class WorkCommand extends CliCommand {
   }
 
   private void say(String line) {
-    err().println("ring-daemon: " + Printable.text(line));
+    err().println("ring-daemon: " + shown(line));
     err().flush();
   }
 
   private static CommandFailure usage(String message) {
-    return new CommandFailure(ExitCode.USAGE, Printable.text(message));
+    return new CommandFailure(ExitCode.USAGE, shown(message));
+  }
+
+  private static String shown(String message) {
+    return Printable.text(Passwords.masked(message));
   }
 }

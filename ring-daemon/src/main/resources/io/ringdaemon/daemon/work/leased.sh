@@ -17,7 +17,11 @@ if [ -p "$1/errors" ] && [ ! -t 2 ] && command -v tee >/dev/null; then
   )
   exec 2>&5 5>&- 6>&-
 fi
-rm -f "$1/errors" "$1/copy" "$1/pipe"
+# The program puts a prefix before each line. The pipes are open for reading too, so that its death causes no SIGPIPE.
+if [ -p "$1/output" ]; then
+  exec 1<>"$1/output" 2<>"$1/copy"
+fi
+rm -f "$1/errors" "$1/output" "$1/copy" "$1/pipe"
 tag "$2"
 shift 5
 exec "$@" 4<&-

@@ -20,6 +20,14 @@ class ErrorTailTest {
   }
 
   @Test
+  void theLastLineHasNoRestOfAWordThatWasCut() {
+    assertThat(ErrorTail.lastLine("one\n10 %\r two \n\n")).isEqualTo("two");
+    assertThat(ErrorTail.lastLine("")).isEmpty();
+    String line = "rtsp://admin:" + "x".repeat(5000) + "@door is down\n";
+    assertThat(ErrorTail.lastLine(tail(line.getBytes(UTF_8)))).isEqualTo("is down");
+  }
+
+  @Test
   void aCharacterIsNotCut() {
     assertThat(tail("€".repeat(50_000).getBytes(UTF_8))).isEqualTo("€".repeat(1365));
   }

@@ -8,6 +8,7 @@ import io.ringdaemon.daemon.config.Defaults;
 import io.ringdaemon.daemon.config.JobsConfig;
 import io.ringdaemon.daemon.hooks.EventHooks;
 import io.ringdaemon.daemon.hooks.HookThread;
+import io.ringdaemon.daemon.work.GuardWatch;
 import io.ringdaemon.job.JobEntry;
 import io.ringdaemon.job.JobMember;
 import io.ringdaemon.job.JobTable;
@@ -63,7 +64,8 @@ public class JobsTest {
         rings,
         new JobErrors(world, LoneMember.NODE.name(), Optional.empty(), Optional.empty()),
         new JobHooks(rings, hooks, runner),
-        new RefusedJobs(world::nanoTime, ""));
+        new RefusedJobs(world::nanoTime, ""),
+        new GuardWatch(false, (pause, task) -> {}));
   }
 
   @Test

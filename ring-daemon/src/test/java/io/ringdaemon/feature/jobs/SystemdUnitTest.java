@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,24 @@ class SystemdUnitTest {
       echo "$@" >>calls
       echo inactive
       """;
+
+  @Test
+  void theProofAfterACrashWaitsUntilTheUnitIsInactive(@TempDir Path folder) throws Exception {
+    assumeTrue(ProcessGroup.find("flock", System.getenv("PATH")).isPresent(), "needs flock");
+    String activeUntilKilled =
+        SYSTEMCTL.replace("echo inactive", "grep -q ^kill calls && echo inactive || echo active");
+    Files.writeString(folder.resolve("systemctl"), activeUntilKilled).toFile().setExecutable(true);
+    String script = new SystemdUnit("web.service", false).forGuard().script();
+    ProcessBuilder proof = new ProcessBuilder("sh", "-C", "-c", script).directory(folder.toFile());
+    proof.environment().putAll(Map.of("JOB_LOCK", "lock", "JOB_ENV_FILE", "env"));
+    proof.environment().put("PATH", folder + ":" + System.getenv("PATH"));
+
+    assertThat(proof.start().onExit().get(1, TimeUnit.MINUTES).exitValue()).isZero();
+
+    assertThat(folder.resolve("calls"))
+        .content()
+        .containsSubsequence("stop --no-block -- web.service", "show", "kill", "show");
+  }
 
   @Test
   void theGuardKillsTheUnitAndIsNotFoundByTheProductsName(@TempDir Path folder) throws Exception {
