@@ -4,6 +4,7 @@ import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.RingRuntime;
+import io.ringdaemon.daemon.work.GuardWatch;
 import io.ringdaemon.feature.pools.PoolView.Status;
 import io.ringdaemon.pool.PoolKind;
 import io.ringdaemon.web.DaemonState;
@@ -31,6 +32,7 @@ public final class Pools implements Feature {
   private final String refusal;
   private final String self;
   private final WorkerApi workers;
+  private final GuardedWorkers guarded;
   private final PoolApi api;
 
   /** {@code refusal}: why there is no {@code ring}. */
@@ -40,11 +42,13 @@ public final class Pools implements Feature {
       String self,
       Supplier<String> host,
       Executor answers,
-      boolean workersMayCreate) {
+      boolean workersMayCreate,
+      GuardWatch guards) {
     this.ring = ring;
     this.refusal = refusal;
     this.self = self;
     this.workers = new WorkerApi(PoolKind.POOL, this::ring, host, answers);
+    this.guarded = new GuardedWorkers(workers, guards);
     this.api = new PoolApi(this::ring, workers, workersMayCreate);
   }
 
@@ -60,7 +64,8 @@ public final class Pools implements Feature {
         node.self().name(),
         node::host,
         node.answers(),
-        node.config().pools().workersMayCreate());
+        node.config().pools().workersMayCreate(),
+        GuardWatch.of(node.config().quickFailover(), node.answers()));
   }
 
   private PoolRing ring() {
@@ -102,11 +107,7 @@ public final class Pools implements Feature {
         .on("PATCH", pool, api::patch)
         .on("DELETE", pool, api::remove)
         .on("POST", pool + "/workers/{id}/evict", workers::evict)
-        .on(
-            "POST",
-            pool + "/workers/{id}",
-            Access.WORK,
-            request -> workers.renew(request, workers.renewal(request)))
+        .on("POST", pool + "/workers/{id}", Access.WORK, guarded::renew)
         .on("DELETE", pool + "/workers/{id}", Access.WORK, workers::leave);
   }
 

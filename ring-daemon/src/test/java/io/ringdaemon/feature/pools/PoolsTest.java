@@ -12,6 +12,7 @@ import io.ringdaemon.client.PoolTransport;
 import io.ringdaemon.client.Worker;
 import io.ringdaemon.daemon.disk.DataDir;
 import io.ringdaemon.daemon.disk.TableFile;
+import io.ringdaemon.daemon.work.GuardWatch;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.NodeLife;
@@ -58,7 +59,8 @@ public class PoolsTest {
         LoneMember.NODE.name(),
         () -> "192.0.2.1",
         Runnable::run,
-        false);
+        false,
+        new GuardWatch(false, (pause, task) -> {}));
   }
 
   public static Feature elections(LoneNode node, Path folder) {
