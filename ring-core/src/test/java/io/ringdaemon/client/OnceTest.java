@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Test;
 class OnceTest {
   private static final Duration HOUR = Duration.ofHours(1);
 
-  private final IOException noLeader = new RefusedException(503, "", "No leader has decided");
   private final Deque<IOException> failures = new ArrayDeque<>();
   private final List<String> requests = new CopyOnWriteArrayList<>();
   private final AtomicLong now = new AtomicLong();
@@ -59,7 +58,7 @@ class OnceTest {
 
   @Test
   void withoutALeaderItFailsInsteadOfSayingThatAnotherProcessRanIt() {
-    failures.addAll(List.of(noLeader, noLeader, noLeader, noLeader, noLeader));
+    failures.addAll(List.of(noLeader(), noLeader(), noLeader(), noLeader(), noLeader()));
     assertThatThrownBy(() -> once().run(() -> {}))
         .hasMessageContainingAll("perhaps nobody runs it", "No leader");
     failures.add(new RefusedException(404, "", "no such path"));
@@ -68,14 +67,14 @@ class OnceTest {
 
   @Test
   void aFailureIsReportedUntilTheDaemonHasItAndThrownOn() {
-    failures.addAll(List.of(noLeader, new RefusedException(409, "/problems/job-waiting", "")));
+    failures.addAll(List.of(noLeader(), new RefusedException(409, "/problems/job-waiting", "")));
     IllegalStateException broken = new IllegalStateException("a&b");
     assertThatThrownBy(
             () ->
                 once()
                     .run(
                         () -> {
-                          failures.add(noLeader);
+                          failures.add(noLeader());
                           throw broken;
                         }))
         .isSameAs(broken);
@@ -106,5 +105,9 @@ class OnceTest {
     assertThat(jobs.runs())
         .extracting(run -> run.failure().isPresent())
         .containsExactly(false, true);
+  }
+
+  private static IOException noLeader() {
+    return new RefusedException(503, "", "No leader has decided");
   }
 }
