@@ -9,24 +9,39 @@ import java.time.temporal.ChronoUnit;
  */
 public enum Quota {
   /** Rings of daemons, leaders, locks, jobs and the like. */
-  CLUSTER(4, ChronoUnit.FOREVER.getDuration()),
+  CLUSTER(4, ChronoUnit.FOREVER.getDuration(), Integer.MAX_VALUE),
 
   /** Rings of applications. Their instances come and go often, so tombstones are dropped sooner. */
-  APPLICATIONS(8, Duration.ofHours(1));
+  APPLICATIONS(8, Duration.ofHours(1), 5_000);
 
   public static final int MAX_KEYS = 1_000;
 
   private final int heapDivisor;
   private final Duration maxTombstoneAge;
+  private final int maxTombstones;
 
-  Quota(int heapDivisor, Duration maxTombstoneAge) {
+  Quota(int heapDivisor, Duration maxTombstoneAge, int maxTombstones) {
     this.heapDivisor = heapDivisor;
     this.maxTombstoneAge = maxTombstoneAge;
+    this.maxTombstones = maxTombstones;
   }
 
   /** How much memory all values of this quota may take together. */
   public long maxBytes() {
     return Runtime.getRuntime().maxMemory() / heapDivisor;
+  }
+
+  /**
+   * Up to how much memory gossip accepts new entries. Registrations are accepted until their
+   * instances alone take {@link #maxBytes}, so gossip needs further room for their tombstones.
+   */
+  public long maxBytesWithTombstones() {
+    return this == APPLICATIONS ? maxBytes() + maxBytes() / 2 : maxBytes();
+  }
+
+  /** How many tombstones all values of this quota keep together. The oldest are dropped. */
+  public int maxTombstones() {
+    return maxTombstones;
   }
 
   /** How long tombstones are kept if the configuration says {@code retention}. */

@@ -57,8 +57,12 @@ final class Capacity {
       return arriving;
     }
     refused.add(left);
-    slot.refusedEntries();
-    return arriving.only(kept);
+    V admitted = arriving.only(kept);
+    // A slot that is marked as full requests no new instances, so tombstones must not mark it.
+    if (left > arriving.tombstones() - admitted.tombstones()) {
+      slot.refusedEntries();
+    }
+    return admitted;
   }
 
   /** Entries refused since the start. Any thread. */

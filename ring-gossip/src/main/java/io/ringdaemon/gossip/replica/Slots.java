@@ -7,6 +7,7 @@ import io.ringdaemon.kv.Mergeable;
 import io.ringdaemon.kv.Mergeable.Checked;
 import io.ringdaemon.kv.Mergeable.Purged;
 import io.ringdaemon.kv.Quota;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -19,6 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.LongStream;
 
 /**
  * All keys of a replica. The later generation of a key replaces the earlier one; values of the same
@@ -34,9 +36,19 @@ final class Slots {
   /** A reserved entry id that stands for the generation of the key. */
   static final String GENERATION = "";
 
+  /** However many tombstones a quota has, each gets this long to reach all nodes. */
+  private static final Duration MIN_TOMBSTONE_AGE = Duration.ofMinutes(1);
+
   private final Replica.Retention retention;
   private final Map<String, Slot<?>> slots = new TreeMap<>();
   private final Map<Quota, Capacity> capacities = new EnumMap<>(Quota.class);
+
+  /**
+   * Unix seconds. Earlier tombstones count as expired, because the quota had too many. Dropping
+   * them isn't enough: nodes purge at different times, so they would get them back from each other.
+   */
+  private final Map<Quota, Long> tombstonesSince = new EnumMap<>(Quota.class);
+
   private final Map<String, String> codecs =
       new HashMap<>(); // by key, for keys that this node uses
   private final LongAdder foreign = new LongAdder();
@@ -46,7 +58,7 @@ final class Slots {
   Slots(Replica.Retention retention) {
     this.retention = retention;
     for (Quota quota : Quota.values()) {
-      capacities.put(quota, new Capacity(quota.maxBytes()));
+      capacities.put(quota, new Capacity(quota.maxBytesWithTombstones()));
     }
   }
 
@@ -175,7 +187,38 @@ final class Slots {
 
   /** Tombstones older than this are dropped. */
   private Instant expiry(Key<?> key, Instant now) {
+    Instant byAge = expiryByAge(key, now);
+    long byNumber = tombstonesSince.getOrDefault(key.codec().quota(), Long.MIN_VALUE);
+    return byNumber > byAge.getEpochSecond() ? Instant.ofEpochSecond(byNumber) : byAge;
+  }
+
+  private Instant expiryByAge(Key<?> key, Instant now) {
     return now.minus(key.codec().quota().tombstoneAge(retention.tombstones()));
+  }
+
+  /** Lets the oldest tombstones of a quota expire if it has too many. */
+  private void limitTombstones(Quota quota, Instant now) {
+    List<Slot<?>> ofQuota = slots.values().stream().filter(slot -> slot.quota() == quota).toList();
+    int excess =
+        ofQuota.stream().mapToInt(slot -> slot.value().tombstones()).sum() - quota.maxTombstones();
+    if (excess > 0) {
+      long[] dates = ofQuota.stream().flatMapToLong(Slots::tombstoneDates).sorted().toArray();
+      tombstonesSince.put(quota, dates[excess - 1] + 1);
+    }
+    long latest = now.minus(MIN_TOMBSTONE_AGE).getEpochSecond();
+    tombstonesSince.computeIfPresent(quota, (any, since) -> Math.min(since, latest));
+  }
+
+  private static LongStream tombstoneDates(Slot<?> slot) {
+    LongStream.Builder dates = LongStream.builder();
+    slot.value()
+        .eachEntry(
+            (id, timestamp, hash) -> {
+              if (slot.value().only(List.of(id)).tombstones() > 0) {
+                dates.add(timestamp);
+              }
+            });
+    return dates.build();
   }
 
   private <V extends Mergeable<V>> boolean isExpiredDeletion(Update<V> update, Instant now) {
@@ -214,6 +257,9 @@ final class Slots {
    * corrected.
    */
   List<String> purge(Instant now) {
+    for (Quota quota : Quota.values()) {
+      limitTombstones(quota, now);
+    }
     List<String> changed = new ArrayList<>();
     Iterator<Slot<?>> each = slots.values().iterator();
     while (each.hasNext()) {
@@ -251,8 +297,10 @@ final class Slots {
     Purged<V> purged =
         slot.value().withoutTombstones(expiry(slot.key, now), retention.mostTombstones());
     if (purged.expired() + purged.pushedOut() > 0) {
+      int old =
+          slot.value().withoutTombstones(expiryByAge(slot.key, now), Integer.MAX_VALUE).expired();
       slot.purged(purged.value());
-      forgottenTombstones.add(purged.pushedOut());
+      forgottenTombstones.add((long) purged.expired() + purged.pushedOut() - old);
     }
   }
 

@@ -4,6 +4,7 @@ import io.ringdaemon.collect.BoundedMap;
 import io.ringdaemon.kv.DateLimit;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.Mergeable;
+import io.ringdaemon.kv.Quota;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -31,10 +32,13 @@ final class RepeatedRemovals {
   /** The timestamps of the removed entries. */
   private final Map<Name, Long> removed = BoundedMap.fifo(MAX);
 
-  /** Notes which entries a local change removed, and returns their ids. */
+  /**
+   * Notes which entries a local change removed, and returns their ids. Rings of applications are
+   * left out: other programs don't have them, and their many removals would push out the others.
+   */
   <V extends Mergeable<V>> List<String> onLocalChange(Key<V> key, V before, V after) {
     List<String> ids = new ArrayList<>();
-    if (after.tombstones() > before.tombstones()) {
+    if (key.codec().quota() != Quota.APPLICATIONS && after.tombstones() > before.tombstones()) {
       before.eachEntry(
           (id, timestamp, hash) -> {
             if (isRemoved(after, id) && !isRemoved(before, id)) {

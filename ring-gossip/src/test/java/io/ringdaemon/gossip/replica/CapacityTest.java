@@ -8,6 +8,8 @@ import io.ringdaemon.gossip.replica.Message.Stamps;
 import io.ringdaemon.gossip.replica.Message.Updates;
 import io.ringdaemon.gossip.replica.Replica.EventTime;
 import io.ringdaemon.kv.Key;
+import io.ringdaemon.kv.Quota;
+import io.ringdaemon.model.ApplicationRingCodec;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.model.RingCodec;
@@ -65,8 +67,49 @@ class CapacityTest {
               .toList());
     }
     assertThat(replica.get(RING).tombstones()).isEqualTo(Capacity.MAX_TOMBSTONES);
+    assertThat(shown("new")).as("new instances are still requested").isNotEmpty();
     receive(List.of(InstanceDesc.tombstone("known", stamp(9))));
     assertThat(replica.get(RING).instances()).isEmpty();
+  }
+
+  @Test
+  void allRingsOfApplicationsTogetherKeepOnlyTheLatestTombstones() {
+    int kept = Quota.APPLICATIONS.maxTombstones();
+    Key<RingDesc> early = ApplicationRingCodec.key("early");
+    Key<RingDesc> late = ApplicationRingCodec.key("late");
+    receive(early, tombstones(1_000, -600));
+    receive(late, tombstones(kept, -300));
+    receive(RING, tombstones(1_000, -900));
+
+    replica.purge(NOW);
+    assertThat(replica.forgottenTombstones()).isEqualTo(1_000);
+    receive(early, tombstones(1_000, -600)); // from a peer that hasn't purged yet
+
+    assertThat(replica.get(early).tombstones()).isZero();
+    assertThat(replica.get(late).tombstones()).isEqualTo(kept);
+    assertThat(replica.get(RING).tombstones()).isEqualTo(1_000);
+  }
+
+  @Test
+  void howeverManyTombstonesThereAreEachGetsAMinuteToSpread() {
+    Key<RingDesc> pods = ApplicationRingCodec.key("pods");
+    int count = Quota.APPLICATIONS.maxTombstones() + 1;
+    receive(pods, tombstones(count, 0));
+
+    replica.purge(NOW.plusSeconds(60));
+    assertThat(replica.get(pods).tombstones()).isEqualTo(count);
+    replica.purge(NOW.plusSeconds(61));
+    assertThat(replica.get(pods).tombstones()).isZero();
+  }
+
+  @Test
+  void theTombstonesOfApplicationsFitBesideTheirInstancesInTheDefaultHeap() {
+    Quota quota = Quota.APPLICATIONS;
+    double share =
+        (double) (quota.maxBytesWithTombstones() - quota.maxBytes())
+            / Runtime.getRuntime().maxMemory();
+    assertThat(RingDesc.of(tombstones(2 * quota.maxTombstones(), 0)).memory())
+        .isLessThan((long) (share * (128 << 20)));
   }
 
   @Test
@@ -137,8 +180,18 @@ class CapacityTest {
     return replica.onMessage(PEER, stamps, new EventTime(NOW, 0));
   }
 
+  private static List<InstanceDesc> tombstones(int count, int seconds) {
+    return IntStream.range(0, count)
+        .mapToObj(i -> InstanceDesc.tombstone("pods-7d9c5b6f48-" + i, stamp(seconds)))
+        .toList();
+  }
+
   private void receive(List<InstanceDesc> entries) {
-    Updates updates = new Updates(List.of(new Update<>(RING, RingDesc.of(entries))));
+    receive(RING, entries);
+  }
+
+  private void receive(Key<RingDesc> key, List<InstanceDesc> entries) {
+    Updates updates = new Updates(List.of(new Update<>(key, RingDesc.of(entries))));
     replica.onMessage(PEER, updates, new EventTime(NOW, 0));
   }
 
