@@ -13,23 +13,38 @@ import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.InstanceChange;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.ring.RingWatcher;
+import io.ringdaemon.time.Loop;
 import io.ringdaemon.time.World;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One node's view of a ring of applications, with its events and the changes that operators make.
  * Every daemon follows every such ring. No daemon leads it, so each node executes the changes that
  * it is asked for. The entries are written by {@code registration.Registrar}.
  *
+ * <p>When an instance joins or leaves, the new view copies all tokens. A view for each change would
+ * make a deploy cost the square of the ring's size. So a large ring pauses after each view, for a
+ * time in proportion to its tokens, and the next view has all changes of that pause.
+ *
  * <p><b>Threading:</b> confined to the loop, except for methods that say otherwise.
  */
 public final class ApplicationRing {
+  /** A tenth of a second for 1,000 instances of weight 1. */
+  private static final Duration PAUSE_PER_TOKEN = Duration.ofNanos(200);
+
+  /** Rings of up to about 100 instances show each change at once. */
+  private static final Duration MIN_PAUSE = Duration.ofMillis(10);
+
+  private static final Duration MAX_PAUSE = Duration.ofMillis(500);
+
   private final World world;
   private final KvStore store;
   private final Key<RingDesc> key;
@@ -41,6 +56,11 @@ public final class ApplicationRing {
   private final List<Runnable> listeners = new ArrayList<>();
   private final KvStore.Watch watch;
   private Follower follower;
+  private Loop.@Nullable Timer pause;
+
+  /** Not null while a change waits for the end of the pause. Completes when the view has it. */
+  private @Nullable CompletableFuture<Void> nextView;
+
   private volatile Ring ring;
   private volatile long index;
   private volatile boolean stopped;
@@ -81,6 +101,55 @@ public final class ApplicationRing {
   }
 
   private void onValue(RingDesc value) {
+    if (pause == null) {
+      show(value);
+      startPause();
+    } else if (nextView == null) {
+      nextView = new CompletableFuture<>();
+    }
+  }
+
+  private void startPause() {
+    Duration length = PAUSE_PER_TOKEN.multipliedBy(ring.tokenCount());
+    if (pause == null && length.compareTo(MIN_PAUSE) >= 0) {
+      pause =
+          world
+              .loop()
+              .after(
+                  length.compareTo(MAX_PAUSE) < 0 ? length : MAX_PAUSE,
+                  () -> {
+                    if (endPause()) {
+                      startPause();
+                    }
+                  });
+    }
+  }
+
+  /** Shows the changes that have waited. Returns whether there were any. */
+  private boolean endPause() {
+    if (pause != null) {
+      pause.cancel();
+      pause = null;
+    }
+    CompletableFuture<Void> waiting = nextView;
+    nextView = null;
+    if (waiting == null) {
+      return false;
+    }
+    try {
+      show(value());
+    } finally {
+      waiting.complete(null);
+    }
+    return true;
+  }
+
+  /** Completes when the view has all that was written so far. */
+  public CompletionStage<Void> shown() {
+    return nextView == null ? CompletableFuture.completedFuture(null) : nextView;
+  }
+
+  private void show(RingDesc value) {
     derived.derive(value);
     if (derived.options().equals(ring.options())) {
       derived.tellWatchers();
@@ -151,6 +220,7 @@ public final class ApplicationRing {
   /** See {@link LeaderCommands#submit}. */
   public CompletionStage<Result<Effect>> change(
       Change change, String id, List<String> baseVersions, String actor) {
+    var unused = endPause(); // the change and its result need the latest view
     return follower.changes.submit(change, id, baseVersions, actor);
   }
 
@@ -170,6 +240,7 @@ public final class ApplicationRing {
 
   /** Stops following, and tells the listeners a last time. */
   public void stop() {
+    var unused = endPause();
     stopped = true;
     watch.cancel();
     follower.watcher.stop();

@@ -146,8 +146,8 @@ final class LocalRegistration {
   }
 
   /**
-   * Answers at once if the renewal changes anything, otherwise as {@link LocalProcess#renew} does.
-   * The request must be one that this registration {@link #admits}.
+   * If the renewal changes anything, answers as soon as the view shows that, otherwise as {@link
+   * LocalProcess#renew} does. The request must be one that this registration {@link #admits}.
    */
   CompletableFuture<Confirmation> renew(RegistrationRequest sent, Duration wait) {
     String name = sent.sharedAs();
@@ -164,6 +164,7 @@ final class LocalRegistration {
       removal.cancel();
       chooseRequest();
       publish();
+      return answer.thenCombine(ring.shown(), (confirmation, shown) -> confirmation);
     }
     return answer;
   }
@@ -262,7 +263,7 @@ final class LocalRegistration {
   }
 
   /** Takes the instance out of the ring, unless the entry has become another process's. */
-  private void remove() {
+  void remove() {
     boolean own = isOwn(entry());
     end();
     if (own) {

@@ -20,6 +20,7 @@ import io.ringdaemon.time.World;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,11 +49,12 @@ import org.jspecify.annotations.Nullable;
  * all get the incarnation of the first, so other nodes see no difference from a single process.
  *
  * <p><b>Threading:</b> confined to the loop. <b>Bounds:</b> {@link #MAX_RINGS}, {@link
- * #MAX_REGISTRATIONS}, {@link #MAX_PROCESSES} and {@link Quota#APPLICATIONS}.
+ * #MAX_REGISTRATIONS}, {@link #MAX_PROCESSES} and {@link Quota#APPLICATIONS}. Tombstones don't
+ * count toward them, and the entries of processes that are gone make room for new ones.
  */
 public final class Registrar {
   public static final int MAX_RINGS = 200;
-  public static final int MAX_REGISTRATIONS = 256;
+  public static final int MAX_REGISTRATIONS = 1_024;
 
   /** Of all registrations together. Only shared ones can reach it. */
   static final int MAX_PROCESSES = 1_024;
@@ -67,6 +69,9 @@ public final class Registrar {
   private static final Duration ANNOUNCING_TIME = Duration.ofSeconds(1);
 
   private record Name(String ring, String id) {}
+
+  /** An entry whose process has expired, or whose node is down. */
+  private record Departed(ApplicationRing ring, InstanceDesc entry) {}
 
   /** A process that shares an instance is known by its own name, any other by its incarnation. */
   private record ProcessId(Name name, String incarnation, String sharedAs) {
@@ -86,7 +91,7 @@ public final class Registrar {
 
   /** Those that have left lately. A renewal that was under way must not bring them back. */
   private final Set<ProcessId> left =
-      Collections.newSetFromMap(BoundedMap.fifo(4 * MAX_REGISTRATIONS));
+      Collections.newSetFromMap(BoundedMap.fifo(2 * MAX_REGISTRATIONS));
 
   private final CompletableFuture<Void> loaded = new CompletableFuture<>();
   private @Nullable PeriodicTask sweeps; // runs while there are rings
@@ -193,7 +198,7 @@ public final class Registrar {
       if (request.isShared() && !before.has(request.sharedAs())) {
         checkNewProcess(name, request);
       }
-      checkMemory(request);
+      makeRoom(request);
       return before.renew(request, wait);
     }
     checkNewProcess(name, request);
@@ -252,7 +257,7 @@ public final class Registrar {
             .map(entry -> succeeding(entry, request))
             .orElseGet(() -> datedAfter(0, request));
     checkCounts(name);
-    checkMemory(dated);
+    makeRoom(dated);
     return dated;
   }
 
@@ -284,9 +289,15 @@ public final class Registrar {
 
   private void checkCounts(Name name) {
     if (local.size() >= MAX_REGISTRATIONS && !local.containsKey(name)) {
-      throw tooMany(
-          "This daemon has %d registrations, which is the limit. Use fewer processes with a higher weight."
-              .formatted(MAX_REGISTRATIONS));
+      local.values().stream()
+          .filter(LocalRegistration::isExpired)
+          .findFirst()
+          .orElseThrow(
+              () ->
+                  tooMany(
+                      "This daemon has %d registrations, which is the limit. Use fewer processes with a higher weight."
+                          .formatted(MAX_REGISTRATIONS)))
+          .remove();
     }
     ApplicationRing ring = rings.get(name.ring);
     if ((ring == null || !isInUse(ring))
@@ -306,19 +317,63 @@ public final class Registrar {
     return ring.ring().instanceCount() > 0;
   }
 
-  /** Only a request that needs more memory than its entry has can be refused. */
-  private void checkMemory(RegistrationRequest request) {
-    Optional<InstanceDesc> entry = entry(new Name(request.ring(), request.id()));
+  /**
+   * Removes entries of departed processes early if the request needs their memory, and refuses it
+   * if that isn't enough. Only a request that needs more memory than its entry has can be refused.
+   */
+  private void makeRoom(RegistrationRequest request) {
+    Name name = new Name(request.ring(), request.id());
+    Optional<InstanceDesc> entry = entry(name);
     InstanceDesc base = entry.orElseGet(() -> InstanceDesc.of(request.id(), request.address(), ""));
     int more =
         base.withRegistrant(request.process()).memory() - entry.map(InstanceDesc::memory).orElse(0);
-    if (more > 0
-        && rings.values().stream().mapToLong(ring -> ring.value().memory()).sum() + more
-            > maxBytes) {
+    long lacking = more > 0 ? memoryOfInstances() + more - maxBytes : 0;
+    if (lacking <= 0) {
+      return;
+    }
+    List<Departed> departed = departedExcept(name);
+    if (departed.stream().mapToLong(one -> one.entry.memory()).sum() < lacking) {
       throw tooMany(
           "Rings of applications may take %d MiB, an eighth of the heap, and that is used up. Use lower weights, or raise -Xmx in JAVA_OPTS on all hosts."
               .formatted(maxBytes >> 20));
     }
+    for (int i = 0; lacking > 0; i++) {
+      Departed one = departed.get(i);
+      forget(one.ring, one.entry.id(), "its process is gone and a new one needs the room");
+      lacking -= one.entry.memory();
+    }
+  }
+
+  private long memoryOfInstances() {
+    long memory = 0;
+    for (ApplicationRing ring : rings.values()) {
+      for (InstanceDesc entry : ring.value().entries()) {
+        memory += entry.isTombstone() ? 0 : entry.memory();
+      }
+    }
+    return memory;
+  }
+
+  /** Expired ones come first, because the processes of a node that is down may still run. */
+  private List<Departed> departedExcept(Name name) {
+    boolean knowsWhoIsDown = liveness.reachesMost();
+    List<Departed> departed = new ArrayList<>();
+    for (ApplicationRing ring : rings.values()) {
+      for (InstanceDesc entry : ring.value().instances()) {
+        boolean gone = knowsWhoIsDown ? !host.isHeld(entry, ring.ring()) : isExpired(entry);
+        if (gone && !name.equals(new Name(ring.ring().name(), entry.id()))) {
+          departed.add(new Departed(ring, entry));
+        }
+      }
+    }
+    departed.sort(
+        Comparator.comparing((Departed one) -> !isExpired(one.entry))
+            .thenComparingLong(one -> one.entry.timestamp()));
+    return departed;
+  }
+
+  private static boolean isExpired(InstanceDesc entry) {
+    return entry.registrant().orElseThrow().expired();
   }
 
   private static RegistrationRefusedException tooMany(String message) {
@@ -412,19 +467,19 @@ public final class Registrar {
   private void forgetAbandoned(String name, ApplicationRing ring) {
     for (Instance one : ring.unhealthyFor(LocalRegistration.KEPT_EXPIRED)) {
       if (host.wrote(one.desc()) && !local.containsKey(new Name(name, one.id()))) {
-        forget(ring, one, "its process hasn't returned after the daemon's start");
+        forget(ring, one.id(), "its process hasn't returned after the daemon's start");
       }
     }
     for (Instance one : ring.unhealthyFor(FORGET_AFTER)) {
       if (one.health().down() && liveness.reachesMost()) {
-        forget(ring, one, "it has been down for 10 minutes");
+        forget(ring, one.id(), "it has been down for 10 minutes");
       }
     }
   }
 
-  private static void forget(ApplicationRing ring, Instance instance, String why) {
-    ring.write(InstanceDesc.tombstone(instance.id(), 0));
-    ring.note("forgotten", instance.id(), "was forgotten, because " + why);
+  private static void forget(ApplicationRing ring, String id, String why) {
+    ring.write(InstanceDesc.tombstone(id, 0));
+    ring.note("forgotten", id, "was forgotten, because " + why);
   }
 
   /** A drained host's instances are failing, so they give up their keys. */

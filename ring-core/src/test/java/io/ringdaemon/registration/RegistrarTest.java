@@ -43,6 +43,10 @@ final class RegistrarTest {
   private Registrar registrar = start(1);
 
   private Registrar start(long life) {
+    return start(life, 16 << 20);
+  }
+
+  private Registrar start(long life, long maxBytes) {
     NodeLife self = new NodeLife("host", life);
     Liveness liveness =
         new Liveness() {
@@ -56,7 +60,7 @@ final class RegistrarTest {
             return true;
           }
         };
-    var started = new Registrar(loop.world(), self, store, liveness, 16 << 20, (ring, event) -> {});
+    var started = new Registrar(loop.world(), self, store, liveness, maxBytes, (ring, event) -> {});
     started.listen(ring -> rings.put(ring.ring().name(), ring));
     loop.enter(started::onClusterKnown);
     return started;
@@ -263,7 +267,125 @@ final class RegistrarTest {
       put(request("w-" + i, "a"));
     }
     assertRefused(Reason.TOO_MANY, () -> put(request("one-more", "a")));
+    time.runFor(SECOND);
     assertThat(put(request("w-200", "a", InstanceState.LEAVING))).isNotNull();
+
+    put(request("w-300", "a"), SECOND).cancel(false);
+    time.runFor(SECOND.multipliedBy(2));
+    put(request("one-more", "a"));
+    time.runFor(SECOND);
+    assertThat(status("w-300")).as("it has expired, and made room").isEqualTo("absent");
+    assertRefused(Reason.TOO_MANY, () -> put(request("two-more", "a")));
+  }
+
+  @Test
+  void aHostWith250ProcessesCanStartAllNewOnesBeforeItStopsTheOldOnes() {
+    for (int i = 0; i < 250; i++) {
+      put(request("old-" + i, "a"));
+      put(request("new-" + i, "a"));
+    }
+    time.runFor(SECOND);
+    assertThat(view().instanceCount()).isEqualTo(500);
+  }
+
+  /** Each view copies all tokens, so their sum is the cost. A process is replaced every 2 ms. */
+  private long tokensCopiedInADeployOf(String ring, int pods) {
+    for (int i = 0; i < pods; i++) {
+      put(request(ring, "old-" + i, "a", InstanceState.ACTIVE, 1, Spread.HOSTS));
+    }
+    time.runFor(SECOND);
+    long[] copied = {0};
+    rings.get(ring).listen(() -> copied[0] += rings.get(ring).ring().tokenCount());
+    for (int i = 0; i < pods; i++) {
+      String old = "old-" + i;
+      put(request(ring, "new-" + i, "a", InstanceState.ACTIVE, 1, Spread.HOSTS));
+      loop.enter(() -> registrar.delete(ring, old, "a"));
+      time.runFor(Duration.ofMillis(2));
+    }
+    time.runFor(SECOND);
+    assertThat(rings.get(ring).ring().instances())
+        .hasSize(pods)
+        .allMatch(one -> one.id().startsWith("new-"));
+    return copied[0];
+  }
+
+  @Test
+  void theCostOfADeployGrowsNoFasterThanTheRing() {
+    long small = tokensCopiedInADeployOf("small", 150);
+    assertThat(tokensCopiedInADeployOf("large", 600)).isLessThan(5 * small);
+  }
+
+  @Test
+  void aLargeRingShowsAChangeBeforeItIsConfirmed() {
+    for (int i = 0; i < 150; i++) {
+      put(request("w-" + i, "a"));
+    }
+    CompletableFuture<String> whenConfirmed =
+        put(request("last", "a"), Duration.ZERO).thenApply(confirmation -> status("last"));
+    assertThat(whenConfirmed).isNotDone();
+
+    time.runFor(Duration.ofMillis(20));
+    assertThat(whenConfirmed).isCompletedWithValue("healthy");
+  }
+
+  private static String pod(int deploy, int number) {
+    return "pod-%02d-%02d".formatted(deploy, number);
+  }
+
+  /** It needs no renewal within a test. */
+  private static RegistrationRequest lasting(String id) {
+    Registrant process = request(id, "a").process();
+    return new RegistrationRequest(
+        "cache", id, InstanceState.ACTIVE, "10.0.0.1:1", process, "", Duration.ofMinutes(10));
+  }
+
+  /** Restarts the daemon with memory for so many pods and no more. */
+  private void restartWithRoomFor(int pods) {
+    put(request(pod(0, 0), "a"));
+    long ofOne = rings.get("cache").value().memory();
+    loop.enter(registrar::stop);
+    registrar = start(2, pods * ofOne + ofOne / 2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void departedIdsNeverMakeADeployFail(boolean killed) {
+    int pods = 10;
+    restartWithRoomFor(pods + 1);
+    for (int deploy = 0; deploy <= 10; deploy++) {
+      for (int number = 0; number < pods; number++) {
+        put(lasting(pod(deploy, number)));
+        if (deploy == 0) {
+          continue;
+        }
+        String old = pod(deploy - 1, number);
+        if (killed) {
+          put(lasting(old), SECOND).cancel(false);
+        } else {
+          loop.enter(() -> registrar.delete("cache", old, "a"));
+        }
+        time.runFor(SECOND.multipliedBy(2));
+      }
+    }
+    put(request(pod(11, 0), "a"));
+
+    assertThat(view().instances()).hasSize(pods + 1).allMatch(one -> one.health().healthy());
+    assertRefused(Reason.TOO_MANY, () -> put(request(pod(11, 1), "a")));
+  }
+
+  @Test
+  void expiredEntriesMakeRoomBeforeThoseOfANodeThatIsDown() {
+    restartWithRoomFor(2); // the first pod's entry names the earlier life, which is down
+    put(request(pod(0, 1), "a"));
+    put(request(pod(0, 1), "a"), SECOND).cancel(false);
+    time.runFor(SECOND.multipliedBy(2));
+
+    put(request(pod(1, 0), "a"));
+    assertThat(status(pod(0, 1))).isEqualTo("absent");
+    assertThat(status(pod(0, 0))).isNotEqualTo("absent");
+
+    put(request(pod(1, 1), "a"));
+    assertThat(status(pod(0, 0))).isEqualTo("absent");
   }
 
   /** The first request of a process that shares the instance "w". */
