@@ -12,6 +12,7 @@ import time
 from pathlib import Path
 
 from join_costs import costs_of_a_join
+from registrations import registrations
 from stage import BenchError, find, java, output, stage
 
 HERE = Path(__file__).resolve().parent
@@ -97,7 +98,7 @@ def memberlist(options: argparse.Namespace) -> None:
             print(line.format(name, *re.split(r"\s+", output(*apart, *command, *arguments).strip())[-6:]), flush=True)
 
 
-PARTS = {"daemon": daemon, "clients": clients, "cut": cut, "memberlist": memberlist}
+PARTS = {"daemon": daemon, "clients": clients, "cut": cut, "memberlist": memberlist, "registrations": registrations}
 
 
 def main() -> None:
