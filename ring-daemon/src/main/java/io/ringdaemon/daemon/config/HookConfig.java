@@ -1,9 +1,11 @@
 package io.ringdaemon.daemon.config;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.ringdaemon.daemon.process.HttpUrl;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * What is done when this node's instance begins or ceases to lead: a command or a webhook.
@@ -11,11 +13,33 @@ import java.util.List;
  * @param name what logs and events call it; empty: the program, or scheme, host and port
  * @param command program and arguments; empty: a webhook
  * @param webhook where a JSON object is posted; empty: a command
+ * @param format of that object
  * @param timeout longest time of one attempt
  * @param retries further attempts of a webhook that failed
  */
 public record HookConfig(
-    String name, List<String> command, String webhook, Duration timeout, int retries) {
+    String name,
+    List<String> command,
+    String webhook,
+    Format format,
+    Duration timeout,
+    int retries) {
+  /** What a webhook's receiver expects. */
+  public enum Format {
+    /** That of the chat service which the URL belongs to, otherwise {@link #JSON}. */
+    @JsonProperty("auto")
+    AUTO,
+    /** The fields of the event. */
+    @JsonProperty("json")
+    JSON,
+    @JsonProperty("slack")
+    SLACK,
+    @JsonProperty("discord")
+    DISCORD,
+    @JsonProperty("teams")
+    TEAMS
+  }
+
   public HookConfig {
     checkName(name);
     command = List.copyOf(command);
@@ -30,6 +54,11 @@ public record HookConfig(
         "webhook",
         webhook,
         "http://HOST… or https://HOST…, without a password");
+    InvalidSetting.unless(
+        format == Format.AUTO || command.isEmpty(),
+        "format",
+        format.name().toLowerCase(Locale.ROOT),
+        "no format for a command");
     InvalidSetting.unlessWithin("timeout", timeout, "100ms", "10m");
     InvalidSetting.unlessWithin("retries", retries, 0, 10);
   }

@@ -1,7 +1,11 @@
 package io.ringdaemon.daemon.config;
 
+import java.net.URI;
+import java.util.Comparator;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -18,6 +22,9 @@ public final class Redaction {
 
   private static final Pattern SECRET_OPTION =
       Pattern.compile(".*\\.(password|acl_token|((command|exec)(\\.\\d+)?))");
+
+  /** Longer than most words, or with a digit. */
+  private static final Pattern TOKEN = Pattern.compile(".{10,}|(?=.*\\d).{4,}");
 
   private Redaction() {}
 
@@ -40,6 +47,28 @@ public final class Redaction {
                           + (rest.isEmpty() || rest.equals("/") ? rest : "/" + Secret.HIDDEN);
               return Matcher.quoteReplacement(shown);
             });
+  }
+
+  /**
+   * {@code answer} without the secrets of {@code url}, which servers repeat in their errors: its
+   * path, its query, and each part of them that looks like a token.
+   */
+  public static String echoes(URI url, String answer) {
+    List<String> secrets =
+        Stream.of(url.getRawPath(), url.getPath(), url.getRawQuery(), url.getQuery())
+            .filter(text -> text != null && text.length() > 1)
+            .flatMap(
+                text ->
+                    Stream.concat(
+                        Stream.of(text),
+                        Stream.of(text.split("[/&=]")).filter(TOKEN.asMatchPredicate())))
+            .sorted(Comparator.comparingInt(String::length).reversed())
+            .toList();
+    String shown = answer;
+    for (String secret : secrets) {
+      shown = shown.replace(secret, Secret.HIDDEN);
+    }
+    return shown;
   }
 
   /** Hides in a whole configuration, or what differs from another, all that must not be shown. */

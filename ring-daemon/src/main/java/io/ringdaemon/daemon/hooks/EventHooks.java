@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Runs the hooks of a feature's events, one attempt at a time. The caller decides on retries. */
 public interface EventHooks {
@@ -14,10 +15,10 @@ public interface EventHooks {
    * @param option the option that has its hooks
    * @param text for the log
    * @param environment of a command
-   * @param body of a webhook
+   * @param body the fields for a webhook, with {@code text}. Nobody changes it
    */
   record Event(
-      String ring, String option, String text, Map<String, String> environment, String body) {}
+      String ring, String option, String text, Map<String, String> environment, ObjectNode body) {}
 
   /**
    * An attempt has failed.

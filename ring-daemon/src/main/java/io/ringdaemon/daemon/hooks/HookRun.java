@@ -3,10 +3,8 @@ package io.ringdaemon.daemon.hooks;
 import io.ringdaemon.daemon.config.HookConfig;
 import io.ringdaemon.daemon.process.BoundedRun;
 import io.ringdaemon.daemon.process.HttpCall;
-import io.ringdaemon.daemon.process.HttpUrl;
 import io.ringdaemon.daemon.process.RetryAfter;
 import io.ringdaemon.text.Printable;
-import java.net.URI;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collections;
@@ -15,6 +13,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Runs one hook. Blocks; interrupting the thread ends the hook. */
 final class HookRun {
@@ -27,18 +26,18 @@ final class HookRun {
    * Runs {@code hook}, and repeats a webhook that fails as often as its {@code retries} say.
    *
    * @param environment of a command
-   * @param body of a webhook
+   * @param event for a webhook; see {@link Webhook#of}
    * @param clock for a Retry-After that names a date
    */
   static Result run(
-      HookConfig hook, Map<String, String> environment, String body, InstantSource clock) {
-    return hook.webhook().isEmpty() ? command(hook, environment) : webhook(hook, body, clock);
+      HookConfig hook, Map<String, String> environment, ObjectNode event, InstantSource clock) {
+    return hook.webhook().isEmpty() ? command(hook, environment) : webhook(hook, event, clock);
   }
 
   /** The same without repeating. */
   static Result once(
-      HookConfig hook, Map<String, String> environment, String body, InstantSource clock) {
-    return hook.webhook().isEmpty() ? command(hook, environment) : post(hook, body, clock);
+      HookConfig hook, Map<String, String> environment, ObjectNode event, InstantSource clock) {
+    return hook.webhook().isEmpty() ? command(hook, environment) : post(hook, event, clock);
   }
 
   private static Result command(HookConfig hook, Map<String, String> environment) {
@@ -58,10 +57,10 @@ final class HookRun {
     return Printable.text(output.lines().findFirst().orElse(""), MAX_DETAIL, '?');
   }
 
-  private static Result webhook(HookConfig hook, String body, InstantSource clock) {
+  private static Result webhook(HookConfig hook, ObjectNode event, InstantSource clock) {
     Duration pause = FIRST_PAUSE;
     for (int attempt = 0; ; attempt++) {
-      Result result = post(hook, body, clock);
+      Result result = post(hook, event, clock);
       if (result.ok() || result.kind() == Result.Kind.CUT_SHORT || attempt >= hook.retries()) {
         return result;
       }
@@ -76,17 +75,19 @@ final class HookRun {
     }
   }
 
-  private static Result post(HookConfig hook, String body, InstantSource clock) {
+  private static Result post(HookConfig hook, ObjectNode event, InstantSource clock) {
+    Webhook request = Webhook.of(hook, event);
     CompletableFuture<HttpCall.Ended> call =
-        HttpCall.post(HttpUrl.of(URI.create(hook.webhook())), body, hook.timeout());
+        HttpCall.post(request.url(), request.body(), hook.timeout());
     try {
       HttpCall.Ended outcome = call.get();
-      if (outcome.failure().isEmpty()) {
+      String failure = request.failure(outcome);
+      if (failure.isEmpty()) {
         return new Result(Result.Kind.OK, "");
       }
       return new Result(
           outcome.timedOut() ? Result.Kind.TIMEOUT : Result.Kind.FAILED,
-          firstLine(outcome.failure()),
+          firstLine(failure),
           RetryAfter.parse(outcome.retryAfter(), clock.instant()));
     } catch (InterruptedException stopped) {
       call.cancel(true);

@@ -18,6 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Runs the configured hooks when this node's instance begins or ceases to lead a ring ({@code
@@ -171,15 +172,19 @@ public final class Hooks {
         ring);
   }
 
-  private String body(HookQueue.Run run) {
+  private ObjectNode body(HookQueue.Run run) {
+    String text =
+        "Ring %s: %s is %s the leader (epoch %d)."
+            .formatted(
+                ring, member.config().selfId(), run.start() ? "now" : "no longer", run.epoch());
     return JSON.createObjectNode()
         .put("id", "%s/%s/%d".formatted(ring, run.start() ? "start" : "stop", run.epoch()))
         .put("event", run.start() ? "leader_start" : "leader_stop")
         .put("ring", ring)
         .put("leaderId", member.config().selfId())
         .put("epoch", run.epoch())
-        .put("time", world.now().toString())
-        .toString();
+        .put("text", text)
+        .put("time", world.now().toString());
   }
 
   private void report(HookQueue.Run run, HookConfig hook, Result result, long tookNanos) {

@@ -1,6 +1,7 @@
 package io.ringdaemon.daemon.process;
 
 import io.ringdaemon.text.Failures;
+import java.io.ByteArrayOutputStream;
 import java.net.ConnectException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -13,6 +14,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
+import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.List;
@@ -26,6 +28,8 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /** Sends a request of a hook or a health check. Only a status of 200 to 299 is a success. */
 public final class HttpCall {
+  private static final int MAX_BODY = 8 << 10;
+
   private static final HttpClient DIRECT =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
@@ -43,8 +47,9 @@ public final class HttpCall {
    * @param failure what went wrong; empty if it succeeded
    * @param timedOut there was no complete response in time
    * @param retryAfter the response's header; empty without one. See {@link RetryAfter}
+   * @param body the first 8 KiB of the response. It may have secrets and control characters
    */
-  public record Ended(String failure, boolean timedOut, String retryAfter) {}
+  public record Ended(String failure, boolean timedOut, String retryAfter, String body) {}
 
   private HttpCall() {}
 
@@ -63,7 +68,8 @@ public final class HttpCall {
     try {
       proxy = url.hasUnderscore() ? Optional.empty() : PROXY.of(url.uri());
     } catch (IllegalArgumentException unusable) {
-      return CompletableFuture.completedFuture(new Ended(Failures.message(unusable), false, ""));
+      return CompletableFuture.completedFuture(
+          new Ended(Failures.message(unusable), false, "", ""));
     }
     if (proxy.isEmpty()) {
       return send(url, request, limit);
@@ -81,7 +87,7 @@ public final class HttpCall {
       HttpUrl url, HttpRequest.Builder request, Duration limit) {
     AtomicReference<CompletableFuture<?>> running = new AtomicReference<>();
     // A name with an underscore fails like an unknown one, and then each of its addresses is tried.
-    CompletableFuture<HttpResponse<Void>> byName =
+    CompletableFuture<HttpResponse<String>> byName =
         url.hasUnderscore()
             ? CompletableFuture.failedFuture(
                 new ConnectException().initCause(new UnknownHostException(url.host())))
@@ -95,7 +101,7 @@ public final class HttpCall {
 
   /** {@code route} begins the text of a failure. */
   private static CompletableFuture<Ended> outcome(
-      CompletableFuture<HttpResponse<Void>> response,
+      CompletableFuture<HttpResponse<String>> response,
       AtomicReference<CompletableFuture<?>> running,
       Duration limit,
       String route) {
@@ -109,11 +115,12 @@ public final class HttpCall {
                     return new Ended(
                         got.statusCode() / 100 == 2 ? "" : route + "status " + got.statusCode(),
                         false,
-                        got.headers().firstValue("Retry-After").orElse(""));
+                        got.headers().firstValue("Retry-After").orElse(""),
+                        got.body());
                   }
                   Throwable cause = thrown.getCause() == null ? thrown : thrown.getCause();
                   return new Ended(
-                      route + describe(cause, limit), cause instanceof TimeoutException, "");
+                      route + describe(cause, limit), cause instanceof TimeoutException, "", "");
                 });
     var unused =
         outcome.whenComplete(
@@ -124,24 +131,34 @@ public final class HttpCall {
     return outcome;
   }
 
-  private static CompletableFuture<HttpResponse<Void>> attempt(
+  private static CompletableFuture<HttpResponse<String>> attempt(
       HttpClient client, HttpRequest request, AtomicReference<CompletableFuture<?>> running) {
-    CompletableFuture<HttpResponse<Void>> sent =
-        client.sendAsync(request, HttpResponse.BodyHandlers.discarding());
+    CompletableFuture<HttpResponse<String>> sent = client.sendAsync(request, head -> startOfBody());
     running.set(sent);
     return sent.copy();
+  }
+
+  /** Reads a body to its end, and keeps its start. */
+  private static HttpResponse.BodySubscriber<String> startOfBody() {
+    ByteArrayOutputStream kept = new ByteArrayOutputStream();
+    return HttpResponse.BodySubscribers.mapping(
+        HttpResponse.BodySubscribers.ofByteArrayConsumer(
+            part ->
+                part.ifPresent(
+                    bytes -> kept.write(bytes, 0, Math.min(bytes.length, MAX_BODY - kept.size())))),
+        ended -> kept.toString(StandardCharsets.UTF_8));
   }
 
   /**
    * Tries the further addresses of a host that refused the connection, because the JDK only tries
    * the first. Not with https, where the certificate would be compared with the address.
    */
-  private static CompletableFuture<HttpResponse<Void>> elsewhere(
+  private static CompletableFuture<HttpResponse<String>> elsewhere(
       HttpUrl url,
       HttpRequest.Builder request,
       AtomicReference<CompletableFuture<?>> running,
       Throwable refused) {
-    CompletableFuture<HttpResponse<Void>> response = CompletableFuture.failedFuture(refused);
+    CompletableFuture<HttpResponse<String>> response = CompletableFuture.failedFuture(refused);
     if ("http".equalsIgnoreCase(url.uri().getScheme())) {
       int tried = url.hasUnderscore() ? 0 : 1;
       for (InetAddress address : addresses(url.host()).stream().skip(tried).toList()) {

@@ -127,7 +127,6 @@ final class JobEvents {
             .put("exitCode", run.hasExitCode() ? Integer.valueOf(run.getExitCode()) : null)
             .put("reason", event.getReason())
             .put("text", text)
-            .put("time", Instant.ofEpochMilli(event.getTime()).toString())
-            .toString());
+            .put("time", Instant.ofEpochMilli(event.getTime()).toString()));
   }
 }

@@ -39,6 +39,9 @@ class ConfigRefusalTest {
             "1:50: rings.a.leader_election.on_leader_start.0.webhook: expected http://HOST… or"
                 + " https://HOST…, without a password, got \"ftp://x\""),
         wrong(
+            "jobs: {on_failure: [{command: [sh], format: slack}]}",
+            "1:37: jobs.on_failure.0.format: expected no format for a command, got \"slack\""),
+        wrong(
             "rings: {a: {leader_election: {on_leader_start: [echo]}}}",
             "1:49: rings.a.leader_election.on_leader_start.0: expected a map, got the text"
                 + " \"echo\""),

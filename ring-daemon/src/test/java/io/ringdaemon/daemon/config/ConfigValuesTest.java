@@ -136,6 +136,7 @@ class ConfigValuesTest {
             on_leader_stop:
               - webhook: http://127.0.0.1:9000
                 name: drop
+                format: discord
                 retries: 0
           checks:
             - http: http://127.0.0.1:9000
@@ -151,9 +152,9 @@ class ConfigValuesTest {
       auto_forget_discovered: [distributor, 'loki-*']
       auto_forget_dry_run: true
       jobs:
-        on_failure: [{name: a, command: [sh], webhook: "", timeout: 1s, retries: 0}]
-        on_overdue: [{name: b, command: [], webhook: "http://h", timeout: 2s, retries: 1}]
-        on_recovery: [{name: c, command: [cat], webhook: "", timeout: 3s, retries: 2}]
+        on_failure: [{name: a, command: [sh], webhook: "", format: auto, timeout: 1s, retries: 0}]
+        on_overdue: [{name: b, command: [], webhook: "http://h", format: teams, timeout: 2s, retries: 1}]
+        on_recovery: [{name: c, command: [cat], webhook: "", format: auto, timeout: 3s, retries: 2}]
       locks:
         enabled: true
         ring: admin-api

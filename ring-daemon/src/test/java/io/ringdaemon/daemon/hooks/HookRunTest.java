@@ -24,15 +24,21 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Real commands and a real HTTP server. */
 @Timeout(120)
 class HookRunTest {
+  private static final ObjectNode EVENT =
+      JsonNodeFactory.instance.objectNode().put("epoch", 7).put("text", "It leads.");
+
   @TempDir Path folder;
 
   private Result command(Duration timeout, String script) {
-    HookConfig hook = new HookConfig("", List.of("sh", "-c", script), "", timeout, 0);
-    return HookRun.run(hook, Map.of("LEADER_EPOCH", "7"), "", InstantSource.system());
+    HookConfig hook =
+        new HookConfig("", List.of("sh", "-c", script), "", HookConfig.Format.AUTO, timeout, 0);
+    return HookRun.run(hook, Map.of("LEADER_EPOCH", "7"), EVENT, InstantSource.system());
   }
 
   private Result command(String script) {
@@ -80,8 +86,10 @@ class HookRunTest {
 
   @Test
   void aCommandThatIsGoneFailsInWords() {
-    HookConfig hook = new HookConfig("", List.of("/no/such/hook"), "", Duration.ofSeconds(30), 0);
-    Result result = HookRun.run(hook, Map.of(), "", InstantSource.system());
+    HookConfig hook =
+        new HookConfig(
+            "", List.of("/no/such/hook"), "", HookConfig.Format.AUTO, Duration.ofSeconds(30), 0);
+    Result result = HookRun.run(hook, Map.of(), EVENT, InstantSource.system());
     assertThat(result.kind()).isEqualTo(Kind.FAILED);
     assertThat(result.detail()).contains("/no/such/hook");
   }
@@ -114,10 +122,12 @@ class HookRunTest {
         });
     server.start();
     try {
-      HookConfig hook = new HookConfig("", List.of(), url(server), Duration.ofSeconds(30), 3);
-      assertThat(HookRun.run(hook, Map.of(), "{\"epoch\":7}", InstantSource.system()))
+      HookConfig hook =
+          new HookConfig(
+              "", List.of(), url(server), HookConfig.Format.AUTO, Duration.ofSeconds(30), 3);
+      assertThat(HookRun.run(hook, Map.of(), EVENT, InstantSource.system()))
           .isEqualTo(new Result(Kind.OK, ""));
-      assertThat(posted.get()).isEqualTo("{\"epoch\":7}");
+      assertThat(posted.get()).isEqualTo("{\"epoch\":7,\"text\":\"It leads.\"}");
       assertThat(asked.get()).isEqualTo(2);
     } finally {
       server.stop(0);
@@ -129,13 +139,15 @@ class HookRunTest {
   void aWebhookThatNeverAnswersOrIsNotThereFails() throws Exception {
     try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String url = "http://127.0.0.1:" + silent.getLocalPort() + "/hook";
-      HookConfig hook = new HookConfig("", List.of(), url, Duration.ofMillis(300), 0);
-      assertThat(HookRun.run(hook, Map.of(), "{}", InstantSource.system()).kind())
+      HookConfig hook =
+          new HookConfig("", List.of(), url, HookConfig.Format.AUTO, Duration.ofMillis(300), 0);
+      assertThat(HookRun.run(hook, Map.of(), EVENT, InstantSource.system()).kind())
           .isEqualTo(Kind.TIMEOUT);
     }
     String nowhere = "http://127.0.0.1:" + FreePorts.one() + "/hook";
-    HookConfig hook = new HookConfig("", List.of(), nowhere, Duration.ofSeconds(30), 1);
-    assertThat(HookRun.run(hook, Map.of(), "{}", InstantSource.system()).kind())
+    HookConfig hook =
+        new HookConfig("", List.of(), nowhere, HookConfig.Format.AUTO, Duration.ofSeconds(30), 1);
+    assertThat(HookRun.run(hook, Map.of(), EVENT, InstantSource.system()).kind())
         .isEqualTo(Kind.FAILED);
   }
 

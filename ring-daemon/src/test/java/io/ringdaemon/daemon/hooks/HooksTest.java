@@ -41,7 +41,7 @@ class HooksTest {
   private String afterStopNote = "";
 
   private HookConfig hook(String script) {
-    return new HookConfig("", List.of("sh", "-c", script), "", LONG, 0);
+    return new HookConfig("", List.of("sh", "-c", script), "", HookConfig.Format.AUTO, LONG, 0);
   }
 
   private HookConfig note() {
@@ -58,6 +58,10 @@ class HooksTest {
   }
 
   private void start(HookConfig... onStart) {
+    start(List.of(onStart), List.of(hook(NOTE + folder.resolve("notes") + afterStopNote)));
+  }
+
+  private void start(List<HookConfig> onStart, List<HookConfig> onStop) {
     RingConfig.LeaderElection usual = Defaults.observedRing("ring", true, false).leaderElection();
     RingConfig.LeaderElection config =
         new RingConfig.LeaderElection(
@@ -67,8 +71,8 @@ class HooksTest {
             usual.minVisible(),
             List.of(),
             1,
-            List.of(onStart),
-            List.of(hook(NOTE + folder.resolve("notes") + afterStopNote)));
+            onStart,
+            onStop);
     loop.execute(
         () -> {
           member = LoneMember.start(loop.world(), store);
@@ -96,6 +100,22 @@ class HooksTest {
     loop.until("it leads again", () -> notes().size() == 3);
 
     assertThat(notes()).containsExactly("start " + first, "stop " + first, "start " + epoch());
+  }
+
+  @Test
+  void bothEventsArriveInEveryChat() {
+    try (ChatServices chats = new ChatServices()) {
+      start(chats.hooks(), chats.hooks());
+      long first = epoch();
+      loop.until("the start arrives", () -> chats.channels().stream().noneMatch(List::isEmpty));
+      resign();
+      loop.until("the stop arrives", () -> chats.channels().stream().allMatch(it -> it.size() > 1));
+
+      for (List<String> channel : chats.channels()) {
+        assertThat(channel.get(0)).endsWith(" is now the leader (epoch " + first + ").");
+        assertThat(channel.get(1)).endsWith(" is no longer the leader (epoch " + first + ").");
+      }
+    }
   }
 
   @Test

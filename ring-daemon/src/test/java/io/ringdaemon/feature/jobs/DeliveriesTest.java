@@ -27,14 +27,14 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Events reach a chat that is away for a while, in virtual time. */
 class DeliveriesTest implements EventHooks {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final HookConfig CHAT =
-      new HookConfig("chat", List.of(), "http://chat/x", TIMEOUT, 3);
-  private static final HookConfig LOG = new HookConfig("log", List.of("logger"), "", TIMEOUT, 3);
+      new HookConfig("chat", List.of(), "http://chat/x", HookConfig.Format.AUTO, TIMEOUT, 3);
+  private static final HookConfig LOG =
+      new HookConfig("log", List.of("logger"), "", HookConfig.Format.AUTO, TIMEOUT, 3);
 
   private final VirtualTime time = new VirtualTime(1);
   private final VirtualTime.Node node = time.node();
@@ -49,7 +49,7 @@ class DeliveriesTest implements EventHooks {
 
   @Override
   public CompletionStage<Optional<Failure>> attempt(Event event, HookConfig hook) {
-    JsonNode body = new JsonMapper().readTree(event.body());
+    JsonNode body = event.body();
     if (hook.equals(CHAT)) {
       attempts.add(body);
       if (refuses.test(body)) {

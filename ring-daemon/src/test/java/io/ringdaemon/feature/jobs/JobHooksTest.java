@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringdaemon.LoneNode;
 import io.ringdaemon.daemon.config.HookConfig;
 import io.ringdaemon.daemon.config.JobsConfig;
+import io.ringdaemon.daemon.hooks.ChatServices;
 import io.ringdaemon.proto.Job;
 import io.ringdaemon.proto.JobRun;
 import io.ringdaemon.proto.JobRun.State;
+import io.ringdaemon.text.PercentEncoding;
 import io.ringdaemon.web.FakeService;
 import io.ringdaemon.web.Site;
 import java.io.IOException;
@@ -102,7 +104,39 @@ class JobHooksTest {
     assertThat(site.get("/api/v1/health").body()).contains("jobs.on_failure sh: failed");
   }
 
+  @Test
+  @Tag("slow")
+  void everyKindOfEventArrivesInEveryChatAndItsReasonMentionsNobody() {
+    try (ChatServices chats = new ChatServices();
+        LoneNode node = new LoneNode()) {
+      var config = new JobsConfig(chats.hooks(), chats.hooks(), chats.hooks());
+      Site site = new Site(new FakeService().with(JobsTest.feature(node, config)));
+
+      post(site, JOB + "/begin?every=1h");
+      post(site, JOB + "/end?exit_code=3&reason=" + PercentEncoding.encode(ChatServices.MENTIONS));
+      awaitInEveryChat(chats, "exit code 3. " + ChatServices.MENTIONS);
+      post(site, JOB + "/begin?every=1h&now");
+      post(site, JOB + "/end?exit_code=0");
+      awaitInEveryChat(chats, "Job nightly: healthy.");
+      post(site, "/api/v1/jobs/often/begin?every=1s&overdue=2s");
+      post(site, "/api/v1/jobs/often/end?exit_code=0");
+      awaitInEveryChat(chats, "Job often: overdue.");
+    }
+  }
+
+  private static void post(Site site, String target) {
+    var response = site.postJson(target, "");
+    assertThat(response.status()).as(response.body()).isBetween(200, 204);
+  }
+
+  private static void awaitInEveryChat(ChatServices chats, String text) {
+    Awaitility.await()
+        .atMost(SOON)
+        .untilAsserted(
+            () -> assertThat(chats.channels()).allMatch(it -> it.toString().contains(text)));
+  }
+
   private static HookConfig hook(String script) {
-    return new HookConfig("", List.of("sh", "-c", script), "", SOON, 0);
+    return new HookConfig("", List.of("sh", "-c", script), "", HookConfig.Format.AUTO, SOON, 0);
   }
 }
