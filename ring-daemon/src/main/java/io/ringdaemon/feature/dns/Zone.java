@@ -24,9 +24,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -50,6 +52,10 @@ record Zone(DaemonState state) {
   private static final int MIN_UDP = 512;
   private static final int MAX_UDP = 8_192;
   private static final int MAX_TCP = 65_535;
+  private static final int MAX_WEIGHT = 65_535;
+
+  /** HAProxy divides the weight of an SRV record by this, and rounds up. */
+  private static final int WEIGHT_STEP = 256;
 
   /** Of a message without its question's name, with EDNS. */
   private static final int MESSAGE_BYTES = 28;
@@ -129,29 +135,49 @@ record Zone(DaemonState state) {
           ? DnsResponseCode.NOERROR
           : DnsResponseCode.NXDOMAIN;
     }
-    Stream<String> addresses =
-        leader
-            ? ring.leader().map(Leadership.Leader::addr).filter(it -> !it.isEmpty()).stream()
-            : ring.ring().instances().stream()
-                .filter(one -> one.serves(Operation.LIVE))
-                .map(Instance::address);
-    List<String> instances = new ArrayList<>(addresses.distinct().toList());
-    Collections.shuffle(instances);
+    Map<String, Integer> weights = new HashMap<>(); // by address
+    if (leader) {
+      ring.leader()
+          .map(Leadership.Leader::addr)
+          .filter(it -> !it.isEmpty())
+          .ifPresent(address -> weights.put(address, 1));
+    } else {
+      ring.ring().instances().stream()
+          .filter(one -> one.serves(Operation.LIVE))
+          .forEach(one -> weights.merge(one.address(), weightOf(one), Integer::sum));
+    }
+    List<Map.Entry<String, Integer>> instances = shuffledByWeight(weights);
     if (question.type().equals(DnsRecordType.SRV)) {
-      instances.stream()
-          .flatMap(it -> HostPort.parse(it).stream())
-          .forEach(instance -> addService(question.name(), instance, entries));
+      for (Map.Entry<String, Integer> instance : instances) {
+        HostPort.parse(instance.getKey())
+            .ifPresent(at -> addService(question.name(), at, instance.getValue(), entries));
+      }
     } else {
       addresses(
               question,
               instances.stream()
-                  .flatMap(it -> host(it).stream())
+                  .flatMap(it -> host(it.getKey()).stream())
                   .flatMap(host -> HttpCall.addresses(host).stream())
                   .distinct()
                   .map(InetAddress::getAddress))
           .forEach(entries::add);
     }
     return DnsResponseCode.NOERROR;
+  }
+
+  /** Only registered processes have weights. */
+  private static int weightOf(Instance instance) {
+    return instance.desc().registrant().map(it -> it.weight() * WEIGHT_STEP).orElse(1);
+  }
+
+  /** Most clients take the first address, so its chance to be first follows its weight. */
+  private static List<Map.Entry<String, Integer>> shuffledByWeight(Map<String, Integer> weights) {
+    List<Map.Entry<String, Integer>> repeated = new ArrayList<>();
+    for (Map.Entry<String, Integer> address : weights.entrySet()) {
+      repeated.addAll(Collections.nCopies(Math.max(1, address.getValue() / WEIGHT_STEP), address));
+    }
+    Collections.shuffle(repeated);
+    return repeated.stream().distinct().toList();
   }
 
   /** A process that has registered without a port has only a host as its address. */
@@ -165,15 +191,15 @@ record Zone(DaemonState state) {
     return state.snapshot().rings().stream().map(RingStatus::name);
   }
 
-  private static void addService(String name, HostPort instance, List<Entry> entries) {
+  private static void addService(String name, HostPort instance, int weight, List<Entry> entries) {
     byte[] ip = NetUtil.createByteArrayFromIpAddressString(instance.host());
     String target = ip == null ? instance.host() : HexFormat.of().formatHex(ip) + ".addr." + APEX;
     if (target.matches("([^.]{1,63}(\\.|$))+")) {
       ByteBuf data =
           Unpooled.buffer()
-              .writeShort(1)
-              .writeShort(1)
-              .writeShort(instance.port()); // priority, weight
+              .writeShort(1) // priority
+              .writeShort(Math.min(weight, MAX_WEIGHT))
+              .writeShort(instance.port());
       entries.add(
           new Entry(
               DnsSection.ANSWER,

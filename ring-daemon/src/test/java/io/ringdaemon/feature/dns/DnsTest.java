@@ -8,6 +8,8 @@ import io.ringdaemon.daemon.config.DnsConfig;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.InstanceState;
+import io.ringdaemon.model.Registrant;
+import io.ringdaemon.model.Spread;
 import io.ringdaemon.ring.Health;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
@@ -27,6 +29,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Random;
@@ -54,13 +57,20 @@ class DnsTest {
     dns.stop().toCompletableFuture().join();
   }
 
-  private void ring(String name, List<String> addresses) {
+  /** With {@code weights}, the instances are registered processes. */
+  private void ring(String name, List<String> addresses, int... weights) {
     List<Instance> instances = new ArrayList<>();
     for (String address : addresses) {
       int number = 100 + instances.size();
       InstanceDesc desc =
           InstanceDesc.of("i" + number, address, "")
               .withState(address.endsWith(":1") ? InstanceState.LEAVING : InstanceState.ACTIVE);
+      if (weights.length > 0) {
+        desc =
+            desc.withRegistrant(
+                new Registrant(
+                    "life", 0, "", weights[instances.size()], 1, Spread.HOSTS, Map.of(), false));
+      }
       instances.add(
           new Instance(
               desc,
@@ -103,6 +113,19 @@ class DnsTest {
       assertThat(ask(empty, "A")).isEmpty();
     }
     assertThatThrownBy(() -> ask("east.members", "A")).isInstanceOf(NameNotFoundException.class);
+  }
+
+  @Test
+  void weightsAreInServiceRecordsAndDecideWhichAddressIsFirst() throws Exception {
+    ring("web", List.of("10.0.0.5:80", "10.0.0.6:80", "10.0.0.6:80"), 1, 8, 32);
+    assertThat(ask("web.members", "SRV"))
+        .containsExactlyInAnyOrder(
+            "1 256 80 0a000005.addr.ring.internal.", "1 10240 80 0a000006.addr.ring.internal.");
+    List<String> first = new ArrayList<>();
+    for (int i = 0; i < 100; i++) {
+      first.add(ask("web.members", "A").get(0));
+    }
+    assertThat(Collections.frequency(first, "10.0.0.6")).isGreaterThan(75); // 98 on average
   }
 
   @Test
