@@ -100,7 +100,7 @@ def resolvers(front: Host, hosts: list[Host], resolved: str) -> None:
     front.start("prometheus", "sh", "-c", using("127.0.0.2") + " prometheus --config.file=prometheus.yml --storage.tsdb.path=tsdb")
     shows("Prometheus scrapes the members", "curl -s 127.0.0.1:9090/api/v1/targets | grep -o 'status 204' | wc -l", ["3"])
     lines = setting("HAProxy")
-    front.write("dns.cfg", "\n".join(["global", "maxconn 100", *lines[:3], "listen app", "bind :8002", lines[3], ""]))
+    front.write("dns.cfg", "\n".join(["global", "maxconn 100", *lines[:4], "listen app", "bind :8002", *lines[4:], ""]))
     front.start("dns-proxy", "haproxy", "-f", "dns.cfg")
     shows("HAProxy's server-template", "for _ in 1 2 3; do curl -s 127.0.0.1:8002; done", [host.name for host in hosts])
 

@@ -42,7 +42,8 @@ final class RingFile {
   @Option(
       names = "--hold",
       paramLabel = "DURATION",
-      description = "How long a member must be gone or back before the file changes. Default: 10s.")
+      description =
+          "How long a member must be gone or back before the file changes. For nginx and haproxy, only failures wait. Default: 10s.")
   private Optional<String> hold = Optional.empty();
 
   @Option(

@@ -8,6 +8,7 @@ import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.daemon.console.Table;
 import io.ringdaemon.daemon.disk.DataDir;
+import io.ringdaemon.model.InstanceDesc;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -30,6 +31,9 @@ import tools.jackson.databind.node.ObjectNode;
  * Fills a Mustache template with a ring's JSON and its {@code members}: the healthy ACTIVE
  * instances. An instance joins or leaves them only after the hold time, so one that blinks changes
  * nothing, and delays no other.
+ *
+ * <p>The templates for proxies hold only failures. Otherwise a quick deploy would stop all servers
+ * of the file before their successors are in it.
  */
 final class RingTemplate {
   private static final int MAX_TEMPLATE = 1 << 20;
@@ -44,6 +48,7 @@ final class RingTemplate {
 
   private final Template template;
   private final boolean isThanos;
+  private final boolean isProxy;
   private final Duration hold;
   private final Optional<Integer> minMembers;
   private final Map<String, ObjectNode> members = new TreeMap<>();
@@ -52,6 +57,7 @@ final class RingTemplate {
 
   RingTemplate(String name, Duration hold, Optional<Integer> minMembers) {
     this.isThanos = name.equals("thanos");
+    this.isProxy = name.equals("nginx") || name.equals("haproxy");
     this.hold = hold;
     this.minMembers = minMembers;
     InputStream builtIn =
@@ -130,7 +136,12 @@ final class RingTemplate {
 
   private void follow(JsonNode ring, long nanoTime) {
     Map<String, ObjectNode> live = new HashMap<>();
+    Set<String> leaving = new HashSet<>();
     for (JsonNode instance : ring.path("instances")) {
+      if (Table.field(instance, "state").equals("LEAVING")
+          || Table.field(instance, "reason").equals(InstanceDesc.Origin.DRAINED)) {
+        leaving.add(Table.field(instance, "id"));
+      }
       if (Table.field(instance, "state").equals("ACTIVE")
           && Table.field(instance, "status").matches("healthy|suspect")) {
         HostPort.parse(Table.field(instance, "address"))
@@ -142,7 +153,8 @@ final class RingTemplate {
                         ((ObjectNode) instance.deepCopy())
                             .put("host", at.host())
                             .put("hostIsName", at.hasName())
-                            .put("port", at.port())));
+                            .put("port", at.port())
+                            .put("weight", instance.at("/registration/weight").asInt(1))));
       }
     }
     Set<String> ids = new HashSet<>(live.keySet());
@@ -150,6 +162,7 @@ final class RingTemplate {
     differsSince.keySet().retainAll(ids);
     for (String id : ids) {
       if (!rendered
+          || (isProxy && (live.containsKey(id) || leaving.contains(id)))
           || live.containsKey(id) == members.containsKey(id)
           || nanoTime - differsSince.computeIfAbsent(id, any -> nanoTime) >= hold.toNanos()) {
         differsSince.remove(id);

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RingFileTest {
-  private static final String UPSTREAM = "upstream r {\n  server a:80;\n}\n";
+  private static final String UPSTREAM = "upstream r {\n  server a:80 weight=1 max_fails=0;\n}\n";
 
   @TempDir Path folder;
   private final FakeDaemon daemon =

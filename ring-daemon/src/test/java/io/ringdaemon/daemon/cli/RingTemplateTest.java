@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringdaemon.daemon.console.JsonTree;
+import io.ringdaemon.model.InstanceDesc;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +13,8 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.node.ObjectNode;
 
 class RingTemplateTest {
@@ -44,10 +47,30 @@ class RingTemplateTest {
     assertThatThrownBy(() -> render(template, 21, "a")).hasMessageContaining("--min-members is 2");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"nginx", "haproxy"})
+  void aProxyFollowsADeployAtOnceAndHoldsOnlyFailures(String name) {
+    RingTemplate template = new RingTemplate(name, Duration.ofSeconds(10), Optional.empty());
+    render(template, 0, "a", "b", "c");
+    ObjectNode ring = ring("a", "b", "c", "d");
+    ((ObjectNode) ring.at("/instances/0")).put("state", "LEAVING");
+    ((ObjectNode) ring.at("/instances/1"))
+        .put("status", "failing")
+        .put("reason", InstanceDesc.Origin.DRAINED);
+    ((ObjectNode) ring.at("/instances/2")).put("status", "failing");
+    ((ObjectNode) ring.at("/instances/3")).putObject("registration").put("weight", 8);
+    assertThat(template.render(ring, "", 0))
+        .doesNotContain("a:80", "b:80")
+        .containsPattern("c:80 weight.1 ")
+        .containsPattern("d:80 weight.8 ");
+    assertThat(template.render(ring, "", Duration.ofSeconds(10).toNanos())).doesNotContain("c:80");
+  }
+
   @Test
   void aNameStaysOneWord() {
     assertThat(render(new RingTemplate("haproxy", Duration.ZERO, Optional.empty()), 0, "a\n b;\""))
-        .isEqualTo("backend r\n  server a__b__ a:80 check init-addr last,libc,none\n");
+        .endsWith(
+            "\n  server a__b__ a:80 weight 1 check downinter 200ms rise 1 init-addr last,libc,none\n");
   }
 
   @Test
@@ -58,11 +81,13 @@ class RingTemplateTest {
         .isEqualTo(
             """
             backend r
-              server w_1-3 [::1]:80 check
-              server w_1-4 [::1]:80 check
-              server w_1 [::1]:80 check
-              server w_1-2 [::1]:80 check
-              server x____ [::1]:80 check
+              option redispatch 1
+              retries 10
+              server w_1-3 [::1]:80 weight 1 check downinter 200ms rise 1
+              server w_1-4 [::1]:80 weight 1 check downinter 200ms rise 1
+              server w_1 [::1]:80 weight 1 check downinter 200ms rise 1
+              server w_1-2 [::1]:80 weight 1 check downinter 200ms rise 1
+              server x____ [::1]:80 weight 1 check downinter 200ms rise 1
             """);
   }
 
