@@ -29,7 +29,7 @@ record Webhook(HttpUrl url, String body) {
   private static final Pattern MICROSOFT_WORKFLOW =
       Pattern.compile("[^/]+\\.(logic\\.azure\\.(com|us)|api\\.powerplatform\\.com)/.*");
 
-  /** What can begin a mention: {@code @here}, {@code <!channel>}, {@code <at>}, {@code &#64;}. */
+  /** What can begin a mention: {@code @here}, {@code <!channel>}, {@code <at>}, or an entity. */
   private static final Pattern MENTION = Pattern.compile("[@<](?=\\S)|&(?=#?\\w+;)");
 
   private static final String ZERO_WIDTH_SPACE = Character.toString(0x200B);
