@@ -12,7 +12,7 @@ public enum Quota {
   CLUSTER(4, ChronoUnit.FOREVER.getDuration(), Integer.MAX_VALUE),
 
   /** Rings of applications. Their instances come and go often, so tombstones are dropped sooner. */
-  APPLICATIONS(8, Duration.ofHours(1), 5_000);
+  APPLICATIONS(8, Duration.ofHours(1), 10_000);
 
   public static final int MAX_KEYS = 1_000;
 

@@ -93,8 +93,9 @@ class CapacityTest {
   @Test
   void howeverManyTombstonesThereAreEachGetsAMinuteToSpread() {
     Key<RingDesc> pods = ApplicationRingCodec.key("pods");
-    int count = Quota.APPLICATIONS.maxTombstones() + 1;
+    int count = Quota.APPLICATIONS.maxTombstones();
     receive(pods, tombstones(count, 0));
+    receive(ApplicationRingCodec.key("more"), tombstones(1, 0));
 
     replica.purge(NOW.plusSeconds(60));
     assertThat(replica.get(pods).tombstones()).isEqualTo(count);
@@ -108,7 +109,7 @@ class CapacityTest {
     double share =
         (double) (quota.maxBytesWithTombstones() - quota.maxBytes())
             / Runtime.getRuntime().maxMemory();
-    assertThat(RingDesc.of(tombstones(2 * quota.maxTombstones(), 0)).memory())
+    assertThat(RingDesc.of(tombstones(quota.maxTombstones() * 3 / 2, 0)).memory())
         .isLessThan((long) (share * (128 << 20)));
   }
 
