@@ -19,6 +19,7 @@ import io.ringdaemon.web.http.HttpProblem;
 import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Response;
 import io.ringdaemon.web.http.Router;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -41,11 +42,12 @@ public final class ApplicationElections implements Feature {
       String refusal,
       String self,
       Supplier<String> host,
-      Executor answers) {
+      Executor answers,
+      Duration minLease) {
     this.ring = ring;
     this.refusal = refusal;
     this.self = self;
-    this.candidates = new WorkerApi(PoolKind.ELECTION, this::ring, host, answers);
+    this.candidates = new WorkerApi(PoolKind.ELECTION, this::ring, host, answers, minLease);
   }
 
   /** Reads the saved elections, so it blocks. */
@@ -60,7 +62,12 @@ public final class ApplicationElections implements Feature {
     ring.ifPresent(
         it -> it.world().loop().execute(() -> applications.showLeaders(new ElectedLeaders(it))));
     return new ApplicationElections(
-        ring, obstacle.orElse(""), node.self().name(), node::host, node.answers());
+        ring,
+        obstacle.orElse(""),
+        node.self().name(),
+        node::host,
+        node.answers(),
+        node.config().pools().minLease());
   }
 
   private PoolRing ring() {

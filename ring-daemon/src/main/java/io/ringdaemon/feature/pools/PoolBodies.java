@@ -127,11 +127,13 @@ final class PoolBodies {
         .build();
   }
 
-  static PoolRenewal renewal(PoolKind kind, String id, String json, Supplier<String> defaultHost) {
+  static PoolRenewal renewal(
+      PoolKind kind, String id, String json, Supplier<String> defaultHost, Duration minLease) {
     var body = new PoolBodies(json, kind == PoolKind.POOL ? OF_WORKER : OF_CANDIDATE);
+    long lease = body.millis("lease", LeaseTimes.DEFAULT, LeaseTimes.MIN, LeaseTimes.MAX);
     PoolWorker.Builder worker =
         worker(id, body.text("incarnation"))
-            .setLease(body.millis("lease", LeaseTimes.DEFAULT, LeaseTimes.MIN, LeaseTimes.MAX))
+            .setLease(Math.max(lease, minLease.toMillis()))
             .setStopTime(body.millis("stopTime", DEFAULT_STOP_TIME, Duration.ZERO, MAX_STOP_TIME))
             .setAddress(body.address(defaultHost))
             .setInstance(body.text("instance"));

@@ -2,6 +2,7 @@ package io.ringdaemon.feature.pools;
 
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.Labels;
+import io.ringdaemon.daemon.config.PoolsConfig;
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.daemon.work.GuardWatch;
@@ -42,14 +43,14 @@ public final class Pools implements Feature {
       String self,
       Supplier<String> host,
       Executor answers,
-      boolean workersMayCreate,
+      PoolsConfig config,
       GuardWatch guards) {
     this.ring = ring;
     this.refusal = refusal;
     this.self = self;
-    this.workers = new WorkerApi(PoolKind.POOL, this::ring, host, answers);
+    this.workers = new WorkerApi(PoolKind.POOL, this::ring, host, answers, config.minLease());
     this.guarded = new GuardedWorkers(workers, guards);
-    this.api = new PoolApi(this::ring, workers, workersMayCreate);
+    this.api = new PoolApi(this::ring, workers, config.workersMayCreate());
   }
 
   /** Reads the saved pools, so it blocks. */
@@ -64,7 +65,7 @@ public final class Pools implements Feature {
         node.self().name(),
         node::host,
         node.answers(),
-        node.config().pools().workersMayCreate(),
+        node.config().pools(),
         GuardWatch.of(node.config().quickFailover(), node.answers()));
   }
 

@@ -51,13 +51,20 @@ final class WorkerApi {
   private final Supplier<PoolRing> ring;
   private final Supplier<String> host;
   private final Executor answers;
+  private final Duration minLease;
 
   /** {@code ring} throws a problem if this node has no table of that kind. */
-  WorkerApi(PoolKind kind, Supplier<PoolRing> ring, Supplier<String> host, Executor answers) {
+  WorkerApi(
+      PoolKind kind,
+      Supplier<PoolRing> ring,
+      Supplier<String> host,
+      Executor answers,
+      Duration minLease) {
     this.kind = kind;
     this.ring = ring;
     this.host = host;
     this.answers = answers;
+    this.minLease = minLease;
   }
 
   /** Reads the body of a renewal. */
@@ -67,7 +74,8 @@ final class WorkerApi {
         kind,
         request.pathParam("id"),
         request.body().text(),
-        HostPort.isLoopback(caller) ? host : () -> caller);
+        HostPort.isLoopback(caller) ? host : () -> caller,
+        minLease);
   }
 
   CompletionStage<Response> renew(Request request, PoolRenewal renewal) {

@@ -461,6 +461,10 @@ pools:
   # Whether a program with a worker's token may create a pool that doesn't exist. Only operators can change a list.
   workers_may_create: false
 
+  # Shortest lease of the workers and candidates that use this daemon, 0s to 10m. One that asks for less gets this. Their work
+  # then outlasts a slow restart of the daemon, but moves that much later after a crash.
+  min_lease: 0s
+
 # Sessions and locks with Consul's HTTP API, so that Consul clients can elect a leader. See docs/locks.md.
 locks:
   # Whether this node serves Consul's lock API below /v1/ on its HTTP port. All nodes of the ring must agree.

@@ -10,6 +10,7 @@ import io.ringdaemon.LoneNode;
 import io.ringdaemon.client.ItemTask;
 import io.ringdaemon.client.PoolTransport;
 import io.ringdaemon.client.Worker;
+import io.ringdaemon.daemon.config.PoolsConfig;
 import io.ringdaemon.daemon.disk.DataDir;
 import io.ringdaemon.daemon.disk.TableFile;
 import io.ringdaemon.daemon.work.GuardWatch;
@@ -59,7 +60,7 @@ public class PoolsTest {
         LoneMember.NODE.name(),
         () -> "192.0.2.1",
         Runnable::run,
-        false,
+        new PoolsConfig(false, Duration.ZERO),
         new GuardWatch(false, (pause, task) -> {}));
   }
 
@@ -69,7 +70,8 @@ public class PoolsTest {
         "",
         LoneMember.NODE.name(),
         () -> "192.0.2.1",
-        Runnable::run);
+        Runnable::run,
+        Duration.ZERO);
   }
 
   private static PoolRing ring(PoolKind kind, LoneNode node, Path folder) {
