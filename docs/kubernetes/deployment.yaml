@@ -1,4 +1,4 @@
-# An application whose pods register with the daemon of their node. It needs daemonset.yaml. README.md in this directory says how to use this file.
+# An application whose pods register with the daemon of their node. It needs daemonset.yaml in the same namespace. README.md in this directory says how to use this file.
 apiVersion: v1
 kind: Service
 metadata:
@@ -57,6 +57,7 @@ spec:
           env:
             - {name: RING_DAEMON_URL, value: "http://ring-daemon-node:7980"}
             - {name: RING_DAEMON_TOKEN_FILE, value: /etc/ring-daemon/secret/worker.token}
+            - {name: RING_DAEMON_WAIT, value: 5m} # on a new node, this pod may start before the daemon
           ports:
             - {name: app, containerPort: 8080}
           readinessProbe: # must pass only after the client's ready() has returned

@@ -1,0 +1,44 @@
+{{/* The options of all daemons, before the value "config" is merged over them. */}}
+{{- define "ring-daemon.defaults" -}}
+{{- $voters := list }}
+{{- range until (include "ring-daemon.voterCount" . | int) }}
+{{- $voters = append $voters (printf "%s-voter-%d-gossip:7946" (include "ring-daemon.name" $) .) }}
+{{- end -}}
+restart_grace: {{ .Values.grace }}
+server:
+  http_listen_address: 0.0.0.0
+  auth_file: /etc/ring-daemon/secret/http.auth
+memberlist:
+  cluster_label: {{ .Release.Name }}.{{ .Release.Namespace }}
+  bind_addr: 0.0.0.0
+  # Only the voters are seeds, so that new pods can't form a cluster among themselves.
+  join_members: {{ toJson $voters }}
+  rejoin_interval: 10s
+  encryption_keys_file: /etc/ring-daemon/secret/gossip.keys
+  zone_aware_routing:
+    instance_availability_zone: ${ZONE} # also the default zone of this node's applications
+pools:
+  workers_may_create: true
+  min_lease: {{ .Values.grace }}
+rings:
+  default:
+    key_hash: mixed
+    num_tokens: 2048
+    auto_forget: {after: 90s} # nodes that an autoscaler removes, before RingMembersUnhealthy fires
+    leader_election:
+      voters: {{ toJson $voters }}
+      patience: 3 # pods on a full node stall
+{{- end }}
+
+{{- define "ring-daemon.nodeConfig" -}}
+{{ mustMergeOverwrite (include "ring-daemon.defaults" . | fromYaml) (deepCopy .Values.config) | toYaml }}
+{{- end }}
+
+{{/* A voter is a witness in every ring: no application uses it, so it must not own keys or lead. */}}
+{{- define "ring-daemon.voterConfig" -}}
+{{- $config := include "ring-daemon.nodeConfig" . | fromYaml }}
+{{- range $name, $ring := $config.rings }}
+{{- $_ := set $config.rings $name (set (omit ($ring | default dict) "num_tokens" "auto_forget") "register" false) }}
+{{- end -}}
+{{ toYaml $config }}
+{{- end }}
