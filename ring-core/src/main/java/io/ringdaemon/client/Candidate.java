@@ -146,6 +146,16 @@ public final class Candidate implements AutoCloseable {
       return this;
     }
 
+    /**
+     * Whether the next candidate leads at once when this process dies, if its daemon is on the same
+     * host. The work must then stay in this process: a subprocess would run beside the next leader.
+     * Default: the daemon's {@code quick_failover}, but false with a {@link #stopTime}.
+     */
+    public Builder quickFailover(boolean on) {
+      options.quickFailover(on);
+      return this;
+    }
+
     /** The URL of the daemon. */
     @Override
     public Builder daemon(String url) {
