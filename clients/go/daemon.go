@@ -114,6 +114,19 @@ func daemonsOf(options Options) []*daemon {
 	return daemons
 }
 
+// daemonWait is how long to wait for a daemon that is away or starting.
+func daemonWait(byDefault time.Duration) (time.Duration, error) {
+	text := strings.TrimSpace(os.Getenv("RING_DAEMON_WAIT"))
+	if text == "" {
+		return byDefault, nil
+	}
+	wait, err := time.ParseDuration(text)
+	if err != nil || wait < 0 {
+		return 0, fmt.Errorf("RING_DAEMON_WAIT must be a duration such as 90s or 5m, but is %q", text)
+	}
+	return wait, nil
+}
+
 func wholeURL(text string) string {
 	if text = strings.TrimSpace(text); !strings.Contains(text, "://") {
 		text = "http://" + text

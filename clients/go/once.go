@@ -27,7 +27,7 @@ const (
 type OnceOptions struct {
 	// Options say how to reach the daemon. Only the first URL is used.
 	Options
-	// Timeout is how long Once keeps asking while no daemon or leader answers; default 60 s. It doesn't limit the function.
+	// Timeout is how long Once keeps asking while no daemon or leader answers; default $RING_DAEMON_WAIT, or 60 s. It doesn't limit the function.
 	Timeout time.Duration
 }
 
@@ -43,13 +43,17 @@ func Once(ctx context.Context, job string, every time.Duration, function func(co
 	if err := checkOnce(job, every, function, options); err != nil {
 		return false, err
 	}
+	wait, err := daemonWait(defaultOnceTimeout)
+	if err != nil {
+		return false, fmt.Errorf("ringdaemon: %w", err)
+	}
 	holder, err := randomName()
 	if err != nil {
 		return false, err
 	}
 	run := jobRun{daemonsOf(options.Options)[0], job, holder, every, slog.With("job", job)}
 	defer run.daemon.http.CloseIdleConnections()
-	granted, err := run.begin(ctx, cmp.Or(options.Timeout, defaultOnceTimeout))
+	granted, err := run.begin(ctx, cmp.Or(options.Timeout, wait))
 	if err != nil {
 		return false, fmt.Errorf("ringdaemon: can't find out whether to run the job %q: %w", job, err)
 	}

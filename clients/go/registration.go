@@ -95,8 +95,8 @@ type Registration struct {
 
 // Register adds this process to a ring as JOINING, and creates the ring if it is new. Call [Registration.Ready] when it can serve.
 //
-// While the daemon can't be reached or another process has the ID, it tries for twice the TTL. ctx only limits this call:
-// the registration lasts until [Registration.Leave].
+// While the daemon can't be reached or another process has the ID, it tries for twice the TTL. $RING_DAEMON_WAIT, such as 5m,
+// sets another time for a daemon that is away or starting. ctx only limits this call: the registration lasts until [Registration.Leave].
 func Register(ctx context.Context, ring string, options RegisterOptions) (*Registration, error) {
 	if ring == "" {
 		return nil, errors.New("ringdaemon: can't register in a ring without a name")
@@ -147,7 +147,12 @@ func (r *Registration) claim(ctx context.Context, given string) error {
 	if given == "" && err != nil {
 		return fmt.Errorf("this host has no name, so set RegisterOptions.ID: %w", err)
 	}
-	numbered, deadline := given == "" && r.request.Port == 0, time.Now().Add(2*r.ttl)
+	wait, err := daemonWait(2 * r.ttl)
+	if err != nil {
+		return err
+	}
+	numbered := given == "" && r.request.Port == 0
+	daemonDeadline, idDeadline := time.Now().Add(wait), time.Now().Add(2*r.ttl)
 	for number := 1; ; {
 		r.id = cmp.Or(given, fmt.Sprint(host, "-", cmp.Or(r.request.Port, number)))
 		err := r.put(ctx, 0)
@@ -158,10 +163,12 @@ func (r *Registration) claim(ctx context.Context, given string) error {
 			return fmt.Errorf("all IDs up to this one are taken, so set RegisterOptions.ID: %w", err)
 		case taken && numbered:
 			number++
-		case time.Now().After(deadline):
+		case taken && time.Now().After(idDeadline), !taken && time.Now().After(daemonDeadline):
 			return err
 		case !sleep(ctx, claimPause):
 			return errors.Join(ctx.Err(), err)
+		case !taken:
+			idDeadline = time.Now().Add(2 * r.ttl)
 		}
 	}
 }

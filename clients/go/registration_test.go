@@ -230,6 +230,29 @@ func TestRegisterGivesUpAfterTwiceTheTTLOrTheLastNumber(t *testing.T) {
 	expectError(t, err, `-256"`, "set RegisterOptions.ID")
 }
 
+func TestRingDaemonWaitSetsTheTimeForADaemonButNotForAnID(t *testing.T) {
+	began := time.Now()
+	server := httptest.NewServer(http.HandlerFunc(func(response http.ResponseWriter, request *http.Request) {
+		if time.Since(began) < 500*time.Millisecond || strings.HasSuffix(request.URL.Path, "/never") {
+			refuse(response, 503, "starting")
+		} else {
+			refuse(response, 409, "id-taken")
+		}
+	}))
+	defer server.Close()
+	register := func(wait, id string, ttl time.Duration) error {
+		t.Setenv("RING_DAEMON_WAIT", wait)
+		_, err := Register(patient(t), "cache", RegisterOptions{Options: Options{URLs: []string{server.URL}}, ID: id, TTL: ttl})
+		expect(t, errors.Is(err, context.DeadlineExceeded), "false")
+		return err
+	}
+	expectError(t, register("1h30m", "me", 50*time.Millisecond), "detail of id-taken")
+	expectError(t, register("0", "never", 10*time.Minute), "detail of starting")
+	for _, wrong := range []string{"300", "-5m", "soon"} {
+		expectError(t, register(wrong, "me", 0), "RING_DAEMON_WAIT must be")
+	}
+}
+
 func TestTheAnswerToTheLastRequestReplacesTheValidity(t *testing.T) {
 	daemon := newScripted(t)
 	me := daemon.owner()

@@ -12,6 +12,7 @@ from collections.abc import Iterator
 
 _DEFAULT_URL = "http://127.0.0.1:7980"
 _DEFAULT_TOKEN_FILES = ("/etc/ring-daemon/worker.token", "/etc/ring-daemon/operator.token")
+_SECONDS_OF_UNIT = {"ms": 0.001, "s": 1, "m": 60, "h": 3600}
 
 
 class _Daemon:
@@ -81,6 +82,17 @@ class _Daemon:
             with _naming(f"{self._cert_file} and {self._key_file}"):
                 context.load_cert_chain(self._cert_file, self._key_file, password="")  # never prompts
         return context
+
+
+def _daemon_wait(default: float) -> float:
+    """The seconds for which to wait for a daemon that is away or starting."""
+    text = os.environ.get("RING_DAEMON_WAIT", "").strip()
+    if not text:
+        return default
+    part = r"(\d+(?:\.\d*)?|\.\d+)(ms|s|m|h)"
+    if not re.fullmatch(f"0|({part})+", text):
+        raise ValueError(f'RING_DAEMON_WAIT must be a duration such as 90s or 5m, but is "{text}"')
+    return sum(float(number) * _SECONDS_OF_UNIT[unit] for number, unit in re.findall(part, text))
 
 
 def _whole_url(text: str) -> str:

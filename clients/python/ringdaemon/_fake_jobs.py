@@ -46,7 +46,7 @@ class FakeJobs:
         function: Callable[[], object],
         every: float,
         *,
-        timeout: float = 60.0,
+        timeout: float | None = None,
         url: str | None = None,
         token: str = "",
         ca_file: str | None = None,

@@ -15,7 +15,7 @@ from typing import Any
 from ._calls import _Call, _Function
 from ._checks import _check_job, _check_seconds
 from ._connection import _Connection, _RequestError
-from ._daemon import _Daemon
+from ._daemon import _Daemon, _daemon_wait
 from ._errors import JobError, _describe, _logger
 from ._loops import _MustAwait, _running_loop, _start_thread
 from ._pool_link import _api_path
@@ -26,16 +26,24 @@ _END_PATIENCE = 60  # seconds for which the end of a run is reported again
 
 
 def once(
-    name: str, function: Callable[[], object], every: float, *, timeout: float = 60.0, url: str | None = None, token: str = "", ca_file: str | None = None
+    name: str,
+    function: Callable[[], object],
+    every: float,
+    *,
+    timeout: float | None = None,
+    url: str | None = None,
+    token: str = "",
+    ca_file: str | None = None,
 ) -> Any:
     """Calls function() unless a process has done so in this period. Returns True if this one has called it. In a coroutine, await it.
 
     Call it in every process, from your scheduler. every is the period in seconds, from 1 s to 366 days. The job's history shows the
     run. If the function raises, the run is recorded as failed, and the exception is passed on; the period has had its turn.
 
-    Raises JobError if the daemon refuses the request, or if no leader has decided within the timeout.
+    Raises JobError if the daemon refuses the request, or if no leader has decided within the timeout: by default RING_DAEMON_WAIT, or 60 s.
     """
     _check_job(name, function, every)
+    timeout = _daemon_wait(60) if timeout is None else timeout
     _check_seconds("timeout", timeout)
     return _run_turn(_HttpTurn(_Daemon(url, token, ca_file), name, every, timeout).take, function)
 

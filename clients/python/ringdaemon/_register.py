@@ -14,7 +14,7 @@ from ._calls import _Function
 from ._checks import _check_labels, _check_listener, _check_name, _check_number, _check_placement
 from ._client import RingClient
 from ._connection import _RequestError
-from ._daemon import _Daemon
+from ._daemon import _Daemon, _daemon_wait
 from ._errors import RegistrationError
 from ._handover import Handover
 from ._loops import _running_loop, _start_thread
@@ -58,6 +58,7 @@ def register(
     url, token, ca_file  of this host's daemon; by default they are found as the commands find them
 
     While the daemon is away or another process has the ID, it tries for twice the ttl. Then it raises RegistrationError.
+    The environment variable RING_DAEMON_WAIT, such as 5m, sets another time for a daemon that is away or starting.
     """
     _check_name("ring", ring)
     if id is not None:
@@ -85,19 +86,23 @@ def register(
         "spread": spread,
         "ttl": f"{round(ttl * 1000)}ms",
     }
-    deadline = time.monotonic() + 2 * ttl
+    daemon_deadline = time.monotonic() + _daemon_wait(2 * ttl)
+    id_deadline = time.monotonic() + 2 * ttl
     number = 1
     while True:
         chosen = id or f"{socket.gethostname()}-{port or number}"
         registrar = _HttpRegistrar(daemon, ring, chosen, fields, shared)
         try:
-            first = registrar.put("JOINING", "", _request_timeout(deadline))
+            first = registrar.put("JOINING", "", _request_timeout(max(daemon_deadline, id_deadline)))
             break
         except _RequestError as error:
             numbered = error.id_taken and not id and not port
             if numbered and number < _MAX_NUMBERED_IDS:
                 number += 1
-            elif not numbered and (error.id_taken or error.temporary) and time.monotonic() < deadline:
+            elif error.id_taken and not numbered and time.monotonic() < id_deadline:
+                time.sleep(0.25)
+            elif error.temporary and time.monotonic() < daemon_deadline:
+                id_deadline = time.monotonic() + 2 * ttl
                 time.sleep(0.25)
             else:
                 advice = " (the daemon is too old for registrations: upgrade it)" if error.status in (404, 405) else ""

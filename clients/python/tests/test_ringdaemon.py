@@ -684,6 +684,18 @@ class Registering(HttpCase):
             unused.bind(("127.0.0.1", 0))
             self.register(url=f"127.0.0.1:{unused.getsockname()[1]}", ttl=1)
 
+    def test_ring_daemon_wait_sets_the_time_for_a_daemon_but_not_for_an_id(self) -> None:
+        began = time.monotonic()
+        self.daemon.refuse = lambda _: STARTING if time.monotonic() - began < 2.5 else TAKEN
+        with mock.patch.dict(os.environ, RING_DAEMON_WAIT="1h30m"), self.assertRaisesRegex(RegistrationError, "Detail of 409"):
+            self.register(id="a", ttl=1)
+        self.refuse_first(STARTING)
+        with mock.patch.dict(os.environ, RING_DAEMON_WAIT="0"), self.assertRaisesRegex(RegistrationError, "Detail of 503"):
+            self.register(id="a")
+        for wrong in "300", "-5m", "soon":
+            with mock.patch.dict(os.environ, RING_DAEMON_WAIT=wrong), self.assertRaisesRegex(ValueError, "RING_DAEMON_WAIT must be"):
+                self.register(id="a")
+
     def test_without_id_and_port_it_takes_the_first_free_number(self) -> None:
         self.daemon.refuse = lambda _: TAKEN
         with self.assertRaisesRegex(RegistrationError, "-256 in ring cache"):

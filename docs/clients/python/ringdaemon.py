@@ -404,6 +404,7 @@ def _check_job(name: str, function: object, every: float) -> None:
 
 _DEFAULT_URL = "http://127.0.0.1:7980"
 _DEFAULT_TOKEN_FILES = ("/etc/ring-daemon/worker.token", "/etc/ring-daemon/operator.token")
+_SECONDS_OF_UNIT = {"ms": 0.001, "s": 1, "m": 60, "h": 3600}
 
 
 class _Daemon:
@@ -473,6 +474,17 @@ class _Daemon:
             with _naming(f"{self._cert_file} and {self._key_file}"):
                 context.load_cert_chain(self._cert_file, self._key_file, password="")  # never prompts
         return context
+
+
+def _daemon_wait(default: float) -> float:
+    """The seconds for which to wait for a daemon that is away or starting."""
+    text = os.environ.get("RING_DAEMON_WAIT", "").strip()
+    if not text:
+        return default
+    part = r"(\d+(?:\.\d*)?|\.\d+)(ms|s|m|h)"
+    if not re.fullmatch(f"0|({part})+", text):
+        raise ValueError(f'RING_DAEMON_WAIT must be a duration such as 90s or 5m, but is "{text}"')
+    return sum(float(number) * _SECONDS_OF_UNIT[unit] for number, unit in re.findall(part, text))
 
 
 def _whole_url(text: str) -> str:
@@ -1949,16 +1961,24 @@ _END_PATIENCE = 60  # seconds for which the end of a run is reported again
 
 
 def once(
-    name: str, function: Callable[[], object], every: float, *, timeout: float = 60.0, url: str | None = None, token: str = "", ca_file: str | None = None
+    name: str,
+    function: Callable[[], object],
+    every: float,
+    *,
+    timeout: float | None = None,
+    url: str | None = None,
+    token: str = "",
+    ca_file: str | None = None,
 ) -> Any:
     """Calls function() unless a process has done so in this period. Returns True if this one has called it. In a coroutine, await it.
 
     Call it in every process, from your scheduler. every is the period in seconds, from 1 s to 366 days. The job's history shows the
     run. If the function raises, the run is recorded as failed, and the exception is passed on; the period has had its turn.
 
-    Raises JobError if the daemon refuses the request, or if no leader has decided within the timeout.
+    Raises JobError if the daemon refuses the request, or if no leader has decided within the timeout: by default RING_DAEMON_WAIT, or 60 s.
     """
     _check_job(name, function, every)
+    timeout = _daemon_wait(60) if timeout is None else timeout
     _check_seconds("timeout", timeout)
     return _run_turn(_HttpTurn(_Daemon(url, token, ca_file), name, every, timeout).take, function)
 
@@ -2096,7 +2116,7 @@ class FakeJobs:
         function: Callable[[], object],
         every: float,
         *,
-        timeout: float = 60.0,
+        timeout: float | None = None,
         url: str | None = None,
         token: str = "",
         ca_file: str | None = None,
@@ -4118,6 +4138,7 @@ def register(
     url, token, ca_file  of this host's daemon; by default they are found as the commands find them
 
     While the daemon is away or another process has the ID, it tries for twice the ttl. Then it raises RegistrationError.
+    The environment variable RING_DAEMON_WAIT, such as 5m, sets another time for a daemon that is away or starting.
     """
     _check_name("ring", ring)
     if id is not None:
@@ -4145,19 +4166,23 @@ def register(
         "spread": spread,
         "ttl": f"{round(ttl * 1000)}ms",
     }
-    deadline = time.monotonic() + 2 * ttl
+    daemon_deadline = time.monotonic() + _daemon_wait(2 * ttl)
+    id_deadline = time.monotonic() + 2 * ttl
     number = 1
     while True:
         chosen = id or f"{socket.gethostname()}-{port or number}"
         registrar = _HttpRegistrar(daemon, ring, chosen, fields, shared)
         try:
-            first = registrar.put("JOINING", "", _request_timeout(deadline))
+            first = registrar.put("JOINING", "", _request_timeout(max(daemon_deadline, id_deadline)))
             break
         except _RequestError as error:
             numbered = error.id_taken and not id and not port
             if numbered and number < _MAX_NUMBERED_IDS:
                 number += 1
-            elif not numbered and (error.id_taken or error.temporary) and time.monotonic() < deadline:
+            elif error.id_taken and not numbered and time.monotonic() < id_deadline:
+                time.sleep(0.25)
+            elif error.temporary and time.monotonic() < daemon_deadline:
+                id_deadline = time.monotonic() + 2 * ttl
                 time.sleep(0.25)
             else:
                 advice = " (the daemon is too old for registrations: upgrade it)" if error.status in (404, 405) else ""

@@ -48,7 +48,7 @@ public final class Once implements ConnectionOptions<Once> {
 
   private final DaemonFinder finder = DaemonFinder.ofApplication();
   private final Turns turns;
-  private Duration timeout = Duration.ofMinutes(1);
+  private Duration timeout = finder.daemonWait().orElse(Duration.ofMinutes(1));
 
   /** {@code fake}: where the turns come from, if not from a daemon. */
   Once(String name, Duration every, Optional<Turns> fake) {
@@ -77,7 +77,7 @@ public final class Once implements ConnectionOptions<Once> {
     return new Once(name, every, Optional.empty());
   }
 
-  /** How long to keep asking while no daemon or leader answers. Default: a minute. */
+  /** How long to keep asking while no daemon or leader answers. Default: {@code RING_DAEMON_WAIT}, or a minute. */
   public Once timeout(Duration limit) {
     timeout = limit;
     return this;

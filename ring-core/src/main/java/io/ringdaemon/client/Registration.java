@@ -601,11 +601,13 @@ public class Registration implements AutoCloseable {
      * Registers this process as JOINING. Call {@link Registration#ready} when it can serve.
      *
      * <p>If the daemon can't be reached, or another process has the id, this keeps trying for twice
-     * the ttl. That is long enough for the registration of a dead predecessor to expire.
+     * the ttl. That is long enough for the registration of a dead predecessor to expire. The
+     * environment variable {@code RING_DAEMON_WAIT}, such as {@code 5m}, sets another time for a
+     * daemon that is away or starting.
      *
      * @throws IOException the daemon has refused or not answered, or a file with a token or
      *     certificate can't be used; the message says why
-     * @throws IllegalArgumentException a URL isn't one of http or https
+     * @throws IllegalArgumentException a URL isn't one of http or https, or a variable is invalid
      */
     public Registration register() throws IOException, InterruptedException {
       Link link = connector.connect();
@@ -621,7 +623,7 @@ public class Registration implements AutoCloseable {
               ttl);
       List<String> ids = id.isPresent() ? List.of(id.get()) : Renewer.defaultIds(hostName(), port);
       try {
-        Renewer renewer = Renewer.register(link.api, timing, ids, options, "", failure -> {});
+        Renewer renewer = Renewer.register(link.api, timing, ids, options, finder.daemonWait(), "", failure -> {});
         Registration registration = new Registration(link, renewer, listener);
         registration.start();
         return registration;

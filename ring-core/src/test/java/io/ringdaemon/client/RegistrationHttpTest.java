@@ -234,6 +234,32 @@ class RegistrationHttpTest {
   }
 
   @Test
+  void ringDaemonWaitSetsTheTimeForADaemonButNotForAnId() {
+    variables.put("RING_DAEMON_WAIT", "5m");
+    onChange =
+        call -> {
+          time.advanceSeconds(10);
+          call.refuse(503, "/problems/starting", "starting");
+        };
+    assertThatThrownBy(builder().id("a")::register).hasMessageContaining("starting");
+    assertThat(changes).hasSize(30);
+
+    changes.clear();
+    onChange =
+        call -> {
+          time.advanceSeconds(10);
+          call.refuse(changes.size() <= 10 ? 503 : 409, changes.size() <= 10 ? "" : TAKEN, "no");
+        };
+    assertThatThrownBy(builder().id("a")::register).isInstanceOf(IOException.class);
+    assertThat(changes).hasSize(12);
+
+    for (String wrong : List.of("300", "-5m", "soon")) {
+      variables.put("RING_DAEMON_WAIT", wrong);
+      assertThatThrownBy(builder()::register).hasMessageContaining("RING_DAEMON_WAIT must be");
+    }
+  }
+
+  @Test
   void withoutIdAndPortTheFirstFreeNumberIsTaken() throws Exception {
     onChange = call -> call.refuse(409, TAKEN, "taken");
     assertThatThrownBy(builder()::register).hasMessageContaining("-256 in ring cache");

@@ -1,7 +1,9 @@
 package io.ringdaemon.client.internal;
 
+import io.ringdaemon.time.GoDuration;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -97,6 +99,26 @@ public final class DaemonFinder {
           new DaemonAddress(kind, url, tokenFor(url, own.isPresent()), tls(url, authority, own)));
     }
     return List.copyOf(daemons);
+  }
+
+  /** {@link #daemonWait(Map)} with this finder's variables. */
+  public Optional<Duration> daemonWait() {
+    return daemonWait(variables);
+  }
+
+  /**
+   * How long to wait for a daemon that is away or starting; empty if the user hasn't said.
+   *
+   * @throws IllegalArgumentException the variable is invalid
+   */
+  public static Optional<Duration> daemonWait(Map<String, String> variables) {
+    String text = variables.getOrDefault("RING_DAEMON_WAIT", "").strip();
+    Optional<Duration> wait = GoDuration.parse(text).filter(it -> !it.isNegative());
+    if (wait.isEmpty() && !text.isEmpty()) {
+      throw new IllegalArgumentException(
+          "RING_DAEMON_WAIT must be a duration such as 90s or 5m, but is \"%s\"".formatted(text));
+    }
+    return wait;
   }
 
   private Optional<Supplier<SSLSocketFactory>> tls(

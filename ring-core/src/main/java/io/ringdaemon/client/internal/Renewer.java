@@ -111,6 +111,7 @@ public final class Renewer {
    * ttl if the daemon can't be reached, or another process has the only id. That is long enough for
    * the registration of a dead predecessor to expire.
    *
+   * @param daemonWait replaces that time for a daemon that is away or starting
    * @param failing why the process can't serve yet; may be empty
    * @param onWaiting gets the first failure that is followed by a pause
    */
@@ -119,12 +120,14 @@ public final class Renewer {
       Timing timing,
       List<String> ids,
       RegistrationRequest.Options options,
+      Optional<Duration> daemonWait,
       String failing,
       Consumer<IOException> onWaiting)
       throws NotRegisteredException, InterruptedException {
     String incarnation = UUID.randomUUID().toString();
     Duration patience = options.ttl().orElse(DEFAULT_TTL).multipliedBy(2);
     long began = timing.now();
+    long lastAway = began; // the wait for an id counts from here
     boolean waited = false;
     int index = 0;
     while (true) {
@@ -136,10 +139,15 @@ public final class Renewer {
         return new Renewer(api, timing, request, api.put(request), sent);
       } catch (IOException e) {
         boolean mayPass = !(e instanceof RefusedException refused) || refused.isTemporary();
-        boolean inTime = Duration.ofNanos(timing.now() - began).compareTo(patience) < 0;
+        if (mayPass) {
+          lastAway = timing.now();
+        }
+        boolean waitsForDaemon = mayPass && lastAway - began < daemonWait.orElse(patience).toNanos();
+        boolean waitsForId =
+            isIdTaken(e) && ids.size() == 1 && timing.now() - lastAway < patience.toNanos();
         if (isIdTaken(e) && index + 1 < ids.size()) {
           index++;
-        } else if (inTime && (mayPass || (isIdTaken(e) && ids.size() == 1))) {
+        } else if (waitsForDaemon || waitsForId) {
           if (!waited) {
             onWaiting.accept(e);
           }

@@ -2,6 +2,7 @@ package io.ringdaemon.feature.registrations;
 
 import io.ringdaemon.client.Candidate;
 import io.ringdaemon.client.PoolTransport;
+import io.ringdaemon.client.internal.DaemonFinder;
 import io.ringdaemon.client.internal.HttpRegistrationApi;
 import io.ringdaemon.client.internal.RefusedException;
 import io.ringdaemon.client.internal.RegistrationRequest;
@@ -50,7 +51,8 @@ import picocli.CommandLine.Parameters;
           + " INSTANCE_ID in its environment. The instance owns keys while its port accepts"
           + " connections, or --check answers. After SIGTERM or Ctrl-C it first gives up its keys, and"
           + " COMMAND gets the signal a second later. Exits when COMMAND exits. Without COMMAND it"
-          + " registers a program that already runs, until it is stopped."
+          + " registers a program that already runs, until it is stopped. It waits for a daemon that is"
+          + " away or starting for $$RING_DAEMON_WAIT, such as 5m, or else for twice the --ttl."
     },
     footer = {
       "",
@@ -161,6 +163,7 @@ public final class RegisterCommand extends CliCommand {
               timing(),
               ids(),
               options,
+              daemonWait(),
               check.isPresent() || port.isPresent() ? "it hasn't answered yet" : "",
               failure -> say("Waiting: " + explain(failure, client).getMessage()));
     } catch (Renewer.NotRegisteredException failed) {
@@ -209,6 +212,14 @@ public final class RegisterCommand extends CliCommand {
               }
               say("%s no longer leads the ring %s.".formatted(instance, ring));
             });
+  }
+
+  private static Optional<Duration> daemonWait() {
+    try {
+      return DaemonFinder.daemonWait(System.getenv());
+    } catch (IllegalArgumentException invalid) {
+      throw usage(Failures.message(invalid) + ".");
+    }
   }
 
   /** The ticker makes each pause, so none is left for the library. */
