@@ -22,10 +22,10 @@ FOLDER = Path(tempfile.mkdtemp(prefix="ring-hosts-"))
 failures: list[str] = []
 
 
-def begin(*programs: str) -> None:
+def begin(*programs: str, own_clocks: bool = True) -> None:
     if os.getppid() != 1:
         sys.exit("start this with scripts/hosts/run")
-    if missing := [name for name in ("ip", "nft", "faketime", *programs) if not shutil.which(name)]:
+    if missing := [name for name in ("ip", "nft", *(["faketime"] if own_clocks else []), *programs) if not shutil.which(name)]:
         sys.exit("install these programs first: " + ", ".join(missing))
     FOLDER.chmod(0o755)
     atexit.register(print, "logs:", FOLDER)

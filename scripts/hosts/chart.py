@@ -1,0 +1,193 @@
+"""Replaces all daemon pods of the Helm chart, one by one and then at once, under applications in another namespace.
+
+No pool may be lost, no item may have two holders, and no epoch may go back. Needs helm and yq.
+"""
+
+import argparse
+import json
+import math
+import shutil
+import signal
+import subprocess
+import sys
+import time
+from dataclasses import dataclass
+from itertools import pairwise
+from typing import Any
+
+from network import PROGRAM, ROOT, begin, check, end, now, until
+from pods import Cluster, Pod, parse
+
+ITEMS = [f"camera-{number}" for number in range(6)]
+WORK = sorted([*ITEMS, "billing", "lead of the ring"])  # see chart_app.py
+DEFAULT_LEASE = 15
+GRACE = 120  # twice the default, because five daemons that start at once can take a minute on a busy machine
+
+
+@dataclass
+class Grant:
+    name: str
+    epoch: int
+    start: float
+    stop: float = math.inf
+
+
+def events(app: Pod) -> list[dict[str, Any]]:
+    return [json.loads(line) for line in app.log.read_text().splitlines() if line.startswith("{") and line.endswith("}")]
+
+
+def grants() -> list[Grant]:
+    """All that the applications have had, in the order of their starts."""
+    found = []
+    for app in apps:
+        latest = {}
+        for event in events(app):
+            if "start" in event:
+                latest[event["start"]] = Grant(event["start"], event["epoch"], event["at"])
+                found.append(latest[event["start"]])
+            elif "stop" in event:
+                latest[event["stop"]].stop = event["at"]
+    return sorted(found, key=lambda it: it.start)
+
+
+def held() -> list[str]:
+    return sorted(it.name for it in grants() if it.stop == math.inf)
+
+
+def ask(path: str) -> Any:
+    return json.loads(nodes[0].get("/api/v1/" + path) or "{}")
+
+
+def is_settled() -> bool:
+    """Whether all daemons are healthy, the applications share the pool evenly, and all work is done."""
+    for pod in cluster.running:
+        pod.require_running()
+    shares = [it["items"] for it in ask("pools/cameras").get("workers", []) if it["status"] == "active"]
+    keys = [[event["keys"] for event in events(app) if "keys" in event][-1:] for app in apps]
+    return (
+        all(json.loads(it.get("/api/v1/health") or "{}").get("status") == "healthy" for it in daemons)
+        and shares == [len(ITEMS) // len(apps)] * len(apps)
+        and held() == WORK
+        and all(keys)
+        and sum(it[0] for it in keys) == 100
+    )
+
+
+def settle(what: str) -> None:
+    try:
+        print(f"{what}: settled after {until(what, is_settled):.0f} s")
+    except TimeoutError:
+        print(held(), ask("pools/cameras"), *(it.exec("status").stdout for it in daemons), sep="\n")
+        raise
+    until("a leader among the daemons", lambda: ask("rings/default/leader").get("leaderId"))
+    leader_epochs.append(ask("rings/default/leader")["epoch"])
+
+
+def replace(pods: list[Pod], how: int = signal.SIGTERM, pause: float = 0) -> None:
+    for pod in pods:
+        pod.signal(how)
+    for pod in pods:
+        pod.remove()
+    time.sleep(pause)
+    for pod in pods:
+        pod.start()
+    for pod in pods:
+        until(f"{pod.name} is ready", pod.is_ready)
+
+
+def replace_one_by_one() -> None:
+    before = [events(app) for app in apps]
+    for pod in daemons:
+        replace([pod], pause=DEFAULT_LEASE if pod is nodes[0] else 0)  # as if the node pulled a new image
+        settle(f"{pod.name} replaced")
+    news = [event for app, earlier in zip(apps, before) for event in events(app)[len(earlier) :]]
+    check(not news, f"one by one: the applications keep their items, leaders and keys {news or ''}")
+
+
+def replace_all() -> None:
+    began = now()
+    replace(daemons)
+    settle("all replaced at once")
+    stopped = [it.name for it in grants() if began < it.stop < math.inf]
+    check(not stopped, f"all at once: the applications keep their items and leaders {stopped or ''}")
+
+
+def lose_a_volume() -> None:
+    voter = voters[0]
+    voter.signal(signal.SIGKILL)
+    voter.remove()
+    shutil.rmtree(voter.volume_folder("data"))
+    voter.start()
+    settle(f"{voter.name} has a new volume")
+
+
+def kill_all_until_leases_end() -> None:
+    for pod in daemons:
+        pod.signal(signal.SIGKILL)
+        pod.remove()
+    until("all work stops without daemons", lambda: not held(), GRACE + 60)
+    for pod in daemons:
+        pod.start()
+    settle("all killed until the leases had ended")
+
+
+def restart_applications() -> None:
+    """Makes the daemons grant everything anew, from what they have kept."""
+    began = now()
+    for app in apps:
+        app.signal()
+    for app in apps:
+        app.remove()
+        app.entrypoint = application  # without the items, so it can't create the pool again
+        app.start()
+    settle("applications restarted")
+    check({it.name for it in grants() if it.start > began} == set(WORK), "all items and leads are granted anew")
+
+
+parser = argparse.ArgumentParser(description=__doc__)
+parser.add_argument("--single-node", action="store_true", help="install with singleNode=true")
+parser.add_argument("--long", action="store_true", help="also start the daemons late, lose a volume, and kill all daemons until the leases have ended")
+options = parser.parse_args()
+begin("helm", "yq", own_clocks=False)
+
+values = f"image=unused,grace={GRACE}s,applicationNamespaces={{shop}},singleNode={str(options.single_node).lower()}"
+manifests = ROOT / "docs/kubernetes"
+render = ["helm", "template", "ring-daemon", str(manifests / "chart"), "--namespace=rings", "--kube-version=1.34.0", "--set", values]
+cluster = Cluster(parse(subprocess.check_output(render, text=True)))
+[stateful_set], [daemon_set] = cluster.all("StatefulSet"), cluster.all("DaemonSet")
+[deployment] = parse((manifests / "application.yaml").read_text())
+deployment["metadata"]["namespace"] = "shop"
+application = [sys.executable, "-B", str(ROOT / "scripts/hosts/chart_app.py")]
+
+node_names = ["node-0"] if options.single_node else ["node-0", "node-1"]
+voters = [Pod(cluster, stateful_set, f"{stateful_set['metadata']['name']}-{it}", f"node-{it}", [PROGRAM]) for it in range(stateful_set["spec"]["replicas"])]
+nodes = [Pod(cluster, daemon_set, "daemon-on-" + it, it, [PROGRAM]) for it in node_names]
+apps = [Pod(cluster, deployment, f"app-{it}", node_names[it % len(node_names)], [*application, *ITEMS]) for it in range(2)]
+daemons = [*reversed(voters), *nodes]  # in the order of a rolling update
+leader_epochs: list[int] = []
+
+for one in apps:
+    one.start()
+time.sleep(30 if options.long else 0)  # without RING_DAEMON_WAIT, a registration gives up after 20 s
+for one in daemons:
+    one.start()
+settle("installed")
+check(ask("pools/cameras")["strength"] == "strong", "the pool has voters")
+check({it["zone"] for it in ask("rings/shop")["instances"]} == {"zone-of-" + it for it in node_names}, "applications have the zones of their nodes")
+check(nodes[0].exec("pool", "cameras", "--add=" + ITEMS[0]).returncode == 0, "an operator's command in a daemon's pod needs no options")
+check(not any("no effect" in it.log.read_text() for it in daemons), "the configuration has no option without effect")
+
+replace_one_by_one()
+replace_all()
+if options.long:
+    if not options.single_node:
+        lose_a_volume()
+    kill_all_until_leases_end()
+restart_applications()
+
+check([it["item"] for it in ask("pools/cameras")["items"]] == ITEMS, "no pool is lost")
+successions = [pair for name in WORK for pair in pairwise(it for it in grants() if it.name == name)]
+check(all(earlier.stop <= later.start for earlier, later in successions), f"no item or lead has two holders, in {len(successions)} moves")
+check(all(earlier.epoch < later.epoch for earlier, later in successions), "no epoch of an item or lead goes back")
+check(leader_epochs == sorted(leader_epochs) and leader_epochs[0] < leader_epochs[-1], "the epoch of the daemons' leader grows")
+end()
