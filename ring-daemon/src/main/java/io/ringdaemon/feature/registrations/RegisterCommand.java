@@ -11,7 +11,6 @@ import io.ringdaemon.client.internal.Timing;
 import io.ringdaemon.daemon.checks.Probe;
 import io.ringdaemon.daemon.checks.Probes;
 import io.ringdaemon.daemon.config.HostName;
-import io.ringdaemon.daemon.config.HostPort;
 import io.ringdaemon.daemon.console.CliCommand;
 import io.ringdaemon.daemon.console.ClientCommand;
 import io.ringdaemon.daemon.console.CommandFailure;
@@ -28,7 +27,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -180,7 +178,11 @@ public final class RegisterCommand extends CliCommand {
                     + explain(why, client).getMessage());
           }
         });
-    Optional<Probe> probe = byUrl.or(() -> port.map(unused -> tcp(renewer)));
+    var published = new PublishedPort(renewer::address);
+    Optional<Probe> probe =
+        port.isEmpty()
+            ? byUrl
+            : Optional.of(byUrl.map(published::besides).orElseGet(published::isOpen));
     Optional<Candidate> candidate =
         lead ? Optional.of(candidate(renewer, client)) : Optional.empty();
     return new RegisteredProgram(ring, renewer, candidate, probe, command, ticker(), this::say)
@@ -255,18 +257,6 @@ public final class RegisterCommand extends CliCommand {
     } catch (IllegalArgumentException invalid) {
       throw usage("Invalid --check: use a URL such as http://127.0.0.1:8000/ready.");
     }
-  }
-
-  /** Connects to the address that the ring shows, which can change when the daemon restarts. */
-  private static Probe tcp(Renewer renewer) {
-    Map<String, Probe> probes = new HashMap<>();
-    return limit -> {
-      String address = renewer.address();
-      return probes
-          .computeIfAbsent(address, it -> Probes.tcp(HostPort.parse(it).orElseThrow()))
-          .ask(limit)
-          .thenApply(failure -> failure.isEmpty() ? "" : failure + " (" + address + ")");
-    };
   }
 
   private Duration ttl() {

@@ -58,6 +58,7 @@ final class RegisteredProgram {
   private final Consumer<String> say;
   private final BlockingQueue<String> signals = new ArrayBlockingQueue<>(16);
   private int failures; // of the check, in a row
+  private String lastResult = "";
   private Moment checked = Moment.now();
   private CompletableFuture<String> check = CompletableFuture.completedFuture("");
   private boolean checking;
@@ -160,13 +161,15 @@ final class RegisteredProgram {
     }
   }
 
+  /** A new cause is reported once it has repeated, so that a changing text isn't sent each time. */
   private void onResult(String failure) {
     failures = failure.isEmpty() ? 0 : failures + 1;
     if (failure.isEmpty()) {
       change(InstanceState.ACTIVE, "");
-    } else if (failures == MAX_FAILURES) {
+    } else if (failures == MAX_FAILURES || failure.equals(lastResult)) {
       change(state(), failure);
     }
+    lastResult = failure;
   }
 
   private InstanceState state() {

@@ -93,7 +93,7 @@ class RegisterCommandTest {
               .redirectOutput(ProcessBuilder.Redirect.DISCARD)
               .start();
       try {
-        awaitRequest("(127.0.0.2:" + port + ")");
+        awaitRequest("listens only on loopback, but the ring shows 127.0.0.2:" + port);
         assertThat(daemon.requests()).noneMatch(request -> request.contains("ACTIVE"));
         try (var published = new ServerSocket(port, 50, InetAddress.getByName("127.0.0.2"))) {
           awaitRequest("ACTIVE");
