@@ -214,6 +214,15 @@ public final class Registrar {
     return registration.renew(accepted, wait);
   }
 
+  /** Whether {@link #put} would give a new process an id that nobody holds, as far as known here. */
+  public boolean wouldGiveOut(RegistrationRequest request) {
+    return clusterKnown
+        && !request.isReturning()
+        && entry(new Name(request.ring(), request.id()))
+            .filter(entry -> host.isHeld(entry, follow(request.ring()).ring()))
+            .isEmpty();
+  }
+
   private static boolean isSameProcess(Registrant process, RegistrationRequest request) {
     return process.incarnation().equals(request.process().incarnation());
   }

@@ -1,8 +1,13 @@
 package io.ringdaemon.feature.registrations;
 
+import io.ringdaemon.daemon.config.HostName;
 import io.ringdaemon.daemon.config.HostPort;
 import io.ringdaemon.daemon.runtime.ApplicationRings;
+import io.ringdaemon.daemon.runtime.Gossip;
 import io.ringdaemon.daemon.runtime.NodeContext;
+import io.ringdaemon.gossip.mesh.Mesh;
+import io.ringdaemon.gossip.mesh.Peer;
+import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.registration.Confirmation;
 import io.ringdaemon.registration.HandoverProgress;
 import io.ringdaemon.registration.Registrar;
@@ -21,12 +26,14 @@ import io.ringdaemon.web.http.Response;
 import io.ringdaemon.web.http.Router;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The routes by which a process registers, renews and leaves. {@link Registrar} has the rules.
@@ -49,16 +56,19 @@ public final class Registrations implements Feature {
   private final World world;
   private final Executor answers;
   private final Optional<Registrar> registrar;
+  private final Optional<NumberedIds> ids;
   private final Supplier<RegistrationBody.Defaults> ofHost;
 
   Registrations(
       World world,
       Executor answers,
       Optional<Registrar> registrar,
+      Optional<NumberedIds> ids,
       Supplier<RegistrationBody.Defaults> ofHost) {
     this.world = world;
     this.answers = answers;
     this.registrar = registrar;
+    this.ids = ids;
     this.ofHost = ofHost;
   }
 
@@ -67,9 +77,25 @@ public final class Registrations implements Feature {
         node.gossip().map(it -> it.store().world()).orElse(node.world()),
         node.answers(),
         applications.registrar(),
+        node.gossip().map(gossip -> numberedIds(node, gossip)),
         () ->
             new RegistrationBody.Defaults(
                 node.host(), node.gossip().map(it -> it.mesh().self().zone()).orElse("")));
+  }
+
+  private static NumberedIds numberedIds(NodeContext node, Gossip gossip) {
+    Optional<String> hostName = HostName.find();
+    Supplier<NodeLife> arbiter =
+        () ->
+            Stream.concat(
+                    Stream.of(node.self()),
+                    gossip.mesh().peers().stream()
+                        .filter(peer -> peer.state().reachable() && !Mesh.isOtherProgram(peer.id()))
+                        .map(Peer::id))
+                .min(Comparator.comparing(NodeLife::name))
+                .orElseThrow();
+    return node.create(
+        () -> new NumberedIds(gossip.store().world(), gossip.store().courier(), arbiter, hostName));
   }
 
   /** Each ring of applications has a page and findings of its own. */
@@ -96,14 +122,16 @@ public final class Registrations implements Feature {
             defaults(request),
             world.now());
     Optional<HandoverProgress> handover = handover(request);
+    Supplier<CompletableFuture<Confirmation>> put =
+        () -> {
+          CompletableFuture<Confirmation> answer = registrar.put(wanted, wait);
+          handover.ifPresent(progress -> registrar.onHandover(wanted, progress));
+          return answer;
+        };
     CompletableFuture<CompletableFuture<Confirmation>> begun =
         CompletableFuture.supplyAsync(
-            () -> {
-              CompletableFuture<Confirmation> answer = registrar.put(wanted, wait);
-              handover.ifPresent(progress -> registrar.onHandover(wanted, progress));
-              return answer;
-            },
-            world.loop());
+                () -> reserve(registrar, wanted).thenApply(reserved -> put.get()), world.loop())
+            .thenCompose(stage -> stage);
     CompletableFuture<Response> response =
         begun
             .thenCompose(answer -> answer)
@@ -117,6 +145,27 @@ public final class Registrations implements Feature {
           }
         });
     return response;
+  }
+
+  /** Completes on the loop. Fails if another daemon is giving out the same ID. */
+  private CompletableFuture<Void> reserve(Registrar registrar, RegistrationRequest wanted) {
+    if (ids.isEmpty() || !registrar.wouldGiveOut(wanted)) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return ids.get()
+        .reserve(wanted.ring(), wanted.id())
+        .thenAccept(
+            reserved -> {
+              if (!reserved) {
+                throw idTaken(
+                    "Another process has just registered the ID \"%s\" at another daemon."
+                        .formatted(wanted.id()));
+              }
+            });
+  }
+
+  private static HttpProblem idTaken(String detail) {
+    return new HttpProblem(409, detail).ofType("id-taken");
   }
 
   /**
@@ -166,11 +215,14 @@ public final class Registrations implements Feature {
     Registrar registrar = registrar(request, state);
     String incarnation = RegistrationBody.incarnation(request.query().text("incarnation"));
     String sharedAs = request.query().first("process").map(RegistrationBody::sharedAs).orElse("");
-    RegistrationBody.checkNames(request.pathParam("name"), request.pathParam("id"));
+    String ring = request.pathParam("name");
+    String id = request.pathParam("id");
+    RegistrationBody.checkNames(ring, id);
     return CompletableFuture.runAsync(
-            () ->
-                registrar.delete(
-                    request.pathParam("name"), request.pathParam("id"), incarnation, sharedAs),
+            () -> {
+              registrar.delete(ring, id, incarnation, sharedAs);
+              ids.ifPresent(it -> it.free(ring, id));
+            },
             world.loop())
         .handleAsync(
             (done, failure) -> failure == null ? Response.empty(204) : refuse(failure), answers);
@@ -201,7 +253,7 @@ public final class Registrations implements Feature {
     }
     String detail = String.valueOf(refused.getMessage());
     throw switch (refused.reason()) {
-      case ID_TAKEN -> new HttpProblem(409, detail).ofType("id-taken");
+      case ID_TAKEN -> idTaken(detail);
       case TOO_MANY -> new HttpProblem(503, detail).ofType("too-many-registrations");
       case UNAVAILABLE ->
           new HttpProblem(503, detail).ofType("starting").withHeader("Retry-After", "1");

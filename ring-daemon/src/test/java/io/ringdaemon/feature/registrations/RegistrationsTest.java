@@ -55,6 +55,7 @@ public final class RegistrationsTest {
         node.world,
         Runnable::run,
         Optional.of(registrar),
+        Optional.empty(),
         () -> new RegistrationBody.Defaults("10.0.0.5", "zone-a"));
   }
 
