@@ -23,11 +23,19 @@ public interface DaemonState {
   /** Only the view of a ring, for frequent lookups. */
   Optional<Ring> view(String name);
 
-  /** Whether the view of a ring is still incomplete because this daemon has just started. */
+  /**
+   * Whether the view of a ring is still incomplete, because this daemon has just started or has
+   * {@link #clusterTrouble(String)}.
+   */
   boolean loading(String name);
 
-  /** False while this node has seeds but has never met its cluster, which may own the keys. */
-  boolean clusterFound(String ring);
+  /** Why this node hasn't found the cluster that it gossips with; empty if it has. */
+  Optional<String> clusterTrouble();
+
+  /** The same for one ring, which may not depend on gossip. */
+  default Optional<String> clusterTrouble(String ring) {
+    return clusterTrouble();
+  }
 
   /**
    * Waits for a change of a ring. Completes with the ring's status when its index is no longer

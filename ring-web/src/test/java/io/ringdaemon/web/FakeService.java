@@ -67,7 +67,7 @@ public final class FakeService implements Service {
   public List<VoterStatus> voters = List.of();
 
   public boolean loading;
-  public boolean clusterFound = true;
+  public Optional<String> clusterTrouble = Optional.empty();
   public String secondDaemon = "";
 
   /** A node that does not answer when its instance's flag shall be changed. */
@@ -165,13 +165,13 @@ public final class FakeService implements Service {
   }
 
   @Override
-  public boolean clusterFound(String ring) {
-    return clusterFound;
+  public Optional<String> clusterTrouble() {
+    return clusterTrouble;
   }
 
   @Override
   public boolean loading(String name) {
-    return loading;
+    return loading || clusterTrouble.isPresent();
   }
 
   @Override

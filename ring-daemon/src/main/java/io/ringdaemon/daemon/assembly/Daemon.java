@@ -10,6 +10,7 @@ import io.ringdaemon.daemon.config.DaemonConfig;
 import io.ringdaemon.daemon.config.Defaults;
 import io.ringdaemon.daemon.config.HostPort;
 import io.ringdaemon.daemon.config.HttpFiles;
+import io.ringdaemon.daemon.config.KvStoreConfig;
 import io.ringdaemon.daemon.config.SharedOptions;
 import io.ringdaemon.daemon.config.Version;
 import io.ringdaemon.daemon.local.LogSetup;
@@ -84,6 +85,8 @@ public final class Daemon implements Service {
   private final Parts parts;
   private final Optional<ForgetCheck> forgetCheck;
   private final Optional<RotationWatch> rotation;
+  private final CompletableFuture<Void> ringsLoaded;
+  private final Optional<ClusterSearch> search;
   private final ClientTasks changes;
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
   private volatile String refusedReload = "";
@@ -116,6 +119,16 @@ public final class Daemon implements Service {
     this.loop = loop;
     this.parts = parts;
     this.changes = new ClientTasks(loop);
+    this.ringsLoaded =
+        CompletableFuture.allOf(
+            rings.values().stream()
+                .map(ring -> ring.member().whenLoaded().toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new));
+    this.search = node.gossip().map(it -> new ClusterSearch(loop, it, ringsLoaded));
+    search.ifPresent(
+        it ->
+            it.whenFound()
+                .thenRun(() -> applications.registrar().ifPresent(Registrar::onClusterKnown)));
     this.forgetCheck =
         node.gossip()
             .map(it -> new ForgetCheck(node.world(), it.mesh(), it.store().courier(), this::view));
@@ -305,6 +318,11 @@ public final class Daemon implements Service {
     partitionRings = more;
   }
 
+  /** Completes when all rings are loaded, or have waited long enough for their peers. */
+  CompletionStage<Void> whenLoaded() {
+    return ringsLoaded;
+  }
+
   private DaemonConfig config() {
     return Objects.requireNonNull(config.get());
   }
@@ -415,15 +433,26 @@ public final class Daemon implements Service {
   @Override
   public boolean loading(String name) {
     RingRuntime ring = rings.get(name);
-    return ring == null ? applications.loading() : !ring.member().loaded();
+    return (ring == null ? applications.loading() : !ring.member().loaded())
+        || clusterTrouble(name).isPresent();
   }
 
   @Override
-  public boolean clusterFound(String name) {
+  public Optional<String> clusterTrouble() {
+    return search.flatMap(ClusterSearch::trouble);
+  }
+
+  @Override
+  public Optional<String> clusterTrouble(String name) {
     RingRuntime ring = rings.get(name);
-    return ring == null
-        ? rings.values().stream().allMatch(any -> any.member().clusterFound())
-        : ring.member().clusterFound();
+    return clusterTrouble().filter(any -> ring == null || isReadFromGossip(ring));
+  }
+
+  /** A ring in two stores can switch between them, so only its member knows. */
+  private static boolean isReadFromGossip(RingRuntime ring) {
+    KvStoreConfig.Store store = ring.store().kvstore().store();
+    return store == KvStoreConfig.Store.MEMBERLIST
+        || (store == KvStoreConfig.Store.MULTI && !ring.member().clusterFound());
   }
 
   @Override
@@ -491,6 +520,7 @@ public final class Daemon implements Service {
   private List<String> notReady() {
     List<String> reasons = new ArrayList<>();
     rings.values().forEach(ring -> reasons.addAll(ring.notReady()));
+    node.gossip().flatMap(it -> it.mesh().refusal()).ifPresent(reasons::add);
     if (!reasons.isEmpty()) { // it may be why
       node.gossip().ifPresent(it -> reasons.addAll(it.problems()));
     }

@@ -37,7 +37,6 @@ import io.ringdaemon.member.RingMember;
 import io.ringdaemon.model.ApplicationRingCodec;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.partition.PartitionRingCodec;
-import io.ringdaemon.registration.Registrar;
 import io.ringdaemon.time.World;
 import io.ringdaemon.vote.VoteStore;
 import io.ringdaemon.web.Feature;
@@ -251,13 +250,7 @@ public final class Startup {
     routes.complete(
         refusedJobs.watch(
             WebRoutes.of(daemon, metrics, guard(first), new Gate(credentials::accounts, metrics))));
-    var unused =
-        CompletableFuture.allOf(
-                rings.values().stream()
-                    .map(ring -> ring.member().whenLoaded().toCompletableFuture())
-                    .toArray(CompletableFuture<?>[]::new))
-            .thenRunAsync(() -> applications.registrar().ifPresent(Registrar::onClusterKnown), loop)
-            .thenRunAsync(watchdog::ready, node.answers());
+    var unused = daemon.whenLoaded().thenRunAsync(watchdog::ready, node.answers());
     return daemon;
   }
 

@@ -61,7 +61,7 @@ record NextSteps(NodeSetup node, boolean isService, PrintWriter out) {
     out.printf(
         "%nOn each other host, run \"ring-daemon init --join%s\" and paste this token.%s%n%n%s%n%n",
         isService ? "" : " --dir=DIR",
-        node.cluster().seeds().size() > 1 ? " A leader is elected once two hosts run." : "",
+        node.cluster().seeds().size() > 1 ? " The cluster begins to work once two hosts run." : "",
         NodeSetup.freshToken(node.dir()).text());
     out.printf(
         "Keep it secret: it gives full access to the cluster. To show it again: ring-daemon init --print-token%s%n",

@@ -175,7 +175,7 @@ class BadInputIT {
   }
 
   @Test
-  void withUnreachableSeedsItServesAloneButLeadsOnlyOnceAnotherNodeHasCome() throws Exception {
+  void withUnreachableSeedsItIsReadyButLeadsOnlyOnceAnotherNodeHasCome() throws Exception {
     int seed = DaemonProcess.freePort();
     try (Cluster cluster = new Cluster(folder)) {
       DaemonProcess node =

@@ -95,7 +95,7 @@ final class RingApi {
     if (tokens(request) || request.query().text("loaded").equals("true")) {
       var unusedView = poll.view(request); // such clients route by the answer
     }
-    var unused = checked(request, poll.ring(request)); // before a long poll waits, and after it
+    var unused = checked(request, status(request)); // before a long poll waits, and after it
     return poll.answer(
         request,
         status ->
@@ -118,6 +118,12 @@ final class RingApi {
     return feeds.computeIfAbsent(name, any -> new RingFeed(name.withTokens));
   }
 
+  /** A client that asks for tokens or waits for changes is a program, not an operator. */
+  private RingStatus status(Request request) {
+    boolean acts = tokens(request) || !request.query().text("index").isEmpty();
+    return acts ? poll.ringOfCluster(request) : poll.ring(request);
+  }
+
   /** Whoever asks for tokens computes owners. */
   private RingStatus checked(Request request, RingStatus status) {
     if (tokens(request)) {
@@ -127,7 +133,7 @@ final class RingApi {
   }
 
   Response instances(Request request) {
-    RingStatus status = checked(request, poll.ring(request));
+    RingStatus status = checked(request, status(request));
     return tagged(
         status, Json.response(200, new Instances(status.name(), instances(status, request))));
   }
@@ -148,7 +154,7 @@ final class RingApi {
   }
 
   Response instance(Request request) {
-    RingStatus status = checked(request, poll.ring(request));
+    RingStatus status = checked(request, status(request));
     String id = request.pathParam("id");
     Instance instance = status.ring().instance(id).orElseThrow(() -> unknown(status.name(), id));
     return tagged(

@@ -25,16 +25,30 @@ final class RingPoll {
   static final int MAX = 2000;
 
   private final DaemonState state;
+  private final ClusterGuard cluster;
   private final AtomicInteger waiting = new AtomicInteger();
 
   RingPoll(DaemonState state) {
     this.state = state;
+    this.cluster = new ClusterGuard(state);
   }
 
   /** The ring the path names; 404 without it. */
   RingStatus ring(Request request) {
     String name = request.pathParam("name");
-    return state.ring(name).orElseThrow(() -> PageRoutes.unknownRing(state.snapshot(), name));
+    return state.ring(name).orElseThrow(() -> unknown(name));
+  }
+
+  /** The same for an answer that a program acts on; 503 until the cluster is found. */
+  RingStatus ringOfCluster(Request request) {
+    cluster.check(request.pathParam("name"));
+    return ring(request);
+  }
+
+  /** Only a daemon that has found its cluster can say that a ring doesn't exist. */
+  private HttpProblem unknown(String name) {
+    cluster.check(name);
+    return PageRoutes.unknownRing(state.snapshot(), name);
   }
 
   /** The same for routes about the leader, for which an election is enough. */
@@ -46,18 +60,19 @@ final class RingPoll {
   Ring view(Request request) {
     String name = request.pathParam("name");
     if (state.loading(name)) {
+      cluster.check(name);
       throw new HttpProblem(
               503,
               "Starting up. The ring \"" + name + "\" isn't loaded yet. Try again in a moment.")
           .ofType("starting")
           .withHeader("Retry-After", "1");
     }
-    return state.view(name).orElseThrow(() -> PageRoutes.unknownRing(state.snapshot(), name));
+    return state.view(name).orElseThrow(() -> unknown(name));
   }
 
   /** Whether this node knows enough of the ring to claim keys. */
   boolean knows(String ring) {
-    return !state.loading(ring) && state.clusterFound(ring);
+    return !state.loading(ring);
   }
 
   CompletionStage<Response> answer(Request request, Function<RingStatus, Response> toResponse) {
@@ -107,7 +122,7 @@ final class RingPoll {
             .orElseThrow(
                 () ->
                     request.mayRead()
-                        ? PageRoutes.unknownRing(state.snapshot(), name.get())
+                        ? unknown(name.get())
                         : HttpProblem.notFound("There's no such ring.").ofType("unknown-ring"));
   }
 }

@@ -41,6 +41,7 @@ public final class WebRoutes {
     partitionRings(router, service);
     node(router, service, metrics, pages);
     service.features().forEach(feature -> feature.routes(router, service));
+    new ClusterGuard(service).protect(router);
     return router;
   }
 

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +48,16 @@ public final class Router implements HttpHandler {
   /** A path, split, and its route. */
   private record Match(String path, List<String> segments, Optional<Route> route) {}
 
-  private record Action(Access access, HttpHandler handler) {}
+  private record Action(Access access, HttpHandler handler) {
+    Action after(Consumer<Request> check) {
+      return new Action(
+          access,
+          request -> {
+            check.accept(request);
+            return handler.handle(request);
+          });
+    }
+  }
 
   /**
    * The metrics of a route for one status. They are looked up only once, because looking them up by
@@ -187,6 +197,18 @@ public final class Router implements HttpHandler {
                 });
     route.byMethod.put(method, new Action(access, handler));
     return this;
+  }
+
+  /**
+   * Calls {@code check} before the handlers of the routes added so far whose pattern begins with
+   * {@code prefix}. It sees only requests that have access, and refuses one by throwing.
+   */
+  public void checkFirst(String prefix, Consumer<Request> check) {
+    for (Route route : routes) {
+      if (route.name().startsWith(prefix)) {
+        route.byMethod.replaceAll((method, action) -> action.after(check));
+      }
+    }
   }
 
   /** All routes, as {@code GET /ring}, in alphabetical order. */

@@ -154,7 +154,7 @@ final class ShapesTest {
     alone.loading = true;
     assertThat(own.get("/owner?key=k").status()).isEqualTo(503);
     alone.loading = false;
-    alone.clusterFound = false;
+    alone.clusterTrouble = Optional.of("no seed answers");
     assertThat(own.get("/owner?key=k").status()).isEqualTo(503);
   }
 

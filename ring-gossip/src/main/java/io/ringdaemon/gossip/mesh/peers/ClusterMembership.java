@@ -43,6 +43,13 @@ public final class ClusterMembership {
     return recorded;
   }
 
+  /** The trouble of a node that a seed has {@code refused}, unless it has met a peer. */
+  Optional<String> refusal(boolean refused) {
+    return refused && !met
+        ? Optional.of("every seed that answers refuses this node")
+        : Optional.empty();
+  }
+
   /**
    * Why this node may not belong to its cluster; empty if it does, or if it has no seeds and so
    * begins a cluster of its own.
@@ -54,7 +61,7 @@ public final class ClusterMembership {
       return Optional.empty();
     }
     if (refused) {
-      return Optional.of("every seed that answers refuses this node");
+      return refusal(true);
     }
     return recorded.equals(Optional.of(label))
         ? Optional.empty()

@@ -94,6 +94,7 @@ public final class PeerMesh implements Mesh {
   private final SuspicionsOfSelf suspicionsOfSelf = new SuspicionsOfSelf();
   private final CompletableFuture<Void> started = new CompletableFuture<>();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
+  private volatile Optional<String> refusal = Optional.empty();
   private boolean hasChanges = true; // a peer or a connection changed
   private List<String> savedNames = List.of();
   private int quietSeconds;
@@ -211,6 +212,15 @@ public final class PeerMesh implements Mesh {
     return membership
         .trouble(rejoin.hasSeeds(self.address()), problems.excludedBySeed())
         .or(former::trouble);
+  }
+
+  /** The {@link #clusterTrouble} of a node that its seeds refuse. Any thread. */
+  public Optional<String> refusal() {
+    return refusal;
+  }
+
+  private void noteRefusal() {
+    refusal = membership.refusal(problems.excludedBySeed());
   }
 
   /**
@@ -560,6 +570,7 @@ public final class PeerMesh implements Mesh {
     if (!rejoin.hasSeeds(self.address())) {
       former.stayed();
     }
+    noteRefusal();
     addressWatch.check(!peers.alone() && unreachable().isEmpty(), rejoin.seedAddresses());
     problems.refresh(peers, self.address(), rejoin.interval(), clusterTrouble().isEmpty());
     savedPeers.save(() -> former.toSave(rejoin.toSave(membership.record())));
@@ -681,6 +692,7 @@ public final class PeerMesh implements Mesh {
     public void onRefused(String address, String why, boolean excluded) {
       hasChanges = true;
       problems.refused(address, why, excluded);
+      noteRefusal();
       joins.failed(
           address,
           excluded ? new JoinResult(JoinResult.Kind.EXCLUDED, why) : JoinResult.failed(why));
@@ -712,6 +724,7 @@ public final class PeerMesh implements Mesh {
     /** A member answers. Returns other members at the same address, which are now DEAD. */
     public List<Member> onAdded(Member member) {
       membership.met();
+      noteRefusal();
       former.onMet();
       nameConflicts.onContact(member);
       List<Member> replaced = peers.onContact(member);

@@ -6,9 +6,11 @@ import io.ringdaemon.gossip.mesh.wire.Address;
 import io.ringdaemon.time.World;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +37,7 @@ public final class Problems {
   private final Map<String, String> seedOf = new LinkedHashMap<>(); // address → as written
   private final Map<String, JoinResult> failures = new LinkedHashMap<>(); // seed as written → why
   private final Map<String, Refused> refusals = BoundedMap.fifo(MAX_REFUSALS); // by address
+  private final Set<String> excluding = new HashSet<>(); // keys of seedOf; a seed may have many
   private final LogLimiter logLimiter = new LogLimiter();
   private volatile List<String> lines = List.of();
   private boolean aloneReported;
@@ -60,6 +63,7 @@ public final class Problems {
           }
         });
     failures.keySet().retainAll(found.keySet());
+    excluding.retainAll(seedOf.keySet());
   }
 
   /** No node answered at this address. */
@@ -71,6 +75,11 @@ public final class Problems {
     String seed = seedOf.get(address);
     if (seed != null) {
       failures.put(seed, why);
+      if (why.equals(EXCLUDED)) {
+        excluding.add(address);
+      } else {
+        excluding.remove(address);
+      }
     }
   }
 
@@ -80,6 +89,7 @@ public final class Problems {
     if (seed != null) {
       failures.remove(seed);
     }
+    excluding.remove(address);
     refusals.remove(address);
     refusals.remove(DIAL_BACK + address);
     Address.written(address).ifPresent(one -> refusals.remove(one.host())); // of callers
@@ -97,9 +107,9 @@ public final class Problems {
     failed(address, excluded ? EXCLUDED : JoinResult.failed(why));
   }
 
-  /** Whether a seed excluded this node when it was last contacted. */
+  /** Whether any address of a seed excluded this node when it was last contacted. */
   boolean excludedBySeed() {
-    return failures.containsValue(EXCLUDED);
+    return !excluding.isEmpty();
   }
 
   /** Reports another problem; it is kept as long as a refusal. */

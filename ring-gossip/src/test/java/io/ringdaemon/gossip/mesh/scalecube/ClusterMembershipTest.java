@@ -113,9 +113,11 @@ class ClusterMembershipTest {
     Node refused = start("n2", disk, address("n1"), address("n9"));
     cluster.time.runFor(MINUTE);
     assertThat(trouble(refused).orElseThrow()).contains("refuses");
+    assertThat(refused.mesh.refusal()).isEqualTo(trouble(refused));
     cluster.crash("n1");
     cluster.time.runFor(MINUTE);
     assertThat(trouble(refused)).as("no seed answers any more").isEmpty();
+    assertThat(refused.mesh.refusal()).isEmpty();
   }
 
   @Test
