@@ -77,7 +77,10 @@ public final class Once implements ConnectionOptions<Once> {
     return new Once(name, every, Optional.empty());
   }
 
-  /** How long to keep asking while no daemon or leader answers. Default: {@code RING_DAEMON_WAIT}, or a minute. */
+  /**
+   * How long to keep asking while no daemon or leader answers. Default: {@code RING_DAEMON_WAIT},
+   * or a minute.
+   */
   public Once timeout(Duration limit) {
     timeout = limit;
     return this;

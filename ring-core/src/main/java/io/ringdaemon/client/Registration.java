@@ -623,7 +623,9 @@ public class Registration implements AutoCloseable {
               ttl);
       List<String> ids = id.isPresent() ? List.of(id.get()) : Renewer.defaultIds(hostName(), port);
       try {
-        Renewer renewer = Renewer.register(link.api, timing, ids, options, finder.daemonWait(), "", failure -> {});
+        Renewer renewer =
+            Renewer.register(
+                link.api, timing, ids, options, finder.daemonWait(), "", failure -> {});
         Registration registration = new Registration(link, renewer, listener);
         registration.start();
         return registration;

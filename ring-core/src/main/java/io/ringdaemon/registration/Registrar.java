@@ -214,7 +214,9 @@ public final class Registrar {
     return registration.renew(accepted, wait);
   }
 
-  /** Whether {@link #put} would give a new process an id that nobody holds, as far as known here. */
+  /**
+   * Whether {@link #put} would give a new process an id that nobody holds, as far as known here.
+   */
   public boolean wouldGiveOut(RegistrationRequest request) {
     return clusterKnown
         && !request.isReturning()

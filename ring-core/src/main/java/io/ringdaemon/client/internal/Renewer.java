@@ -142,7 +142,8 @@ public final class Renewer {
         if (mayPass) {
           lastAway = timing.now();
         }
-        boolean waitsForDaemon = mayPass && lastAway - began < daemonWait.orElse(patience).toNanos();
+        boolean waitsForDaemon =
+            mayPass && lastAway - began < daemonWait.orElse(patience).toNanos();
         boolean waitsForId =
             isIdTaken(e) && ids.size() == 1 && timing.now() - lastAway < patience.toNanos();
         if (isIdTaken(e) && index + 1 < ids.size()) {

@@ -86,19 +86,23 @@ class LoneDaemonIT {
       for (String change :
           List.of(
               "PUT /rings/cache/registrations/w",
+              "POST /jobs/report/begin?holder=h&every=1m",
               "POST /pools/cameras/workers/w",
               "POST /elections/billing/candidates/w")) {
         String[] words = change.split(" ", 2);
         assertRefused(send(lone, words[0], words[1], returning), "has ever answered");
       }
-      assertRefused(send(lone, "POST", "/jobs/report/begin?holder=h&every=1m&wait=1s", ""), "");
       assertThat(lone.status("/owner?key=k")).isEqualTo(503);
       assertThat(lone.status("/leader")).isEqualTo(503);
       assertThat(dnsCode(dns)).isEqualTo(SERVFAIL);
       assertThat(lone.status("/api/v1/rings/default")).as("for operators").isEqualTo(200);
       assertThat(programs.output(late)).isEmpty();
 
-      send(lone, "POST", "/members/join", "{'addresses':['127.0.0.1:%d']}".formatted(first.gossipPort));
+      send(
+          lone,
+          "POST",
+          "/members/join",
+          "{'addresses':['127.0.0.1:%d']}".formatted(first.gossipPort));
       cluster.until(SOON, "it is ready", () -> programs.output(late).contains("ready"));
       assertThat(programs.output(late)).startsWith("peers 1\n");
       cluster.until(SOON, "DNS answers", () -> dnsCode(dns) == 0);

@@ -11,8 +11,8 @@ import java.util.Optional;
  * Clients then keep their last ring, and try again. Pages and plain reads still answer, because
  * operators need them to find the cause.
  *
- * <p>Lookups and streams are checked by {@link RingPoll#view}. Jobs, leases and locks need no
- * check: only a leader grants them, and such a daemon doesn't lead.
+ * <p>Lookups and streams are checked by {@link RingPoll#view}. Leases and locks need no check: only
+ * a leader grants them, and such a daemon doesn't lead.
  */
 final class ClusterGuard {
   private final DaemonState state;
@@ -29,6 +29,7 @@ final class ClusterGuard {
     router.checkFirst(ring + "/targets/", this::checkRing);
     router.checkFirst(partitions + "/partition", this::checkPartitions); // also /partitions/
     router.checkFirst(partitions + "/shuffle-shard", this::checkPartitions);
+    router.checkFirst("/api/v1/jobs/{job}/begin", request -> checkAllRings());
     router.checkFirst("/api/v1/pools/", request -> refuse(state.clusterTrouble()));
     router.checkFirst("/api/v1/elections/", request -> refuse(state.clusterTrouble()));
   }
@@ -44,6 +45,17 @@ final class ClusterGuard {
 
   private void checkPartitions(Request request) {
     state.partitionRing(request.pathParam("name")).ifPresent(it -> check(it.instances().name()));
+  }
+
+  /** A job may be in any ring, and one in etcd or Consul works without gossip. */
+  private void checkAllRings() {
+    refuse(
+        state
+            .clusterTrouble()
+            .filter(
+                any ->
+                    state.snapshot().rings().stream()
+                        .allMatch(ring -> state.clusterTrouble(ring.name()).isPresent())));
   }
 
   private static void refuse(Optional<String> trouble) {
