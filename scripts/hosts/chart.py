@@ -151,6 +151,8 @@ options = parser.parse_args()
 begin("helm", "yq", own_clocks=False)
 
 values = f"image=unused,grace={GRACE}s,applicationNamespaces={{shop}},singleNode={str(options.single_node).lower()}"
+# On a busy machine, a daemon that stalls would be taken for dead, and keys would move. The profile saves processor time.
+values += ",config.memberlist.ping_interval=4s,env[0].name=RING_DAEMON_PROFILE,env[0].value=small"
 manifests = ROOT / "docs/kubernetes"
 render = ["helm", "template", "ring-daemon", str(manifests / "chart"), "--namespace=rings", "--kube-version=1.34.0", "--set", values]
 cluster = Cluster(parse(subprocess.check_output(render, text=True)))

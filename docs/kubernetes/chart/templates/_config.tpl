@@ -14,6 +14,7 @@ memberlist:
   # Only the voters are seeds, so that new pods can't form a cluster among themselves.
   join_members: {{ toJson $voters }}
   rejoin_interval: 10s
+  ping_interval: 1s # a pod that stalls on a full node must not look dead
   encryption_keys_file: /etc/ring-daemon/secret/gossip.keys
   zone_aware_routing:
     instance_availability_zone: ${ZONE} # also the default zone of this node's applications
@@ -24,6 +25,7 @@ rings:
   default:
     key_hash: mixed
     num_tokens: 2048
+    replication_factor: {{ .Values.singleNode | ternary 1 3 }}
     auto_forget: {after: 90s} # nodes that an autoscaler removes, before RingMembersUnhealthy fires
     leader_election:
       voters: {{ toJson $voters }}
@@ -39,6 +41,9 @@ rings:
 {{- $config := include "ring-daemon.nodeConfig" . | fromYaml }}
 {{- range $name, $ring := $config.rings }}
 {{- $_ := set $config.rings $name (set (omit ($ring | default dict) "num_tokens" "auto_forget") "register" false) }}
+{{- end }}
+{{- range $name, $ring := $config.partition_rings }}
+{{- $_ := set $config.partition_rings $name (set (omit ($ring | default dict) "partitions") "register" false) }}
 {{- end -}}
 {{ toYaml $config }}
 {{- end }}
