@@ -20,7 +20,7 @@ class PublishedPortTest {
   @Test
   void aProgramOnLoopbackPassesOnlyIfTheRingShowsThatAddress() throws IOException {
     PublishedPort elsewhere;
-    try (var program = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
+    try (var program = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       int port = program.getLocalPort();
       var local = new PublishedPort(() -> "127.0.0.1:" + port);
       assertThat(ask(local.isOpen())).isEmpty();
