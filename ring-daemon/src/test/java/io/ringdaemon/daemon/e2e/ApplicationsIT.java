@@ -301,7 +301,8 @@ class ApplicationsIT {
     }
     awaitTwoCopies(caches.subList(2, 6), "on the hosts that aren't drained");
     programs.run(cluster.nodes.get(0), AS_OPERATOR + "drain --undo");
-    assertThat(awaitTwoCopies(caches, "after the drain")).isEqualTo(atFirst);
+    cluster.until(
+        SOON, "the keys are back", () -> awaitTwoCopies(caches, "after the drain").equals(atFirst));
 
     restartDaemonsWithoutMovingKeys();
 
