@@ -2,9 +2,10 @@
 """What a large cluster costs. "scripts/bench scale" builds the programs and runs this."""
 
 import argparse
+import contextlib
 import os
-import re
 import resource
+import statistics
 import subprocess
 import sys
 import tempfile
@@ -20,13 +21,17 @@ ROOT = HERE.parents[2]
 # By then the daemon's first gossip has ended, and with it the peak of its connections.
 MEASURED_AFTER_SECONDS = 35
 
-# A large cluster closes the connections of its start after 15 s.
-AT_REST_AFTER_SECONDS = 25
+# By then a small cluster has opened all its connections, and a large one has closed those of its start.
+AT_REST_AFTER_SECONDS = 40
+REST_SECONDS = 60
+
+# Gossip about a start goes on after all agree, and would slow down the next program's start.
+AFTER_A_START_SECONDS = 4
 
 NODES_PER_PROCESSOR = 60
 
-# All nodes share one process. While they start, each has several connections to its first 50 peers.
-FILES_PER_NODE = 350
+# All nodes share one process. While they start, each has connections to up to 50 peers.
+FILES_PER_NODE = 150
 
 
 def row(what: str, measured: object, goal: object = "") -> None:
@@ -71,6 +76,7 @@ def cut(options: argparse.Namespace) -> None:
     print("The membership layer in virtual time")
     suspicions = output(*java(options.classpath, "mesh.scalecube.CutBench", 200)).strip()
     row("false suspicions when one of 200 nodes was cut off", suspicions, 0)
+    print(output(*java(options.classpath, "mesh.scalecube.DetectionBench", 100, 5)), end="", flush=True)
 
 
 def most_nodes() -> int:
@@ -79,22 +85,39 @@ def most_nodes() -> int:
 
 
 def memberlist(options: argparse.Namespace) -> None:
-    """Each runs in a network namespace of its own, because it counts all bytes on loopback and drops packets there."""
-    apart = ["unshare", "-rn", str(ROOT / "scripts/bench"), "apart"]
-    arguments = [str(options.nodes), str(AT_REST_AFTER_SECONDS)]
     version = find(r"hashicorp/memberlist (\S+)", (HERE / "hashicorp.mod").read_text())
     with tempfile.TemporaryDirectory(prefix="ring-scale-") as folder:
         # The module of this program replaces memberlist with Grafana's fork, so it is built with other requirements.
         program = folder + "/nodes"
         output("go", "build", f"-modfile={HERE / 'hashicorp.mod'}", "-buildvcs=false", "-o", program, "./nodes", cwd=ROOT / "scripts/interop/checker")
-        print(f"{options.nodes} real nodes in one process, membership only; bytes and processor time are those of one node at rest")
-        line = "  {:<29}{:>14}{:>16}{:>8}{:>24}{:>9}{:>13}"
-        print(line.format("", "all agree, ms", "crash known, ms", "max", "deaths with 10 % loss", "bytes/s", "% of a core"))
-        for name, command in (
-            ("ring-daemon", java(options.classpath, "bench.EngineBench", "scalecube")),
-            (f"hashicorp/memberlist {version}", [program]),
-        ):
-            print(line.format(name, *re.split(r"\s+", output(*apart, *command, *arguments).strip())[-6:]), flush=True)
+        programs = {"ring-daemon": java(options.classpath, "bench.EngineBench", "scalecube"), f"hashicorp/memberlist {version}": [program]}
+        runs = {(size, name): [*command, str(size)] for size in options.nodes for name, command in programs.items()}
+        rounds = [one_round(list(runs.values())) for _ in range(options.rounds)]
+    print(f"Real nodes in one process, membership only: median (range) of {options.rounds} rounds. Bytes and processor time are those of one node at rest")
+    line = "{:>5} {:<28}" + "{:>22}" * 6
+    print(line.format("nodes", "", "all agree, ms", "crash known, ms", "silence known, ms", "deaths, 10 % loss", "bytes/s", "% of a core"))
+    for (size, name), results in zip(runs, zip(*rounds, strict=True), strict=True):
+        cells = (f"{statistics.median(values):g} ({min(values):g}-{max(values):g})" for values in zip(*results, strict=True))
+        print(line.format(size, name, *cells), flush=True)
+
+
+def one_round(commands: list[list[str]]) -> list[list[float]]:
+    """The programs start one after the other, and then rest side by side.
+
+    Each has a network namespace of its own, because it counts all bytes on loopback and drops packets there.
+    """
+    apart = ["unshare", "-rn", str(ROOT / "scripts/bench"), "apart"]
+    with contextlib.ExitStack() as cleanup:
+        outputs = []
+        for command in commands:
+            process = subprocess.Popen([*apart, *command, str(AT_REST_AFTER_SECONDS), str(REST_SECONDS)], stdout=subprocess.PIPE, text=True)
+            cleanup.enter_context(process)
+            cleanup.callback(process.kill)
+            assert process.stdout is not None
+            find("(started)", process.stdout.readline())
+            outputs.append(process.stdout)
+            time.sleep(AFTER_A_START_SECONDS)
+        return [[float(value) for value in find(r"((?: +[\d.]+){6})$", text.readline()).split()] for text in outputs]
 
 
 PARTS = {"daemon": daemon, "clients": clients, "cut": cut, "memberlist": memberlist}
@@ -105,7 +128,8 @@ def main() -> None:
     parser.add_argument("parts", nargs="*", metavar="PART", help=f"{', '.join(PARTS)}; by default all")
     parser.add_argument("--classpath", required=True, help="of the tests of ring-gossip")
     parser.add_argument("--launcher", default=str(ROOT / "scripts/ring-daemon"), help="of the real daemon, such as one from scripts/released")
-    parser.add_argument("--nodes", type=int, default=most_nodes(), help="real nodes beside memberlist")
+    parser.add_argument("--nodes", type=int, nargs="+", default=[10, 50, min(100, most_nodes())], help="real nodes beside memberlist")
+    parser.add_argument("--rounds", type=int, default=3, help="of that comparison")
     options = parser.parse_args()
     for part in options.parts:
         if part not in PARTS:

@@ -1,6 +1,6 @@
-// What the membership of hashicorp/memberlist costs, and how soon it notices a crash, with many nodes in one process:
+// What the membership of hashicorp/memberlist costs, and how soon it notices failures, with many nodes in one process:
 //
-//	nodes COUNT [SECONDS UNTIL THEY ARE AT REST]
+//	nodes COUNT SECONDS-UNTIL-REST SECONDS-OF-REST
 //
 // Measures and prints the same as io.ringdaemon.gossip.bench.EngineBench. Must run in a network namespace of its own.
 package main
@@ -11,7 +11,6 @@ import (
 	"log"
 	"os"
 	"os/exec"
-	"sort"
 	"strconv"
 	"strings"
 	"sync"
@@ -21,11 +20,7 @@ import (
 	"github.com/hashicorp/memberlist"
 )
 
-const (
-	crashes     = 3
-	restSeconds = 8
-	lossSeconds = 15
-)
+const lossSeconds = 15
 
 type node struct {
 	list   *memberlist.Memberlist
@@ -55,33 +50,28 @@ var (
 )
 
 func main() {
-	count, err := strconv.Atoi(os.Args[1])
-	check(err)
-	settle := 2
-	if len(os.Args) > 2 {
-		settle, err = strconv.Atoi(os.Args[2])
-		check(err)
-	}
+	count, settle, rest := argument(1), argument(2), argument(3)
 	began := time.Now()
 	for i := 0; i < count; i++ {
 		add()
 	}
 	await(allSeeAll)
 	start := time.Since(began)
+	fmt.Println("started")
 	time.Sleep(time.Duration(settle) * time.Second)
 	bytes, cpu := loopbackBytes(), processor()
-	time.Sleep(restSeconds * time.Second)
+	time.Sleep(time.Duration(rest) * time.Second)
 	bytes, cpu = loopbackBytes()-bytes, processor()-cpu
-	var times []time.Duration
-	for i := 0; i < crashes; i++ {
-		times = append(times, crash())
-		add()
-		await(allSeeAll)
-	}
-	sort.Slice(times, func(a, b int) bool { return times[a] < times[b] })
+	crash, silence := fail(false), fail(true)
 	fmt.Printf("%-15s %6d %10d %10d %10d %12d %12d %10.2f\n", "Go memberlist", count, start.Milliseconds(),
-		times[crashes/2].Milliseconds(), times[crashes-1].Milliseconds(), deathsWithLoss(),
-		bytes/restSeconds/int64(count), cpu.Seconds()*100/restSeconds/float64(count))
+		crash.Milliseconds(), silence.Milliseconds(), deathsWithLoss(),
+		bytes/int64(rest*count), cpu.Seconds()*100/float64(rest*count))
+}
+
+func argument(index int) int {
+	value, err := strconv.Atoi(os.Args[index])
+	check(err)
+	return value
 }
 
 func add() {
@@ -109,10 +99,16 @@ func allSeeAll() bool {
 	return true
 }
 
-// Stops a node without a goodbye. Returns when all others know that it is dead.
-func crash() time.Duration {
-	victim := nodes[len(nodes)-1]
-	nodes = nodes[:len(nodes)-1]
+// Stops a node without a goodbye, and replaces it. Returns how long it took until all others knew that it is dead.
+// If it fails silently, its port first disappears, like that of a host without power.
+func fail(silently bool) time.Duration {
+	middle := len(nodes) / 2
+	victim := nodes[middle]
+	nodes = append(nodes[:middle], nodes[middle+1:]...)
+	if silently {
+		nft(fmt.Sprintf("add table inet silence; add chain inet silence in { type filter hook input priority 0; };"+
+			" add rule inet silence in th dport %[1]d drop; add rule inet silence in th sport %[1]d drop", victim.list.LocalNode().Port))
+	}
 	name := victim.list.LocalNode().Name
 	began := time.Now()
 	check(victim.list.Shutdown())
@@ -124,7 +120,10 @@ func crash() time.Duration {
 		}
 		return true
 	})
-	return time.Since(began)
+	took := time.Since(began)
+	add()
+	await(allSeeAll)
+	return took
 }
 
 // How often a node takes another one for dead while a tenth of all packets is lost.

@@ -19,17 +19,16 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 
 /**
- * What the membership of real nodes in one JVM costs, and how soon it notices a crash. Arguments:
- * the engine, the number of nodes, and optionally the seconds until they count as being at rest.
- * Prints one line, in the same form as the Go program in scripts/interop/checker/nodes. Must run in
+ * What the membership of real nodes in one JVM costs, and how soon it notices failures. Arguments:
+ * the engine, the number of nodes, the seconds until they count as being at rest, and the seconds of rest.
+ * Prints "started" when all agree, and then one line of figures, in the same form as the Go program in scripts/interop/checker/nodes. Must run in
  * a network namespace of its own, because it counts all bytes on loopback and makes packets get
  * lost there.
  */
 public final class EngineBench {
   private static final Logger LOG = Logger.getLogger("io.ringdaemon");
   private static final Duration LIMIT = Duration.ofMinutes(3);
-  private static final int CRASHES = 3;
-  private static final int REST_SECONDS = 8;
+  
   private static final int LOSS_SECONDS = 15;
 
   private final RealNode.Engine engine;
@@ -57,35 +56,30 @@ public final class EngineBench {
     warmUp.start(3);
     warmUp.nodes.forEach(RealNode::close);
     new EngineBench(engine)
-        .run(args[0], Integer.parseInt(args[1]), args.length > 2 ? Integer.parseInt(args[2]) : 2);
+        .run(args[0], Integer.parseInt(args[1]), Integer.parseInt(args[2]), Integer.parseInt(args[3]));
     System.exit(0); // threads of libraries may still run
   }
 
-  private void run(String name, int count, int settleSeconds) throws Exception {
+  private void run(String name, int count, int settleSeconds, int restSeconds) throws Exception {
     long start = start(count).toMillis();
+System.out.println("started");
     TimeUnit.SECONDS.sleep(settleSeconds);
     long bytes = loopbackBytes();
     long cpu = processorNanos();
-    TimeUnit.SECONDS.sleep(REST_SECONDS);
+    TimeUnit.SECONDS.sleep(restSeconds);
     bytes = loopbackBytes() - bytes;
     cpu = processorNanos() - cpu;
-    List<Long> crashes = new ArrayList<>();
-    for (int i = 0; i < CRASHES; i++) {
-      crashes.add(crash().toMillis());
-      add();
-      awaitAll();
-    }
-    crashes.sort(null);
-    System.out.printf(
+    long crash = fail(false).toMillis();
+long silence = fail(true).toMillis();
+System.out.printf(
         "%-15s %6d %10d %10d %10d %12d %12d %10.2f%n",
         name,
         count,
         start,
-        crashes.get(CRASHES / 2),
-        crashes.get(CRASHES - 1),
+        crash, silence,
         deathsWithLoss(),
-        bytes / REST_SECONDS / count,
-        cpu / 1e7 / REST_SECONDS / count);
+        bytes / restSeconds / count,
+        cpu / 1e7 / restSeconds / count);
   }
 
   private Duration start(int count) {
@@ -109,9 +103,15 @@ public final class EngineBench {
         () -> nodes.stream().allMatch(node -> node.in(PeerState.ALIVE).size() == nodes.size() - 1));
   }
 
-  /** Stops a node without a goodbye. Returns when all others know that it is dead. */
-  private Duration crash() {
-    RealNode victim = nodes.remove(nodes.size() - 1);
+  /**
+ * Stops a node without a goodbye, and replaces it. Returns how long it took until all others knew that it is dead.
+ * @param silently whether its port first disappears, like that of a host without power
+ */
+  private Duration fail(boolean silently) throws Exception {
+    RealNode victim = nodes.remove(nodes.size() / 2);
+    if (silently) {
+      nft("add table inet silence; add chain inet silence in { type filter hook input priority 0; }; add rule inet silence in th dport %1$d drop; add rule inet silence in th sport %1$d drop".formatted(victim.port()));
+    }
     long began = System.nanoTime();
     var unused = victim.mesh.stop();
     RealNode.await(
@@ -120,6 +120,8 @@ public final class EngineBench {
         () -> nodes.stream().allMatch(node -> node.seen.ever(victim.name(), PeerState.DEAD)));
     Duration took = Duration.ofNanos(System.nanoTime() - began);
     victim.close();
+add();
+awaitAll();
     return took;
   }
 

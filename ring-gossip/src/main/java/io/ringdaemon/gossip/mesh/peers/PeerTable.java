@@ -214,6 +214,16 @@ public final class PeerTable {
     }
   }
 
+  /** A peer has the same members. That counts as contact with those that nobody suspects. */
+  public void onAllConfirmed() {
+    Instant now = world.now();
+    for (Entry entry : reachableByAddress.values()) {
+      if (entry.published == PeerState.ALIVE) {
+        entry.lastContact = now;
+      }
+    }
+  }
+
   public boolean knows(String memberId) {
     return byMember.containsKey(memberId);
   }

@@ -158,32 +158,6 @@ final class Engine {
     }
   }
 
-  /**
-   * Scalecube's thread for the membership protocol, which plans only ends of suspicions there. The
-   * worse this node's own health, the longer suspects have to answer.
-   */
-  private record PatientScheduler(Scheduler thread, HealthScore health) implements Scheduler {
-    @Override
-    public Disposable schedule(Runnable task, long delay, TimeUnit unit) {
-      return thread.schedule(task, delay * (1 + health.value()), unit);
-    }
-
-    @Override
-    public Disposable schedulePeriodically(Runnable task, long delay, long period, TimeUnit unit) {
-      return thread.schedulePeriodically(task, delay, period, unit);
-    }
-
-    @Override
-    public Disposable schedule(Runnable task) {
-      return thread.schedule(task);
-    }
-
-    @Override
-    public Worker createWorker() {
-      return thread.createWorker();
-    }
-  }
-
   private ClusterConfig clusterConfig(List<String> seeds) {
     MeshTiming timing = new MeshTiming(config.pingInterval());
     return ClusterConfig.defaultLanConfig()

@@ -1,5 +1,6 @@
 package io.ringdaemon.gossip.mesh.scalecube;
 
+import io.ringdaemon.gossip.mesh.Mesh;
 import io.ringdaemon.gossip.mesh.peers.Member;
 import io.ringdaemon.gossip.mesh.peers.MeshConfig;
 import io.ringdaemon.gossip.mesh.peers.PeerTable;
@@ -165,7 +166,7 @@ final class EngineSupervisor {
   }
 
   private MeshTransport transport(long firstSequence) {
-    return new MeshTransport(parts, firstSequence);
+    return new MeshTransport(parts, firstSequence, () -> pings.anyWithTurn());
   }
 
   private PeerPings pings() {
@@ -194,7 +195,7 @@ final class EngineSupervisor {
   /** Handles a peer's message. The caller has compared its sender with the peer's introduction. */
   void received(Swim swim) throws SwimCheck.MalformedMessageException {
     transport.received(swim);
-    if (parts.fanout.large() && SwimRecords.isLargeTable(swim)) {
+    if (parts.fanout.large() && SwimRecords.tableSize(swim) > Mesh.MAX_SMALL_CLUSTER) {
       pings.pingMissing(
           SwimRecords.of(swim)
               .map(record -> record.getMember().getId())

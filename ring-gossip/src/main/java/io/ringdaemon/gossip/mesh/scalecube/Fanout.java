@@ -30,7 +30,9 @@ final class Fanout {
   /** Most listed peers may be gone, so a random choice can take many attempts. */
   private static final int MAX_ATTEMPTS = 1_000;
 
-  private static final long SAME_PEERS = Duration.ofSeconds(15).toNanos();
+  private static final int FEW = 8;
+
+ private static final long SAME_PEERS = Duration.ofSeconds(15).toNanos();
 
   private final PeerTable peers;
   private final NodeLife self;
@@ -49,6 +51,24 @@ final class Fanout {
   /** Whether this node has too many peers to call each of them. */
   boolean large() {
     return rules.largeClusters() && peers.reachable() > Mesh.MAX_SMALL_CLUSTER;
+  }
+
+  /** Whether this node pings only its {@link Neighbours}. */
+  boolean pingsNeighbours() {
+    return rules.fewConnections() && large();
+  }
+
+  /**
+   * Whether a start of all nodes would open too many connections at once, if each called every
+   * member that it hears of.
+   */
+  boolean many() {
+    return isMany(peers.reachable());
+  }
+
+  /** The same for a cluster with so many peers. */
+  boolean isMany(int count) {
+    return rules.largeClusters() && count > (rules.fewConnections() ? FEW : Mesh.MAX_SMALL_CLUSTER);
   }
 
   /** The addresses of all peers, or of {@link #relays} in a large cluster. */

@@ -7,7 +7,9 @@ package io.ringdaemon.gossip.mesh.scalecube;
  * @param checksSuspicions whether {@link SuspicionCheck} applies
  * @param largeClusters whether docs/dev/reference/gossip.md, "Large clusters", applies, and whether
  *     a node asks for the news of a start that it has missed
+ * @param fewConnections whether a node of a large cluster pings only its {@link Neighbours}, and
+ *     whether {@link Fanout#many} applies
  */
-record MeshRules(boolean checksSuspicions, boolean largeClusters) {
-  static final MeshRules CURRENT = new MeshRules(true, true);
+record MeshRules(boolean checksSuspicions, boolean largeClusters, boolean fewConnections) {
+  static final MeshRules CURRENT = new MeshRules(true, true, true);
 }

@@ -1,5 +1,8 @@
 package io.ringdaemon.gossip.mesh.scalecube;
 
+import io.ringdaemon.gossip.mesh.peers.PeerTable;
+import java.util.function.Supplier;
+import java.util.Optional;
 import io.ringdaemon.gossip.mesh.peers.Member;
 import io.ringdaemon.gossip.mesh.scalecube.link.Link;
 import io.ringdaemon.gossip.mesh.scalecube.link.Links;
@@ -56,7 +59,10 @@ final class MeshTransport implements Transport {
   /** Scalecube's own sequence numbers stay below this. */
   private static final long ACCUSATIONS = 1L << 60;
 
-  private record Fetch(String correlation, long since) {}
+  /** In a large cluster one regular digest in so many goes to any member, on a new connection. */
+private static final int DIGESTS_TO_STRANGERS = 6;
+
+private record Fetch(String correlation, long since) {}
 
   private final World world;
   private final Links links;
@@ -64,7 +70,9 @@ final class MeshTransport implements Transport {
   private final ScalecubeMetrics counters;
   private final String memberId;
   private final RecordWatch records;
-  private final Fanout fanout;
+  private final PeerTable peers;
+private final Fanout fanout;
+private final Supplier<Optional<String>> neighbour;
   private final Vouchers vouchers;
   private final MeshRules rules;
   private final SuspicionCheck suspicions;
@@ -77,13 +85,18 @@ final class MeshTransport implements Transport {
   private final Map<String, SwimGossip.Builder> unsent = new LinkedHashMap<>(); // by address
   private final Set<Swim.PayloadCase> unanswered = EnumSet.noneOf(Swim.PayloadCase.class);
   private long nextSequence;
+private long digests; // regular ones
   private SwimRecord ownRecord = SwimRecord.getDefaultInstance();
   private volatile boolean muted; // scalecube may run for seconds after the loop has ended
   private volatile String address = "";
   private volatile boolean stopped;
 
-  /** {@code firstSequence} is added to the sequence numbers of scalecube's gossip. */
-  MeshTransport(EngineSupervisor.Parts parts, long firstSequence) {
+  /**
+ * @param firstSequence is added to the sequence numbers of scalecube's gossip
+ * @param neighbour the address of any of the {@link Neighbours}
+ */
+  MeshTransport(EngineSupervisor.Parts parts, long firstSequence, Supplier<Optional<String>> neighbour) {
+  this.neighbour = neighbour; this.peers = parts.peers();
     this.world = parts.world();
     this.links = parts.links();
     this.metrics = parts.metrics();
@@ -322,7 +335,9 @@ final class MeshTransport implements Transport {
   void compare(String from, long digest) {
     if (digest != digest()) {
       contact(from, Wire.Delivery.IGNORED);
-    }
+    } else if (fanout.pingsNeighbours()) {
+ peers.onAllConfirmed();
+ }
   }
 
   /** Asks a peer to {@link #compare} its members with ours. */
@@ -435,7 +450,15 @@ final class MeshTransport implements Transport {
       delivery.written();
       return;
     }
-    links.send(to, Link.Lane.MEMBERSHIP, frame(SwimRecords.carried(swim)), delivery);
+    Frame frame = frame(SwimRecords.carried(swim));
+    String receiver = frame.hasMembersDigest() ? receiverOfDigest(to) : to;
+    links.send(receiver, Link.Lane.MEMBERSHIP, frame, delivery);
+  }
+
+  /** {@code chosen} is scalecube's random choice, which may also be a seed that is no member. */
+  private String receiverOfDigest(String chosen) {
+    return fanout.pingsNeighbours() && peers.reachableAt(chosen).isPresent() && ++digests % DIGESTS_TO_STRANGERS != 0
+        ? neighbour.get().orElse(chosen) : chosen;
   }
 
   /**

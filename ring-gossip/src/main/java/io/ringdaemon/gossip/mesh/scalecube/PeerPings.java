@@ -1,5 +1,7 @@
 package io.ringdaemon.gossip.mesh.scalecube;
 
+import java.util.TreeMap;
+import java.util.NavigableMap;
 import io.ringdaemon.gossip.mesh.Mesh;
 import io.ringdaemon.gossip.mesh.peers.HealthScore;
 import io.ringdaemon.gossip.mesh.wire.Wire;
@@ -37,6 +39,8 @@ import reactor.core.publisher.Sinks;
  * which takes {@link MeshTiming#pingInterval} times the number of members, the one with the lower
  * id pings the other. The other one does so only if that ping is late, and every fifth time anyway,
  * because it may not reach a member that reaches it.
+ *
+ * <p><b>In a large cluster</b> all this holds only between {@link Neighbours}.
  *
  * <p><b>A slow node doesn't suspect its peers</b>: their answers may be waiting for this node. If
  * its own threads are late, it pings up to eight times as slowly, waits up to eight times as long
@@ -92,8 +96,8 @@ final class PeerPings implements FailureDetector {
   private final HealthScore health;
   private final Sinks.Many<FailureDetectorEvent> events =
       Sinks.many().multicast().directBestEffort();
-  private final Map<String, Target> targets = new LinkedHashMap<>(); // by member id
-  private final NavigableSet<Target> turns = new TreeSet<>(this::byTurn); // the same members
+  private final NavigableMap<String, Target> targets = new TreeMap<>(); // by member id
+  private final NavigableSet<Target> turns = new TreeSet<>(this::byTurn); // those that are pinged
   private final Set<String> silent = new HashSet<>(); // ids of members that didn't answer last time
   private final Set<String> refusing = new HashSet<>(); // while others are asked about them
   private long lastPing;
@@ -154,6 +158,7 @@ final class PeerPings implements FailureDetector {
     if (event.isAdded()) {
       Target target = new Target(member, world.nanoTime());
       targets.put(member.id(), target);
+      chooseTargets();
       drawTurn(target);
       if (++added == ADDED_UNTIL_SHUFFLE) {
         world.loop().after(interval, this::shuffle);
@@ -185,9 +190,31 @@ final class PeerPings implements FailureDetector {
   }
 
   private void setContact(Target target, long contact) {
-    turns.remove(target);
+    boolean hasTurn = turns.remove(target);
     target.contact = contact;
-    turns.add(target);
+    if (hasTurn) {
+      turns.add(target);
+    }
+  }
+
+  private void chooseTargets() {
+    if (fanout.pingsNeighbours()) {
+      turns.clear();
+      Neighbours.of(memberId, targets.navigableKeySet(), this::isDoubted)
+          .forEach(id -> turns.add(targets.get(id)));
+    } else if (turns.size() < targets.size()) {
+      turns.addAll(targets.values());
+    }
+  }
+
+  private boolean isDoubted(String id) {
+    return silent.contains(id) || suspected.test(id);
+  }
+
+  /** The address of a member that is pinged regularly, and answers. */
+  Optional<String> anyWithTurn() {
+    List<Target> sound = turns.stream().filter(it -> !isDoubted(it.member.id())).toList();
+    return sound.isEmpty() ? Optional.empty() : Optional.of(sound.get(world.chance().nextInt(sound.size())).member.address());
   }
 
   private int byTurn(Target one, Target other) {
@@ -202,8 +229,7 @@ final class PeerPings implements FailureDetector {
     if (target != null
         && now - target.pinged < OWN_ROUNDS * round()
         && health.value() == 0
-        && !silent.contains(sender)
-        && !suspected.test(sender)) {
+        && !isDoubted(sender)) {
       setContact(target, now);
       planNext();
     }
@@ -224,7 +250,7 @@ final class PeerPings implements FailureDetector {
 
   /** In how many nanoseconds each member is pinged once. */
   private long round() {
-    return stretched(interval).toNanos() * targets.size();
+    return stretched(interval).toNanos() * turns.size();
   }
 
   private long due(Target target) {
@@ -243,7 +269,8 @@ final class PeerPings implements FailureDetector {
     if (stopped || targets.isEmpty()) {
       return;
     }
-    long now = world.nanoTime();
+    chooseTargets();
+long now = world.nanoTime();
     Target target = turns.first();
     long earliest = lastPing + stretched(interval).toNanos();
     long due = now + Math.max(0, Math.max(due(target) - now, earliest - now));
@@ -266,9 +293,9 @@ final class PeerPings implements FailureDetector {
     send(target);
   }
 
-  /** In a large cluster there is rarely a connection. Its handshake must not count as silence. */
+  /** Among many members there may be no connection. Its handshake must not count as silence. */
   private void send(Target target) {
-    if (!fanout.large()) {
+    if (!fanout.many() || probes.isConnected(target.member.address())) {
       new Ping(target.member).send();
       return;
     }
@@ -286,12 +313,12 @@ final class PeerPings implements FailureDetector {
 
   /**
    * Pings members that a peer's table lacks. Nobody tells this node that they are dead, and in a
-   * large cluster their turns may be a quarter of an hour away.
+   * large cluster most of them have no turn.
    */
   void pingMissing(Set<String> listed) {
     long now = world.nanoTime();
     List<Target> missing =
-        turns.stream()
+        targets.values().stream()
             .filter(target -> !listed.contains(target.member.id()))
             .filter(target -> now - target.pinged > MISSING_AGAIN)
             .filter(target -> !suspected.test(target.member.id()))
@@ -304,15 +331,15 @@ final class PeerPings implements FailureDetector {
   }
 
   /**
-   * This node may be the one that is cut off, and a leader that has lost most others steps down. So
-   * in a small cluster they don't wait for their turns.
+   * This node may be the one that is cut off, and a leader that has lost most others steps down. Or
+   * several neighbours have failed together. So if few have turns, they don't wait for them.
    */
   private void checkOthers() {
     if (!stopped
         && silent.size() == 1
-        && targets.size() >= HELPERS
-        && targets.size() <= MAX_AT_ONCE) {
-      targets.values().stream()
+        && turns.size() >= HELPERS
+        && turns.size() <= MAX_AT_ONCE) {
+      turns.stream()
           .filter(
               target ->
                   !silent.contains(target.member.id())
@@ -406,11 +433,11 @@ final class PeerPings implements FailureDetector {
     }
 
     /**
-     * In a large cluster few nodes have a connection that a crash breaks. The others learn of it by
+     * Among many members few may have a connection that a crash breaks. The others learn of it by
      * being asked, so each asks enough of them.
      */
     private Collection<String> helpers() {
-      if (fanout.large() && refusing.contains(member.id())) {
+      if (fanout.many() && refusing.contains(member.id())) {
         return fanout.relays(address -> !address.equals(member.address()));
       }
       List<Member> others = new ArrayList<>();
@@ -436,6 +463,7 @@ final class PeerPings implements FailureDetector {
         boolean refused = refusing.contains(member.id());
         finish();
         boolean again = !silent.add(member.id());
+ planNext(); // the neighbours have changed
         if (refused) {
           report(FailureAccess.dead(member));
         } else if (again || health.value() == 0) {

@@ -162,6 +162,11 @@ public final class Probes {
         Wire.Delivery.of(() -> world.loop().execute(sent), why -> world.loop().execute(lost)));
   }
 
+  /** Whether a probe of this address needs no handshake. */
+  boolean isConnected(String address) {
+    return links.connection(address, Link.Lane.MEMBERSHIP).filter(Link::isOpen).isPresent();
+  }
+
   /** Opens the connection that a probe of this address will use. */
   void prepare(String address) {
     links.prepare(address, Link.Lane.MEMBERSHIP);

@@ -388,10 +388,10 @@ public final class ScalecubeEngine implements MeshEngine {
               member -> probes.connect(address, () -> {}, () -> suspicions.suspect(member.id())));
     }
 
-    /** In a large cluster this may be the only connection, as between voters. */
+    /** Among many members this may be the only connection, as between voters. */
     @Override
     public void gossipConnectionLost(String address) {
-      if (fanout.large()) {
+      if (fanout.many()) {
         connectionLost(address);
       }
     }

@@ -45,10 +45,9 @@ final class SwimRecords {
         .build();
   }
 
-  /** Whether the message has all members that a node of a large cluster knows. */
-  static boolean isLargeTable(Swim swim) {
-    return swim.getSync().getRecordsCount() + swim.getSyncAck().getRecordsCount()
-        > Mesh.MAX_SMALL_CLUSTER;
+  /** The number of records, if the message has all members that its sender knows. Otherwise 0. */
+  static int tableSize(Swim swim) {
+    return swim.getSync().getRecordsCount() + swim.getSyncAck().getRecordsCount();
   }
 
   /** The message with each record replaced. */

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * In a large cluster a node adds a member without calling it, if a peer vouches for it. Otherwise a
+ * Among {@linkplain Fanout#many many} members a node adds a member without calling it, if a peer vouches for it. Otherwise a
  * newcomer would call all nodes, and all would call it.
  *
  * <p>A node vouches for a member that it holds to be ALIVE, by adding the details of the member's
@@ -63,8 +63,8 @@ final class Vouchers {
 
   /** A valid message is about to be passed to scalecube, which then asks for its new members. */
   void onReceived(Swim swim) {
-    boolean largeTable = rules.largeClusters() && SwimRecords.isLargeTable(swim);
-    if (!largeTable && !fanout.large()) {
+    boolean largeTable = fanout.isMany(SwimRecords.tableSize(swim));
+    if (!largeTable && !fanout.many()) {
       return;
     }
     List<SwimRecord> believed =

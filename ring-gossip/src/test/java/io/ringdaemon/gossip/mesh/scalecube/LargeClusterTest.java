@@ -69,6 +69,7 @@ class LargeClusterTest {
       cluster.time.runFor(Duration.ofMillis(17));
     }
     converge(5);
+    assertThat(cluster.network.callers().values().stream().mapToInt(Set::size).sum()).as("pairs that have connected").isLessThan(120 * 30);
     cluster.time.runFor(Duration.ofSeconds(40));
     assertThat(cluster.running()).allMatch(node -> node.wire.connections() < 100);
     assertThat(changes()).containsOnly(PeerState.ALIVE);
@@ -76,12 +77,54 @@ class LargeClusterTest {
 
   @Tag("slow")
   @Test
-  void upToFiftyPeersEveryMemberIsCalledAndConnectionsStay() {
+  void upToFiftyPeersEveryMemberIsPingedAndConnectionsStay() {
     settle(Mesh.MAX_SMALL_CLUSTER);
     start("n200");
     converge(5);
-    cluster.time.runFor(Duration.ofSeconds(20));
+    cluster.time.runFor(Duration.ofMinutes(3)); // each side pings at least in every fifth round
     assertThat(cluster.running()).allMatch(node -> node.wire.connections() == 100);
+  }
+
+  @Tag("slow")
+  @Test
+  void atRestANodeKeepsItsFewConnectionsAndStillHearsOfAll() {
+    settle(JUST_LARGE);
+    cluster.time.runFor(Duration.ofSeconds(10));
+    AtomicInteger hellos = new AtomicInteger();
+    cluster.network.tap = frame -> hellos.addAndGet(frame.hasHello() ? 1 : 0);
+    cluster.time.runFor(Duration.ofMinutes(3));
+
+    assertThat(hellos.get() / 2).as("new connections").isLessThan(4 * JUST_LARGE);
+    for (Node node : cluster.running()) {
+      assertThat(node.wire.connections()).isLessThan(16);
+      assertThat(node.mesh.peers()).allMatch(peer -> peer.lastContact().isAfter(node.loop.world().now().minusSeconds(120)));
+    }
+  }
+
+  @Tag("slow")
+  @Test
+  void silentHostsAreFoundHoweverManyOfTheirNeighboursAreSilentToo() {
+    settle(SIZE);
+    for (int i = 1; i <= 40; i++) {
+      cluster.vanish("n" + i);
+    }
+    converge(16);
+    assertThat(changes()).doesNotContain(PeerState.ALIVE);
+  }
+
+  @Tag("slow")
+  @Test
+  void nodesThatPingAllAndNodesThatPingNeighboursWatchEachOther() {
+    for (int i = 1; i <= JUST_LARGE; i++) {
+      cluster.rules = i % 2 == 0 ? VirtualCluster.PINGS_ALL : MeshRules.CURRENT;
+      start("n" + i);
+    }
+    converge(30);
+    cluster.time.runFor(Duration.ofMinutes(1));
+    assertThat(changes()).containsOnly(PeerState.ALIVE);
+    cluster.vanish("n11");
+    cluster.vanish("n12");
+    converge(14);
   }
 
   @Tag("slow")
@@ -119,7 +162,7 @@ class LargeClusterTest {
     List.of("n30", "n31", "n32", "n33", "n34", "n35").forEach(cluster::leave);
     cluster.time.runFor(Duration.ofSeconds(2));
     cluster.network.cut((from, to) -> false);
-    converge(25); // a round of pings takes 50 s
+    converge(25); // most of them are no neighbours, so it never pings them
   }
 
   @Tag("slow")

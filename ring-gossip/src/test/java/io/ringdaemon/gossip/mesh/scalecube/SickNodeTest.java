@@ -55,6 +55,21 @@ class SickNodeTest {
   }
 
   @Test
+  void aNodeThatIsOnTimeAgainDoesNotKeepADeadMemberForLong() {
+    cluster.gather(6);
+    Node late = cluster.nodes.get("n1");
+    cluster.network.weather((from, to, hello) -> List.of(Duration.ofMillis(to.equals(VirtualCluster.address("n1")) ? 3_000 : 0)));
+    for (int i = 0; i < 60; i++) {
+      late.loop.freeze(Duration.ofMillis(400));
+      cluster.time.runFor(Duration.ofMillis(400));
+    }
+    cluster.network.weather(MemoryNetwork.Weather.FAIR);
+    cluster.time.runFor(Duration.ofSeconds(3));
+    cluster.vanish("n6");
+    cluster.untilConverged(Duration.ofSeconds(20));
+  }
+
+  @Test
   void aNodeThatReachesNobodySuspectsAllWithinSeconds() {
     cluster.gather(5);
     Node left = cluster.nodes.get("n1");
