@@ -20,15 +20,15 @@ import java.util.logging.Logger;
 
 /**
  * What the membership of real nodes in one JVM costs, and how soon it notices failures. Arguments:
- * the engine, the number of nodes, the seconds until they count as being at rest, and the seconds of rest.
- * Prints "started" when all agree, and then one line of figures, in the same form as the Go program in scripts/interop/checker/nodes. Must run in
- * a network namespace of its own, because it counts all bytes on loopback and makes packets get
- * lost there.
+ * the engine, the number of nodes, the seconds until they count as being at rest, and the seconds
+ * of rest. Prints "started" when all agree, and then one line of figures, in the same form as the
+ * Go program in scripts/interop/checker/nodes. Must run in a network namespace of its own, because
+ * it counts all bytes on loopback and makes packets get lost there.
  */
 public final class EngineBench {
   private static final Logger LOG = Logger.getLogger("io.ringdaemon");
   private static final Duration LIMIT = Duration.ofMinutes(3);
-  
+
   private static final int LOSS_SECONDS = 15;
 
   private final RealNode.Engine engine;
@@ -56,13 +56,17 @@ public final class EngineBench {
     warmUp.start(3);
     warmUp.nodes.forEach(RealNode::close);
     new EngineBench(engine)
-        .run(args[0], Integer.parseInt(args[1]), Integer.parseInt(args[2]), Integer.parseInt(args[3]));
+        .run(
+            args[0],
+            Integer.parseInt(args[1]),
+            Integer.parseInt(args[2]),
+            Integer.parseInt(args[3]));
     System.exit(0); // threads of libraries may still run
   }
 
   private void run(String name, int count, int settleSeconds, int restSeconds) throws Exception {
     long start = start(count).toMillis();
-System.out.println("started");
+    System.out.println("started");
     TimeUnit.SECONDS.sleep(settleSeconds);
     long bytes = loopbackBytes();
     long cpu = processorNanos();
@@ -70,13 +74,14 @@ System.out.println("started");
     bytes = loopbackBytes() - bytes;
     cpu = processorNanos() - cpu;
     long crash = fail(false).toMillis();
-long silence = fail(true).toMillis();
-System.out.printf(
+    long silence = fail(true).toMillis();
+    System.out.printf(
         "%-15s %6d %10d %10d %10d %12d %12d %10.2f%n",
         name,
         count,
         start,
-        crash, silence,
+        crash,
+        silence,
         deathsWithLoss(),
         bytes / restSeconds / count,
         cpu / 1e7 / restSeconds / count);
@@ -104,13 +109,17 @@ System.out.printf(
   }
 
   /**
- * Stops a node without a goodbye, and replaces it. Returns how long it took until all others knew that it is dead.
- * @param silently whether its port first disappears, like that of a host without power
- */
+   * Stops a node without a goodbye, and replaces it. Returns how long it took until all others knew
+   * that it is dead.
+   *
+   * @param silently whether its port first disappears, like that of a host without power
+   */
   private Duration fail(boolean silently) throws Exception {
     RealNode victim = nodes.remove(nodes.size() / 2);
     if (silently) {
-      nft("add table inet silence; add chain inet silence in { type filter hook input priority 0; }; add rule inet silence in th dport %1$d drop; add rule inet silence in th sport %1$d drop".formatted(victim.port()));
+      nft(
+          "add table inet silence; add chain inet silence in { type filter hook input priority 0; }; add rule inet silence in th dport %1$d drop; add rule inet silence in th sport %1$d drop"
+              .formatted(victim.port()));
     }
     long began = System.nanoTime();
     var unused = victim.mesh.stop();
@@ -120,8 +129,8 @@ System.out.printf(
         () -> nodes.stream().allMatch(node -> node.seen.ever(victim.name(), PeerState.DEAD)));
     Duration took = Duration.ofNanos(System.nanoTime() - began);
     victim.close();
-add();
-awaitAll();
+    add();
+    awaitAll();
     return took;
   }
 

@@ -219,7 +219,10 @@ public final class StandIns {
     }
   }
 
-  /** Each host pings a random peer, as older releases do, and after a change compares four times with one. One is hit. */
+  /**
+   * Each host pings a random peer, as older releases do, and after a change compares four times
+   * with one. One is hit.
+   */
   private void everyPingInterval() {
     Optional.of(any()).filter(StandInHost::hasMet).ifPresent(StandInHost::ping);
     comparing = pingIntervals++ % 4 == 0 ? world.chance().nextInt(hosts.size()) : comparing;

@@ -32,7 +32,7 @@ final class Fanout {
 
   private static final int FEW = 8;
 
- private static final long SAME_PEERS = Duration.ofSeconds(15).toNanos();
+  private static final long SAME_PEERS = Duration.ofSeconds(15).toNanos();
 
   private final PeerTable peers;
   private final NodeLife self;

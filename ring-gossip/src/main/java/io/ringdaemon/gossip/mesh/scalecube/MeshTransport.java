@@ -1,9 +1,7 @@
 package io.ringdaemon.gossip.mesh.scalecube;
 
-import io.ringdaemon.gossip.mesh.peers.PeerTable;
-import java.util.function.Supplier;
-import java.util.Optional;
 import io.ringdaemon.gossip.mesh.peers.Member;
+import io.ringdaemon.gossip.mesh.peers.PeerTable;
 import io.ringdaemon.gossip.mesh.scalecube.link.Link;
 import io.ringdaemon.gossip.mesh.scalecube.link.Links;
 import io.ringdaemon.gossip.mesh.wire.Loss;
@@ -31,8 +29,10 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import reactor.core.publisher.BufferOverflowStrategy;
 import reactor.core.publisher.Flux;
@@ -60,9 +60,9 @@ final class MeshTransport implements Transport {
   private static final long ACCUSATIONS = 1L << 60;
 
   /** In a large cluster one regular digest in so many goes to any member, on a new connection. */
-private static final int DIGESTS_TO_STRANGERS = 6;
+  private static final int DIGESTS_TO_STRANGERS = 6;
 
-private record Fetch(String correlation, long since) {}
+  private record Fetch(String correlation, long since) {}
 
   private final World world;
   private final Links links;
@@ -71,8 +71,8 @@ private record Fetch(String correlation, long since) {}
   private final String memberId;
   private final RecordWatch records;
   private final PeerTable peers;
-private final Fanout fanout;
-private final Supplier<Optional<String>> neighbour;
+  private final Fanout fanout;
+  private final Supplier<Optional<String>> neighbour;
   private final Vouchers vouchers;
   private final MeshRules rules;
   private final SuspicionCheck suspicions;
@@ -85,18 +85,20 @@ private final Supplier<Optional<String>> neighbour;
   private final Map<String, SwimGossip.Builder> unsent = new LinkedHashMap<>(); // by address
   private final Set<Swim.PayloadCase> unanswered = EnumSet.noneOf(Swim.PayloadCase.class);
   private long nextSequence;
-private long digests; // regular ones
+  private long digests; // regular ones
   private SwimRecord ownRecord = SwimRecord.getDefaultInstance();
   private volatile boolean muted; // scalecube may run for seconds after the loop has ended
   private volatile String address = "";
   private volatile boolean stopped;
 
   /**
- * @param firstSequence is added to the sequence numbers of scalecube's gossip
- * @param neighbour the address of any of the {@link Neighbours}
- */
-  MeshTransport(EngineSupervisor.Parts parts, long firstSequence, Supplier<Optional<String>> neighbour) {
-  this.neighbour = neighbour; this.peers = parts.peers();
+   * @param firstSequence is added to the sequence numbers of scalecube's gossip
+   * @param neighbour the address of any of the {@link Neighbours}
+   */
+  MeshTransport(
+      EngineSupervisor.Parts parts, long firstSequence, Supplier<Optional<String>> neighbour) {
+    this.neighbour = neighbour;
+    this.peers = parts.peers();
     this.world = parts.world();
     this.links = parts.links();
     this.metrics = parts.metrics();
@@ -336,8 +338,8 @@ private long digests; // regular ones
     if (digest != digest()) {
       contact(from, Wire.Delivery.IGNORED);
     } else if (fanout.pingsNeighbours()) {
- peers.onAllConfirmed();
- }
+      peers.onAllConfirmed();
+    }
   }
 
   /** Asks a peer to {@link #compare} its members with ours. */
@@ -457,8 +459,11 @@ private long digests; // regular ones
 
   /** {@code chosen} is scalecube's random choice, which may also be a seed that is no member. */
   private String receiverOfDigest(String chosen) {
-    return fanout.pingsNeighbours() && peers.reachableAt(chosen).isPresent() && ++digests % DIGESTS_TO_STRANGERS != 0
-        ? neighbour.get().orElse(chosen) : chosen;
+    return fanout.pingsNeighbours()
+            && peers.reachableAt(chosen).isPresent()
+            && ++digests % DIGESTS_TO_STRANGERS != 0
+        ? neighbour.get().orElse(chosen)
+        : chosen;
   }
 
   /**

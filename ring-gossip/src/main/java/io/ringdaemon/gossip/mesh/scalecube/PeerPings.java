@@ -1,7 +1,5 @@
 package io.ringdaemon.gossip.mesh.scalecube;
 
-import java.util.TreeMap;
-import java.util.NavigableMap;
 import io.ringdaemon.gossip.mesh.Mesh;
 import io.ringdaemon.gossip.mesh.peers.HealthScore;
 import io.ringdaemon.gossip.mesh.wire.Wire;
@@ -18,12 +16,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -214,7 +212,9 @@ final class PeerPings implements FailureDetector {
   /** The address of a member that is pinged regularly, and answers. */
   Optional<String> anyWithTurn() {
     List<Target> sound = turns.stream().filter(it -> !isDoubted(it.member.id())).toList();
-    return sound.isEmpty() ? Optional.empty() : Optional.of(sound.get(world.chance().nextInt(sound.size())).member.address());
+    return sound.isEmpty()
+        ? Optional.empty()
+        : Optional.of(sound.get(world.chance().nextInt(sound.size())).member.address());
   }
 
   private int byTurn(Target one, Target other) {
@@ -270,7 +270,7 @@ final class PeerPings implements FailureDetector {
       return;
     }
     chooseTargets();
-long now = world.nanoTime();
+    long now = world.nanoTime();
     Target target = turns.first();
     long earliest = lastPing + stretched(interval).toNanos();
     long due = now + Math.max(0, Math.max(due(target) - now, earliest - now));
@@ -335,10 +335,7 @@ long now = world.nanoTime();
    * several neighbours have failed together. So if few have turns, they don't wait for them.
    */
   private void checkOthers() {
-    if (!stopped
-        && silent.size() == 1
-        && turns.size() >= HELPERS
-        && turns.size() <= MAX_AT_ONCE) {
+    if (!stopped && silent.size() == 1 && turns.size() >= HELPERS && turns.size() <= MAX_AT_ONCE) {
       turns.stream()
           .filter(
               target ->
@@ -463,7 +460,7 @@ long now = world.nanoTime();
         boolean refused = refusing.contains(member.id());
         finish();
         boolean again = !silent.add(member.id());
- planNext(); // the neighbours have changed
+        planNext(); // the neighbours have changed
         if (refused) {
           report(FailureAccess.dead(member));
         } else if (again || health.value() == 0) {

@@ -1,6 +1,5 @@
 package io.ringdaemon.gossip.mesh.scalecube;
 
-import io.ringdaemon.gossip.mesh.Mesh;
 import io.ringdaemon.gossip.mesh.peers.Member;
 import io.ringdaemon.proto.Swim;
 import io.ringdaemon.proto.SwimGossip;

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Among {@linkplain Fanout#many many} members a node adds a member without calling it, if a peer vouches for it. Otherwise a
- * newcomer would call all nodes, and all would call it.
+ * Among {@linkplain Fanout#many many} members a node adds a member without calling it, if a peer
+ * vouches for it. Otherwise a newcomer would call all nodes, and all would call it.
  *
  * <p>A node vouches for a member that it holds to be ALIVE, by adding the details of the member's
  * {@code Hello} to its record. So some node has reached every member. Nobody vouches for itself or

@@ -1,6 +1,5 @@
 package io.ringdaemon.gossip.mesh.scalecube;
 
-import io.ringdaemon.gossip.mesh.PeerState;
 import io.ringdaemon.gossip.mesh.scalecube.VirtualCluster.Node;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,7 +13,6 @@ import java.util.Set;
 import java.util.function.ToDoubleFunction;
 import java.util.logging.Level;
 import java.util.logging.Logger;
-import java.util.stream.Collectors;
 
 /**
  * How soon all nodes know of failures, in virtual time, with the present rules and with those of
@@ -35,13 +33,22 @@ public final class DetectionBench {
       results.put(rules, figures);
       for (int seed = 1; seed <= Integer.parseInt(args[1]); seed++) {
         measure(rules, size, seed)
-            .forEach((what, value) -> figures.computeIfAbsent(what, any -> new ArrayList<>()).add(value));
+            .forEach(
+                (what, value) ->
+                    figures.computeIfAbsent(what, any -> new ArrayList<>()).add(value));
       }
     }
     String line = "  %-44s%20s%20s%n";
     System.out.printf(line, size + " nodes: mean (maximum)", "now", "283f3a66");
-    results.get(MeshRules.CURRENT).forEach((what, values) ->
-        System.out.printf(line, what, summary(values), summary(results.get(VirtualCluster.PINGS_ALL).get(what))));
+    results
+        .get(MeshRules.CURRENT)
+        .forEach(
+            (what, values) ->
+                System.out.printf(
+                    line,
+                    what,
+                    summary(values),
+                    summary(results.get(VirtualCluster.PINGS_ALL).get(what))));
   }
 
   private static String summary(List<Double> values) {
@@ -56,9 +63,13 @@ public final class DetectionBench {
       cluster.rules = rules;
       int[] hellos = {0};
       Map<String, String> ids = new HashMap<>(); // by address
-      cluster.network.tap = frame -> {
-        if (frame.hasHello()) { hellos[0]++; ids.put(frame.getHello().getAddress(), frame.getHello().getMemberId()); }
-      };
+      cluster.network.tap =
+          frame -> {
+            if (frame.hasHello()) {
+              hellos[0]++;
+              ids.put(frame.getHello().getAddress(), frame.getHello().getMemberId());
+            }
+          };
       for (int i = 1; i <= size; i++) {
         cluster.start("n" + i, VirtualCluster.address("n1"));
         cluster.time.runFor(Duration.ofMillis(10));
@@ -74,8 +85,10 @@ public final class DetectionBench {
       faults.put("a process crashes, s", all -> crash(cluster, all.get(7)));
       faults.put("a host falls silent, s", all -> silence(cluster, all.subList(7, 8)));
       faults.put("so do its four neighbours, s", all -> silence(cluster, all.subList(5, 10)));
-      faults.put("a firewall forgets a busy connection, s", all -> forget(cluster, all.get(0), all.get(size / 2)));
- faults.put("half of the hosts are cut off, s", all -> cut(cluster, size / 2));
+      faults.put(
+          "a firewall forgets a busy connection, s",
+          all -> forget(cluster, all.get(0), all.get(size / 2)));
+      faults.put("half of the hosts are cut off, s", all -> cut(cluster, size / 2));
       faults.forEach(
           (what, fault) -> {
             figures.put(what, fault.applyAsDouble(inOrderOfIds(cluster, ids)));
@@ -86,7 +99,9 @@ public final class DetectionBench {
   }
 
   private static List<Node> inOrderOfIds(VirtualCluster cluster, Map<String, String> ids) {
-    return cluster.running().stream().sorted(Comparator.comparing(node -> ids.get(node.mesh.self().address()))).toList();
+    return cluster.running().stream()
+        .sorted(Comparator.comparing(node -> ids.get(node.mesh.self().address())))
+        .toList();
   }
 
   private static double crash(VirtualCluster cluster, Node victim) {
@@ -122,19 +137,33 @@ public final class DetectionBench {
   private static double cut(VirtualCluster cluster, int count) {
     Set<String> side = Set.copyOf(cluster.network.listening().subList(0, count));
     cluster.network.cut((from, to) -> side.contains(from) != side.contains(to));
-    return seconds(cluster.time.runUntil(Duration.ofMinutes(2), Duration.ofMillis(250),
-        () -> cluster.running().stream().allMatch(node -> node.mesh.peers().stream().noneMatch(
-            peer -> peer.state().reachable() && side.contains(peer.address()) != side.contains(node.mesh.self().address())))));
+    return seconds(
+        cluster.time.runUntil(
+            Duration.ofMinutes(2),
+            Duration.ofMillis(250),
+            () ->
+                cluster.running().stream()
+                    .allMatch(
+                        node ->
+                            node.mesh.peers().stream()
+                                .noneMatch(
+                                    peer ->
+                                        peer.state().reachable()
+                                            && side.contains(peer.address())
+                                                != side.contains(node.mesh.self().address())))));
   }
 
   private static void restore(VirtualCluster cluster) {
     String seed = cluster.running().get(0).mesh.self().address();
-    List.copyOf(cluster.nodes.values()).stream().filter(node -> node.gone).forEach(node -> cluster.start(node.id().name(), seed));
+    List.copyOf(cluster.nodes.values()).stream()
+        .filter(node -> node.gone)
+        .forEach(node -> cluster.start(node.id().name(), seed));
     cluster.time.runFor(Duration.ofSeconds(25));
   }
 
   private static double untilAllAgree(VirtualCluster cluster) {
-    return seconds(cluster.time.runUntil(Duration.ofMinutes(2), Duration.ofMillis(100), cluster::converged));
+    return seconds(
+        cluster.time.runUntil(Duration.ofMinutes(2), Duration.ofMillis(100), cluster::converged));
   }
 
   private static double seconds(Duration time) {

@@ -69,7 +69,9 @@ class LargeClusterTest {
       cluster.time.runFor(Duration.ofMillis(17));
     }
     converge(5);
-    assertThat(cluster.network.callers().values().stream().mapToInt(Set::size).sum()).as("pairs that have connected").isLessThan(120 * 30);
+    assertThat(cluster.network.callers().values().stream().mapToInt(Set::size).sum())
+        .as("pairs that have connected")
+        .isLessThan(120 * 30);
     cluster.time.runFor(Duration.ofSeconds(40));
     assertThat(cluster.running()).allMatch(node -> node.wire.connections() < 100);
     assertThat(changes()).containsOnly(PeerState.ALIVE);
@@ -97,7 +99,8 @@ class LargeClusterTest {
     assertThat(hellos.get() / 2).as("new connections").isLessThan(4 * JUST_LARGE);
     for (Node node : cluster.running()) {
       assertThat(node.wire.connections()).isLessThan(16);
-      assertThat(node.mesh.peers()).allMatch(peer -> peer.lastContact().isAfter(node.loop.world().now().minusSeconds(120)));
+      assertThat(node.mesh.peers())
+          .allMatch(peer -> peer.lastContact().isAfter(node.loop.world().now().minusSeconds(120)));
     }
   }
 
