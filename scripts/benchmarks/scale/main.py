@@ -13,6 +13,7 @@ import time
 from pathlib import Path
 
 from join_costs import costs_of_a_join
+from registrations import registrations
 from stage import BenchError, find, java, output, stage
 
 HERE = Path(__file__).resolve().parent
@@ -120,7 +121,7 @@ def one_round(commands: list[list[str]]) -> list[list[float]]:
         return [[float(value) for value in find(r"((?: +[\d.]+){6})$", text.readline()).split()] for text in outputs]
 
 
-PARTS = {"daemon": daemon, "clients": clients, "cut": cut, "memberlist": memberlist}
+PARTS = {"daemon": daemon, "clients": clients, "cut": cut, "memberlist": memberlist, "registrations": registrations}
 
 
 def main() -> None:
