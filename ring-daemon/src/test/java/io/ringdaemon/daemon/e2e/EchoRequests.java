@@ -16,8 +16,8 @@ import java.util.zip.CRC32;
 import org.awaitility.Awaitility;
 
 /**
- * Sends requests through the proxy at a port to clients/echo_server.py, and asserts that they
- * arrive unchanged. Uses sockets, because an HTTP client would normalize and repeat requests.
+ * Sends requests through the proxy at a port to echo_server.py, and asserts that they arrive
+ * unchanged. Uses sockets, because an HTTP client would normalize and repeat requests.
  *
  * @param folder where the servers run
  * @param prefix what the proxy removes from a path

@@ -31,6 +31,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -178,7 +179,8 @@ class MeshChurnTest {
                   MeshRules.CURRENT,
                   fanout,
                   new Vouchers(peers, fanout, MeshRules.CURRENT)),
-              0);
+              0,
+              Optional::empty);
       wire.bind("10.0.0.200", 7946, links::accepted);
       transport.introduce(new Member(self.getId(), new NodeLife("n200", 1_000), self.getAddress()));
       links.introduce(
