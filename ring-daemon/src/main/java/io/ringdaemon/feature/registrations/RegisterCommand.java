@@ -2,6 +2,7 @@ package io.ringdaemon.feature.registrations;
 
 import io.ringdaemon.client.Candidate;
 import io.ringdaemon.client.PoolTransport;
+import io.ringdaemon.client.internal.DaemonFinder;
 import io.ringdaemon.client.internal.HttpRegistrationApi;
 import io.ringdaemon.client.internal.RefusedException;
 import io.ringdaemon.client.internal.RegistrationRequest;
@@ -10,7 +11,6 @@ import io.ringdaemon.client.internal.Timing;
 import io.ringdaemon.daemon.checks.Probe;
 import io.ringdaemon.daemon.checks.Probes;
 import io.ringdaemon.daemon.config.HostName;
-import io.ringdaemon.daemon.config.HostPort;
 import io.ringdaemon.daemon.console.CliCommand;
 import io.ringdaemon.daemon.console.ClientCommand;
 import io.ringdaemon.daemon.console.CommandFailure;
@@ -27,7 +27,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -50,7 +49,8 @@ import picocli.CommandLine.Parameters;
           + " INSTANCE_ID in its environment. The instance owns keys while its port accepts"
           + " connections, or --check answers. After SIGTERM or Ctrl-C it first gives up its keys, and"
           + " COMMAND gets the signal a second later. Exits when COMMAND exits. Without COMMAND it"
-          + " registers a program that already runs, until it is stopped."
+          + " registers a program that already runs, until it is stopped. It waits for a daemon that is"
+          + " away or starting for $$RING_DAEMON_WAIT, such as 5m, or else for twice the --ttl."
     },
     footer = {
       "",
@@ -161,6 +161,7 @@ public final class RegisterCommand extends CliCommand {
               timing(),
               ids(),
               options,
+              daemonWait(),
               check.isPresent() || port.isPresent() ? "it hasn't answered yet" : "",
               failure -> say("Waiting: " + explain(failure, client).getMessage()));
     } catch (Renewer.NotRegisteredException failed) {
@@ -177,7 +178,11 @@ public final class RegisterCommand extends CliCommand {
                     + explain(why, client).getMessage());
           }
         });
-    Optional<Probe> probe = byUrl.or(() -> port.map(unused -> tcp(renewer)));
+    var published = new PublishedPort(renewer::address);
+    Optional<Probe> probe =
+        port.isEmpty()
+            ? byUrl
+            : Optional.of(byUrl.map(published::besides).orElseGet(published::isOpen));
     Optional<Candidate> candidate =
         lead ? Optional.of(candidate(renewer, client)) : Optional.empty();
     return new RegisteredProgram(ring, renewer, candidate, probe, command, ticker(), this::say)
@@ -209,6 +214,14 @@ public final class RegisterCommand extends CliCommand {
               }
               say("%s no longer leads the ring %s.".formatted(instance, ring));
             });
+  }
+
+  private static Optional<Duration> daemonWait() {
+    try {
+      return DaemonFinder.daemonWait(System.getenv());
+    } catch (IllegalArgumentException invalid) {
+      throw usage(Failures.message(invalid) + ".");
+    }
   }
 
   /** The ticker makes each pause, so none is left for the library. */
@@ -244,18 +257,6 @@ public final class RegisterCommand extends CliCommand {
     } catch (IllegalArgumentException invalid) {
       throw usage("Invalid --check: use a URL such as http://127.0.0.1:8000/ready.");
     }
-  }
-
-  /** Connects to the address that the ring shows, which can change when the daemon restarts. */
-  private static Probe tcp(Renewer renewer) {
-    Map<String, Probe> probes = new HashMap<>();
-    return limit -> {
-      String address = renewer.address();
-      return probes
-          .computeIfAbsent(address, it -> Probes.tcp(HostPort.parse(it).orElseThrow()))
-          .ask(limit)
-          .thenApply(failure -> failure.isEmpty() ? "" : failure + " (" + address + ")");
-    };
   }
 
   private Duration ttl() {

@@ -13,7 +13,6 @@ import io.scalecube.cluster.membership.MembershipProtocolImpl;
 import io.scalecube.cluster.metadata.MetadataStore;
 import io.scalecube.cluster.metadata.MetadataStoreImpl;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -21,7 +20,6 @@ import java.util.logging.Level;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Hooks;
 import reactor.core.publisher.Sinks;
@@ -155,32 +153,6 @@ final class Engine {
             gossip.stop();
             thread.dispose();
           });
-    }
-  }
-
-  /**
-   * Scalecube's thread for the membership protocol, which plans only ends of suspicions there. The
-   * worse this node's own health, the longer suspects have to answer.
-   */
-  private record PatientScheduler(Scheduler thread, HealthScore health) implements Scheduler {
-    @Override
-    public Disposable schedule(Runnable task, long delay, TimeUnit unit) {
-      return thread.schedule(task, delay * (1 + health.value()), unit);
-    }
-
-    @Override
-    public Disposable schedulePeriodically(Runnable task, long delay, long period, TimeUnit unit) {
-      return thread.schedulePeriodically(task, delay, period, unit);
-    }
-
-    @Override
-    public Disposable schedule(Runnable task) {
-      return thread.schedule(task);
-    }
-
-    @Override
-    public Worker createWorker() {
-      return thread.createWorker();
     }
   }
 
