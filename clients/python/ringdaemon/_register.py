@@ -22,7 +22,7 @@ from ._registrar import _HttpRegistrar
 from ._registration import Registration, _request_timeout
 from ._sharing import _Sharing
 
-_MAX_NUMBERED_IDS = 256  # as many registrations as a daemon takes
+_MAX_NUMBERED_IDS = 256
 _FIRST_HANDOVER_DELAY = 1.0  # seconds in which the peers learn of a newcomer, and begin to send it their writes
 
 

@@ -4110,7 +4110,7 @@ def _change_items(daemon: _Daemon, pool: str, method: str, body: Mapping[str, ob
 
 # ---- Registers this process at a daemon.
 
-_MAX_NUMBERED_IDS = 256  # as many registrations as a daemon takes
+_MAX_NUMBERED_IDS = 256
 _FIRST_HANDOVER_DELAY = 1.0  # seconds in which the peers learn of a newcomer, and begin to send it their writes
 
 
