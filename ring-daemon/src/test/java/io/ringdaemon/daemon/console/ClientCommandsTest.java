@@ -32,14 +32,11 @@ class ClientCommandsTest {
         200,
         "{'ring':'default','resignedId':'ring-1','epoch':7}");
     daemon.answer("GET /api/v1/rings/default/leader", 200, "{'leaderId':null}");
-    daemon.answer("GET /api/v1/rings/default/leader?index=7&wait=1s", 200, "{'leaderId':'ring-2'}");
+    daemon.answer(
+        "GET /api/v1/rings/default/leader?index=7&wait=1s", 200, "{'leaderId':'ring-2','epoch':8}");
 
     assertThat(ask("resign", "default"))
-        .isEqualTo(
-            new Outcome(
-                0,
-                "ring-1 stepped down. ring-2 is the leader now. ring-1 can take over again in 5 s.\n",
-                ""));
+        .isEqualTo(new Outcome(0, "ring-1 stepped down. ring-2 is the leader now.\n", ""));
     assertThat(ask("resign", "other").code()).isEqualTo(1);
   }
 
