@@ -130,6 +130,14 @@ class MonitoringIT {
           START,
           "a pool exists",
           () -> node.ask(create).isPresent() && node.status("/api/v1/pools/cameras") == 200);
+      HttpRequest.Builder stand =
+          node.to("/api/v1/elections/billing/candidates/one")
+              .header("Content-Type", "application/json")
+              .POST(HttpRequest.BodyPublishers.ofString("{\"incarnation\": \"1\"}"));
+      cluster.until(
+          START,
+          "an election exists",
+          () -> node.ask(stand).isPresent() && node.status("/api/v1/elections/billing") == 200);
       lint(node.page("/metrics"));
       int port = DaemonProcess.freePort();
       Process prometheus = prometheus(cluster, port);

@@ -296,7 +296,11 @@ class ThreeDaemonsIT {
               List.of(
                   "--join=127.0.0.1:" + one.gossipPort, "--set=memberlist.cluster_label=other"));
       islands.settled(List.of(two), START);
-      islands.until(START, "ACTIVE", () -> stranger.state("stranger").equals("ACTIVE"));
+      String instances = "/api/v1/rings/default/instances/"; // it gives nobody its tokens
+      islands.until(
+          START,
+          "ACTIVE",
+          () -> stranger.json(instances + "stranger").path("state").asString("").equals("ACTIVE"));
       ProcessBuilder join =
           new ProcessBuilder(
                   Path.of(System.getProperty("project.root"), "scripts/ring-daemon").toString(),
@@ -312,7 +316,7 @@ class ThreeDaemonsIT {
       double refused = one.metric(OTHER_LABEL);
       cluster.until(SOON, "it tries again", () -> one.metric(OTHER_LABEL) > refused);
       assertThat(one.instance("stranger")).isEmpty();
-      assertThat(stranger.instance("ring-1")).isEmpty();
+      assertThat(stranger.status(instances + "ring-1")).isEqualTo(404);
       assertThat(stranger.leader()).isEmpty();
       assertThat(stranger.page("/ring")).contains("label");
       two.terminate(); // leaves the ring to the other tests
