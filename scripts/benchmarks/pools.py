@@ -128,18 +128,20 @@ class Cameras:
         time.sleep(2)
 
     def measure(self, label: str, change: Callable[[], object], workers: int) -> None:
-        """Prints for how long each item that moves has no child."""
+        """Prints for how long each item that moves has no child, and when the last one runs again."""
         skipped = len(self.events.read_text().splitlines())
+        began = time.time_ns()
         change()
         self.settle(workers)
         stopped: dict[str, int] = {}
-        rests = []
+        rests, last_start = [], began
         for kind, item, nanos in map(str.split, self.events.read_text().splitlines()[skipped:]):
             if kind == "stop":
                 stopped[item] = int(nanos)
             else:
                 rests.append((int(nanos) - stopped.pop(item)) / 1e9)
-        print(f"{label:24}{len(rests):6}{statistics.median(rests):10.2f}{max(rests):10.2f}", flush=True)
+                last_start = max(last_start, int(nanos))
+        print(f"{label:24}{len(rests):6}{statistics.median(rests):10.2f}{max(rests):10.2f}{(last_start - began) / 1e9:18.2f}", flush=True)
 
 
 def hand_overs(events: pathlib.Path) -> None:
@@ -149,11 +151,13 @@ def hand_overs(events: pathlib.Path) -> None:
             cameras.hire()
         cameras.settle(5)
         time.sleep(WARM_UP / 2)
-        print(f"{'60 items, 5 workers':24}{'moved':>6}{'median s':>10}{'max s':>10}")
+        print(f"{'60 items, 5 workers':24}{'moved':>6}{'median s':>10}{'max s':>10}{'all run after, s':>18}")
         for worker in cameras.workers[:3]:
             cameras.measure("a sixth joins", cameras.hire, 6)
             cameras.measure("one gets SIGTERM", worker.terminate, 5)
-        cameras.measure("one is killed", cameras.workers[3].kill, 4)
+        for worker in cameras.workers[3:6]:
+            cameras.measure("one is killed", worker.kill, 4)
+            cameras.measure("a fifth joins", cameras.hire, 5)
     finally:
         stop(cameras.workers)
 
@@ -183,9 +187,9 @@ def successions(events: pathlib.Path) -> None:
     events.touch()
     try:
         print(f"{'the leader gets':16}{'runs':>6}{'median s':>10}{'max s':>10}")
-        for number, runs in (signal.SIGTERM, 20), (signal.SIGKILL, 3):
-            times = [succession(number) for _ in range(runs)]
-            print(f"{number.name:16}{runs:6}{statistics.median(times):10.2f}{max(times):10.2f}", flush=True)
+        for number in signal.SIGTERM, signal.SIGKILL:
+            times = [succession(number) for _ in range(20)]
+            print(f"{number.name:16}{len(times):6}{statistics.median(times):10.2f}{max(times):10.2f}", flush=True)
     finally:
         stop(candidates.values())
 
