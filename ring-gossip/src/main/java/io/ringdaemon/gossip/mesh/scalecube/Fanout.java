@@ -4,16 +4,16 @@ import io.ringdaemon.gossip.mesh.Mesh;
 import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.gossip.mesh.PeerState;
 import io.ringdaemon.gossip.mesh.peers.PeerTable;
+import io.ringdaemon.kv.Hashes;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.time.World;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.function.Predicate;
-import java.util.random.RandomGenerator;
 
 /**
  * Chooses the peers that get urgent news at once. In a small cluster these are all. In a large one
@@ -22,14 +22,12 @@ import java.util.random.RandomGenerator;
  * <p>If all of those were random, one message in twenty would miss some node. So the first is the
  * next peer in the order of names, and each node has one peer that is certain to tell it.
  *
- * <p>The random peers stay the same for 15 s, so that many news share a few connections.
+ * <p>The random peers stay the same for 15 s, and few of them change when members are added. So
+ * many news share a few connections.
  *
  * <p>Confined to the loop.
  */
 final class Fanout {
-  /** Most listed peers may be gone, so a random choice can take many attempts. */
-  private static final int MAX_ATTEMPTS = 1_000;
-
   private static final int FEW = 8;
 
   private static final long SAME_PEERS = Duration.ofSeconds(15).toNanos();
@@ -95,14 +93,13 @@ final class Fanout {
         chosen.add(peer.address());
       }
     }
-    RandomGenerator chance = new SplittableRandom(seed + world.nanoTime() / SAME_PEERS);
     int wanted = chosen.isEmpty() ? 0 : 3 + (int) Math.ceil(Math.log(peers.reachable()));
-    for (int i = 0; i < MAX_ATTEMPTS && chosen.size() < wanted; i++) {
-      Peer peer = all.get(chance.nextInt(all.size()));
-      if (eligible.test(peer)) {
-        chosen.add(peer.address());
-      }
-    }
+    long draw = Hashes.mixed(seed + world.nanoTime() / SAME_PEERS);
+    all.stream()
+        .filter(peer -> eligible.test(peer) && !chosen.contains(peer.address()))
+        .sorted(Comparator.comparingLong(peer -> Hashes.mixed(draw + peer.address().hashCode())))
+        .limit(Math.max(0, wanted - 1))
+        .forEachOrdered(peer -> chosen.add(peer.address()));
     return chosen;
   }
 }

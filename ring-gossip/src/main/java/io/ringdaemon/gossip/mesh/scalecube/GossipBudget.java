@@ -24,6 +24,7 @@ final class GossipBudget {
   static final int PER_SECOND = 500;
 
   private static final String HERE = ""; // the receiver is this node
+  private static final String RELAYS = "*";
 
   private final Recent<Sent> recent = new Recent<>();
   private double allowance = PER_SECOND;
@@ -38,6 +39,11 @@ final class GossipBudget {
   /** Whether this record wasn't sent to this peer lately. Notes it as sent to that peer only. */
   boolean isNewsTo(String to, SwimRecord record, long now) {
     return recent.add(Sent.of(to, record), now);
+  }
+
+  /** The same for all {@linkplain Fanout#relays relays} together. */
+  boolean isNewsToRelays(SwimRecord record, long now) {
+    return isNewsTo(RELAYS, record, now);
   }
 
   Verdict check(String to, SwimRecord record, long now) {

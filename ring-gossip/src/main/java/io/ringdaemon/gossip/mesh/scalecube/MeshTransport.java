@@ -448,13 +448,29 @@ final class MeshTransport implements Transport {
     }
     SwimRecords.of(swim).forEach(this::watch);
     if (swim.hasGossip()) {
-      gossip(to, withinBudget(to, swim.getGossip()));
+      receiversOfGossip(to, swim).forEach(one -> gossip(one, withinBudget(one, swim.getGossip())));
       delivery.written();
       return;
     }
     Frame frame = frame(SwimRecords.carried(swim));
     String receiver = frame.hasMembersDigest() ? receiverOfDigest(to) : to;
     links.send(receiver, Link.Lane.MEMBERSHIP, frame, delivery);
+  }
+
+  /**
+   * Scalecube has {@code chosen} another peer for each round, which would connect all nodes that
+   * start together. So the news of a join goes to the relays instead. It waits until this node has
+   * added the member and can vouch for it, or each relay would call that member.
+   */
+  private Set<String> receiversOfGossip(String chosen, Swim swim) {
+    if (!rules.fewConnections() || !fanout.many() || !SwimRecords.hasOnlyJoins(swim)) {
+      return Set.of(chosen);
+    }
+    boolean due =
+        SwimRecords.of(swim)
+            .filter(record -> records.reaches(record.getMember()))
+            .anyMatch(record -> budget.isNewsToRelays(record, world.nanoTime()));
+    return due ? fanout.relays(address -> true) : Set.of();
   }
 
   /** {@code chosen} is scalecube's random choice, which may also be a seed that is no member. */

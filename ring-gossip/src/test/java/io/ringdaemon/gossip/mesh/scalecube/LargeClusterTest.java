@@ -71,7 +71,7 @@ class LargeClusterTest {
     converge(5);
     assertThat(cluster.network.callers().values().stream().mapToInt(Set::size).sum())
         .as("pairs that have connected")
-        .isLessThan(120 * 30);
+        .isLessThan(120 * 20);
     cluster.time.runFor(Duration.ofSeconds(40));
     assertThat(cluster.running()).allMatch(node -> node.wire.connections() < 100);
     assertThat(changes()).containsOnly(PeerState.ALIVE);
