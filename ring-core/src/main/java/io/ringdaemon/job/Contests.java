@@ -72,7 +72,7 @@ final class Contests {
         && job.getRuns(0).getNode().equals(node)) {
       return Place.LOST_IT;
     }
-    if (!job.getRemoved() && JobRules.hasCrashed(job.getRuns(0))) {
+    if (!job.getRemoved() && job.getRuns(0).getCrashed()) {
       return Place.AFTER_CRASH;
     }
     return switch (owners.indexOf(node)) {

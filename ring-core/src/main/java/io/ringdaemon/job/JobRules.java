@@ -27,17 +27,15 @@ public final class JobRules {
   /** Events beyond these are dropped, the oldest first, so that the latest status arrives. */
   static final int MAX_UNDELIVERED = 6;
 
-  private static final String CRASHED = "Its \"ring-daemon job\" has died.";
-
   private JobRules() {}
 
   /** The end of a run whose holder has died, and whose processes have certainly ended. */
   public static JobRun crashed(JobRun run) {
-    return run.toBuilder().setState(State.LOST).setReason(CRASHED).build();
-  }
-
-  static boolean hasCrashed(JobRun run) {
-    return run.getState() == State.LOST && run.getReason().equals(CRASHED);
+    return run.toBuilder()
+        .setState(State.LOST)
+        .setCrashed(true)
+        .setReason("Its \"ring-daemon job\" has died.")
+        .build();
   }
 
   public static boolean isName(String name) {
