@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
       "Joins the pool NAME, and runs COMMAND once for each item that this worker gets. {} in an"
           + " argument stands for the item; POOL_ITEM, POOL_DATA and POOL_EPOCH are in the environment. A command"
           + " gets SIGTERM when its item moves, and has ended before the next one starts. If it keeps"
-          + " failing, the item pauses, and another worker tries the item. SIGTERM or Ctrl-C hands all items over."
+          + " failing, the item pauses, and then moves to another worker. SIGTERM or Ctrl-C hands all items over."
     },
     footer = {
       "",

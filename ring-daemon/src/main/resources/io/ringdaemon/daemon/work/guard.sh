@@ -156,7 +156,7 @@ while :; do
     ! none_left || runs "$program" || break
     [ "$late" = 0 ] || [ -z "$found" ] || kill -s KILL $found
   fi
-  sleep "0.$((now - began < 200 ? 0 : 1))2"
+  if [ "$((now - began))" -lt 200 ]; then sleep 0.02; else sleep 0.12; fi # most commands end within 2 s
 done
 
 [ "$elsewhere" = 0 ] || (eval "$GUARD_ELSEWHERE") || exit

@@ -104,6 +104,18 @@ class MonitoringIT {
     }
   }
 
+  /** Sends {@code json} to {@code path + below} until the first daemon shows {@code path}. */
+  private static void create(Cluster cluster, String method, String path, String below, String json)
+      throws Exception {
+    DaemonProcess node = cluster.nodes.get(0);
+    HttpRequest.Builder request =
+        node.to(path + below)
+            .header("Content-Type", "application/json")
+            .method(method, HttpRequest.BodyPublishers.ofString(json));
+    cluster.until(
+        START, path + " exists", () -> node.ask(request).isPresent() && node.status(path) == 200);
+  }
+
   @Test
   void prometheusFindsAllThatRulesAndDashboardAskFor() throws Exception {
     String[] features = {
@@ -122,22 +134,13 @@ class MonitoringIT {
           START,
           "a job has begun",
           () -> node.ask(begin).isPresent() && node.status("/api/v1/jobs/nightly") == 200);
-      HttpRequest.Builder create =
-          node.to("/api/v1/pools/cameras")
-              .header("Content-Type", "application/json")
-              .PUT(HttpRequest.BodyPublishers.ofString("{\"items\": [\"door\"]}"));
-      cluster.until(
-          START,
-          "a pool exists",
-          () -> node.ask(create).isPresent() && node.status("/api/v1/pools/cameras") == 200);
-      HttpRequest.Builder stand =
-          node.to("/api/v1/elections/billing/candidates/one")
-              .header("Content-Type", "application/json")
-              .POST(HttpRequest.BodyPublishers.ofString("{\"incarnation\": \"1\"}"));
-      cluster.until(
-          START,
-          "an election exists",
-          () -> node.ask(stand).isPresent() && node.status("/api/v1/elections/billing") == 200);
+      create(cluster, "PUT", "/api/v1/pools/cameras", "", "{\"items\": [\"door\"]}");
+      create(
+          cluster,
+          "POST",
+          "/api/v1/elections/billing",
+          "/candidates/one",
+          "{\"incarnation\": \"1\"}");
       lint(node.page("/metrics"));
       int port = DaemonProcess.freePort();
       Process prometheus = prometheus(cluster, port);

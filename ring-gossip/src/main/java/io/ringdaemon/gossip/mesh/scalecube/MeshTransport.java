@@ -458,9 +458,9 @@ final class MeshTransport implements Transport {
   }
 
   /**
-   * Scalecube has {@code chosen} another peer for each round, which would connect all nodes that
-   * start together. So the news of a join goes to the relays instead. It waits until this node has
-   * added the member and can vouch for it, or each relay would call that member.
+   * {@code chosen} is scalecube's choice, which differs in each round and would connect all nodes
+   * that start together. So the news of a join goes to the relays instead. It waits until this node
+   * has added the member and can vouch for it, or each relay would call that member.
    */
   private Set<String> receiversOfGossip(String chosen, Swim swim) {
     if (!rules.fewConnections() || !fanout.many() || !SwimRecords.hasOnlyJoins(swim)) {
