@@ -18,6 +18,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
@@ -299,6 +300,27 @@ class RoutingIT {
                 .firstValue("X-Ring-Leader-Id")
                 .orElseThrow()
                 .equals(node.leader()));
+  }
+
+  @Test
+  @Order(3) // it kills another daemon
+  void requestsMoveWithTheLeadWhenItsDaemonIsKilled() throws Exception {
+    EchoRequests proxy = recipes.haproxyToLeader(cluster.nodes, besideDaemons, false);
+    List<DaemonProcess> left = cluster.others(cluster.node("ring-1"));
+    cluster.until(
+        SOON,
+        "one of two leads",
+        () -> Set.of("ring-2", "ring-3").contains(String.valueOf(Cluster.agreedLeader(left))));
+    DaemonProcess old = cluster.node(Cluster.agreedLeader(left));
+    DaemonProcess next = left.get(1 - left.indexOf(old));
+    eventually(
+        "the leader's server answers",
+        () -> answers(proxy, 3).equals(Collections.nCopies(3, portOf(old))));
+    old.kill();
+    eventually(
+        "the next leader's server answers",
+        () -> answers(proxy, 3).equals(Collections.nCopies(3, portOf(next))));
+    assertThat(next.metric("ring_daemon_loop_failures_total")).isZero();
   }
 
   private static void awaitOwners(EchoRequests proxy, String ring) {
