@@ -247,14 +247,17 @@ class RoutingIT {
     }
   }
 
-  /** Starts servers at another daemon than that of the proxies, and waits until they are ACTIVE. */
+  /**
+   * Starts servers at the daemons that the proxies don't use, and waits until they are ACTIVE. Each
+   * has its own daemon, so that any host can be drained.
+   */
   private static List<Integer> register(Integer... ports) throws IOException {
     for (int i = 0; i < ports.length; i++) {
       String line =
           "exec ring-daemon register web --address=127.0.0.1 --port=%d --id=%1$d --weight=%d -- %s%1$d";
       servers.put(
           ports[i],
-          programs.start(cluster.node("ring-1"), line.formatted(ports[i], 1 + 2 * i, SERVER)));
+          programs.start(cluster.others(node).get(i), line.formatted(ports[i], 1 + 2 * i, SERVER)));
     }
     for (int port : ports) {
       cluster.until(
