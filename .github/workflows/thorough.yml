@@ -15,11 +15,11 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [tests, upgrades, seeds, nodes, mesh, size, daemons, lead, votes, paths, jobs, targets, routing, fuzz, interop, clients, packages, kube]
+        part: [tests, upgrades, seeds, nodes, mesh, size, daemons, referee, votes, paths, jobs, targets, routing, fuzz, interop, clients, packages, kube]
         include:
           - {part: votes, packages: faketime}
           - {part: paths, packages: faketime}
-          - {part: jobs, packages: faketime cron celery}
+          - {part: jobs, packages: faketime cron}
           - {part: targets, packages: faketime victoria-metrics}
           - {part: routing, packages: faketime bind9-dnsutils dnsmasq-base unbound}
           - {part: packages, packages: systemd-container dbus cron lintian}

@@ -28,35 +28,25 @@ def spread(hosts: list[Host]) -> None:
         check([job for job, _ in runs] == list(range(count)) and max(shares.values()) < count / 2 + 5, f"{count} jobs ran once: {dict(shares)}")
 
 
-def service(hosts: list[Host], name: str, failure: signal.Signals, options: list[str], command: list[str]) -> None:
-    journal = FOLDER / name
+def checked_service(hosts: list[Host]) -> None:
+    """A server that is frozen keeps its lease, so only its check can move it."""
+    journal = FOLDER / "web"
     journal.touch()
+    server = f"echo $0 $$ >>{journal}; exec {sys.executable} -m http.server"
     for host in hosts:
-        host.start(name, PROGRAM, "job", name, *options, "--", "sh", "-c", f'echo {host.name} $$ >>{journal}; exec "$@"', "sh", *command)
+        host.start("web", PROGRAM, "job", "web", "--check=http://127.0.0.1:8000/", "--", "sh", "-c", server, host.name)
 
     def starts() -> list[list[str]]:
         return [line.split() for line in journal.read_text().splitlines()]
 
     until("it starts", starts)
     time.sleep(8)
-    os.kill(int(starts()[0][1]), failure)
+    os.kill(int(starts()[0][1]), signal.SIGSTOP)
     took = until("it moves", lambda: len(starts()) > 1)
-    check(took < 10 and starts()[0][0] != starts()[1][0], f"{name} moved {took:.1f} s after {failure.name}")
-    second = next(host for host in hosts if host.name == starts()[1][0])
-    said = second.run(PROGRAM, "drain")
-    until("it moves again", lambda: len(starts()) > 2)
-    second.run(PROGRAM, "drain", "--undo")
-    time.sleep(5)
-    check("may be turned off" in said and len(starts()) == 3, f"{name} left a drained host, and stayed away")
-    third = next(host for host in hosts if host.name == starts()[2][0])
-    third.power_off()
-    took = until("it moves from the dead host", lambda: len(starts()) > 3)
-    check(took < 25, f"{name} moved {took:.1f} s after its host lost power")
+    check(took < 10 and starts()[0][0] != starts()[1][0], f"web moved {took:.1f} s after SIGSTOP")
     for host in hosts:
-        del host.commands[name]
-        host.stop(name, signal.SIGTERM)
-    third.repair()
-    leader(hosts)
+        del host.commands["web"]
+        host.stop("web", signal.SIGTERM)
 
 
 def cron(hosts: list[Host], minutes: int) -> None:
@@ -92,15 +82,14 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--minutes", type=int, default=30, help="of cron (30)")
     minutes = parser.parse_args().minutes
-    begin("cron", "celery")
+    begin("cron")
     hosts = [Host() for _ in range(3)]
     for host, ahead in zip(hosts, (-2, 0, 3), strict=True):
         host.set_clock(ahead)
         host.start_daemon(hosts, {"rings": {"jobs": {"leader_election": {"voters": [it.ip for it in hosts]}}}}, own_clock=True)
     leader(hosts)
     spread(hosts)
-    service(hosts, "beat", signal.SIGKILL, [], ["celery", "--broker=memory://", "beat"])
-    service(hosts, "web", signal.SIGSTOP, ["--check=http://127.0.0.1:8000/"], [sys.executable, "-m", "http.server"])
+    checked_service(hosts)
     cron(hosts, minutes)
     end()
 

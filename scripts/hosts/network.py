@@ -66,7 +66,7 @@ class Host:
 
     count = 0
 
-    def __init__(self) -> None:
+    def __init__(self, disk: str = "4m") -> None:
         Host.count += 1
         self.name = f"h{Host.count}"
         self.ip = f"10.99.0.{Host.count}"
@@ -76,7 +76,7 @@ class Host:
         self.network = self.write("network", "")
         self.commands: dict[str, list[str]] = {}
         self.processes: dict[str, subprocess.Popen[bytes]] = {}
-        shell(f"mount -t tmpfs -o size=4m disk {self.data}; unshare --net={self.network} true")
+        shell(f"mount -t tmpfs -o size={disk} disk {self.data}; unshare --net={self.network} true")
         shell(f"ip link add {self.name} up master switch type veth peer name eth0 netns {self.network}")
         self.run("sh", "-ec", f"ip link set lo up; ip link set eth0 up; ip address add {self.ip}/24 dev eth0")
         self.set_clock(0)
@@ -121,11 +121,23 @@ class Host:
         self.processes[name].send_signal(how)
         self.processes[name].wait(60)
 
-    def signal_all(self, number: int) -> None:
+    def signal_all(self, number: int) -> set[int]:
+        """Returns the IDs of the processes. It looks again until it finds no new one, because they may be starting others."""
+        signalled: set[int] = set()
+        while found := self.process_ids() - signalled:
+            signalled |= found
+            for pid in found:
+                with suppress(ProcessLookupError):
+                    os.kill(pid, number)
+        return signalled
+
+    def process_ids(self) -> set[int]:
+        found = set()
         for process in Path("/proc").glob("[0-9]*"):
             with suppress(OSError):
                 if (process / "ns/net").samefile(self.network):
-                    os.kill(int(process.name), number)
+                    found.add(int(process.name))
+        return found
 
     def drop(self, packets: str) -> None:
         """Drops arriving packets that match a rule of nftables."""

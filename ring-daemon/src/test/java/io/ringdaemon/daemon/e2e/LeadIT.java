@@ -294,21 +294,4 @@ class LeadIT {
         .contains("Waiting for the daemon. Can't reach")
         .contains("Gave up: Can't reach");
   }
-
-  @Test
-  void neverTwoAtOnceOverForcedChangesOfEachKindTwice() throws Exception {
-    ProcessBuilder command =
-        new ProcessBuilder(ROOT.resolve("scripts/lead-torture").toString(), "--changes", "12")
-            .redirectErrorStream(true)
-            .redirectOutput(folder.resolve("torture.log").toFile());
-    command.environment().put("LEAD_TORTURE_PATIENCE", "90"); // seconds, on a busy machine
-    Process torture = command.start();
-    try {
-      assertThat(torture.waitFor(8, TimeUnit.MINUTES)).isTrue();
-    } finally {
-      torture.destroy();
-    }
-    String said = Files.readString(folder.resolve("torture.log"));
-    assertThat(torture.exitValue()).as(said).isZero();
-  }
 }

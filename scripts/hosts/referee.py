@@ -1,0 +1,52 @@
+"""Tests from outside that work runs once, or somebody is told. Three hosts that "init" has set up run leaders, a pool, "once", "job", "lead"
+and a registered service, in Java, Python and Go. A seed draws faults and procedures of the manual. docs/dev/referee.md has the rules."""
+
+import argparse
+import random
+import sys
+import time
+
+from network import begin
+from referee_cluster import BrokenPromise, Cluster
+from referee_events import Events, draw_items, say
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(prog="scripts/hosts/run referee", description=__doc__)
+    parser.add_argument("--seed", type=int, default=random.randrange(1 << 31), help="default: any")
+    parser.add_argument("--minutes", type=float, default=30, help="after which no further event begins (30)")
+    parser.add_argument("--events", nargs="+", metavar="EVENT", help="only these, in this order")
+    parser.add_argument("--without", nargs="+", metavar="EVENT", default=[], help="never these")
+    parser.add_argument("--patience", type=int, default=4, help="of the voters; 4 suits a busy machine, and init leaves it at 1")
+    options = parser.parse_args()
+    chance, cluster = random.Random(options.seed), Cluster(options.patience)
+    events = Events(cluster, chance)
+    if unknown := {*(options.events or []), *options.without} - events.by_name.keys():
+        parser.error(f"no event {', '.join(unknown)}; there are: {' '.join(events.by_name)}")
+    begin("go", "javac", "su", "tc", own_clocks=False)
+    say(f"seed {options.seed}")
+    done = []
+    try:
+        cluster.start(draw_items(chance))
+        deadline = time.monotonic() + 60 * options.minutes
+        for name in options.events or events.draw(options.without):
+            if time.monotonic() > deadline:
+                break
+            say(name)
+            done.append(name)
+            events.by_name[name]()
+            cluster.recover()
+    except BrokenPromise as broken:
+        say(f"FAILED with seed {options.seed} after {' '.join(done) or 'the start'}:\n{broken}")
+        print("The daemons say:", *(cluster.problems() or ["healthy"]), sep="\n  ")
+        sys.exit(1)
+    finally:
+        cluster.stop_watching()
+    rules = cluster.rules
+    say(
+        f"all checks held through {len(done)} events and {sum(it.begins for it in rules.progress.values())} tasks. "
+        f"{rules.excused_meetings} met a frozen one after its lease. The longest rest without a warning took {rules.longest_silent_rest:.0f} s"
+    )
+
+
+main()

@@ -1,0 +1,226 @@
+"""The referee's cluster: three voters with all kinds of work, and what must be true of them once the faults have ended."""
+
+import json
+import threading
+import time
+from collections.abc import Callable
+from typing import Any
+
+from network import FOLDER
+from referee_host import PROGRAMS, RefereeHost, build_programs
+from referee_rules import Line, Rules, Work
+
+# For anything that must happen. It is far more than the product needs, because the machine may be busy.
+MAX_WAIT = 180
+BALLAST = "ballast"
+WORKS = {
+    "billing": Work(),  # an election
+    "web": Work(),  # the leader of a registered service
+    "user-17": Work(),  # a key of that service
+    "scheduler": Work(),  # job
+    "lead": Work(lease=3, keeps_epoch=True),
+    "backup": Work(period=10),  # job --every
+    "report": Work(period=10),  # once
+    "daily": Work(period=86400),  # once, in each application at its start
+}
+JOBS = ("scheduler", "backup", "report", "daily")
+Items = dict[str, str]  # the data of each item
+
+
+class BrokenPromise(Exception):
+    pass
+
+
+class Cluster:
+    def __init__(self, patience: int) -> None:
+        self._patience = patience
+        self.hosts: list[RefereeHost] = []
+        self.items: Items = {}
+        self.added_rings: list[str] = []
+        self.full_pools: dict[str, int] = {}  # how many items each pool of ballast has
+        self.rules = Rules()
+        self._rules_lock = threading.Lock()
+        self._watcher = threading.Thread(target=self._watch)
+        self._stopped = threading.Event()
+
+    def start(self, items: Items) -> None:
+        """As docs/getting-started.md does."""
+        build_programs()
+        for name, work in WORKS.items():
+            self.rules.expect(name, work, float("inf"))  # a rest counts only once the cluster has started
+        first, *others = self.hosts = [RefereeHost() for _ in range(3)]
+        self.run(first, "init", f"--dir={first.folder}", f"--node-name={first.name}", "--hosts=" + ",".join(it.ip for it in self.hosts))
+        self._run_daemon(first)
+        for host in others:
+            self.join(host, first)
+        self.set_list(first, items)
+        for host in self.hosts:
+            self.run_programs(host)
+        self.rules.expected = dict.fromkeys(self.rules.expected, time.time())
+        self._watcher.start()
+        self.recover()
+
+    def stop_watching(self) -> None:
+        self._stopped.set()
+        if self._watcher.is_alive():
+            self._watcher.join()
+
+    def join(self, host: RefereeHost, member: RefereeHost) -> None:
+        token = self.run(member, "init", "--print-token", f"--dir={member.folder}")
+        self.run(host, "init", "--join", f"--dir={host.folder}", f"--node-name={host.name}", typed=token)
+        self._run_daemon(host)
+
+    def _run_daemon(self, host: RefereeHost) -> None:
+        host.set_patience(self._patience)
+        for ring in self.added_rings:
+            host.add_ring(ring)
+        host.run_daemon()
+
+    def run_programs(self, host: RefereeHost) -> None:
+        for name, command in PROGRAMS.items():
+            host.run_program(name, command)
+
+    def set_list(self, host: RefereeHost, items: Items) -> None:
+        with self._rules_lock:
+            for name in self.items.keys() - items.keys():
+                self.rules.allow_rest(name)
+            for name in items:
+                self.rules.expect(name, Work(), float("inf"))
+        file = host.write("cameras.json", json.dumps([{"name": name, "url": data} if data else name for name, data in items.items()]))
+        self.run(host, "pool", "cameras", f"--items={file}")
+        self.items = items
+        with self._rules_lock:
+            self.rules.expected |= {name: min(self.rules.expected[name], time.time()) for name in items}
+
+    def run(self, host: RefereeHost, *words: str, typed: str = "") -> str:
+        """Repeats a refused command, as an operator does: in an election, the product refuses many."""
+        output = ""
+
+        def refusal() -> str:
+            nonlocal output
+            done = host.command(*words, typed=typed)
+            output = done.stdout
+            return f'"{" ".join(words)}" on {host.name} exits with {done.returncode}: {output}' if done.returncode else ""
+
+        self.wait_out(refusal)
+        return output
+
+    def wait_out(self, obstacle: Callable[[], str]) -> None:
+        """Waits until obstacle() names nothing."""
+        deadline = time.monotonic() + MAX_WAIT
+        while found := obstacle():
+            if time.monotonic() > deadline:
+                raise BrokenPromise(f"after {MAX_WAIT} s, {found}")
+            self.pause(1)
+        self.pause(0)
+
+    def pause(self, seconds: float) -> None:
+        time.sleep(seconds)
+        if self.rules.violations:
+            raise BrokenPromise("\n".join(self.rules.violations))
+
+    def freeze(self, stop: Callable[[], set[int]]) -> None:
+        """stop() freezes processes, and returns their IDs. repair() lets them continue."""
+        with self._rules_lock:
+            began = time.time()
+            self.rules.frozen(stop(), began)
+
+    def repair(self) -> None:
+        for host in self.hosts:
+            host.repair()
+        with self._rules_lock:
+            self.rules.thawed(time.time())
+
+    def holder(self, work: str) -> Line | None:
+        return self.rules.progress[work].latest
+
+    def leading_host(self) -> RefereeHost:
+        """The host whose daemon has led last."""
+        latest = self.holder("lead")
+        return next((host for host in self.hosts if latest and host.name == latest.host), self.hosts[0])
+
+    def await_work(self) -> None:
+        """All work must go on, whatever is down."""
+        since = time.time()
+        self.wait_out(lambda: self._resting(since))
+
+    def recover(self) -> None:
+        """Ends all faults. Then all work must go on, nothing may be lost, and all daemons must be healthy."""
+        self.repair()
+        since = time.time()
+        self.wait_out(lambda: self._exited() or self._resting(since) or next(filter(None, map(self._fault_of, self.hosts)), ""))
+
+    def problems(self) -> list[str]:
+        return [f"{host.name}: {problem}" for host in self.hosts for problem in problems_in(host.get("/health"))]
+
+    def _resting(self, since: float) -> str:
+        with self._rules_lock:
+            resting = self.rules.resting(since)
+        return "nobody works on " + ", ".join(resting) if resting else ""
+
+    def _exited(self) -> str:
+        for host in self.hosts:
+            for name in host.commands:
+                if (code := host.processes[name].poll()) is not None:
+                    raise BrokenPromise(f"{name} on {host.name} has exited with {code}")
+        return ""
+
+    def _fault_of(self, host: RefereeHost) -> str:
+        health = host.get("/health")
+        if not health or problems_in(health):
+            return f"{host.name} isn't healthy: {problems_in(health) or 'no answer'}"
+        fault = self._lost_list(host) or self._lost_run(host) or self._absent_program(host)
+        return fault and f"on {host.name}, {fault}"
+
+    def _lost_list(self, host: RefereeHost) -> str:
+        items = host.get("/pools/cameras").get("items", [])
+        shown = {it["item"]: json.loads(it["data"])["url"] if it.get("data") else "" for it in items}
+        if shown != self.items:
+            return f"the pool cameras has {shown} instead of {self.items}"
+        for pool, count in self.full_pools.items():
+            if not host.get(f"/pools/{pool}/items/{count - 1}"):
+                return f"the pool {pool} lacks its last item"
+        return ""
+
+    def _lost_run(self, host: RefereeHost) -> str:
+        for job in JOBS:
+            latest = self.holder(job)
+            runs = host.get(f"/jobs/{job}").get("runs", [])
+            if not latest or not any(run["host"] == latest.host and latest.epoch in (0, run["epoch"]) for run in runs):
+                return f"the job {job} lacks its latest run, that of {latest}"
+        return ""
+
+    def _absent_program(self, host: RefereeHost) -> str:
+        """Each program must take part again, or later faults would meet fewer and fewer."""
+        for path, field, per_host in (("/pools/cameras", "workers", 4), ("/elections/billing", "candidates", 3), ("/elections/web", "candidates", 3)):
+            members = host.get(path).get(field, [])
+            if len(members) != per_host * len(self.hosts):
+                return f"{path} has {len(members)} {field}: {members}"
+        return ""
+
+    def _watch(self) -> None:
+        try:
+            with open(FOLDER / "journal") as journal, open(FOLDER / "problems.log", "w", buffering=1) as log:
+                unfinished = ""
+                logged: list[str] = []
+                while not self._stopped.wait(1):
+                    answers = {host.name: health for host in self.hosts if (health := host.request("GET", "/health", timeout=1)[1])}
+                    problems = [f"{name}: {problem}" for name, health in answers.items() for problem in problems_in(health)]
+                    print(*(f"{time.strftime('%T')} {it}\n" for it in problems if it not in logged), sep="", end="", file=log)
+                    logged = problems
+                    with self._rules_lock:
+                        now = time.time()
+                        *lines, unfinished = (unfinished + journal.read()).split("\n")
+                        for line in lines:
+                            self.rules.read(Line.parse(line))
+                        self.rules.health(bool(answers) and not problems, now)
+        finally:
+            self.rules.violations.append("the referee has stopped watching")
+
+
+def problems_in(health: Any) -> list[str]:
+    """What "status" warns of, without two lasting warnings that would excuse every rest: the ballast has no workers, and a service that was
+    lost twice is failing for 10 minutes."""
+    parts = [health.get("node", {}), *health.get("rings", [])]
+    warnings = [problem["what"] for part in parts for problem in part.get("problems", []) if problem["level"] in ("warning", "critical")]
+    return [it for it in warnings if BALLAST not in it and it != "Jobs that are failing: scheduler."]

@@ -1,0 +1,309 @@
+"""What the referee does to its cluster: faults, and the procedures of the manual."""
+
+import itertools
+import os
+import random
+import re
+import signal
+import subprocess
+import time
+from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+
+from network import PROGRAM, ROOT
+from referee_cluster import BALLAST, BrokenPromise, Cluster, Items
+from referee_host import CROWD, PROGRAMS, RefereeHost
+
+MAX_POOL_ITEMS = 10_000
+MAX_ELECTIONS = 200
+MAX_JOBS = 10_000
+
+
+def say(text: str) -> None:
+    print(time.strftime("%T"), text)
+
+
+def draw_items(chance: random.Random) -> Items:
+    """About one for each worker. Data makes a pool large."""
+    with_data = chance.random() < 0.5
+    return {f"camera-{it}": f"rtsp://camera/{chance.randrange(2)}" if with_data else "" for it in chance.sample(range(16), 12)}
+
+
+class Events:
+    """Each event begins with a healthy cluster, and may leave faults behind for Cluster.recover."""
+
+    def __init__(self, cluster: Cluster, chance: random.Random) -> None:
+        self._cluster = cluster
+        self._chance = chance
+        self._rings_to_add = chance.sample(["cache", "jobs"], 2)
+        self._pool_numbers = itertools.count()
+        self._faults: list[Callable[[RefereeHost], None]] = [self._kill, self._freeze, self._cut, self._power_off]
+        self.by_name: dict[str, Callable[[], None]] = {
+            "kill": lambda: self._during(self._kill),
+            "freeze": lambda: self._during(self._freeze),
+            "cut": lambda: self._during(self._cut),
+            "lose-host": self.lose_host,
+            "blackout": self.blackout,
+            "kill-holders": self.kill_holders,
+            "freeze-holders": self.freeze_holders,
+            "wipe": self.wipe,
+            "restart": self.restart,
+            "deploy": self.deploy,
+            "resign": self.resign,
+            "upgrade": self.upgrade,
+            "drain": self.drain,
+            "rotate": self.rotate,
+            "replace-voter": self.replace_voter,
+            "add-ring": self.add_ring,
+            "replace-list": self.replace_list,
+            "fill": self.fill,
+            "crowd": self.crowd,
+        }
+
+    def draw(self, left_out: list[str]) -> Iterator[str]:
+        """All events in random order, again and again. "fill" lies in the first third, so that most others meet full tables."""
+        while True:
+            positions = {name: self._chance.random() / (3 if name == "fill" else 1) for name in self.by_name}
+            positions["upgrade"], positions["add-ring"] = sorted([positions["upgrade"], positions["add-ring"]])  # see upgrade()
+            yield from sorted(positions.keys() - left_out, key=positions.__getitem__)
+
+    def lose_host(self) -> None:
+        self._power_off(self._victim())
+        self._cluster.await_work()
+
+    def blackout(self) -> None:
+        for host in self._cluster.hosts:
+            self._power_off(host)
+
+    def kill_holders(self) -> None:
+        for host, program in self._holders():
+            say(f"  kills {program} on {host.name}")
+            host.stop(program)
+        self._cluster.await_work()
+
+    def freeze_holders(self) -> None:
+        for host, program in self._holders():
+            self._freeze_program(host, program)
+        self._cluster.await_work()
+
+    def wipe(self) -> None:
+        """Once the cluster says that it is healthy again, it must survive the loss of another host."""
+        host = self._victim()
+        self._power_off(host)
+        say(f"  wipes the disk of {host.name}")
+        host.wipe_disk()
+        self._cluster.recover()
+        others = [it for it in self._cluster.hosts if it is not host]
+        leading = self._cluster.leading_host()
+        self._power_off(leading if leading in others else self._chance.choice(others))
+        self._cluster.await_work()
+
+    def restart(self) -> None:
+        for host in self._rollout():
+            if self._chance.random() < 0.7:
+                host.restart_daemon()
+            else:
+                host.stop("daemon", signal.SIGTERM)
+                host.run_daemon()
+
+    def deploy(self) -> None:
+        for host in self._rollout():
+            for program in [it for it in PROGRAMS if it != "cron"]:
+                host.stop(program, signal.SIGTERM)
+                host.boot()
+
+    def resign(self) -> None:
+        for name in ("default", "billing", "web"):
+            self._cluster.run(self._victim(), "resign", name)
+            self._sometimes_a_fault()
+
+    def upgrade(self) -> None:
+        """Takes the hosts back to the latest release, and upgrades them again."""
+        if len(self._rings_to_add) < 2:
+            say("  is left out: the latest release would move the pools to the added ring")
+            return
+        released = ROOT / "scripts/released"
+        latest = subprocess.check_output([released, "--list"], text=True).split()[-1]
+        for launcher in (subprocess.check_output([released, latest], text=True).strip(), PROGRAM):
+            for host in self._rollout():
+                host.launcher = launcher
+                host.restart_daemon()
+
+    def drain(self) -> None:
+        host = self._victim()
+        self._cluster.run(host, "drain")
+        drained = time.time()
+        self._cluster.pause(3)
+        for work in self._cluster.rules.expected:
+            task = self._cluster.holder(work)
+            if task and task.host == host.name and self._cluster.rules.progress[work].last_active > drained + 1:
+                raise BrokenPromise(f"{work}: {task} works although its host may be turned off")
+        self._power_off(host)
+        self._cluster.await_work()
+        self._cluster.repair()
+        self._cluster.run(host, "drain", "--undo")
+
+    def rotate(self) -> None:
+        first, *others = hosts = self._shuffled_hosts()
+        token = re.findall(r"ring1-\S+", self._cluster.run(first, "rotate", "--begin", f"--dir={first.folder}"))[0]
+        for host in others:
+            self._sometimes_a_fault()
+            self._cluster.run(host, "rotate", "--accept", f"--dir={host.folder}", typed=token)
+        for host in hosts:
+            self._sometimes_a_fault()
+            self._cluster.run(host, "rotate", "--finish", f"--dir={host.folder}")
+
+    def replace_voter(self) -> None:
+        cluster, old, new = self._cluster, self._victim(), RefereeHost()
+        is_dead = self._chance.random() < 0.7
+        if is_dead:
+            self._power_off(old)
+        staying = [it for it in cluster.hosts if it is not old]
+        say(f"  replaces {old.name} with {new.name}")
+        cluster.join(new, staying[0])
+        cluster.hosts = [*staying, new]
+        cluster.run_programs(new)
+        for host in self._shuffled_hosts():
+            cluster.run(host, "voters", "default", f"--remove={old.ip}", f"--add={new.ip}", f"--config.file={host.config}")
+        if is_dead:
+            cluster.run(new, "forget", "--all-rings", old.name)
+            cluster.run(new, "forget", "web", "--all-unhealthy", "--yes")
+        else:
+            cluster.run(old, "drain")
+            for program in PROGRAMS:
+                old.stop(program, signal.SIGTERM)
+            cluster.run(old, "leave", "--for-good")
+            old.power_off()
+
+    def add_ring(self) -> None:
+        if not self._rings_to_add:
+            return self.restart()
+        ring = self._rings_to_add.pop()
+        say(f"  adds the ring {ring}")
+        self._cluster.added_rings.append(ring)
+        for host in self._rollout():
+            host.add_ring(ring)
+            host.restart_daemon()
+            self._cluster.pause(self._chance.uniform(10, 20))
+
+    def replace_list(self) -> None:
+        for _ in range(2):
+            self._cluster.set_list(self._victim(), draw_items(self._chance))
+            self._sometimes_a_fault()
+
+    def fill(self) -> None:
+        """Fills the tables of jobs, elections and pools until they refuse more. A full store must still let a list shrink, and be deleted."""
+        cluster, host = self._cluster, self._victim()
+
+        def add_job(number: int) -> bool:
+            return self._is_accepted(host, "POST", f"/jobs/{BALLAST}-{number}/begin?every=24h&now=true")
+
+        def add_election(number: int) -> bool:
+            path = f"/elections/{BALLAST}-{number}/candidates/referee"
+            joined = self._is_accepted(host, "POST", path + "?wait=0s", {"incarnation": "a", "seen": 0, "max": 0})
+            return joined and self._is_accepted(host, "DELETE", path + "?incarnation=a")
+
+        with ThreadPoolExecutor(200) as threads:
+            jobs = 0 if cluster.full_pools else sum(threads.map(add_job, range(MAX_JOBS)))
+            say(f"  has added {jobs} jobs and {sum(threads.map(add_election, range(MAX_ELECTIONS)))} elections")
+        count = MAX_POOL_ITEMS
+        while count > 100:
+            pool = f"{BALLAST}-{next(self._pool_numbers)}"
+            if self._is_accepted(host, "PUT", f"/pools/{pool}", {"items": [{"name": str(it), "data": os.urandom(190).hex()} for it in range(count)]}):
+                cluster.full_pools[pool] = count
+            else:
+                count //= 3
+        say(f"  has pools of {list(cluster.full_pools.values())} items")
+        smallest, *_, largest = sorted(cluster.full_pools, key=cluster.full_pools.__getitem__)
+        del cluster.full_pools[smallest]
+        for method, pool, body in (("PATCH", largest, {"remove": ["0"]}), ("DELETE", smallest, None)):
+            if not self._is_accepted(host, method, f"/pools/{pool}", body):
+                raise BrokenPromise(f"the full store refuses {method} of {pool}")
+
+    def crowd(self) -> None:
+        """The leader of an election freezes while far more candidates wait than it has seats."""
+        host = self._victim()
+        host.run_program("crowd", CROWD)
+        self._cluster.pause(12)
+        for frozen, program in self._holders("billing"):
+            self._freeze_program(frozen, program)
+        self._cluster.await_work()
+        del host.commands["crowd"]
+        host.stop("crowd")
+
+    def _is_accepted(self, host: RefereeHost, method: str, path: str, body: object = None) -> bool:
+        status = 0
+
+        def unavailable() -> str:
+            nonlocal status
+            status, answer = host.request(method, path, body, timeout=60)
+            return f"{method} {path} gets {status} {answer}" if status in (0, 503, 504) else ""
+
+        self._cluster.wait_out(unavailable)
+        return status < 300
+
+    def _holders(self, *works: str) -> list[tuple[RefereeHost, str]]:
+        """The programs that hold these works; by default the service, the command of "lead", both elections and some items."""
+        found = set()
+        for work in works or ("scheduler", "lead", "billing", "web", *self._chance.sample(sorted(self._cluster.items), 2)):
+            task = self._cluster.holder(work)
+            for host in [it for it in self._cluster.hosts if task and it.name == task.host]:
+                by_pid = {process.pid: name for name, process in host.processes.items()}
+                found.add((host, by_pid.get(task.pid) or {"scheduler": "service", "lead": "lead"}.get(work, "work")))
+        return sorted(found, key=lambda it: (it[0].name, it[1]))
+
+    def _rollout(self) -> Iterator[RefereeHost]:
+        """One host after the other, each when the last is ready."""
+        for host in self._shuffled_hosts():
+            say(f"  on {host.name}")
+            yield host
+            self._cluster.wait_out(lambda: next((f"{it.name} isn't ready" for it in self._cluster.hosts if not it.is_ready()), ""))
+            self._sometimes_a_fault()
+
+    def _sometimes_a_fault(self) -> None:
+        if self._chance.random() < 0.25:
+            self._during(self._chance.choice(self._faults))
+            self._cluster.repair()
+
+    def _during(self, fault: Callable[[RefereeHost], None]) -> None:
+        """For a time that is shorter than a lease, about as long, or longer."""
+        fault(self._victim())
+        self._cluster.pause(self._chance.choice([1, 12, 20]) + self._chance.uniform(0, 6))
+
+    def _kill(self, host: RefereeHost) -> None:
+        say(f"  kills the daemon of {host.name}")
+        host.stop("daemon")
+
+    def _power_off(self, host: RefereeHost) -> None:
+        say(f"  cuts the power of {host.name}")
+        host.power_off()
+
+    def _freeze(self, host: RefereeHost) -> None:
+        if self._chance.random() < 0.4:
+            self._freeze_program(host, "daemon")
+        else:
+            say(f"  freezes {host.name}")
+            self._cluster.freeze(lambda: host.signal_all(signal.SIGSTOP))
+
+    def _freeze_program(self, host: RefereeHost, program: str) -> None:
+        def stop() -> set[int]:
+            host.processes[program].send_signal(signal.SIGSTOP)
+            return {host.processes[program].pid}
+
+        say(f"  freezes {program} on {host.name}")
+        self._cluster.freeze(stop)
+
+    def _cut(self, host: RefereeHost) -> None:
+        other = self._chance.choice([it for it in self._cluster.hosts if it is not host])
+        dropped = self._chance.choice(["", "", f"ip saddr {other.ip}", "numgen random mod 100 lt 30"])
+        say(f"  drops {dropped or 'all packets'} at {host.name}")
+        if dropped:
+            host.drop(dropped)
+        else:
+            host.unplug()
+
+    def _victim(self) -> RefereeHost:
+        return self._chance.choice([self._cluster.leading_host(), self._cluster.leading_host(), *self._cluster.hosts])
+
+    def _shuffled_hosts(self) -> list[RefereeHost]:
+        return self._chance.sample(self._cluster.hosts, len(self._cluster.hosts))

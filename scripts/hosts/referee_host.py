@@ -1,0 +1,117 @@
+"""A host of the referee: a daemon that "init" has set up, and the programs that work with it."""
+
+import ctypes
+import http.client
+import json
+import os
+import shutil
+import signal
+import socket
+import subprocess
+from concurrent.futures import ThreadPoolExecutor
+from typing import Any
+
+from network import FOLDER, PROGRAM, ROOT, Host
+
+SOURCES = ROOT / "scripts/hosts/programs"
+BUILT = FOLDER / "programs"
+TASK = str(BUILT / "task")
+CLASS_PATH = ":".join(map(str, [BUILT, *(jar for name in ("ring-*", "protobuf-*") for jar in (ROOT / "ring-daemon/target/lib").glob(name))]))
+CRON = 'while sleep $((10 - $(date +%s) % 10)); do "$0" job backup --every=10s -- sh -c \'exec "$0" backup "$JOB_EPOCH" "$1"\' "$1" "$(date +%s%3N)"; done'
+
+PROGRAMS = {
+    "java": ["java", "-Xmx32m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", CLASS_PATH, "App"],
+    "python": ["env", f"PYTHONPATH={ROOT}/clients/python", "python3", "-B", str(SOURCES / "app.py")],
+    "go": [TASK],
+    "work": [PROGRAM, "work", "cameras", "--", "sh", "-c", 'exec "$0" "$POOL_ITEM" "$POOL_EPOCH"', TASK],
+    "service": [PROGRAM, "job", "scheduler", "--", "su", "nobody", "-s", "/bin/sh", "-c", f'exec {TASK} scheduler "$JOB_EPOCH"'],
+    "lead": [PROGRAM, "lead", "default", "--", "sh", "-c", 'exec "$0" lead "$LEADER_EPOCH"', TASK],
+    "cron": ["sh", "-c", CRON, PROGRAM, TASK],
+}
+CROWD = ["python3", "-B", str(SOURCES / "crowd.py")]
+
+
+def build_programs() -> None:
+    os.umask(0)  # the service runs as another user
+    (FOLDER / "locks").mkdir()
+    (FOLDER / "journal").touch()
+    subprocess.run(["go", "build", "-buildvcs=false", "-o", TASK], cwd=SOURCES / "go", check=True)
+    subprocess.run(["javac", "-Xlint:all,-try,-classfile", "-Werror", "-cp", CLASS_PATH, "-d", BUILT, SOURCES / "App.java"], check=True)
+    os.umask(0o022)
+
+
+class RefereeHost(Host):
+    def __init__(self) -> None:
+        super().__init__(disk="128m")
+        # Without a limit, the kernel takes any burst at once, and no connection ever has to wait.
+        self.run("tc", "qdisc", "add", "dev", "eth0", "root", "tbf", "rate", "100mbit", "burst", "256k", "latency", "50ms")
+        self.config = self.folder / "ring-daemon.yaml"
+        self.launcher = PROGRAM
+        # Only this thread enters the host's network, because "init" lets the daemon serve HTTP on loopback alone.
+        self._inside = ThreadPoolExecutor(1, initializer=self._enter_network)
+
+    def _enter_network(self) -> None:
+        with open(self.network) as namespace:
+            if ctypes.CDLL(None, use_errno=True).setns(namespace.fileno(), 0) != 0:
+                raise OSError(ctypes.get_errno(), "setns")
+
+    def _environment(self, role: str) -> list[str]:
+        return ["env", f"RING_DAEMON_TOKEN_FILE={self.folder}/{role}.token", f"REFEREE_FOLDER={FOLDER}", f"REFEREE_HOST={self.name}"]
+
+    def run_daemon(self) -> None:
+        self.start("daemon", "env", f"RUNTIME_DIRECTORY={self.folder}", self.launcher, "run", f"--config.file={self.config}")
+
+    def run_program(self, name: str, command: list[str]) -> None:
+        self.start(name, *self._environment("worker"), "RING_DAEMON_WAIT=10m", *command)
+
+    def restart_daemon(self) -> None:
+        """As "systemctl restart" does."""
+        self.stop("daemon", signal.SIGUSR1)
+        self.run_daemon()
+
+    def add_ring(self, name: str) -> None:
+        """At the top, where a tool that sorts keys would put "cache"."""
+        self.config.write_text(self.config.read_text().replace("\nrings:\n", f"\nrings:\n  {name}: {{}}\n"))
+
+    def set_patience(self, patience: int) -> None:
+        self.config.write_text(self.config.read_text().replace("    leader_election:\n", f"    leader_election:\n      patience: {patience}\n"))
+
+    def is_ready(self) -> bool:
+        return self.request("GET", "/ready", prefix="")[0] == 200
+
+    def wipe_disk(self) -> None:
+        for path in self.data.iterdir():
+            if path.is_dir():
+                shutil.rmtree(path)
+            else:
+                path.unlink()
+
+    def command(self, *words: str, typed: str = "") -> subprocess.CompletedProcess[str]:
+        """Runs ring-daemon as an operator."""
+        line = ["nsenter", f"--net={self.network}", *self._environment("operator"), PROGRAM, *words]
+        done = subprocess.run(line, input=typed, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=300, check=False)
+        with open(self.folder / "commands.log", "a") as log:
+            print("$ ring-daemon", *words, f"\n{done.stdout}exit code {done.returncode}", file=log)
+        return done
+
+    def request(self, method: str, path: str, body: object = None, timeout: float = 5, prefix: str = "/api/v1") -> tuple[int, Any]:
+        """Asks the API as an operator. Returns status and JSON; the status is 0 without an answer."""
+        connection = http.client.HTTPConnection("127.0.0.1", 7980)
+        connection.sock = self._inside.submit(socket.socket).result()
+        try:
+            headers = {"Authorization": "Bearer " + (self.folder / "operator.token").read_text().strip(), "Content-Type": "application/json"}
+            connection.sock.settimeout(timeout)
+            connection.sock.connect(("127.0.0.1", 7980))
+            connection.request(method, prefix + path, None if body is None else json.dumps(body), headers)
+            answer = connection.getresponse()
+            text = answer.read()
+            return answer.status, json.loads(text) if text and "json" in answer.getheader("Content-Type", "") else {}
+        except (OSError, http.client.HTTPException):
+            return 0, {}
+        finally:
+            connection.close()
+
+    def get(self, path: str) -> Any:
+        """The JSON of a successful answer, or an empty object."""
+        status, body = self.request("GET", path)
+        return body if status == 200 else {}

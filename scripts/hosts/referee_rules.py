@@ -1,0 +1,159 @@
+"""The referee's rules. They see only what the tasks write, what the referee has frozen, and whether the daemons say "healthy"."""
+
+from collections.abc import Iterable
+from dataclasses import dataclass, field
+from typing import NamedTuple
+
+STOP_TIME = 2
+# How long a process that was frozen may take to notice that its lease has ended.
+WAKE_TIME = 5
+# Covers an election, the start of a program, and a busy machine.
+REST_MARGIN = 15
+
+
+class Work(NamedTuple):
+    """Something that one task at a time must do: an item, the lead of an election, a service, or a periodic job."""
+
+    lease: float = 15
+    period: float = 0
+    # The command of "lead" has the epoch of its daemon, and so may start again with it.
+    keeps_epoch: bool = False
+
+    def max_rest(self) -> float:
+        overdue = self.period * 7 / 6 + 60  # docs/jobs-reference.md, "Statuses"
+        return (overdue if self.period else self.lease + STOP_TIME) + REST_MARGIN
+
+
+class Line(NamedTuple):
+    """A line of the journal.
+
+    The event is "begin", "meet" (a begin at which another task had the file lock), "step" or "end". "serve" says that a process owns a key,
+    which two may do at once. The epoch is 0 if the task has none. "asked" is when a periodic task asked for its turn.
+    """
+
+    at: float
+    event: str
+    work: str
+    epoch: int
+    host: str
+    pid: int
+    asked: float
+
+    @staticmethod
+    def parse(text: str) -> "Line":
+        at, event, work, epoch, host, pid, asked = text.split()
+        return Line(int(at) / 1000, event, work, int(epoch), host, int(pid), int(asked) / 1000)
+
+    def task(self) -> tuple[int, int, float]:
+        return self.pid, self.epoch, self.asked
+
+    def __str__(self) -> str:
+        return f"process {self.pid} on {self.host}" + (f" with epoch {self.epoch}" if self.epoch else "")
+
+
+class Freeze(NamedTuple):
+    began: float
+    ended: float = float("inf")
+
+
+@dataclass
+class Progress:
+    """Of one work. "unfinished" has the begins of the tasks that have neither ended nor lost their file lock by dying."""
+
+    latest: Line | None = None
+    unfinished: list[Line] = field(default_factory=list)
+    last_active: float = 0
+    begins: int = 0
+
+
+class Rules:
+    """Collects the broken promises in "violations". Lines must arrive in the order in which they were written."""
+
+    def __init__(self) -> None:
+        self.violations: list[str] = []
+        self.excused_meetings = 0
+        self.longest_silent_rest = 0.0
+        self.progress: dict[str, Progress] = {}
+        self.expected: dict[str, float] = {}  # since when each work must be done
+        self._works: dict[str, Work] = {}
+        self._freezes: dict[int, Freeze] = {}  # the latest of each process
+        self._last_warning = 0.0
+
+    def expect(self, name: str, work: Work, now: float) -> None:
+        self._works[name] = work
+        self.progress.setdefault(name, Progress())
+        self.expected.setdefault(name, now)
+
+    def allow_rest(self, name: str) -> None:
+        self.expected.pop(name, None)
+
+    def frozen(self, pids: Iterable[int], now: float) -> None:
+        self._freezes |= {pid: Freeze(now) for pid in pids}
+
+    def thawed(self, now: float) -> None:
+        self._freezes = {pid: Freeze(it.began, min(it.ended, now)) for pid, it in self._freezes.items()}
+
+    def read(self, line: Line) -> None:
+        if line.work not in self._works:
+            self._violate(line.work, f"{line} works on it, but it was never in a list")
+            return
+        progress = self.progress[line.work]
+        progress.last_active = max(progress.last_active, line.at)
+        if line.event in ("begin", "meet"):
+            self._begin(line, progress)
+        elif line.event == "end":
+            progress.unfinished = [it for it in progress.unfinished if it.task() != line.task()]
+        elif line.event == "step" and progress.latest and progress.latest.task() != line.task() and not self._is_waking(line.pid, line.at):
+            self._violate(line.work, f"{line} goes on after {progress.latest} has begun")
+
+    def health(self, all_healthy: bool, now: float) -> None:
+        """Takes one round of answers of the running daemons. The journal must have been read up to now."""
+        if not all_healthy:
+            self._last_warning = now
+        for name, since in self.expected.items():
+            work = self._works[name]
+            rest = now - max(since, self.progress[name].last_active, self._last_warning)
+            if not work.period:
+                self.longest_silent_rest = max(self.longest_silent_rest, rest)
+            if rest > work.max_rest():
+                self._violate(name, f"it has rested for more than {work.max_rest():.0f} s, and all daemons say that they are healthy")
+
+    def resting(self, since: float) -> list[str]:
+        """The works that haven't been done since then. Periodic ones count only if their period is shorter than a minute."""
+        return [name for name in self.expected if self._works[name].period < 60 and self.progress[name].last_active < since]
+
+    def _begin(self, line: Line, progress: Progress) -> None:
+        work, before = self._works[line.work], progress.latest
+        progress.begins += 1
+        if self._is_waking(line.pid, line.at) and before and 0 < line.epoch < before.epoch:
+            progress.unfinished.append(line)  # it was frozen between its grant and its first line
+            return
+        if line.event == "meet":
+            self._meet(line, progress.unfinished, work)
+        else:
+            progress.unfinished = []
+        if before and line.epoch:
+            restarted = work.keeps_epoch and (line.epoch, line.host) == (before.epoch, before.host)
+            if line.epoch <= before.epoch and not restarted:
+                self._violate(line.work, f"{line} begins after {before}")
+        # Each turn was granted between its request and its begin, so no delay explains two within less than a turn.
+        if before and work.period and line.at - min(before.asked, line.asked) < work.period * 5 / 6:
+            self._violate(line.work, f"{line} runs it {line.at - before.at:.1f} s after {before}, in the same period")
+        progress.latest = line
+        progress.unfinished.append(line)
+
+    def _meet(self, line: Line, others: list[Line], work: Work) -> None:
+        """The manual allows a meeting only with a frozen process whose lease has ended. A part of it may have passed before the freeze."""
+        if any(self._is_waking(it.pid, line.at) and line.at - self._freezes[it.pid].began > work.lease / 3 for it in others):
+            self.excused_meetings += 1
+        else:
+            self._violate(line.work, f"{line} begins while {' and '.join(map(str, others)) or 'another task'} has the file lock")
+
+    def _is_waking(self, pid: int, at: float) -> bool:
+        """Whether the process was frozen at that time, or shortly before."""
+        freeze = self._freezes.get(pid)
+        return freeze is not None and freeze.began <= at <= freeze.ended + WAKE_TIME
+
+    def _violate(self, work: str, text: str) -> None:
+        if (violation := f"{work}: {text}") not in self.violations:
+            self.violations.append(violation)

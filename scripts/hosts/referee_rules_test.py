@@ -1,0 +1,76 @@
+"""The referee must see each kind of broken promise, and excuse only what the manual does."""
+
+import unittest
+
+from referee_rules import Line, Rules, Work
+
+
+class RulesTest(unittest.TestCase):
+    def setUp(self) -> None:
+        self.rules = Rules()
+        self.rules.expect("billing", Work(), 0)
+
+    def write(self, at: float, event: str, epoch: int, pid: int, work: str = "billing", asked: float = 0) -> None:
+        self.rules.read(Line(at, event, work, epoch, f"h{pid}", pid, asked))
+
+    def assert_violated(self, words: str) -> None:
+        self.assertEqual(len(self.rules.violations), 1, self.rules.violations)
+        self.assertIn(words, self.rules.violations[0])
+
+    def test_a_successor_follows_an_end_or_a_death(self) -> None:
+        self.write(1, "begin", 1, pid=1)
+        self.write(2, "end", 1, pid=1)
+        self.write(3, "begin", 2, pid=2)
+        self.write(4, "begin", 3, pid=3)
+        self.assertEqual(self.rules.violations, [])
+
+    def test_two_tasks_meet(self) -> None:
+        self.write(1, "begin", 1, pid=1)
+        self.write(2, "meet", 2, pid=2)
+        self.assert_violated("has the file lock")
+
+    def test_a_frozen_task_may_be_met_after_its_lease_but_must_then_stop(self) -> None:
+        self.write(1, "begin", 1, pid=1)
+        self.rules.frozen([1], 2)
+        self.write(19, "meet", 2, pid=2)
+        self.rules.thawed(30)
+        self.write(30.1, "step", 1, pid=1)
+        self.assertEqual((self.rules.violations, self.rules.excused_meetings), ([], 1))
+        self.write(36, "step", 1, pid=1)
+        self.assert_violated("goes on after")
+
+    def test_a_frozen_task_is_met_during_its_lease(self) -> None:
+        self.write(1, "begin", 1, pid=1)
+        self.rules.frozen([1], 2)
+        self.write(4, "meet", 2, pid=2)
+        self.assert_violated("has the file lock")
+
+    def test_two_have_one_epoch(self) -> None:
+        self.write(1, "begin", 5, pid=1)
+        self.write(2, "begin", 5, pid=2)
+        self.assert_violated("begins after")
+
+    def test_an_epoch_goes_back(self) -> None:
+        self.write(1, "begin", 5, pid=1)
+        self.write(2, "begin", 4, pid=1)
+        self.assert_violated("begins after")
+
+    def test_only_a_delay_excuses_two_runs_in_a_period(self) -> None:
+        self.rules.expect("report", Work(period=12), 0)
+        self.write(9, "begin", 0, pid=1, work="report", asked=0)
+        self.write(12, "begin", 0, pid=2, work="report", asked=12)
+        self.assertEqual(self.rules.violations, [])
+        self.write(14, "begin", 0, pid=3, work="report", asked=12)
+        self.assert_violated("in the same period")
+
+    def test_work_may_rest_only_while_somebody_is_told(self) -> None:
+        self.write(1, "begin", 1, pid=1)
+        self.rules.health(False, 100)
+        self.rules.health(True, 130)
+        self.assertEqual(self.rules.violations, [])
+        self.rules.health(True, 135)
+        self.assert_violated("has rested")
+
+
+if __name__ == "__main__":
+    unittest.main()
