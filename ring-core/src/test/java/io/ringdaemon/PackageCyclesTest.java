@@ -27,7 +27,10 @@ final class PackageCyclesTest {
   @Test
   void theMainSourcesHaveNoCycle() throws IOException {
     for (Path file : SourceFiles.ofAllModules()) {
-      read(file.getFileName().toString(), Files.readString(file));
+      String source = Files.readString(file);
+      if (!source.contains("\n@Deprecated\n")) { // a class that has moved refers to its new place
+        read(file.getFileName().toString(), source);
+      }
     }
 
     assertThat(uses)

@@ -28,8 +28,13 @@ final class LeadershipPublisher {
   private volatile Leadership decider;
 
   LeadershipPublisher(Policy policy, @Nullable LeaderLock lock, String selfId, Instant now) {
+    this(rules(policy.word(), lock != null && !(lock instanceof Majority)), lock, selfId, now);
+  }
+
+  LeadershipPublisher(
+      Leadership.Rules rules, @Nullable LeaderLock lock, String selfId, Instant now) {
     this.majority = lock instanceof Majority votes ? votes : null;
-    this.rules = rules(policy.word(), lock != null && majority == null);
+    this.rules = rules;
     this.selfId = selfId;
     this.current = Leadership.nobody(rules, selfId, now);
     this.decider = current;

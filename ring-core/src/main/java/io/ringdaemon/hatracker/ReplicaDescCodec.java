@@ -4,7 +4,8 @@ import io.ringdaemon.kv.ProtobufLimit;
 import io.ringdaemon.kv.StoredMap;
 
 /** Converts the value of one cluster to protobuf and back, as Cortex and Mimir store it. */
-public final class ReplicaDescCodec implements StoredMap.ValueCodec<ReplicaDesc> {
+@SuppressWarnings("deprecation") // it was released as a Form
+public final class ReplicaDescCodec implements StoredMap.Form<ReplicaDesc> {
   public static final ReplicaDescCodec INSTANCE = new ReplicaDescCodec();
 
   private ReplicaDescCodec() {}

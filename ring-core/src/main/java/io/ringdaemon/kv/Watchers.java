@@ -3,6 +3,7 @@ package io.ringdaemon.kv;
 import io.ringdaemon.time.Loop;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
@@ -10,11 +11,21 @@ import java.util.function.Consumer;
  * change doesn't notice. Confined to the loop.
  */
 public final class Watchers<V> {
-  private final Loop loop;
+  private final Executor failures; // runs a task that throws what a watcher has thrown
   private final List<Consumer<V>> watchers = new ArrayList<>();
 
   public Watchers(Loop loop) {
-    this.loop = loop;
+    this.failures = loop::execute;
+  }
+
+  /**
+   * If a watcher throws, so does {@link #tell}, and later watchers aren't notified.
+   *
+   * @deprecated Use {@link #Watchers(Loop)}.
+   */
+  @Deprecated
+  public Watchers() {
+    this.failures = Runnable::run;
   }
 
   public KvStore.Watch add(Consumer<V> watcher) {
@@ -31,7 +42,7 @@ public final class Watchers<V> {
       try {
         watcher.accept(value);
       } catch (RuntimeException bug) {
-        loop.execute(
+        failures.execute(
             () -> {
               throw bug; // the loop counts and logs it
             });

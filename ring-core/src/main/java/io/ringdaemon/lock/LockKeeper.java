@@ -128,6 +128,25 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
   }
 
   /**
+   * Starts without saved locks.
+   *
+   * @deprecated Use the constructor with {@link SavedLocks}.
+   */
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester")
+  public LockKeeper(
+      World world,
+      KvStore store,
+      Key<LockTable> key,
+      NodeLife self,
+      Supplier<Ring> ring,
+      Supplier<Optional<Leadership>> leadership,
+      @Nullable Courier courier,
+      long maxMemory) {
+    this(world, store, key, self, ring, leadership, courier, maxMemory, SavedLocks.NONE);
+  }
+
+  /**
    * Starts to manage the locks at {@code key}.
    *
    * @param courier null if the store itself orders changes, as etcd and Consul do

@@ -59,7 +59,7 @@ public final class LeaderCommands<C extends Command, T> {
     assert world.loop().inside() : "outside the loop";
     long epoch = leadership.get().map(Leadership::epoch).orElse(0L);
     Request<C> request =
-        new Request<>(id.isEmpty() ? newId() : id, command, epoch, baseVersions, actor);
+        new Request<>(id.isEmpty() ? randomId() : id, command, epoch, baseVersions, actor);
     if (forwarder != null) {
       return forwarder.submit(request);
     }
@@ -96,10 +96,20 @@ public final class LeaderCommands<C extends Command, T> {
    * once, so that its result needn't be remembered.
    */
   public String retryId() {
-    return forwarder == null ? "" : newId();
+    return forwarder == null ? "" : randomId();
   }
 
-  private String newId() {
+  /**
+   * An id for a command that is sent again if nobody answers.
+   *
+   * @deprecated Use {@link #retryId}.
+   */
+  @Deprecated
+  public String newId() {
+    return randomId();
+  }
+
+  private String randomId() {
     HexFormat hex = HexFormat.of();
     return hex.toHexDigits(world.chance().nextLong()) + hex.toHexDigits(world.chance().nextLong());
   }

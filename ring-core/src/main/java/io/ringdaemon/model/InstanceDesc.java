@@ -160,8 +160,18 @@ public final class InstanceDesc implements EntryMap.Entry<InstanceDesc> {
   /** The longest id, in characters. The shortest has one. */
   public static final int MAX_ID = 1_024;
 
+  /**
+   * @deprecated Use {@link #MAX_ID}.
+   */
+  @Deprecated public static final int LONGEST_ID = MAX_ID;
+
   /** Most tokens of an instance. */
   public static final int MAX_TOKENS = 16_384;
+
+  /**
+   * @deprecated Use {@link #MAX_TOKENS}.
+   */
+  @Deprecated public static final int MOST_TOKENS = MAX_TOKENS;
 
   private final EntryBody body;
   private final long timestamp;

@@ -116,6 +116,16 @@ public final class PoolLimits {
         : Optional.empty();
   }
 
+  /**
+   * Why a list of items without data is too long; empty if it isn't.
+   *
+   * @deprecated Use {@link #tooLong(int, long)}.
+   */
+  @Deprecated
+  public static Optional<String> tooLong(List<String> items) {
+    return tooLong(items.size(), items.stream().mapToLong(PoolLimits::bytes).sum());
+  }
+
   /** Whether a list can be kept in its pool's entry, as the first release with pools keeps all. */
   static boolean fitsInline(ItemList list) {
     return list.names().size() <= MAX_INLINE_ITEMS
