@@ -54,6 +54,7 @@
     <awaitility.version>4.3.0</awaitility.version>
     <consulapi.version>1.4.5</consulapi.version>
     <jsonschema.version>3.0.8</jsonschema.version>
+    <japicmp.version>0.27.0</japicmp.version>
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <googlejavaformat.version>1.28.0</googlejavaformat.version>
@@ -371,6 +372,17 @@
         <groupId>com.networknt</groupId>
         <artifactId>json-schema-validator</artifactId>
         <version>${jsonschema.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.siom79.japicmp</groupId>
+        <artifactId>japicmp</artifactId>
+        <version>${japicmp.version}</version>
+        <exclusions>
+          <exclusion> <!-- only for reports in XML -->
+            <groupId>org.glassfish.jaxb</groupId>
+            <artifactId>jaxb-runtime</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <!-- Only with the profile "browser". Of axe-core's jar only its script is used. -->
       <dependency>

@@ -32,6 +32,11 @@
       <artifactId>assertj-core</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>com.github.siom79.japicmp</groupId>
+      <artifactId>japicmp</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency> <!-- benchmarks -->
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
