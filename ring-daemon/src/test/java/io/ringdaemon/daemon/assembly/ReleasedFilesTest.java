@@ -9,11 +9,13 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Configurations of other programs find the names that a release gave them: systemd units with
- * their paths and variables, the Lua file's names, alerts, environment variables and headers.
- * ring-daemon/src/package-tests/test checks where the package installs its files.
+ * their paths and variables, the Lua file's names, alerts, environment variables, headers and the
+ * chart's values. ring-daemon/src/package-tests/test checks where the package installs its files.
  */
 final class ReleasedFilesTest {
   private static final Path ROOT = Path.of(System.getProperty("project.root"));
@@ -51,7 +53,20 @@ final class ReleasedFilesTest {
         }
       }
     }
+    addChartValues(
+        "", JsonMapper.shared().readTree(ROOT.resolve("docs/kubernetes/chart/values.schema.json")));
     Released.assertKept("files.txt", current);
+  }
+
+  /** Helm refuses a value that the schema lacks, and one of another type. */
+  private void addChartValues(String parent, JsonNode schema) {
+    schema
+        .path("properties")
+        .forEachEntry(
+            (name, value) -> {
+              current.add("chart value " + parent + name + " " + value.path("type").asString());
+              addChartValues(parent + name + ".", value);
+            });
   }
 
   /** Adds the first group of each match in the file. */

@@ -138,12 +138,12 @@ final class ReleasedHosts implements AutoCloseable {
     daemons.add(Startup.start(ConfigSources.of(config).resolve(Map.of()), false));
   }
 
-  JsonNode read(String name) {
-    return JsonMapper.shared().readTree(saved.resolve(name));
+  JsonNode read(String name) throws IOException {
+    return JsonMapper.shared().readTree(relocated(Files.readString(saved.resolve(name))));
   }
 
   /** Waits until "one" answers as it did before it was stopped. */
-  void awaitSavedAnswers() {
+  void awaitSavedAnswers() throws IOException {
     read("answers.json")
         .forEachEntry(
             (path, answer) ->

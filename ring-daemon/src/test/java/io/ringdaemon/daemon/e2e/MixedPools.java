@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import java.io.IOException;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,6 +23,9 @@ import tools.jackson.databind.JsonNode;
  * </ul>
  *
  * The ring also has {@code library}: the present Python client, whatever its daemon's version.
+ *
+ * <p>If the release has elections, the same two also work in the large pool {@code streams}, and
+ * stand for the ring's leader. The test itself leads the election {@code billing}.
  */
 final class MixedPools implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofMinutes(2);
@@ -29,10 +33,10 @@ final class MixedPools implements AutoCloseable {
 
   /** A file lock shows whether another command still works on the item. */
   private static final String WORK =
-      "exec '%s' work cameras --id=%s --lease=3m -- sh -c 'exec 9>$POOL_ITEM.lock;"
-          + " flock -n 9 || touch twice; echo $POOL_EPOCH $$ >$POOL_ITEM.run; exec sleep 3600'";
+      "exec '%s' work %s --id=%s --lease=3m -- sh -c 'exec 9>$POOL_ITEM.lock; flock -n 9 || touch twice;"
+          + " echo $POOL_EPOCH $$ $POOL_DATA >$POOL_ITEM.run; exec sleep 3600'";
 
-  private static final String REGISTER = "exec '%s' register cache --id=%s -- sleep 3600";
+  private static final String REGISTER = "exec '%s' register cache --id=%s %s -- sleep 3600";
 
   private static final String LIBRARY =
       "PYTHONPATH='%s/clients/python' exec python3 -B -c 'import ringdaemon, time;"
@@ -43,24 +47,60 @@ final class MixedPools implements AutoCloseable {
   private final Path released;
   private final Programs programs;
   private final List<Process> replaced = new ArrayList<>();
+  private final boolean hasElections;
+  private final List<String> pools;
+  private long seen; // the last version of the election "billing"
+  private long term; // the epoch in which the test leads it
 
-  MixedPools(Cluster cluster, Path folder, Path released) throws IOException {
+  MixedPools(Cluster cluster, Path folder, Path released, boolean hasElections) throws IOException {
+    this.hasElections = hasElections;
+    this.pools = hasElections ? List.of("cameras", "streams") : List.of("cameras");
     this.cluster = cluster;
     this.folder = Files.createDirectory(folder.resolve("pools"));
     this.released = released;
     this.programs = new Programs(cluster, this.folder);
   }
 
-  /** Creates the pool, and starts all commands with the released program. */
+  /** Creates the pools, and starts all commands with the released program. */
   void start() throws IOException {
     DaemonProcess one = cluster.node("one");
-    String create = "'%s' pool cameras --count=%d".formatted(released, ITEMS);
-    cluster.until(LIMIT, "the pool exists", () -> programs.run(one, create).startsWith("0 "));
-    programs.start(one, WORK.formatted(released, "kept"));
-    programs.start(one, REGISTER.formatted(released, "kept"));
+    create("cameras --count=" + ITEMS);
+    if (hasElections) { // data makes a pool large
+      Files.writeString(folder.resolve("streams.csv"), "name,port\na,1\nb,2\nc,3\nd,4\n");
+      create("streams --items=streams.csv");
+      term = cluster.await(LIMIT, "the test leads", this::renewTerm, epoch -> epoch > 0);
+    }
+    startCommands(one, released, "kept");
     programs.start(one, LIBRARY.formatted(Programs.ROOT));
     replace("two", released);
     check();
+  }
+
+  private void create(String arguments) {
+    String line = "'%s' pool %s".formatted(released, arguments);
+    cluster.until(LIMIT, line, () -> programs.run(cluster.node("one"), line).startsWith("0 "));
+  }
+
+  private List<Process> startCommands(DaemonProcess node, Path program, String id)
+      throws IOException {
+    List<Process> started = new ArrayList<>();
+    for (String pool : pools) {
+      started.add(programs.start(node, WORK.formatted(program, pool, id)));
+    }
+    started.add(
+        programs.start(node, REGISTER.formatted(program, id, hasElections ? "--lead" : "")));
+    return started;
+  }
+
+  /** Returns the epoch in which the test leads, or 0. */
+  private long renewTerm() throws InterruptedException {
+    DaemonProcess one = cluster.node("one");
+    String body = "{\"incarnation\": \"1\", \"seen\": %d, \"lease\": \"10m\"}".formatted(seen);
+    String path = "/api/v1/elections/billing/candidates/test?wait=0s";
+    var response = one.ask(one.to(path).POST(BodyPublishers.ofString(body))).orElseThrow();
+    JsonNode answer = DaemonProcess.JSON.readTree(response.body());
+    seen = answer.path("version").asLong(seen);
+    return answer.at("/hold/leader").asLong(0);
   }
 
   /** If {@code host} is that of the processes {@code replaced}, starts those of {@code program}. */
@@ -73,32 +113,54 @@ final class MixedPools implements AutoCloseable {
       programs.result(before);
     }
     replaced.clear();
-    for (String line : List.of(WORK, REGISTER)) {
-      replaced.add(programs.start(cluster.node(host), line.formatted(program, "replaced")));
-    }
+    replaced.addAll(startCommands(cluster.node(host), program, "replaced"));
   }
 
   void check() {
     for (DaemonProcess node : cluster.nodes) {
-      cluster.until(LIMIT, node.name + " shows both workers with their shares", () -> works(node));
+      for (String pool : pools) {
+        cluster.until(LIMIT, node.name + " shows both workers of " + pool, () -> works(node, pool));
+      }
       cluster.until(
           LIMIT,
           node.name + " shows all registered processes",
           () -> serving(node, "cache").equals(List.of("kept", "library", "replaced")));
     }
+    if (hasElections) {
+      checkElections();
+    }
     assertThat(folder.resolve("twice")).as(cluster::logs).doesNotExist();
   }
 
-  /** Whether a command runs for each item, with the epoch that {@code node} shows. */
-  private boolean works(DaemonProcess node) throws IOException, InterruptedException {
-    JsonNode pool = node.json("/api/v1/pools/cameras");
+  private void checkElections() {
+    for (DaemonProcess node : cluster.nodes) {
+      cluster.until(
+          LIMIT,
+          node.name + " shows that the first term of billing goes on",
+          () ->
+              renewTerm() == term
+                  && node.json("/api/v1/elections/billing").at("/leader/epoch").asLong(0) == term);
+      cluster.until(
+          LIMIT,
+          node.name + " shows a leader and another candidate of cache",
+          () -> {
+            JsonNode election = node.json("/api/v1/elections/cache");
+            return election.path("leader").isObject() && election.path("candidates").size() == 2;
+          });
+    }
+  }
+
+  /** Whether a command runs for each item, with the epoch and the data that {@code node} shows. */
+  private boolean works(DaemonProcess node, String name) throws IOException, InterruptedException {
+    JsonNode pool = node.json("/api/v1/pools/" + name);
     for (JsonNode item : pool.path("items")) {
       Path file = folder.resolve(item.path("item").asString() + ".run");
-      String[] epochAndPid =
-          (Files.exists(file) ? Files.readString(file) : "").strip().split(" ", -1);
-      if (epochAndPid.length < 2
-          || !item.path("epoch").asString("").equals(epochAndPid[0])
-          || ProcessHandle.of(Long.parseLong(epochAndPid[1])).isEmpty()) {
+      String[] epochPidAndData =
+          ((Files.exists(file) ? Files.readString(file) : "").strip() + " ").split(" ", 3);
+      if (epochPidAndData.length < 3
+          || !item.path("epoch").asString("").equals(epochPidAndData[0])
+          || ProcessHandle.of(Long.parseLong(epochPidAndData[1])).isEmpty()
+          || !item.path("data").asString("").equals(epochPidAndData[2].strip())) {
         return false;
       }
     }

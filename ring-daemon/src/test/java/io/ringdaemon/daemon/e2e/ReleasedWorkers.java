@@ -16,7 +16,8 @@ import tools.jackson.databind.JsonNode;
 /**
  * Programs that register in the ring {@code clients} and work in the pool of that name, with the
  * client libraries of a release. Each has its language as its ID, and prints the item and the epoch
- * of each task that it starts.
+ * of each task that it starts. If the release has elections, each first runs a job once, and leads
+ * an election for a moment.
  */
 final class ReleasedWorkers implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofMinutes(4); // Go may compile its library first
@@ -27,6 +28,7 @@ final class ReleasedWorkers implements AutoCloseable {
 
       public class Work {
         public static void main(String[] none) throws Exception {
+          %s
           Registration.builder("clients").id("java").onHandover(change -> {}).register().ready();
           Worker.work("clients", item -> {
             System.out.println(item.name() + " " + item.epoch());
@@ -45,6 +47,7 @@ final class ReleasedWorkers implements AutoCloseable {
           while item.held():
               time.sleep(0.1)
 
+      %s
       ringdaemon.register("clients", id="python", on_handover=lambda change: None).ready()
       ringdaemon.work("clients", task)
       """;
@@ -57,6 +60,7 @@ final class ReleasedWorkers implements AutoCloseable {
 
       func main() {
         ctx := context.Background()
+        %s
         me, err := ringdaemon.Register(ctx, "clients", ringdaemon.RegisterOptions{ID: "go"})
         if err != nil || me.Ready(ctx) != nil {
           log.Fatal("not ready: ", err)
@@ -67,6 +71,38 @@ final class ReleasedWorkers implements AutoCloseable {
           return nil
         }, ringdaemon.WorkOptions{}))
       }
+      """;
+
+  private static final String JAVA_LEADS =
+      """
+      Once.run("java", java.time.Duration.ofHours(1), () -> System.out.println("once"));
+      try (Candidate me = Candidate.of("java").start()) {
+        while (!me.held()) Thread.sleep(100);
+        System.out.println("led");
+      }
+      """;
+
+  private static final String PYTHON_LEADS =
+      """
+      ringdaemon.once("python", lambda: print("once"), every=3600)
+      with ringdaemon.Leader("python") as me:
+          while not me.held():
+              time.sleep(0.1)
+          print("led")
+      """;
+
+  private static final String GO_LEADS =
+      """
+      ringdaemon.Once(ctx, "go", 3600e9, func(context.Context) error {
+        fmt.Println("once")
+        return nil
+      }, ringdaemon.OnceOptions{})
+      term, resign := context.WithCancel(ctx)
+      ringdaemon.Lead(term, "go", func(context.Context, *ringdaemon.Term) error {
+        fmt.Println("led")
+        resign()
+        return nil
+      }, ringdaemon.LeadOptions{})
       """;
 
   private final Cluster cluster;
@@ -83,15 +119,24 @@ final class ReleasedWorkers implements AutoCloseable {
   }
 
   /** Starts the programs with the libraries of a built checkout. */
-  void start(Path checkout) throws IOException {
+  void start(Path checkout, boolean hasElections) throws IOException {
     String create = "ring-daemon pool clients --count=3";
     cluster.until(LIMIT, "the pool exists", () -> programs.run(node, create).startsWith("0 "));
-    Files.writeString(folder.resolve("Work.java"), JAVA);
-    Files.writeString(folder.resolve("work.py"), PYTHON);
-    Files.writeString(folder.resolve("main.go"), GO);
+    Files.writeString(folder.resolve("Work.java"), JAVA.formatted(hasElections ? JAVA_LEADS : ""));
+    Files.writeString(
+        folder.resolve("work.py"), PYTHON.formatted(hasElections ? PYTHON_LEADS : ""));
+    Files.writeString(folder.resolve("main.go"), GO.formatted(hasElections ? GO_LEADS : ""));
     workers.put("java", programs.start(node, ReleasedClients.java(checkout, "Work.java")));
     workers.put("python", programs.start(node, ReleasedClients.python(checkout, "work.py")));
     workers.put("go", programs.start(node, ReleasedClients.go(checkout)));
+    if (hasElections) {
+      for (Process program : workers.values()) {
+        cluster.until(
+            LIMIT,
+            "a released client has run a job and led",
+            () -> programs.output(program).lines().toList().containsAll(List.of("once", "led")));
+      }
+    }
   }
 
   /** Waits until each program is ACTIVE, and has started the task of one item. */

@@ -33,8 +33,8 @@ import tools.jackson.databind.JsonNode;
  * Upgrades three daemons one by one from a release to the present code, and back. Releases after
  * version 1 run with voters and jobs. Those that have {@code init} also announce their restarts,
  * and exchange join tokens with the present code. Those that have pools also run workers and
- * registered processes. A later release can be given with {@code -Dreleased=FILE}: its archive or
- * its launcher.
+ * registered processes, and those that have elections also candidates and a large pool. A later
+ * release can be given with {@code -Dreleased=FILE}: its archive or its launcher.
  */
 @Tag("slow")
 @Tag("release")
@@ -77,6 +77,13 @@ class UpgradeIT {
           "owners cache key", 0,
           "voters", 0);
 
+  private static final Map<String, Integer> ELECTION_COMMANDS =
+      Map.of(
+          "leader billing", 0,
+          "resign cache", 0,
+          "resign nobody", 1,
+          "pool streams", 0);
+
   /** What {@link #state} shows after {@link #change}. */
   private static final Pattern STORED =
       Pattern.compile(
@@ -98,6 +105,8 @@ class UpgradeIT {
   private boolean hasJobsAndVoters;
   private boolean hasInitAndRestarts;
   private boolean hasPoolsAndRegistrations;
+  private boolean hasElectionsAndLargePools;
+  private boolean hasStamps;
 
   private static Map<String, Integer> freePorts() {
     return HOSTS.stream().collect(Collectors.toMap(host -> host, host -> FreePorts.one()));
@@ -164,10 +173,12 @@ class UpgradeIT {
     hasJobsAndVoters = has(release, "jobs");
     hasInitAndRestarts = has(release, "init");
     hasPoolsAndRegistrations = has(release, "pools");
+    hasElectionsAndLargePools = has(release, "elections");
+    hasStamps = has(release, "stamped voters");
     try (EtcdServer etcd = EtcdServer.start(folder);
         Cluster cluster = new Cluster(folder);
         MixedJobs jobs = new MixedJobs(cluster, folder, released, hasInitAndRestarts);
-        MixedPools pools = new MixedPools(cluster, folder, released)) {
+        MixedPools pools = new MixedPools(cluster, folder, released, hasElectionsAndLargePools)) {
       for (String name : HOSTS) {
         cluster.nodes.add(start(name, etcd, released));
       }
@@ -204,7 +215,7 @@ class UpgradeIT {
             jobs.check(cluster.node(name), program);
           }
           if (hasJobsAndVoters && program.equals(PRESENT)) {
-            votersChangeOnlyAfterTheLastUpgrade(cluster, name);
+            votersChangeOnceAllKnowStamps(cluster, name);
           }
         }
         if (program.equals(PRESENT)) {
@@ -219,8 +230,8 @@ class UpgradeIT {
   }
 
   /** In the end the list is as it was, but stamped. The release must go on with that. */
-  private void votersChangeOnlyAfterTheLastUpgrade(Cluster cluster, String upgraded) {
-    if (upgraded.equals(HOSTS.get(HOSTS.size() - 1))) {
+  private void votersChangeOnceAllKnowStamps(Cluster cluster, String upgraded) {
+    if (hasStamps || upgraded.equals(HOSTS.get(HOSTS.size() - 1))) {
       changeVoters(cluster, "remove", "\"done\"");
       changeVoters(cluster, "add", "\"done\"");
     } else {
@@ -417,6 +428,9 @@ class UpgradeIT {
     if (hasPoolsAndRegistrations) {
       commands.putAll(POOL_COMMANDS);
     }
+    if (hasElectionsAndLargePools) {
+      commands.putAll(ELECTION_COMMANDS);
+    }
     for (Map.Entry<String, Integer> command : commands.entrySet()) {
       List<String> words = new ArrayList<>(List.of(command.getKey().split(" ", -1)));
       words.add(0, released.toString());
@@ -452,7 +466,7 @@ class UpgradeIT {
     }
     if (hasPoolsAndRegistrations) {
       try (ReleasedWorkers workers = new ReleasedWorkers(cluster, cluster.node("one"), folder)) {
-        workers.start(checkout);
+        workers.start(checkout, hasElectionsAndLargePools);
         workers.awaitWork();
         workers.checkDrain(
             released, Files.readString(checkout.resolve("docs/api.md")).contains("handover="));
