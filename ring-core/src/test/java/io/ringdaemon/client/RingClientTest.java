@@ -3,6 +3,7 @@ package io.ringdaemon.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringdaemon.Stalls;
 import io.ringdaemon.client.TestDaemon.Call;
 import io.ringdaemon.replication.Answer;
 import io.ringdaemon.replication.BatchOptions;
@@ -57,24 +58,22 @@ class RingClientTest {
   }
 
   /** The client waits 2 s for a response. After a longer stall, its next request is answered. */
-  private Call follow(TestDaemon from, String hash, String self)
-      throws IOException, InterruptedException {
-    Call call;
-    int attempts = 0;
-    do {
-      call = from.next("GET");
-      try {
-        call.begin();
-        call.event("ring", TestDaemon.ring(hash, self, "a"));
-        while (!client.ring().version().equals(hash) && call.isOpen()) {
-          client.awaitChange(client.state(), POLL);
-        }
-      } catch (SocketException tooLate) {
-        call.hangUp();
-      }
-    } while (!client.ring().version().equals(hash) && ++attempts < 5);
-    assertThat(client.ring().version()).isEqualTo(hash);
-    return call;
+  private Call follow(TestDaemon from, String hash, String self) {
+    return Stalls.callAgainIfStalled(
+        () -> {
+          Call call = from.next("GET");
+          try {
+            call.begin();
+            call.event("ring", TestDaemon.ring(hash, self, "a"));
+            while (!client.ring().version().equals(hash) && call.isOpen()) {
+              client.awaitChange(client.state(), POLL);
+            }
+          } catch (SocketException tooLate) {
+            call.hangUp();
+          }
+          assertThat(client.ring().version()).isEqualTo(hash);
+          return call;
+        });
   }
 
   @Test
@@ -87,16 +86,19 @@ class RingClientTest {
     assertThat(client.problem()).isEmpty();
   }
 
-  /** Pauses grow up to three seconds. On a busy machine some take longer. */
+  /** Pauses grow up to three seconds. */
   @Test
   @Tag("slow")
   void aClientAsksEveryFewSecondsHoweverLongItsDaemonsFail() throws Exception {
-    Duration pause = LIMIT;
-    for (int round = 0; round < 8 || pause.toSeconds() >= 5; round++) {
-      long began = System.nanoTime();
-      daemon.next("GET").hangUp();
-      pause = Duration.ofNanos(System.nanoTime() - began);
-      second.next("GET").hangUp();
+    for (int round = 0; round < 8; round++) {
+      Stalls.repeatIfStalled(
+          () -> {
+            long began = System.nanoTime();
+            daemon.next("GET").hangUp();
+            Duration pause = Duration.ofNanos(System.nanoTime() - began);
+            second.next("GET").hangUp();
+            assertThat(pause).isLessThan(Duration.ofSeconds(5));
+          });
     }
     follow(daemon, "v1", "a");
   }
@@ -104,14 +106,16 @@ class RingClientTest {
   /** Without an answer, the fifth pause and all later ones would be a second or longer. */
   @Test
   void pausesAreShortAgainAfterADaemonHasAnswered() throws Exception {
-    Duration pause = LIMIT;
-    for (int round = 0; round < 6 || pause.toSeconds() >= 1; round++) {
-      assertThat(round).as("rounds without a short pause").isLessThan(20);
-      long began = System.nanoTime();
-      Call call = follow(daemon, "v" + round, "a");
-      pause = Duration.ofNanos(call.arrived() - began);
-      call.hangUp();
+    for (int round = 0; round < 5; round++) {
+      follow(daemon, "v" + round, "a").hangUp();
     }
+    Stalls.repeatIfStalled(
+        () -> {
+          long began = System.nanoTime();
+          Call call = follow(daemon, "v" + began, "a");
+          call.hangUp();
+          assertThat(Duration.ofNanos(call.arrived() - began)).isLessThan(Duration.ofSeconds(1));
+        });
   }
 
   /** A response must begin within two seconds, but the daemon's signs of life are rarer. */
@@ -175,27 +179,25 @@ class RingClientTest {
     assertThat(client.selfId()).as("that of this host's daemon").isEqualTo("a");
   }
 
-  /** Asking it takes two seconds. A busy machine can need longer for a change, too. */
+  /** Asking it takes two seconds. */
   @Test
   @Tag("slow")
   void changesArriveWhileTheFirstDaemonHangs() throws Exception {
     follow(daemon, "v1", "a").hangUp();
     daemon.next("GET").hangUp();
     Call call = follow(second, "v2", "b");
-    int version = 3;
-    boolean inTime = false;
-    for (int attempt = 0; attempt < 5 && !inTime; attempt++) {
-      Call hanging = null;
-      while (hanging == null) {
-        call.event("ring", TestDaemon.ring("v" + version++, "b", "b"));
-        hanging = daemon.poll(Duration.ofMillis(200));
-      }
-      RingState before = client.state();
-      call.event("ring", TestDaemon.ring("v" + version++, "b", "b"));
-      client.awaitChange(before, LIMIT);
-      inTime = hanging.isOpen();
-    }
-    assertThat(inTime).isTrue();
+    Stalls.repeatIfStalled(
+        () -> {
+          Call hanging = null;
+          while (hanging == null) {
+            call.event("ring", TestDaemon.ring("v" + System.nanoTime(), "b", "b"));
+            hanging = daemon.poll(Duration.ofMillis(200));
+          }
+          RingState before = client.state();
+          call.event("ring", TestDaemon.ring("v" + System.nanoTime(), "b", "b"));
+          client.awaitChange(before, LIMIT);
+          assertThat(hanging.isOpen()).as("the change has arrived first").isTrue();
+        });
   }
 
   /** It is asked every five seconds, when the other daemon sends something. */
@@ -334,20 +336,20 @@ class RingClientTest {
     }
   }
 
-  /** A lease is valid for two seconds. On a busy machine some requests come later. */
+  /** A lease is valid for two seconds. */
   @Test
   void aLostRequestForTheLeaseIsRepeatedSoon() throws Exception {
     follow(daemon, "v1", "a");
     try (LeaderLease lease = client.lead()) {
-      Duration pause = LIMIT;
-      for (int round = 0; pause.toSeconds() >= 2; round++) {
-        assertThat(round).as("rounds without a short pause").isLessThan(10);
-        Call lost = daemon.next("POST");
-        lost.hangUp();
-        Call again = daemon.next("POST");
-        again.hangUp();
-        pause = Duration.ofNanos(again.arrived() - lost.arrived());
-      }
+      Stalls.repeatIfStalled(
+          () -> {
+            Call lost = daemon.next("POST");
+            lost.hangUp();
+            Call again = daemon.next("POST");
+            again.hangUp();
+            assertThat(Duration.ofNanos(again.arrived() - lost.arrived()))
+                .isLessThan(Duration.ofSeconds(2));
+          });
       assertThat(lease.isHeld()).isFalse();
       daemon.close();
     }

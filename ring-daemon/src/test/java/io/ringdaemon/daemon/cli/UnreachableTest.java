@@ -3,6 +3,7 @@ package io.ringdaemon.daemon.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.FreePorts;
+import io.ringdaemon.Stalls;
 import io.ringdaemon.daemon.console.FakeDaemon;
 import io.ringdaemon.daemon.console.StartAdvice;
 import java.io.IOException;
@@ -12,10 +13,8 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -142,15 +141,11 @@ class UnreachableTest {
     }
   }
 
-  /** Tries again if this JVM stood still for longer than the command waits. */
   private static void expect(List<String> command, String url, String line) {
     Outcome expected = new Outcome(3, "", "ring-daemon: " + line.replaceFirst("URL", url) + "\n");
     String[] words =
         Stream.concat(command.stream(), Stream.of("--url=" + url)).toArray(String[]::new);
 
-    Awaitility.await()
-        .atMost(Duration.ofSeconds(30))
-        .pollDelay(Duration.ZERO)
-        .untilAsserted(() -> assertThat(Outcome.of(words)).isEqualTo(expected));
+    Stalls.repeatIfStalled(() -> assertThat(Outcome.of(words)).isEqualTo(expected));
   }
 }

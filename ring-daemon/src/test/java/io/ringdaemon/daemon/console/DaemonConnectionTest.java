@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringdaemon.Stalls;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -15,7 +16,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -131,10 +131,11 @@ class DaemonConnectionTest {
     String empty = HEAD.replace("200 OK", "204 No Content") + "\r\n";
     // It is kept for some seconds only, which a busy machine can miss.
     DaemonClient client = serving(empty, empty);
-    Awaitility.await()
-        .atMost(Duration.ofMinutes(1))
-        .until(
-            () -> client.get("/x").ok() && requests.stream().distinct().count() < requests.size());
+    Stalls.repeatIfStalled(
+        () -> {
+          assertThat(client.get("/x").ok() && client.get("/x").ok()).isTrue();
+          assertThat(requests.stream().distinct().count()).isLessThan(requests.size());
+        });
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.Stalls;
 import io.ringdaemon.daemon.cli.Outcome;
 import io.ringdaemon.daemon.config.HttpFiles;
 import io.ringdaemon.gossip.mesh.security.TestCertificates;
@@ -23,13 +24,11 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -113,10 +112,12 @@ class HttpsCommandTest {
 
   /** A command waits 1.5 s for each step of a handshake, and a busy machine can take longer. */
   private static Outcome answered(String... words) {
-    return Awaitility.await()
-        .atMost(Duration.ofMinutes(1))
-        .pollDelay(Duration.ZERO)
-        .until(() -> Outcome.of(words), outcome -> !outcome.err().contains("No answer from"));
+    return Stalls.callAgainIfStalled(
+        () -> {
+          Outcome outcome = Outcome.of(words);
+          assertThat(outcome.err()).doesNotContain("No answer from");
+          return outcome;
+        });
   }
 
   private String ca() {

@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.Stalls;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import java.io.IOException;
@@ -146,10 +147,10 @@ class ChangesIT {
   }
 
   /**
-   * Flips each instance 15 times, and checks that no flip is lost. Returns false if the result
-   * can't be predicted, because a change got no answer or the leader changed.
+   * Flips each instance 15 times. Returns the flags that must result, which can't be predicted if a
+   * change gets no answer or the leader changes.
    */
-  private boolean flipsAddUp() throws Exception {
+  private Map<String, Boolean> flipAll() throws Exception {
     awaitOneVersion(); // the last change of another test or attempt may still be on its way
     unanswered.set(0);
     List<Double> before = carriedOut();
@@ -166,10 +167,14 @@ class ChangesIT {
     List<Double> after = carriedOut();
     long nodesAtWork =
         IntStream.range(0, after.size()).filter(i -> after.get(i) > before.get(i)).count();
-    if (nodesAtWork != 1 || unanswered.get() > 0) {
-      System.out.println(nodesAtWork + " nodes made changes; " + unanswered + " got no answer.");
-      return false;
-    }
+    assertThat(nodesAtWork).as("nodes that made changes").isOne();
+    assertThat(unanswered).as("changes without an answer").hasValue(0);
+    return expected;
+  }
+
+  @Test
+  void changesBasedOnWhatWasReadOverwriteNothingAndAStaleOneIsTold() throws Exception {
+    Map<String, Boolean> expected = Stalls.callAgainIfStalled(this::flipAll);
     for (DaemonProcess node : cluster.nodes) {
       for (Map.Entry<String, Boolean> one : expected.entrySet()) {
         cluster.until(
@@ -177,14 +182,6 @@ class ChangesIT {
             one.getKey() + " read-only: " + one.getValue(),
             () -> isReadOnly(node, one.getKey()) == one.getValue());
       }
-    }
-    return true;
-  }
-
-  @Test
-  void changesBasedOnWhatWasReadOverwriteNothingAndAStaleOneIsTold() throws Exception {
-    for (int attempt = 1; !flipsAddUp(); attempt++) {
-      assertThat(attempt).as("attempts with a new leader or a missing answer").isLessThan(5);
     }
 
     DaemonProcess asked = cluster.nodes.get(1);

@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.Stalls;
 import io.ringdaemon.client.RingClient;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
@@ -44,12 +45,13 @@ class HttpSecurityIT {
   }
 
   /** Runs a command, again if it gave up on a daemon that stood still for 1.5 s. */
-  private Ran answered(Cluster cluster, String... words) {
-    return cluster.await(
-        START,
-        "the daemon answers " + List.of(words),
-        () -> run(words),
-        ran -> ran.code != UNREACHABLE);
+  private Ran answered(String... words) {
+    return Stalls.callAgainIfStalled(
+        () -> {
+          Ran ran = run(words);
+          assertThat(ran.code).as("%s", ran).isNotEqualTo(UNREACHABLE);
+          return ran;
+        });
   }
 
   @Test
@@ -88,12 +90,12 @@ class HttpSecurityIT {
         client.await(START);
         assertThat(client.owner("user-17").id()).isEqualTo("one");
       }
-      answered(cluster, "rings", url, ca).expect(1);
-      Ran refused = answered(cluster, "read-only", "default", "on", url, ca, asLooker);
+      answered("rings", url, ca).expect(1);
+      Ran refused = answered("read-only", "default", "on", url, ca, asLooker);
       refused.expect(1);
       assertThat(refused.said).contains("looker has the role reader").contains("operator");
-      answered(cluster, "read-only", "default", "on", url, ca, asBoss).expect(0);
-      answered(cluster, "forget", "default", "one", "--yes", url, ca, asBoss).expect(0);
+      answered("read-only", "default", "on", url, ca, asBoss).expect(0);
+      answered("forget", "default", "one", "--yes", url, ca, asBoss).expect(0);
       cluster.until(
           START,
           "the last change is in the log",
@@ -104,12 +106,12 @@ class HttpSecurityIT {
           .contains(
               "who=\"boss\" role=operator by=token from=127.0.0.1 what=\"DELETE /api/v1/rings/")
           .doesNotContain("boss-0123456789ab");
-      answered(cluster, "ring", "default", url, ca, asLooker).expect(0);
+      answered("ring", "default", url, ca, asLooker).expect(0);
 
       Files.writeString(accounts, "operator token boss boss-0123456789ab\n");
       node.signal("HUP");
       cluster.until(START, "the reader is out", () -> run("rings", url, ca, asLooker).code == 1);
-      answered(cluster, "rings", url, ca, asBoss).expect(0);
+      answered("rings", url, ca, asBoss).expect(0);
     }
   }
 }

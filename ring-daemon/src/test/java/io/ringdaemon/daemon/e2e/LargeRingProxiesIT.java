@@ -6,12 +6,14 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ringdaemon.FreePorts;
+import io.ringdaemon.Stalls;
 import io.ringdaemon.daemon.cli.Outcome;
 import io.ringdaemon.daemon.console.FakeDaemon;
 import io.ringdaemon.daemon.console.JsonTree;
 import io.ringdaemon.daemon.process.ProcessGroup;
 import io.ringdaemon.token.HashFunction;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -37,6 +39,10 @@ import tools.jackson.databind.node.ObjectNode;
 @Tag("slow")
 class LargeRingProxiesIT {
   private static final Duration SOON = Duration.ofMinutes(2);
+
+  /** Requests wait this long for the ring. No stall excuses an earlier answer that is wrong. */
+  private static final Duration MAX_WAIT = Duration.ofSeconds(5);
+
   private static final List<String> NAMES =
       List.of("w@eu", "w eu", "w_eu", "w%eu", "[w]", "zürich", "a\"]},\"address\":\"b", "#$x\\");
 
@@ -101,18 +107,22 @@ class LargeRingProxiesIT {
                 "do-resolve.*",
                 "return status 200 content-type text/plain lf-string"
                     + " \"%[var(txn.owner_ip)]%[var(txn.owner_host)] %[var(txn.owner_port)]\""));
-    String first = "";
-    for (int attempt = 0; attempt < 5 && !first.equals(owner("user-0")); attempt++) {
-      started.forEach(tooSlow -> tooSlow.destroyForcibly().onExit().join());
-      start("haproxy", "-db", "-f", "haproxy.cfg");
-      first =
-          await()
-              .atMost(SOON)
-              .pollInterval(Duration.ofMillis(10))
-              .ignoreExceptionsInstanceOf(IOException.class)
-              .until(() -> ask(port, "user-0"), Objects::nonNull);
-    }
-    assertThat(first).as(this::log).isEqualTo(owner("user-0"));
+    Stalls.repeatIfStalled(
+        () -> {
+          started.forEach(earlier -> earlier.destroyForcibly().onExit().join());
+          long began = System.nanoTime();
+          start("haproxy", "-db", "-f", "haproxy.cfg");
+          String first =
+              await()
+                  .atMost(SOON)
+                  .pollInterval(Duration.ofMillis(10))
+                  .ignoreExceptionsInstanceOf(ConnectException.class)
+                  .until(() -> ask(port, "user-0"), Objects::nonNull);
+          if (!first.equals(owner("user-0")) && System.nanoTime() - began < MAX_WAIT.toNanos()) {
+            throw new IllegalStateException("The first request didn't wait for the ring: " + log());
+          }
+          assertThat(first).as(this::log).isEqualTo(owner("user-0"));
+        });
     for (int i = 0; i < 300; i++) {
       assertThat(ask(port, "user-" + i)).isEqualTo(owner("user-" + i));
     }

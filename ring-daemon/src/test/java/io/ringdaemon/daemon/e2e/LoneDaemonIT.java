@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.Stalls;
 import io.ringdaemon.daemon.config.HostName;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
@@ -114,18 +115,23 @@ class LoneDaemonIT {
   private static void assertDefaultIdsDiffer(
       Cluster cluster, DaemonProcess one, DaemonProcess other) throws Exception {
     String path = "/rings/race-%d/registrations/" + HostName.find().orElseThrow() + "-1";
-    int[] attempt = {0}; // repeated, because an arbiter that stands still reserves nothing
-    cluster.until(
+    int[] race = {0};
+    cluster.until( // a request may also come too late to meet the other
         SOON,
-        "only one of two processes that start at once gets a default ID",
-        () -> {
-          String same = path.formatted(++attempt[0]);
-          var there = new FutureTask<>(() -> send(other, "PUT", same, "{'incarnation':'b'}"));
-          new Thread(there).start();
-          HttpResponse<String> here = send(one, "PUT", same, "{'incarnation':'a'}");
-          return (here.body() + there.get().body()).contains("has just registered")
-              && here.statusCode() + there.get().statusCode() == 200 + 409;
-        });
+        "one of two processes that start at once is told of the other",
+        () ->
+            Stalls.callAgainIfStalled(
+                () -> {
+                  String same = path.formatted(++race[0]);
+                  var there =
+                      new FutureTask<>(() -> send(other, "PUT", same, "{'incarnation':'b'}"));
+                  new Thread(there).start();
+                  HttpResponse<String> here = send(one, "PUT", same, "{'incarnation':'a'}");
+                  assertThat(List.of(here.statusCode(), there.get().statusCode()))
+                      .as("only an arbiter that stands still reserves nothing")
+                      .containsExactlyInAnyOrder(200, 409);
+                  return (here.body() + there.get().body()).contains("has just registered");
+                }));
   }
 
   @Test

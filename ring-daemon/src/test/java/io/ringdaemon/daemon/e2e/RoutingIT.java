@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ringdaemon.FreePorts;
+import io.ringdaemon.Stalls;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import io.ringdaemon.text.PercentEncoding;
@@ -47,6 +48,14 @@ class RoutingIT {
   private static final String SERVER =
       "python3 '" + Programs.ROOT + "/ring-daemon/src/test/resources/clients/echo_server.py' ";
 
+  /**
+   * A server accepts connections for a second after it has left. Proxies follow sooner, unless the
+   * machine stalls for this long within {@link #BEFORE_A_REQUEST}, or during the request.
+   */
+  private static final Duration STALL = Duration.ofMillis(300);
+
+  private static final Duration BEFORE_A_REQUEST = Duration.ofSeconds(3);
+
   /** The daemon's own DNS server answers it with 127.0.0.1. */
   private static final String LOOPBACK_NAME = "7f000001.addr.ring.internal";
 
@@ -59,7 +68,9 @@ class RoutingIT {
   private static final Map<Integer, Process> servers = new HashMap<>(); // by port
 
   private final Map<String, EchoRequests> proxies = new HashMap<>();
-  private final List<String> failures = new CopyOnWriteArrayList<>();
+  private final List<String> lost = new CopyOnWriteArrayList<>(); // requests
+  private final List<String> lostInStalls = new CopyOnWriteArrayList<>();
+  private Stalls stalls; // during the deploys
   private final AtomicInteger users = new AtomicInteger();
   private List<Integer> registered = List.of(); // ports, with the weights 1 and 3
 
@@ -113,14 +124,18 @@ class RoutingIT {
     eventually(
         "the recipe for pages passes a request", () -> pages.post("a", EchoRequests.LARGE) > 0);
 
-    // A server accepts connections for a second after it has left. A busy machine can take longer.
-    for (int attempt = 1; attempt == 1 || (attempt <= 3 && !failures.isEmpty()); attempt++) {
-      failures.forEach(System.out::println);
-      failures.clear();
-      awaitRightServers();
-      deployUnderLoad();
+    try (Stalls measured = new Stalls()) {
+      stalls = measured;
+      int attempts = 0;
+      do {
+        lostInStalls.clear();
+        awaitRightServers();
+        deployUnderLoad();
+        lostInStalls.forEach(System.out::println);
+        assertThat(lost).as(cluster::logs).isEmpty();
+      } while (!lostInStalls.isEmpty() && ++attempts < Stalls.MAX_ATTEMPTS);
     }
-    assertThat(failures).as(cluster::logs).isEmpty();
+    assertThat(lostInStalls).as(cluster::logs).isEmpty();
     awaitRightServers();
   }
 
@@ -240,10 +255,13 @@ class RoutingIT {
   }
 
   private void record(String proxy, EchoRequests.Rest exchange) {
+    long began = System.nanoTime();
     try {
       exchange.finish();
     } catch (IOException | RuntimeException | AssertionError failure) {
-      failures.add(proxy + ": " + failure);
+      Duration stall = stalls.longestSince(began - BEFORE_A_REQUEST.toNanos());
+      (stall.compareTo(STALL) < 0 ? lost : lostInStalls)
+          .add("%s, after a stall of %d ms: %s".formatted(proxy, stall.toMillis(), failure));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.ringdaemon.daemon.harness;
 
+import io.ringdaemon.Stalls;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -204,20 +205,24 @@ public final class Cluster implements AutoCloseable {
   }
 
   /**
-   * Waits until something stays so for {@code duration}. On a busy machine a leader can stand still
-   * for a second, and then another one leads.
+   * Waits for a condition, which must then hold for {@code duration}. During a stall a leader can
+   * stand still for a second, and then another one leads.
    */
   public void lasting(Duration duration, String what, Callable<Boolean> condition) {
-    AtomicLong since = new AtomicLong(System.nanoTime());
-    until(
-        Duration.ofMinutes(3),
-        what + " for " + duration,
+    Duration limit = Duration.ofMinutes(3);
+    Stalls.repeatIfStalled(
         () -> {
-          if (!condition.call()) {
-            since.set(System.nanoTime());
-            return false;
-          }
-          return System.nanoTime() - since.get() >= duration.toNanos();
+          until(limit, what, condition);
+          long since = System.nanoTime();
+          until(
+              limit,
+              what + " for " + duration,
+              () -> {
+                if (!condition.call()) {
+                  throw new AssertionError("did not stay so: " + what + "\n" + logs());
+                }
+                return System.nanoTime() - since >= duration.toNanos();
+              });
         });
   }
 

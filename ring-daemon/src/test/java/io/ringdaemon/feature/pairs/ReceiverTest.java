@@ -6,6 +6,7 @@ import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.ringdaemon.FreePorts;
+import io.ringdaemon.Stalls;
 import io.ringdaemon.daemon.TwoAddresses;
 import io.ringdaemon.store.TestCertificate;
 import io.ringdaemon.store.Tls;
@@ -288,10 +289,11 @@ class ReceiverTest {
   @Test
   void theTimeLimitOfARequestEndsWithItsAnswer() throws Exception {
     Server server = server(0);
+    assertThat(delivered(client(Duration.ofMinutes(1), server.url())))
+        .isTrue(); // loads the classes
 
-    Awaitility.await("a connection outlives a time limit") // on a busy host not the first time
-        .atMost(Duration.ofSeconds(20))
-        .until(() -> oneConnectionIsEnough(server, Duration.ofMillis(300)));
+    Stalls.repeatIfStalled(
+        () -> assertThat(oneConnectionIsEnough(server, Duration.ofMillis(300))).isTrue());
   }
 
   /** Posts requests for twice as long as one may take. */

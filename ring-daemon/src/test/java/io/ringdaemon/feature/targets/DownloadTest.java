@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.ringdaemon.FreePorts;
+import io.ringdaemon.Stalls;
 import io.ringdaemon.daemon.TwoAddresses;
 import io.ringdaemon.daemon.process.HttpCall;
 import java.io.ByteArrayOutputStream;
@@ -16,7 +17,6 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.FutureTask;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -34,15 +34,14 @@ class DownloadTest {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       FutureTask<String> request = serve(server, sent);
 
-      // On a busy machine the time can be up before the connection is made.
-      Awaitility.await()
-          .atMost(Duration.ofMinutes(1))
-          .untilAsserted(
-              () -> {
-                assertThat(failure("http://127.0.0.1:" + server.getLocalPort(), SHORT))
-                    .isEqualTo("no answer within 300 ms");
-                assertThat(request).succeedsWithin(Duration.ofSeconds(10));
-              });
+      failure("http://127.0.0.1:" + FreePorts.one(), Duration.ofMinutes(1)); // loads the classes
+
+      Stalls.repeatIfStalled( // the time can be up before the connection is made
+          () -> {
+            assertThat(failure("http://127.0.0.1:" + server.getLocalPort(), SHORT))
+                .isEqualTo("no answer within 300 ms");
+            assertThat(request).succeedsWithin(Duration.ofSeconds(10));
+          });
     }
   }
 

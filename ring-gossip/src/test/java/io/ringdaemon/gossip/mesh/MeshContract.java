@@ -3,6 +3,7 @@ package io.ringdaemon.gossip.mesh;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringdaemon.Stalls;
 import io.ringdaemon.gossip.mesh.peers.TestMeshConfig;
 import io.ringdaemon.gossip.mesh.wire.Address;
 import java.io.IOException;
@@ -204,13 +205,14 @@ public abstract class MeshContract {
   void aNodeAloneStartsWithoutWaitingForItsSeeds() throws IOException {
     try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       String seed = "127.0.0.1:" + silent.getLocalPort();
-      boolean startedFirst = false;
-      for (int i = 0; i < 5 && !startedFirst; i++) { // this thread may have stood still
-        try (RealNode a = node("a", seed)) {
-          startedFirst = !a.mesh.problems().toString().contains(seed);
-        }
-      }
-      assertThat(startedFirst).as("it has started before the seed's time is up").isTrue();
+      Stalls.repeatIfStalled(
+          () -> {
+            try (RealNode a = node("a", seed)) {
+              assertThat(a.mesh.problems().toString())
+                  .as("it has started before the seed's time is up")
+                  .doesNotContain(seed);
+            }
+          });
     }
     try (RealNode a = node("a", "127.0.0.1:1")) {
       RealNode.await(

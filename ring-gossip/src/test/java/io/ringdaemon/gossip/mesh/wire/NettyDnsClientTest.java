@@ -7,6 +7,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.NetUtil;
+import io.ringdaemon.Stalls;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
@@ -126,15 +127,15 @@ class NettyDnsClientTest {
 
   /** Asks again if a stall has used up the 2 s of a query, since answers may be missing then. */
   private static <T> CompletionStage<T> inTime(Supplier<CompletionStage<T>> lookup) {
-    for (int attempt = 1; ; attempt++) {
-      long began = System.nanoTime();
-      CompletionStage<T> answer = lookup.get();
-      Duration took =
-          join(answer.handle((found, e) -> Duration.ofNanos(System.nanoTime() - began)));
-      if (took.toSeconds() < 2 || attempt == 5) {
-        return answer;
-      }
-    }
+    return Stalls.callAgainIfStalled(
+        () -> {
+          long began = System.nanoTime();
+          CompletionStage<T> answer = lookup.get();
+          Duration took =
+              join(answer.handle((found, e) -> Duration.ofNanos(System.nanoTime() - began)));
+          assertThat(took).isLessThan(Duration.ofSeconds(2));
+          return answer;
+        });
   }
 
   private static List<String> texts(CompletionStage<List<InetAddress>> answer) {
