@@ -2,9 +2,15 @@ package io.ringdaemon.feature.jobs;
 
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.RingRuntime;
+import io.ringdaemon.daemon.runtime.RingStore;
 import io.ringdaemon.daemon.runtime.RingValue;
+import io.ringdaemon.gossip.store.GossipKvStore;
 import io.ringdaemon.job.JobMember;
 import io.ringdaemon.job.JobTable;
+import io.ringdaemon.kv.Key;
+import io.ringdaemon.kv.KvStore;
+import io.ringdaemon.member.RingMember;
+import io.ringdaemon.node.Courier;
 import io.ringdaemon.proto.Job;
 import io.ringdaemon.proto.JobRequest;
 import io.ringdaemon.proto.JobResult;
@@ -12,9 +18,9 @@ import io.ringdaemon.text.Failures;
 import io.ringdaemon.time.World;
 import io.ringdaemon.web.http.HttpProblem;
 import java.io.File;
+import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -31,25 +37,30 @@ import java.util.stream.Stream;
  *
  * <p><b>Threading:</b> any thread, except for methods that say otherwise.
  *
- * @param rings the ring for new jobs, then those that this node may have used before
+ * @param rings the ring for new jobs, then those that this node or others may have used before
+ * @param idle the other rings that can have jobs
  */
-record JobRings(World world, List<JobRing> rings, List<LeftJobs> left) {
+record JobRings(World world, List<JobRing> rings, List<RingRuntime> idle, List<LeftJobs> left) {
+  private static final System.Logger LOG = System.getLogger("io.ringdaemon");
   private static final Duration POLL = Duration.ofMillis(250);
 
   /** Reads the saved jobs, so it blocks. */
   static JobRings start(NodeContext node, Map<String, RingRuntime> all) {
     List<String> saved = savedRings(node);
-    List<JobRing> rings = new ArrayList<>();
+    List<JobRing> rings = new CopyOnWriteArrayList<>();
+    List<RingRuntime> idle = new CopyOnWriteArrayList<>();
     node.config().jobRing().map(all::get).ifPresent(it -> rings.add(JobRing.start(node, it)));
     List<String> others =
         all.keySet().stream().filter(it -> !it.equals(rings.get(0).name())).toList();
     all.forEach(
         (name, ring) -> {
           boolean displaced = all.containsKey("jobs") && others.indexOf(name) == 0;
-          if (others.contains(name)
-              && (displaced || saved.contains(name))
-              && JobRing.takesPart(ring.member())) {
-            rings.add(JobRing.start(node, ring));
+          if (others.contains(name) && JobRing.takesPart(ring.member())) {
+            if (displaced || saved.contains(name)) {
+              rings.add(JobRing.start(node, ring));
+            } else {
+              idle.add(ring);
+            }
           }
         });
     List<LeftJobs> left = new CopyOnWriteArrayList<>();
@@ -62,7 +73,8 @@ record JobRings(World world, List<JobRing> rings, List<LeftJobs> left) {
                 it -> left.add(new LeftJobs(name, node.dataDir().resolve(file), it.table())));
       }
     }
-    JobRings started = new JobRings(node.world(), List.copyOf(rings), left);
+    JobRings started = new JobRings(node.world(), rings, idle, left);
+    node.world().loop().execute(() -> idle.forEach(ring -> started.startOnceUsed(node, ring)));
     node.world().loop().execute(() -> started.deleteOnceStored(node));
     return started;
   }
@@ -78,6 +90,43 @@ record JobRings(World world, List<JobRing> rings, List<LeftJobs> left) {
         .map(name -> name.substring(0, name.length() - suffix.length()))
         .sorted()
         .toList();
+  }
+
+  /**
+   * Starts an idle ring when its store shows jobs, or its leader asks for them. A host with an
+   * empty disk has no other way to know that they are there.
+   */
+  private void startOnceUsed(NodeContext node, RingRuntime runtime) {
+    RingStore place = runtime.store();
+    Key<JobTable> key = RingValue.JOBS.key(place.key());
+    String topic = Courier.topic(RingValue.JOBS.name(), key.name());
+    Optional<Courier> courier = place.gossip().map(GossipKvStore::courier);
+    CompletableFuture<Void> used = new CompletableFuture<>();
+    courier.ifPresent(it -> it.receive(topic, (from, message) -> used.complete(null)));
+    KvStore.Watch watch =
+        place
+            .store()
+            .watch(
+                key,
+                table -> {
+                  if (!table.jobs().isEmpty()) {
+                    used.complete(null);
+                  }
+                });
+    var unused =
+        used.thenRun(() -> courier.ifPresent(it -> it.stopReceiving(topic)))
+            .thenApplyAsync(done -> JobRing.start(node, runtime))
+            .whenCompleteAsync(
+                (ring, failure) -> {
+                  watch.cancel();
+                  if (failure == null) {
+                    rings.add(ring);
+                    idle.remove(runtime);
+                  } else {
+                    LOG.log(Level.ERROR, "Can't start the jobs of ring " + place.ring(), failure);
+                  }
+                },
+                world.loop());
   }
 
   /** A ring that has moved needs its file no longer, which would object to removed jobs. */
@@ -157,7 +206,7 @@ record JobRings(World world, List<JobRing> rings, List<LeftJobs> left) {
     JobRing ring = ringOf(request.getName(), JobRings::known);
     Job job = known(ring).job(request.getName());
     boolean begins = request.getVerb() == JobRequest.Verb.BEGIN;
-    return (rings.size() > 1 && job.getRemoved())
+    return (rings.size() + idle.size() > 1 && job.getRemoved())
         || (begins && (!ring.equals(rings.get(0)) || leftBehind(job).isPresent()));
   }
 
@@ -168,9 +217,19 @@ record JobRings(World world, List<JobRing> rings, List<LeftJobs> left) {
   private void submitWithLatest(
       JobRequest request, Duration wait, CompletableFuture<JobResult> answer) {
     long began = world.nanoTime();
-    List<CompletableFuture<JobTable>> tables = rings.stream().map(JobRings::latest).toList();
+    List<CompletableFuture<JobTable>> tables =
+        rings.stream().map(it -> latest(it.ring(), it.store())).toList();
+    Function<JobRing, JobTable> read =
+        ring ->
+            rings.indexOf(ring) < tables.size()
+                ? tables.get(rings.indexOf(ring)).join()
+                : known(ring);
+    boolean isNew = rings.stream().allMatch(it -> known(it).job(request.getName()).getRemoved());
+    Stream<CompletableFuture<?>> absent =
+        idle.stream().filter(any -> isNew).map(it -> lacks(it, request.getName()));
     var unused =
-        CompletableFuture.allOf(tables.toArray(CompletableFuture<?>[]::new))
+        CompletableFuture.allOf(
+                Stream.concat(tables.stream(), absent).toArray(CompletableFuture<?>[]::new))
             .whenComplete(
                 (done, failure) -> {
                   Duration passed =
@@ -182,7 +241,7 @@ record JobRings(World world, List<JobRing> rings, List<LeftJobs> left) {
                           .build();
                   Duration rest = wait.minus(passed);
                   if (failure == null) {
-                    submit(later, rest, answer, ring -> tables.get(rings.indexOf(ring)).join());
+                    submit(later, rest, answer, read);
                   } else if (rest.isNegative() || answer.isDone()) {
                     answer.completeExceptionally(new TimeoutException(Failures.message(failure)));
                   } else {
@@ -191,11 +250,25 @@ record JobRings(World world, List<JobRing> rings, List<LeftJobs> left) {
                 });
   }
 
-  private static CompletableFuture<JobTable> latest(JobRing ring) {
-    return ring.ring().loaded()
-        ? ring.store().latest(ring.key()).toCompletableFuture()
-        : CompletableFuture.failedFuture(
-            new TimeoutException("this node doesn't know the ring " + ring.name() + " yet"));
+  private static CompletableFuture<JobTable> latest(RingMember ring, KvStore store) {
+    return ring.loaded()
+        ? store.latest(RingValue.JOBS.key(ring.config().key())).toCompletableFuture()
+        : unknown(ring);
+  }
+
+  /** Fails if an idle ring may have the job. If it has, the ring is about to start. */
+  private static CompletableFuture<?> lacks(RingRuntime ring, String job) {
+    return latest(ring.member(), ring.store().store())
+        .thenCompose(
+            table ->
+                table.job(job).getRemoved()
+                    ? CompletableFuture.completedFuture(table)
+                    : unknown(ring.member()));
+  }
+
+  private static CompletableFuture<JobTable> unknown(RingMember ring) {
+    return CompletableFuture.failedFuture(
+        new TimeoutException("this node doesn't know the ring " + ring.ring().name() + " yet"));
   }
 
   private void submit(
