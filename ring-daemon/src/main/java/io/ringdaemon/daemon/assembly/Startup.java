@@ -25,8 +25,7 @@ import io.ringdaemon.feature.jobs.Jobs;
 import io.ringdaemon.feature.jobs.RefusedJobs;
 import io.ringdaemon.feature.locks.Locks;
 import io.ringdaemon.feature.pairs.Pairs;
-import io.ringdaemon.feature.pools.ApplicationElections;
-import io.ringdaemon.feature.pools.Pools;
+import io.ringdaemon.feature.pools.PoolFeatures;
 import io.ringdaemon.feature.registrations.Registrations;
 import io.ringdaemon.feature.targets.Targets;
 import io.ringdaemon.gossip.mesh.Peer;
@@ -215,11 +214,10 @@ public final class Startup {
             features)); // first, so that a drained instance never gets keys
     Map<String, PartitionRuntime> partitionRings =
         node.create(() -> partitionRings(node, partitionPlaces, rings));
-    Locks.start(node, rings).ifPresent(run);
+    Locks.start(node, rings).forEach(run);
     RefusedJobs refusedJobs = new RefusedJobs(loop::nanoTime, server.httpListenAddress());
     run.accept(Jobs.start(node, rings, refusedJobs));
-    run.accept(ApplicationElections.start(node, rings, applications));
-    run.accept(Pools.start(node, rings));
+    PoolFeatures.start(node, rings, applications).forEach(run);
     // Only now, because a leader that changed the voters any earlier would overlook their tables.
     loop.execute(() -> rings.values().forEach(ring -> ring.member().start()));
     run.accept(Targets.start(node, rings));

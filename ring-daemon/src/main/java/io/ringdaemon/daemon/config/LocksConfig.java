@@ -1,12 +1,14 @@
 package io.ringdaemon.daemon.config;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /**
  * Sessions and locks with Consul's API.
  *
- * @param ring the ring whose leader grants the locks; empty: the first one
+ * @param ring the ring whose leader grants the locks; empty: the one that has them, or else the
+ *     first
  */
 public record LocksConfig(boolean enabled, String ring) implements FeatureConfig {
   /** The name of the ring; empty if there is no such ring. */
@@ -14,6 +16,18 @@ public record LocksConfig(boolean enabled, String ring) implements FeatureConfig
     return whole.rings().keySet().stream()
         .filter(name -> ring.isEmpty() || name.equals(ring))
         .findFirst();
+  }
+
+  /** The rings that can have locks. */
+  public static List<String> possibleRings(DaemonConfig whole) {
+    return whole.rings().keySet().stream()
+        .filter(
+            name -> {
+              List<String> problems = new ArrayList<>();
+              new LocksConfig(true, name).check(whole, problems);
+              return problems.isEmpty();
+            })
+        .toList();
   }
 
   @Override

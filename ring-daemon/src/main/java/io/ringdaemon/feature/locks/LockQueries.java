@@ -7,6 +7,7 @@ import io.ringdaemon.lock.LockKeeper;
 import io.ringdaemon.lock.LockResult;
 import io.ringdaemon.lock.LockView;
 import io.ringdaemon.lock.Operation;
+import io.ringdaemon.text.Failures;
 import io.ringdaemon.time.GoDuration;
 import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.RingStatus;
@@ -151,7 +152,9 @@ final class LockQueries {
             .orTimeout(HOLD_MILLIS, TimeUnit.MILLISECONDS)
             .exceptionally(
                 late -> {
-                  throw new HttpProblem(500, LockKeeper.NO_LEADER);
+                  throw Failures.unwrapped(late) instanceof HttpProblem refusal
+                      ? refusal
+                      : new HttpProblem(500, LockKeeper.NO_LEADER);
                 });
   }
 

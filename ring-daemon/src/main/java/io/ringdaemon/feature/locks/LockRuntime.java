@@ -3,6 +3,7 @@ package io.ringdaemon.feature.locks;
 import io.ringdaemon.command.Result;
 import io.ringdaemon.daemon.config.KvStoreConfig.Store;
 import io.ringdaemon.daemon.disk.ValueFile;
+import io.ringdaemon.daemon.runtime.ChosenRing;
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.daemon.runtime.RingStore;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threading:</b> created on the loop; otherwise any thread.
  */
-final class LockRuntime implements LockService {
+final class LockRuntime implements LockService, ChosenRing.Running {
   private static final long MAX_MEMORY = Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 16);
 
   private final NodeContext node;
@@ -41,19 +42,20 @@ final class LockRuntime implements LockService {
   /** Reads the saved locks, so not on the loop. */
   static LockRuntime start(NodeContext node, RingRuntime ring) {
     RingStore store = ring.store();
-    var file =
-        ValueFile.of(
-            node.world(),
-            node.dataDir(),
-            RingValue.LOCKS.file(store.ring()),
-            RingValue.LOCKS.codec());
-    SavedLocks saved =
-        gossips(store)
-            ? file.load(node.config().memberlist().tombstoneRetention(), 2 * MAX_MEMORY)
-                .map(it -> new SavedLocks(it.value(), it.until()))
-                .orElse(SavedLocks.NONE)
-            : SavedLocks.NONE;
+    var file = file(node, RingValue.LOCKS.file(store.ring()));
+    SavedLocks saved = gossips(store) ? load(node, file) : SavedLocks.NONE;
     return node.create(() -> new LockRuntime(node, store, ring.member(), file, saved));
+  }
+
+  static ValueFile<LockTable> file(NodeContext node, String name) {
+    return ValueFile.of(node.world(), node.dataDir(), name, RingValue.LOCKS.codec());
+  }
+
+  /** Blocks. */
+  static SavedLocks load(NodeContext node, ValueFile<LockTable> file) {
+    return file.load(node.config().memberlist().tombstoneRetention(), 2 * MAX_MEMORY)
+        .map(it -> new SavedLocks(it.value(), it.until()))
+        .orElse(SavedLocks.NONE);
   }
 
   private LockRuntime(

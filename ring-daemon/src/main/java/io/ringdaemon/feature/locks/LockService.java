@@ -45,6 +45,4 @@ interface LockService {
 
   /** Why the locks can't be written to the disk; empty if they can. */
   Optional<String> saveFailure();
-
-  CompletionStage<Void> stop();
 }

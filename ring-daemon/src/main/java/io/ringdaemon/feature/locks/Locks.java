@@ -2,7 +2,6 @@ package io.ringdaemon.feature.locks;
 
 import static io.ringdaemon.web.http.HttpHandler.now;
 
-import io.ringdaemon.daemon.config.LocksConfig;
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.web.DaemonState;
@@ -10,8 +9,10 @@ import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.http.Access;
 import io.ringdaemon.web.http.Router;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Sessions and locks with Consul's API (docs/locks.md). Workers may hold locks. */
@@ -23,13 +24,12 @@ public final class Locks implements Feature {
   }
 
   /** Starts if locks are enabled. Blocks. */
-  public static Optional<Feature> start(NodeContext node, Map<String, RingRuntime> rings) {
-    LocksConfig config = node.config().locks();
-    return config
-        .ringIn(node.config())
-        .filter(any -> config.enabled())
-        .map(rings::get)
-        .map(ring -> new Locks(LockRuntime.start(node, ring)));
+  public static List<Feature> start(NodeContext node, Map<String, RingRuntime> rings) {
+    if (!node.config().locks().enabled()) {
+      return List.of();
+    }
+    ChosenLocks locks = ChosenLocks.start(node, rings);
+    return List.of(locks.chosen(), new Locks(locks));
   }
 
   @Override
@@ -87,6 +87,6 @@ public final class Locks implements Feature {
 
   @Override
   public CompletionStage<Void> stop() {
-    return locks.stop();
+    return CompletableFuture.completedFuture(null);
   }
 }

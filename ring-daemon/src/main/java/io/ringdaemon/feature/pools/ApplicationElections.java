@@ -2,9 +2,7 @@ package io.ringdaemon.feature.pools;
 
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.Labels;
-import io.ringdaemon.daemon.runtime.ApplicationRings;
 import io.ringdaemon.daemon.runtime.NodeContext;
-import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.pool.PoolKind;
 import io.ringdaemon.proto.PoolRenewal;
 import io.ringdaemon.ring.Instance;
@@ -22,7 +20,6 @@ import io.ringdaemon.web.http.Router;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -30,48 +27,29 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /** Elections among the processes of applications (docs/leader.md). Each is a pool of one item. */
-public final class ApplicationElections implements Feature {
-  private final Optional<PoolRing> ring;
-  private final String refusal;
+final class ApplicationElections implements Feature {
+  private final PoolRing.Source source;
   private final String self;
   private final WorkerApi candidates;
 
-  /** {@code refusal}: why there is no {@code ring}. */
   ApplicationElections(
-      Optional<PoolRing> ring,
-      String refusal,
+      PoolRing.Source source,
       String self,
       Supplier<String> host,
       Executor answers,
       Duration minLease) {
-    this.ring = ring;
-    this.refusal = refusal;
+    this.source = source;
     this.self = self;
-    this.candidates = new WorkerApi(PoolKind.ELECTION, this::ring, host, answers, minLease);
+    this.candidates = new WorkerApi(PoolKind.ELECTION, source, host, answers, minLease);
   }
 
-  /** Reads the saved elections, so it blocks. */
-  public static Feature start(
-      NodeContext node, Map<String, RingRuntime> rings, ApplicationRings applications) {
-    Optional<RingRuntime> runtime = node.config().jobRing().map(rings::get);
-    Optional<String> obstacle = PoolRing.obstacle(PoolKind.ELECTION, runtime);
-    Optional<PoolRing> ring =
-        runtime
-            .filter(any -> obstacle.isEmpty())
-            .map(it -> PoolRing.start(PoolKind.ELECTION, node, it));
-    ring.ifPresent(
-        it -> it.world().loop().execute(() -> applications.showLeaders(new ElectedLeaders(it))));
+  static Feature of(NodeContext node, PoolRing.Source source) {
     return new ApplicationElections(
-        ring,
-        obstacle.orElse(""),
-        node.self().name(),
-        node::host,
-        node.answers(),
-        node.config().pools().minLease());
+        source, node.self().name(), node::host, node.answers(), node.config().pools().minLease());
   }
 
   private PoolRing ring() {
-    return ring.orElseThrow(() -> refused(refusal));
+    return source.shown().orElseGet(source);
   }
 
   private static HttpProblem refused(String why) {
@@ -79,11 +57,14 @@ public final class ApplicationElections implements Feature {
   }
 
   private List<ApplicationElection> elections() {
-    return ring.stream().flatMap(it -> it.pools().stream()).map(ApplicationElection::new).toList();
+    return source.shown().stream()
+        .flatMap(it -> it.pools().stream())
+        .map(ApplicationElection::new)
+        .toList();
   }
 
   private String strength() {
-    return ring.map(PoolRing::strength).orElse("advisory");
+    return source.shown().map(PoolRing::strength).orElse("advisory");
   }
 
   @Override
@@ -122,7 +103,8 @@ public final class ApplicationElections implements Feature {
   private Response one(Request request, DaemonState state) {
     var unused = ringOfApplications(request, state);
     return ElectionReports.one(
-        new ApplicationElection(ring().named(candidates.about(request).getPool())), strength());
+        new ApplicationElection(source.get().named(candidates.about(request).getPool())),
+        strength());
   }
 
   /** The ring with the election's name. Throws a problem if that is a ring of daemons. */
@@ -198,6 +180,6 @@ public final class ApplicationElections implements Feature {
 
   @Override
   public CompletionStage<Void> stop() {
-    return ring.map(PoolRing::stop).orElseGet(() -> CompletableFuture.completedFuture(null));
+    return CompletableFuture.completedFuture(null);
   }
 }

@@ -27,15 +27,26 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
- * All that a daemon runs for pools, or for elections. They belong to the same ring as jobs.
+ * All that a daemon runs for pools, or for elections.
  *
  * <p><b>Threading:</b> any thread. <b>Bounds:</b> one view for each pool.
  */
 final class PoolRing {
   /** The only table that the first release with pools has. */
   private static final String FIRST_TABLE = "pools";
+
+  /** Gives the ring that has them now. */
+  interface Source extends Supplier<PoolRing> {
+    /** For pages and metrics; empty if this node has none. */
+    Optional<PoolRing> shown();
+
+    /** For requests. Throws a problem if this node grants nothing. */
+    @Override
+    PoolRing get();
+  }
 
   /** A table, and the views of its pools. */
   private record Views(PoolTable table, List<PoolView> pools) {}
@@ -99,15 +110,7 @@ final class PoolRing {
                 PoolTable.EMPTY,
                 hasFile(node, place, FIRST_TABLE) && !hasFile(node, place, table)));
       }
-      files.put(
-          table,
-          new TableFile<>(
-              node.world(),
-              node.dataDir(),
-              fileName(place, table),
-              PoolCodec::encodeCopy,
-              PoolCodec::decodeCopy,
-              hasVoters));
+      files.put(table, openFile(node, fileName(place, table), hasVoters));
     }
     Courier courier = place.gossip().orElseThrow().courier();
     Function<String, TableDisk<PoolTable>> disks =
@@ -128,6 +131,12 @@ final class PoolRing {
         member,
         List.copyOf(files.values()),
         CrashedClients.of(kind, node));
+  }
+
+  /** Reads the file, so it blocks. {@code awaited}: whether changes will wait for this disk. */
+  static TableFile<PoolTable> openFile(NodeContext node, String name, boolean awaited) {
+    return new TableFile<>(
+        node.world(), node.dataDir(), name, PoolCodec::encodeCopy, PoolCodec::decodeCopy, awaited);
   }
 
   private static String fileName(RingStore place, String table) {

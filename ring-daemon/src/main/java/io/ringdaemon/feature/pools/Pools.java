@@ -4,7 +4,6 @@ import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.ringdaemon.daemon.config.PoolsConfig;
 import io.ringdaemon.daemon.runtime.NodeContext;
-import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.daemon.work.GuardWatch;
 import io.ringdaemon.feature.pools.PoolView.Status;
 import io.ringdaemon.pool.PoolKind;
@@ -14,13 +13,11 @@ import io.ringdaemon.web.api.Gauges;
 import io.ringdaemon.web.health.Wording;
 import io.ringdaemon.web.http.Access;
 import io.ringdaemon.web.http.HttpHandler;
-import io.ringdaemon.web.http.HttpProblem;
 import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Router;
 import io.ringdaemon.web.page.FeaturePage;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -28,40 +25,30 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /** Pools, whose items each have one worker (docs/pools.md). */
-public final class Pools implements Feature {
-  private final Optional<PoolRing> ring;
-  private final String refusal;
+final class Pools implements Feature {
+  private final PoolRing.Source source;
   private final String self;
   private final WorkerApi workers;
   private final GuardedWorkers guarded;
   private final PoolApi api;
 
-  /** {@code refusal}: why there is no {@code ring}. */
   Pools(
-      Optional<PoolRing> ring,
-      String refusal,
+      PoolRing.Source source,
       String self,
       Supplier<String> host,
       Executor answers,
       PoolsConfig config,
       GuardWatch guards) {
-    this.ring = ring;
-    this.refusal = refusal;
+    this.source = source;
     this.self = self;
-    this.workers = new WorkerApi(PoolKind.POOL, this::ring, host, answers, config.minLease());
+    this.workers = new WorkerApi(PoolKind.POOL, source, host, answers, config.minLease());
     this.guarded = new GuardedWorkers(workers, guards);
-    this.api = new PoolApi(this::ring, workers, config.workersMayCreate());
+    this.api = new PoolApi(source, workers, config.workersMayCreate());
   }
 
-  /** Reads the saved pools, so it blocks. */
-  public static Feature start(NodeContext node, Map<String, RingRuntime> rings) {
-    Optional<RingRuntime> runtime = node.config().jobRing().map(rings::get);
-    Optional<String> obstacle = PoolRing.obstacle(PoolKind.POOL, runtime);
+  static Feature of(NodeContext node, PoolRing.Source source) {
     return new Pools(
-        runtime
-            .filter(any -> obstacle.isEmpty())
-            .map(it -> PoolRing.start(PoolKind.POOL, node, it)),
-        obstacle.orElse(""),
+        source,
         node.self().name(),
         node::host,
         node.answers(),
@@ -70,11 +57,11 @@ public final class Pools implements Feature {
   }
 
   private PoolRing ring() {
-    return ring.orElseThrow(() -> new HttpProblem(422, refusal).ofType("pool-refused"));
+    return source.shown().orElseGet(source);
   }
 
   private List<PoolView> pools() {
-    return ring.map(PoolRing::pools).orElse(List.of());
+    return source.shown().map(PoolRing::pools).orElse(List.of());
   }
 
   @Override
@@ -83,7 +70,8 @@ public final class Pools implements Feature {
   }
 
   private boolean hasAny(List<PoolView> pools) {
-    return !pools.isEmpty() || ring.filter(it -> !it.member().incomplete().isEmpty()).isPresent();
+    return !pools.isEmpty()
+        || source.shown().filter(it -> !it.member().incomplete().isEmpty()).isPresent();
   }
 
   private Summary summary(List<PoolView> pools) {
@@ -180,6 +168,6 @@ public final class Pools implements Feature {
 
   @Override
   public CompletionStage<Void> stop() {
-    return ring.map(PoolRing::stop).orElseGet(() -> CompletableFuture.completedFuture(null));
+    return CompletableFuture.completedFuture(null);
   }
 }

@@ -471,7 +471,7 @@ locks:
   # Whether this node serves Consul's lock API below /v1/ on its HTTP port. All nodes of the ring must agree.
   enabled: false
 
-  # The ring whose leader grants the locks. They are kept where the ring is stored. Empty: the first ring.
+  # The ring whose leader grants the locks. They are kept where the ring is stored. Empty: the ring that has locks, or else the first.
   ring: ""
 
 # Names for the leader and the members of each ring, below ring.internal. See docs/routing.md.

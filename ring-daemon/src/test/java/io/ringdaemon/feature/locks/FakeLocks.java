@@ -104,9 +104,4 @@ public final class FakeLocks implements LockService {
   public Optional<String> saveFailure() {
     return saveFailure;
   }
-
-  @Override
-  public CompletionStage<Void> stop() {
-    return CompletableFuture.completedFuture(null);
-  }
 }

@@ -53,10 +53,16 @@ public class PoolsTest {
 
   @TempDir Path folder;
 
+  private record Fixed(PoolRing get) implements PoolRing.Source {
+    @Override
+    public Optional<PoolRing> shown() {
+      return Optional.of(get);
+    }
+  }
+
   public static Feature feature(LoneNode node, Path folder) {
     return new Pools(
-        Optional.of(ring(PoolKind.POOL, node, folder)),
-        "",
+        new Fixed(ring(PoolKind.POOL, node, folder)),
         LoneMember.NODE.name(),
         () -> "192.0.2.1",
         Runnable::run,
@@ -66,8 +72,7 @@ public class PoolsTest {
 
   public static Feature elections(LoneNode node, Path folder) {
     return new ApplicationElections(
-        Optional.of(ring(PoolKind.ELECTION, node, folder)),
-        "",
+        new Fixed(ring(PoolKind.ELECTION, node, folder)),
         LoneMember.NODE.name(),
         () -> "192.0.2.1",
         Runnable::run,

@@ -1,0 +1,42 @@
+package io.ringdaemon.daemon.runtime;
+
+import io.ringdaemon.kv.Codec;
+import io.ringdaemon.kv.EntryMap;
+import io.ringdaemon.kv.Key;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Tables that stay together in one ring: those of pools and elections, or that of locks.
+ *
+ * @param title such as "locks"
+ * @param component of an instance's {@code versions}, in which its daemon announces the ring
+ * @param tables their names in keys and files
+ * @param reader reads a file in the data directory, and blocks
+ * @param contents describes the entries of a table that aren't removed
+ * @param clients the nodes whose clients are in a table, each with the timestamp of the entry
+ */
+public record TableKind<V extends EntryMap<?, V>>(
+    String title,
+    long component,
+    Codec<V> codec,
+    List<String> tables,
+    Function<String, Optional<V>> reader,
+    Function<V, List<String>> contents,
+    Function<V, Stream<Map.Entry<String, Long>>> clients) {
+
+  List<Key<V>> keys(String ringKey) {
+    return tables.stream().map(table -> new RingValue<>(table, codec).key(ringKey)).toList();
+  }
+
+  /** The key of the ring that has this table; empty if it is another kind of value. */
+  Optional<String> ringOf(Key<?> key) {
+    int slash = key.name().lastIndexOf('/');
+    return key.codec().equals(codec) && slash > 0
+        ? Optional.of(key.name().substring(0, slash))
+        : Optional.empty();
+  }
+}

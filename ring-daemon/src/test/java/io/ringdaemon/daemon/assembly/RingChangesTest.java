@@ -1,0 +1,217 @@
+package io.ringdaemon.daemon.assembly;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringdaemon.daemon.config.ConfigSources;
+import io.ringdaemon.daemon.harness.DaemonProcess;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ThrowingRunnable;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Pools, elections, locks and jobs while the configured rings change. */
+@Tag("slow")
+class RingChangesTest {
+  private static final HttpClient HTTP = HttpClient.newHttpClient();
+  private static final String POOL = "/api/v1/pools/cameras";
+  private static final String LIST = "{\"items\": [\"door\"]}";
+  private static final String CANDIDATE = "/api/v1/elections/billing/candidates/";
+  private static final String RENEWAL = "{\"incarnation\": \"a\", \"seen\": 0, \"lease\": \"5m\"}";
+  private static final String KEY = "/v1/kv/owner";
+  private static final String JOB = "/api/v1/jobs/backup/begin?every=24h&wait=1m";
+  private static final String DEFAULT = "default: {tokens_observe_period: 0s}";
+  private static final String CACHE = "cache: {tokens_observe_period: 0s}";
+
+  @TempDir Path folder;
+  private final List<Host> hosts = new ArrayList<>();
+
+  private final class Host {
+    private final String name = "host-" + hosts.size();
+    private final int port = DaemonProcess.freePort();
+    private Path data = folder.resolve(name);
+    private List<Host> seeds = List.of();
+    private @Nullable Daemon daemon;
+
+    Host() {
+      hosts.add(this);
+    }
+
+    Host start(String... rings) throws IOException {
+      stop();
+      Path config = folder.resolve(name + ".yaml");
+      Files.writeString(
+          config,
+          """
+          node_name: %s
+          data_dir: %s
+          restart_grace: 30s
+          server: {http_listen_port: 0}
+          memberlist: {bind_port: %d, join_members: %s}
+          locks: {enabled: true}
+          rings: {%s}
+          """
+              .formatted(name, data, port, addresses(seeds), String.join(", ", rings)));
+      daemon = Startup.start(ConfigSources.of(config).resolve(Map.of()), false);
+      return this;
+    }
+
+    void stop() {
+      if (daemon != null) {
+        daemon.leave().toCompletableFuture().join();
+        daemon = null;
+      }
+    }
+
+    Host wipe() {
+      data = data.resolveSibling(data.getFileName() + "-new");
+      return this;
+    }
+
+    /** The status, a space, and the body. */
+    String ask(String method, String path, String body) throws Exception {
+      URI uri = URI.create("http://" + Objects.requireNonNull(daemon).httpAddress() + path);
+      HttpResponse<String> response =
+          HTTP.send(
+              HttpRequest.newBuilder(uri)
+                  .timeout(Duration.ofMinutes(2))
+                  .header("Content-Type", "application/json")
+                  .method(method, HttpRequest.BodyPublishers.ofString(body))
+                  .build(),
+              HttpResponse.BodyHandlers.ofString());
+      return response.statusCode() + " " + response.body();
+    }
+
+    /** Repeats a request while the daemon asks for that. */
+    String decided(String method, String path, String body) {
+      return Awaitility.await()
+          .atMost(Duration.ofMinutes(2))
+          .until(() -> ask(method, path, body), answer -> !answer.matches("(?s)50[03] .*"));
+    }
+
+    String health() throws Exception {
+      return ask("GET", "/api/v1/health", "");
+    }
+
+    void createAll() {
+      assertThat(decided("PUT", POOL, LIST)).startsWith("20");
+      assertThat(decided("POST", CANDIDATE + "first", RENEWAL)).startsWith("200");
+      assertThat(decided("PUT", KEY + "?cas=0", "first")).startsWith("200 true");
+      assertThat(decided("POST", JOB, "")).startsWith("200");
+    }
+
+    /** The first answer counts: one from another ring would be a second grant. */
+    void assertAllAreKnown() {
+      assertThat(decided("POST", JOB, "")).startsWith("409");
+      assertThat(decided("PUT", KEY + "?cas=0", "second")).startsWith("200 false");
+      assertThat(decided("PATCH", POOL, "{\"add\": [\"gate\"]}")).startsWith("200");
+      assertThat(decided("GET", POOL, "")).contains("\"ring\":\"default\"");
+      assertThat(decided("GET", "/api/v1/elections/billing", "")).contains("first");
+    }
+  }
+
+  private static List<String> addresses(List<Host> hosts) {
+    return hosts.stream().map(it -> "'127.0.0.1:" + it.port + "'").toList();
+  }
+
+  private List<Host> cluster(int size) {
+    List<Host> all = Stream.generate(Host::new).limit(size).toList();
+    all.forEach(host -> host.seeds = all);
+    return all;
+  }
+
+  private static String voted(String ring, List<Host> voters) {
+    return "%s: {tokens_observe_period: 0s, leader_election: {voters: %s}}"
+        .formatted(ring, addresses(voters));
+  }
+
+  private static void eventually(ThrowingRunnable assertion) {
+    Awaitility.await().atMost(Duration.ofMinutes(2)).untilAsserted(assertion);
+  }
+
+  @AfterEach
+  void stop() {
+    hosts.forEach(Host::stop);
+  }
+
+  @Test
+  void allStayInTheirRingAlsoForAVoterWithAnEmptyDisk() throws Exception {
+    List<Host> all = cluster(3);
+    String voted = voted("default", all);
+    for (Host host : all) {
+      host.start(voted);
+    }
+    all.get(0).createAll();
+
+    all.get(0).start(CACHE, voted).assertAllAreKnown();
+    all.get(1).wipe().start(CACHE, voted).assertAllAreKnown();
+    all.get(2).assertAllAreKnown();
+  }
+
+  @Test
+  void aRemovedRingIsRefusedUntilItsFilesAreDeleted() throws Exception {
+    Host host = new Host().start(DEFAULT);
+    host.createAll();
+    host.start(DEFAULT, "jobs: {tokens_observe_period: 0s}").assertAllAreKnown();
+
+    host.start(CACHE);
+    assertThat(host.health()).contains("grants no pools and elections", "grants no locks");
+    assertThat(host.ask("POST", CANDIDATE + "second", RENEWAL))
+        .startsWith("503")
+        .contains("in the ring default", "default.pools");
+    assertThat(host.ask("GET", KEY, "")).startsWith("500").contains("default.locks");
+
+    host.stop();
+    for (String table : List.of("pools", "elections", "locks", "jobs")) {
+      Files.delete(host.data.resolve("default." + table));
+    }
+    host.start(CACHE).createAll();
+  }
+
+  @Test
+  void aClusterThatHasMovedKeepsItsRingAndIsToldWhatItLeftBehind() throws Exception {
+    Host host = new Host().start(DEFAULT);
+    host.createAll();
+    Path former = host.data;
+    host.wipe().start(CACHE, DEFAULT);
+    assertThat(host.decided("PUT", "/api/v1/pools/lights", LIST)).startsWith("20");
+    host.stop();
+    // The files as an older release leaves them.
+    Files.move(former.resolve("default.pools"), host.data.resolve("default.pools"));
+
+    host.start(DEFAULT, CACHE);
+    assertThat(host.decided("GET", "/api/v1/pools/lights", "")).contains("\"ring\":\"cache\"");
+    assertThat(host.health()).contains("left behind in the ring default: cameras");
+  }
+
+  @Test
+  void theFirstElectionOfARolloutIsCreatedInOneRing() throws Exception {
+    List<Host> all = cluster(2);
+    Host changed = all.get(0).start(CACHE, DEFAULT);
+    Host unchanged = all.get(1).start(DEFAULT);
+    assertThat(changed.decided("POST", CANDIDATE + "first", RENEWAL)).startsWith("200");
+    assertThat(unchanged.ask("POST", CANDIDATE + "second", RENEWAL))
+        .startsWith("503")
+        .contains("ring cache");
+    assertThat(unchanged.health()).contains("grants no pools and elections");
+
+    unchanged.start(DEFAULT, CACHE);
+    eventually(
+        () -> assertThat(unchanged.ask("GET", "/api/v1/elections/billing", "")).contains("first"));
+  }
+}
