@@ -11,6 +11,7 @@ import io.ringdaemon.daemon.local.NettyLoop;
 import io.ringdaemon.daemon.local.Watchdog;
 import io.ringdaemon.daemon.runtime.ApplicationRings;
 import io.ringdaemon.daemon.runtime.Gossip;
+import io.ringdaemon.daemon.runtime.LoneGossip;
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.PartitionRuntime;
 import io.ringdaemon.daemon.runtime.RingRuntime;
@@ -214,6 +215,7 @@ public final class Startup {
             features)); // first, so that a drained instance never gets keys
     Map<String, PartitionRuntime> partitionRings =
         node.create(() -> partitionRings(node, partitionPlaces, rings));
+    run.accept(new LoneGossip(node, rings.values()));
     Locks.start(node, rings).forEach(run);
     RefusedJobs refusedJobs = new RefusedJobs(loop::nanoTime, server.httpListenAddress());
     run.accept(Jobs.start(node, rings, refusedJobs));

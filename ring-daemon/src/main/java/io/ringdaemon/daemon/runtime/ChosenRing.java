@@ -75,7 +75,7 @@ public final class ChosenRing<V extends EntryMap<?, V>, T extends ChosenRing.Run
   /** Why this node grants nothing. {@code always}: whether it is shown without a refusal. */
   private record Refusal(String cause, String action, boolean always) {}
 
-  private record Started<T>(String ring, T running) {}
+  private record Started<T>(String ring, RingMember member, T running) {}
 
   private final NodeContext node;
   private final TableKind<V> kind;
@@ -85,6 +85,7 @@ public final class ChosenRing<V extends EntryMap<?, V>, T extends ChosenRing.Run
   private final List<String> usable;
   private final String preferred;
   private final List<SavedRing> saved;
+  private final LoneGossip lone;
   private final boolean fixed;
   private final Map<String, CompletableFuture<?>> remote = new HashMap<>(); // first reads of tables
   private final List<KvStore.Watch> watches = new ArrayList<>();
@@ -111,6 +112,7 @@ public final class ChosenRing<V extends EntryMap<?, V>, T extends ChosenRing.Run
     this.kind = kind;
     this.starter = starter;
     this.refusedAt = node.world().nanoTime() - SHOWN_FOR;
+    this.lone = new LoneGossip(node, rings.values());
     this.fixed = options.fixed();
     this.preferred = options.preferred().map(this::keyOf).orElse("");
     Stream.concat(options.preferred().stream(), rings.keySet().stream())
@@ -222,7 +224,7 @@ public final class ChosenRing<V extends EntryMap<?, V>, T extends ChosenRing.Run
       start(choice.ring());
     } else if (started.isEmpty() && usable.contains(preferred)) {
       start(preferred);
-    } else if (refusal.isEmpty()) {
+    } else if (refusal.isEmpty() && started.filter(it -> lone.waits(it.member)).isEmpty()) {
       decided.complete(null);
     }
   }
@@ -326,7 +328,10 @@ public final class ChosenRing<V extends EntryMap<?, V>, T extends ChosenRing.Run
     RingRuntime runtime = Objects.requireNonNull(all.get(ring));
     starting =
         stopRunning()
-            .thenRunAsync(() -> started = Optional.of(new Started<>(ring, starter.apply(runtime))));
+            .thenRunAsync(
+                () ->
+                    started =
+                        Optional.of(new Started<>(ring, runtime.member(), starter.apply(runtime))));
     starting.whenCompleteAsync(
         (done, failure) -> {
           if (failure == null) {
@@ -457,7 +462,7 @@ public final class ChosenRing<V extends EntryMap<?, V>, T extends ChosenRing.Run
     if (why.isPresent()) {
       refusedAt = node.world().nanoTime();
     }
-    return why;
+    return why.or(() -> started.flatMap(it -> lone.refusal(it.member)));
   }
 
   /** Completes when nothing is refused for the first time, or after some seconds. */

@@ -1,5 +1,6 @@
 package io.ringdaemon.feature.jobs;
 
+import io.ringdaemon.daemon.runtime.LoneGossip;
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.daemon.runtime.RingStore;
@@ -39,8 +40,14 @@ import java.util.stream.Stream;
  *
  * @param rings the ring for new jobs, then those that this node or others may have used before
  * @param idle the other rings that can have jobs
+ * @param lone empty outside a daemon
  */
-record JobRings(World world, List<JobRing> rings, List<RingRuntime> idle, List<LeftJobs> left) {
+record JobRings(
+    World world,
+    List<JobRing> rings,
+    List<RingRuntime> idle,
+    List<LeftJobs> left,
+    Optional<LoneGossip> lone) {
   private static final System.Logger LOG = System.getLogger("io.ringdaemon");
   private static final Duration POLL = Duration.ofMillis(250);
 
@@ -73,7 +80,9 @@ record JobRings(World world, List<JobRing> rings, List<RingRuntime> idle, List<L
                 it -> left.add(new LeftJobs(name, node.dataDir().resolve(file), it.table())));
       }
     }
-    JobRings started = new JobRings(node.world(), rings, idle, left);
+    JobRings started =
+        new JobRings(
+            node.world(), rings, idle, left, Optional.of(new LoneGossip(node, all.values())));
     node.world().loop().execute(() -> idle.forEach(ring -> started.startOnceUsed(node, ring)));
     node.world().loop().execute(() -> started.deleteOnceStored(node));
     return started;
@@ -232,22 +241,32 @@ record JobRings(World world, List<JobRing> rings, List<RingRuntime> idle, List<L
                 Stream.concat(tables.stream(), absent).toArray(CompletableFuture<?>[]::new))
             .whenComplete(
                 (done, failure) -> {
-                  Duration passed =
-                      Duration.ofNanos(world.nanoTime() - began)
-                          .plus(failure == null ? Duration.ZERO : POLL);
-                  JobRequest later =
-                      request.toBuilder()
-                          .setWaited(request.getWaited() + passed.toMillis())
-                          .build();
-                  Duration rest = wait.minus(passed);
+                  Duration passed = Duration.ofNanos(world.nanoTime() - began);
                   if (failure == null) {
-                    submit(later, rest, answer, read);
-                  } else if (rest.isNegative() || answer.isDone()) {
-                    answer.completeExceptionally(new TimeoutException(Failures.message(failure)));
+                    submit(waited(request, passed), wait.minus(passed), answer, read);
                   } else {
-                    world.loop().after(POLL, () -> submitWithLatest(later, rest, answer));
+                    retry(request, wait, answer, passed.plus(POLL), Failures.message(failure));
                   }
                 });
+  }
+
+  /** {@code passed} includes the pause before the next attempt. */
+  private void retry(
+      JobRequest request,
+      Duration wait,
+      CompletableFuture<JobResult> answer,
+      Duration passed,
+      String why) {
+    Duration rest = wait.minus(passed);
+    if (rest.isNegative() || answer.isDone()) {
+      answer.completeExceptionally(new TimeoutException(why));
+    } else {
+      world.loop().after(POLL, () -> submit(waited(request, passed), rest, answer));
+    }
+  }
+
+  private static JobRequest waited(JobRequest request, Duration passed) {
+    return request.toBuilder().setWaited(request.getWaited() + passed.toMillis()).build();
   }
 
   private static CompletableFuture<JobTable> latest(RingMember ring, KvStore store) {
@@ -278,10 +297,17 @@ record JobRings(World world, List<JobRing> rings, List<RingRuntime> idle, List<L
       Function<JobRing, JobTable> tables) {
     JobRing ring = ringOf(request.getName(), tables);
     Optional<LeftJobs> ahead = leftBehind(tables.apply(ring).job(request.getName()));
+    boolean grants =
+        request.getVerb() == JobRequest.Verb.BEGIN || request.getVerb() == JobRequest.Verb.RENEW;
+    Optional<String> alone = lone.filter(any -> grants).flatMap(it -> it.refusal(ring.ring()));
     if (!ring.refusal().isEmpty()) {
       answer.completeExceptionally(HttpProblem.notFound(ring.refusal()));
     } else if (request.getVerb() == JobRequest.Verb.BEGIN && ahead.isPresent()) {
       answer.completeExceptionally(HttpProblem.notFound(ahead.get().refusal()));
+    } else if (alone.isPresent() && !lone.orElseThrow().waits(ring.ring())) {
+      answer.completeExceptionally(HttpProblem.notFound(alone.get()));
+    } else if (alone.isPresent()) {
+      retry(request, wait, answer, POLL, alone.get());
     } else {
       ring.member().orElseThrow().submit(request, wait, answer);
     }

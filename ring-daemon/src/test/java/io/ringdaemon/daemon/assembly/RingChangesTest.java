@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.daemon.config.ConfigSources;
 import io.ringdaemon.daemon.harness.DaemonProcess;
+import io.ringdaemon.store.etcd.EtcdServer;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -197,6 +198,33 @@ class RingChangesTest {
     host.start(DEFAULT, CACHE);
     assertThat(host.decided("GET", "/api/v1/pools/lights", "")).contains("\"ring\":\"cache\"");
     assertThat(host.health()).contains("left behind in the ring default: cameras");
+  }
+
+  @Test
+  void aGossipRingWithoutSeedsGrantsNothingWhileAStoreShowsOtherDaemons() throws Exception {
+    try (EtcdServer etcd = EtcdServer.start(folder)) {
+      String stored =
+          "stored: {tokens_observe_period: 0s, kvstore: {store: etcd, etcd: {endpoints: ['%s']}}}"
+              .formatted(etcd.endpoint());
+      Host first = new Host().start(DEFAULT, stored);
+      first.createAll();
+
+      Host second = new Host().start(DEFAULT, stored);
+      String cause = "the ring stored shows other daemons: host-0";
+      assertThat(second.ask("POST", JOB, "")).startsWith("404").contains(cause);
+      eventually(() -> assertThat(second.ask("PUT", POOL, LIST)).startsWith("503").contains(cause));
+      assertThat(second.ask("POST", CANDIDATE + "second", RENEWAL))
+          .startsWith("503")
+          .contains(cause);
+      eventually(
+          () -> assertThat(second.ask("PUT", KEY, "second")).startsWith("500").contains(cause));
+      assertThat(second.health()).contains(cause, "join_members");
+
+      second.seeds = List.of(first);
+      second.wipe().start(DEFAULT, stored).assertAllAreKnown();
+      assertThat(first.health()).doesNotContain("shows other daemons");
+      stop();
+    }
   }
 
   @Test

@@ -58,7 +58,7 @@ public class JobsTest {
       EventHooks runner) {
     var jobs =
         new JobRing(ring, store, Optional.of(member), Optional.empty(), Optional.empty(), "");
-    var rings = new JobRings(world, List.of(jobs), List.of(), List.of());
+    var rings = new JobRings(world, List.of(jobs), List.of(), List.of(), Optional.empty());
     return new Jobs(
         LoneMember.NODE.name(),
         rings,
