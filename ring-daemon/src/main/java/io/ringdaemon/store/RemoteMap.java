@@ -181,7 +181,7 @@ final class RemoteMap<V> implements StoredMap<V> {
   }
 
   private String unreadable(String name) {
-    return "the value at %s%s can't be read, so it is not overwritten: delete it, or choose another prefix"
+    return "the value at %s%s can't be read, so it is not overwritten: if it belongs to another program, choose another prefix on all hosts at once; if it is damaged, restore it"
         .formatted(prefix, name);
   }
 

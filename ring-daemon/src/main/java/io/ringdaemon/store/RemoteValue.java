@@ -80,7 +80,7 @@ final class RemoteValue<V extends Mergeable<V>> {
     } catch (MalformedValueException malformed) {
       valueProblem =
           Optional.of(
-              "the value at %s is not a %s (%s), so it is not overwritten: delete it there, or choose another key or prefix"
+              "the value at %s is not a %s (%s), so it is not overwritten: if it belongs to another program, give the ring another key or prefix on all hosts at once; if it is damaged, restore it"
                   .formatted(key, key.codec().id(), malformed.getMessage()));
     }
   }

@@ -384,7 +384,7 @@ public final class Daemon implements Service {
     rings.keySet().stream()
         .filter(name -> applications.view(name).isPresent())
         .map(
-            "Applications on other hosts have registered in a ring \"%s\", but here that is the name of a ring of daemons, so this node shows only that one. Rename one of the two."
+            "Applications on other hosts have registered in a ring \"%s\", but here that is the name of a ring of daemons, so this node shows only that one. Give the applications' ring another name: renaming a ring of daemons leaves its jobs, pools and locks behind."
                 ::formatted)
         .forEach(alerts::add);
     return new NodeStatus(

@@ -55,13 +55,22 @@ final class ConfigWarnings {
 
     /** Unless {@code met}, warns of the changed options whose names match a regular expression. */
     void need(boolean met, String condition, String options) {
+      need(met, condition, options, "change that");
+    }
+
+    /** Hosts that use different stores each have a leader, so a store isn't simply changed. */
+    void needStore(boolean met, String condition, String options) {
+      need(met, condition, options, "follow docs/stores.md to change that");
+    }
+
+    private void need(boolean met, String condition, String options, String remedy) {
       List<String> idle =
           changed.propertyNames().stream().filter(name -> name.matches(options)).toList();
       if (!met && !idle.isEmpty()) {
         warn(
             String.join(", ", idle),
-            "no effect without %s: change that, or leave %s out"
-                .formatted(condition, idle.size() == 1 ? "this option" : "these options"));
+            "no effect without %s: %s, or leave %s out"
+                .formatted(condition, remedy, idle.size() == 1 ? "this option" : "these options"));
       }
     }
 
@@ -89,7 +98,7 @@ final class ConfigWarnings {
   private void gossip(Section section) {
     MemberlistConfig gossip = config.memberlist();
     if (!config.gossips()) { // advertise_addr is also the default of instance_addr
-      section.need(false, "a ring with kvstore.store: memberlist", "(?!advertise_addr).*");
+      section.needStore(false, "a ring with kvstore.store: memberlist", "(?!advertise_addr).*");
       return;
     }
     section.need(speaksMemberlist(), "engine: memberlist", "transport|left_ingesters_timeout");
@@ -111,7 +120,7 @@ final class ConfigWarnings {
         "num_tokens|tokens_observe_period|instance_addr|instance_port|unregister_on_shutdown|tokens_file_path|checks");
     // A short heartbeat_timeout is only accepted with a shorter period.
     boolean forTimeout = ring.heartbeatTimeout().compareTo(Defaults.RING.heartbeatPeriod()) <= 0;
-    section.need(
+    section.needStore(
         forTimeout || speaksMemberlist() || ring.kvstore().store() != Store.MEMBERLIST,
         "etcd, Consul or memberlist.engine: memberlist",
         "heartbeat_period");
@@ -179,9 +188,9 @@ final class ConfigWarnings {
   private void store(Section section, KvStoreConfig kvstore) {
     boolean etcd = isUsed(Store.ETCD, other -> other.etcd().equals(kvstore.etcd()));
     boolean consul = isUsed(Store.CONSUL, other -> other.consul().equals(kvstore.consul()));
-    section.need(etcd, "store: etcd", "etcd");
-    section.need(consul, "store: consul", "consul");
-    section.need(kvstore.store() == Store.MULTI, "store: multi", "multi");
+    section.needStore(etcd, "store: etcd", "etcd");
+    section.needStore(consul, "store: consul", "consul");
+    section.needStore(kvstore.store() == Store.MULTI, "store: multi", "multi");
     section.below("etcd").need(!etcd || kvstore.etcd().tlsEnabled(), "tls_enabled: true", "tls_.*");
     section
         .below("consul")

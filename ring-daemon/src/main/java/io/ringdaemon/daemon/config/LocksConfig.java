@@ -37,10 +37,11 @@ public record LocksConfig(boolean enabled, String ring) implements FeatureConfig
       problems.add("locks.ring: expected the name of a configured ring");
     } else if (!found.get().leaderElection().enabled() || !found.get().register()) {
       problems.add(
-          "locks.ring: the ring's leader grants locks: choose a ring with register and"
-              + " leader_election.enabled");
+          "locks.ring: the ring's leader grants locks: name the ring that has them on the other hosts,"
+              + " and give it register and leader_election.enabled");
     } else if (found.get().kvstore().store() == KvStoreConfig.Store.MULTI) {
-      problems.add("locks.ring: locks can't be moved between stores: choose another ring");
+      problems.add(
+          "locks.ring: locks can't be moved between stores: set locks.enabled: false while the ring has two");
     }
   }
 }

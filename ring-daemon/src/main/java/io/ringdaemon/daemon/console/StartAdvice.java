@@ -24,7 +24,8 @@ public final class StartAdvice {
             && Stream.of("etc", "lib", "usr/lib")
                 .anyMatch(
                     top -> Files.exists(root.resolve(top + "/systemd/system/ring-daemon.service")));
-    return "Start the daemon with \"%s\", or use --url=URL."
-        .formatted(service ? "systemctl start ring-daemon" : "ring-daemon run");
+    return service
+        ? "Start the daemon with \"systemctl start ring-daemon\", or use --url=URL."
+        : "Start the daemon with \"ring-daemon run\", or use --url=URL. If this host belongs to a cluster, give it the same options as before, such as --config.file.";
   }
 }

@@ -261,7 +261,7 @@ public final class DataDir implements AutoCloseable {
 
     DataDirHeld(Path directory) {
       super(
-          "data_dir %s is held by another daemon: give this one its own with --data-dir=D"
+          "data_dir %s is held by another daemon: use that one, or stop it first. A second node needs its own --node-name and --data-dir, and --join with the address of the first"
               .formatted(directory));
     }
   }

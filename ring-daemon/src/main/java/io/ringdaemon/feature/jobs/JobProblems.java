@@ -65,7 +65,7 @@ final class JobProblems {
                   label,
                   what,
                   "A line didn't run, because one with another --every or a service has its name.",
-                  "Give each line its own name. See which: ring-daemon jobs NAME");
+                  "If they do different work, give each line its own name; if not, the same options. See which: ring-daemon jobs NAME");
           case UNKNOWN ->
               warning(
                   label,

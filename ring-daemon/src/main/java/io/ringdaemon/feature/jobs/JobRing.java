@@ -34,7 +34,7 @@ record JobRing(
     Optional<SavedTable<JobTable>> moving,
     String refusal) {
   static final String NO_RING =
-      "This node runs no jobs. They belong to the ring \"jobs\", or else the first, which needs register and leader_election.enabled.";
+      "This node runs no jobs. They belong to the ring \"jobs\", or else the first, which needs register and leader_election.enabled. Use the same rings as the other hosts.";
 
   /** Reads the saved jobs, so it blocks. */
   static JobRing start(NodeContext node, RingRuntime runtime) {

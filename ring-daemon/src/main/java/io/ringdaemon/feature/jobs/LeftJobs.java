@@ -21,7 +21,7 @@ record LeftJobs(String ring, Path file, JobTable table) {
 
   String refusal() {
     return ("The job was left behind in the gossip ring %s, so it could run twice. Configure that ring as before,"
-            + " see docs/jobs.md. Or, if no host uses it, delete %s and restart the daemon.")
+            + " see docs/jobs.md. Or, if no host uses it, delete %s and restart the daemon: its jobs then forget their last runs and pauses.")
         .formatted(ring, file);
   }
 }

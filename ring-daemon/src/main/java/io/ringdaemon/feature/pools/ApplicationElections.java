@@ -113,7 +113,7 @@ final class ApplicationElections implements Feature {
     Optional<Ring> ring = state.view(name);
     if (ring.filter(it -> !it.options().isOfApplications()).isPresent()) {
       throw refused(
-          "\"%s\" is a ring of daemons, which elects one of them. Give the election another name."
+          "\"%s\" is a ring of daemons, which elects one of them. Give the election another name, in all its candidates at once."
               .formatted(name));
     }
     return ring;

@@ -80,14 +80,14 @@ final class PoolRing {
         .filter(it -> it.member().election().isPresent() || it.member().majority().isPresent())
         .isEmpty()) {
       return Optional.of(
-          "This node has no %s. They belong to the ring \"jobs\", or else the first, which needs register and leader_election.enabled."
+          "This node has no %s. They belong to the ring \"jobs\", or else the first, which needs register and leader_election.enabled. Use the same rings as the other hosts."
               .formatted(kind.plural()));
     }
     RingStore place = runtime.orElseThrow().store();
     return place.kvstore().store() == KvStoreConfig.Store.MEMBERLIST
         ? Optional.empty()
         : Optional.of(
-            "%s need a ring in gossip, but the ring %s is kept in etcd or Consul. Add a ring \"jobs\" with kvstore.store: memberlist."
+            "%s need a ring in gossip, but the ring %s is kept in etcd or Consul. Don't change its store. See docs/stores.md, \"Gossip beside etcd or Consul\": all hosts need the same ring in gossip, with memberlist.join_members and leader_election.voters."
                 .formatted(Wording.capital(kind.plural()), place.ring()));
   }
 

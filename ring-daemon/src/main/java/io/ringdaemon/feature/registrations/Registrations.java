@@ -239,7 +239,7 @@ public final class Registrations implements Feature {
     return registrar.orElseThrow(
         () ->
             notOfApplications(
-                "Rings of applications need gossip, but this daemon keeps all its rings in etcd or Consul. Add a ring with kvstore.store: memberlist."));
+                "Rings of applications need gossip, but this daemon keeps all its rings in etcd or Consul. See docs/stores.md, \"Gossip beside etcd or Consul\": all hosts need a ring in gossip, and memberlist.join_members."));
   }
 
   private static HttpProblem notOfApplications(String detail) {
