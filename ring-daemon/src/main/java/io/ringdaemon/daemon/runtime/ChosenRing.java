@@ -124,9 +124,11 @@ public final class ChosenRing<V extends EntryMap<?, V>, T extends ChosenRing.Run
               }
             });
     this.usable = possible.keySet().stream().filter(it -> !fixed || it.equals(preferred)).toList();
-    // A ring that this node can't use any more matters only if something is left in it.
+    // A ring that this node can't use any more matters only if something is left in it, and
+    // this node could grant it again in another ring.
     this.saved =
         SavedRing.find(node, kind).stream()
+            .filter(any -> !usable.isEmpty())
             .filter(it -> usable.contains(keyOf(it.name())) || !it.contents().isEmpty())
             .toList();
   }
