@@ -1,12 +1,14 @@
 package io.ringdaemon.daemon.config;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /**
  * Sessions and locks with Consul's API.
  *
- * @param ring the ring whose leader grants the locks; empty: the first one
+ * @param ring the ring whose leader grants the locks; empty: the one that has them, or else the
+ *     first
  */
 public record LocksConfig(boolean enabled, String ring) implements FeatureConfig {
   /** The name of the ring; empty if there is no such ring. */
@@ -16,6 +18,18 @@ public record LocksConfig(boolean enabled, String ring) implements FeatureConfig
         .findFirst();
   }
 
+  /** The rings that can have locks. */
+  public static List<String> possibleRings(DaemonConfig whole) {
+    return whole.rings().keySet().stream()
+        .filter(
+            name -> {
+              List<String> problems = new ArrayList<>();
+              new LocksConfig(true, name).check(whole, problems);
+              return problems.isEmpty();
+            })
+        .toList();
+  }
+
   @Override
   public void check(DaemonConfig whole, List<String> problems) {
     Optional<RingConfig> found = ringIn(whole).map(whole.rings()::get);
@@ -23,10 +37,11 @@ public record LocksConfig(boolean enabled, String ring) implements FeatureConfig
       problems.add("locks.ring: expected the name of a configured ring");
     } else if (!found.get().leaderElection().enabled() || !found.get().register()) {
       problems.add(
-          "locks.ring: the ring's leader grants locks: choose a ring with register and"
-              + " leader_election.enabled");
+          "locks.ring: the ring's leader grants locks: name the ring that has them on the other hosts,"
+              + " and give it register and leader_election.enabled");
     } else if (found.get().kvstore().store() == KvStoreConfig.Store.MULTI) {
-      problems.add("locks.ring: locks can't be moved between stores: choose another ring");
+      problems.add(
+          "locks.ring: locks can't be moved between stores: set locks.enabled: false while the ring has two");
     }
   }
 }
