@@ -21,8 +21,11 @@ record Uploads(Function<PoolRequest, CompletionStage<PoolResult>> send) {
    */
   private static final int MAX_EDIT_BYTES = 64 << 10;
 
-  /** The leader stores pieces that arrive together with one write. */
-  private static final int AT_ONCE = 16;
+  /**
+   * The leader stores pieces that arrive together with one write. This many are half of what a
+   * connection takes.
+   */
+  private static final int AT_ONCE = 8;
 
   static boolean isNeeded(PoolRequest request) {
     return request.getEdit().getSerializedSize() > MAX_EDIT_BYTES;

@@ -8,9 +8,6 @@ import java.util.List;
 final class UpdateBatches {
   private static final int BYTES = 40_000;
 
-  /** Up to this many entries fit into one message in any case. */
-  private static final int MAX_UNMEASURED = 8;
-
   /** The updates of one message, and their approximate size. */
   record Batch(List<Update<?>> updates, long bytes) {}
 
@@ -21,11 +18,8 @@ final class UpdateBatches {
   /** Adds the named entries of a key, and its generation if named. */
   <V extends Mergeable<V>> void add(Slot<V> slot, List<String> ids) {
     Update<V> found = slot.only(ids);
-    boolean empty = found.value().content().isEmpty();
-    if (empty && ids.contains(Slots.GENERATION)) {
+    if (found.value().content().isEmpty() && ids.contains(Slots.GENERATION)) {
       put(found, 100);
-    } else if (!empty && ids.size() <= MAX_UNMEASURED) {
-      put(found, BYTES / MAX_UNMEASURED);
     } else {
       for (Mergeable.Piece<V> piece : found.value().pieces(BYTES)) {
         put(new Update<>(slot.key, slot.generation(), piece.value()), piece.bytes());

@@ -19,6 +19,7 @@ import io.ringdaemon.token.Tokens;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ReplicaTest {
@@ -63,6 +64,15 @@ class ReplicaTest {
     assertThat(local(entry("a", 1)))
         .containsExactly(new NotifyWatchers("collectors/r"), new BroadcastSoon());
     assertThat(sent(broadcast().get(0)).content()).containsExactly("a");
+  }
+
+  /** Two keys of locks can be larger than a frame. */
+  @Test
+  void evenAFewLargeEntriesTakeAMessageEach() {
+    Tokens many = Tokens.ofInts(IntStream.range(0, 10_000).map(i -> (1 << 30) + i));
+    local(entry("a", 1).withTokens(many));
+    local(entry("b", 1).withTokens(many));
+    assertThat(broadcast()).map(it -> sent(it).content().size()).containsExactly(1, 1);
   }
 
   @Test
