@@ -51,6 +51,11 @@ public interface Majority extends LeaderLock {
 
     /** Whether enough nodes have all of it on disk, and get each change until the transfer ends. */
     boolean isStored(Transfer transfer);
+
+    /** Whether the table is in use, and this node's copy may lack changes that it had confirmed. */
+    default boolean isBlank() {
+      return false;
+    }
   }
 
   /** An attempt of the leader to have the tables stored for the next list of voters. */

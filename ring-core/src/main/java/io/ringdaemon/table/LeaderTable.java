@@ -15,6 +15,7 @@ import io.ringdaemon.kv.ProtobufLimit;
 import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.proto.TableMessage;
+import io.ringdaemon.proto.TableRange;
 import io.ringdaemon.proto.TableState;
 import io.ringdaemon.ring.Health;
 import io.ringdaemon.table.TableProtocol.Directive;
@@ -52,6 +53,9 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
   private static final long PURGE_INTERVAL = Duration.ofMillis(500).toNanos();
   private static final int PIECE = 256 << 10;
 
+  /** A connection takes 1 MiB, and all tables of a ring may be copied at the same time. */
+  private static final int PART = 128 << 10;
+
   private final Context context;
   private final World world;
   private final KvStore store;
@@ -86,6 +90,15 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
     private V changes = key.codec().empty();
     private final Map<Long, Long> transactions = new HashMap<>();
     private final CompletableFuture<Boolean> committed = new CompletableFuture<>();
+  }
+
+  /** A part of a whole table. */
+  private record Part(TableState.Builder state, Optional<TableRange> range) {
+    TableMessage.Builder message(long epoch, long id) {
+      TableMessage.Builder message = TableProtocol.message(epoch, id);
+      range.ifPresent(message::setRange);
+      return message;
+    }
   }
 
   LeaderTable(
@@ -351,24 +364,32 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
   }
 
   private void answerPrepare(NodeLife leader, TableMessage prepare) {
-    V table = digest() == prepare.getClaim() ? key.codec().empty() : store.get(key);
-    for (TableState.Builder part : parts(table)) {
-      part.setBlank(saved.isBlank())
-          .putAllExecuted(part.getPart() == 0 ? executed.all() : Map.of());
-      send(leader, TableProtocol.message(prepare.getEpoch(), prepare.getId()).setState(part));
+    String from = prepare.getRange().getFrom();
+    boolean same = from.isEmpty() && digest(store.get(key)) == prepare.getClaim();
+    V table = same ? key.codec().empty() : store.get(key);
+    if (prepare.getEpoch() == 0) { // the sender only wants to know whether there is an entry
+      table = table.only(table.content().stream().limit(1).toList());
+    }
+    for (Part part : prepare.hasRange() ? List.of(part(table, from)) : allParts(table)) {
+      boolean first = from.isEmpty() && part.state.getPart() == 0;
+      part.state.setBlank(saved.isBlank()).putAllExecuted(first ? executed.all() : Map.of());
+      send(leader, part.message(prepare.getEpoch(), prepare.getId()).setState(part.state));
     }
     owner.onPrepared();
   }
 
   private void sendSnapshot(Directive.SendSnapshot snapshot) {
-    if (term != null) {
-      for (TableState.Builder part : parts(term.table)) {
-        send(
-            snapshot.to(),
-            TableProtocol.message(snapshot.epoch(), snapshot.id())
-                .setSnapshot(part)
-                .setOnDisk(snapshot.onDisk()));
+    if (term == null) {
+      return;
+    }
+    V table = term.table;
+    for (Part part :
+        snapshot.from().map(from -> List.of(part(table, from))).orElseGet(() -> allParts(table))) {
+      TableMessage.Builder message = part.message(snapshot.epoch(), snapshot.id());
+      if (message.getRange().getFrom().isEmpty() && !message.getRange().getNext().isEmpty()) {
+        message.getRangeBuilder().setDigest(digest(table));
       }
+      send(snapshot.to(), message.setSnapshot(part.state).setOnDisk(snapshot.onDisk()));
     }
   }
 
@@ -378,13 +399,34 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
     }
   }
 
-  /** An empty table takes one message, which says that there are no parts. */
-  private List<TableState.Builder> parts(V table) {
+  /** The next entries from this ID on. */
+  private Part part(V table, String from) {
+    List<String> ids = new ArrayList<>();
+    TableRange.Builder range = TableRange.newBuilder().setFrom(from);
+    int bytes = 0;
+    for (EntryMap.Entry<?> entry : table.entries()) {
+      if (entry.id().compareTo(from) >= 0) {
+        bytes += entry.size();
+        if (bytes > PART && !ids.isEmpty()) {
+          range.setNext(entry.id());
+          break;
+        }
+        ids.add(entry.id());
+      }
+    }
+    return new Part(
+        TableState.newBuilder().setParts(ids.isEmpty() ? 0 : 1).setTable(encode(table.only(ids))),
+        Optional.of(range.build()));
+  }
+
+  /** For an older daemon. An empty table takes one message, which says that there are no parts. */
+  private List<Part> allParts(V table) {
     List<ByteString> pieces = pieces(table);
-    List<TableState.Builder> parts = new ArrayList<>();
+    List<Part> parts = new ArrayList<>();
     for (int i = 0; i < Math.max(1, pieces.size()); i++) {
       ByteString piece = pieces.isEmpty() ? encode(table) : pieces.get(i);
-      parts.add(TableState.newBuilder().setPart(i).setParts(pieces.size()).setTable(piece));
+      var state = TableState.newBuilder().setPart(i).setParts(pieces.size()).setTable(piece);
+      parts.add(new Part(state, Optional.empty()));
     }
     return parts;
   }
@@ -434,9 +476,9 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
     }
   }
 
-  /** Hash of the stored table, including its tombstones. */
-  private long digest() {
-    return store.get(key).entries().stream().mapToLong(entry -> Hashes.mixed(entry.hash())).sum();
+  /** Hash of a table, including its tombstones. */
+  private long digest(V table) {
+    return table.entries().stream().mapToLong(entry -> Hashes.mixed(entry.hash())).sum();
   }
 
   private final class VotedTable implements Majority.Table {
@@ -448,6 +490,12 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
     @Override
     public boolean isStored(Majority.Transfer transfer) {
       return protocol.isStored(transfer);
+    }
+
+    /** If anybody has an entry, gossip brings it. An older leader may not know the table at all. */
+    @Override
+    public boolean isBlank() {
+      return saved.isBlank() && !store.get(key).entries().isEmpty();
     }
   }
 
@@ -510,7 +558,7 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
 
     @Override
     public long digest() {
-      return LeaderTable.this.digest();
+      return LeaderTable.this.digest(store.get(key));
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.ringdaemon.election.Majority;
 import io.ringdaemon.kv.MalformedValueException;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.proto.TableMessage;
+import io.ringdaemon.proto.TableRange;
 import io.ringdaemon.proto.TableState;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,7 +47,11 @@ import org.jspecify.annotations.Nullable;
  * whole table ({@link TableTransfer}). The leader of a ring's first voters waits for the tables of
  * all nodes.
  *
- * <p><b>Time:</b> elapsed nanoseconds, passed in. <b>Bounds:</b> one batch at a time.
+ * <p>A whole table travels part by part in both directions ({@link Cursor}), and the leader repeats
+ * what is missing. Older daemons don't know that, and send or get all parts at once.
+ *
+ * <p><b>Time:</b> elapsed nanoseconds, passed in. <b>Bounds:</b> one batch at a time, of which
+ * {@link #WINDOW} pieces are under way; one part of a table from each node, and one to it.
  */
 final class TableProtocol {
   private static final long RETRY = Duration.ofMillis(300).toNanos();
@@ -63,6 +69,7 @@ final class TableProtocol {
   private static final long STALLED = Duration.ofSeconds(10).toNanos();
 
   private static final int COPIES = 2;
+  private static final int WINDOW = 2;
   private static final int MAX_PARTS = 1_000;
 
   /** What this node currently knows. */
@@ -125,7 +132,7 @@ final class TableProtocol {
      */
     record Commit(Set<NodeLife> receivers) implements Directive {}
 
-    /** Send this node's table to a new leader. */
+    /** Send this node's table to a new leader, or the part that it asks for. */
     record AnswerPrepare(NodeLife leader, TableMessage prepare) implements Directive {}
 
     /** Store the leader's changes, then call {@link #onStored}. */
@@ -137,8 +144,11 @@ final class TableProtocol {
     /**
      * Send the leader's table to a blank voter, or with {@code onDisk} for a transfer. The snapshot
      * includes pending batches, because this voter may have confirmed them before it lost its disk.
+     *
+     * @param from where the one part to send begins; absent: send all parts
      */
-    record SendSnapshot(NodeLife to, long epoch, long id, boolean onDisk) implements Directive {}
+    record SendSnapshot(NodeLife to, long epoch, long id, boolean onDisk, Optional<String> from)
+        implements Directive {}
 
     /** Write the same to this node's disk, then call {@link #onSnapshotStored}. */
     record SaveSnapshot(long id) implements Directive {}
@@ -156,7 +166,6 @@ final class TableProtocol {
   /** This node's leadership under one epoch. */
   private static final class Term {
     private final long epoch;
-    private final long since;
     private final long prepareId;
 
     /** Reachable nodes whose tables have arrived. Only they are sent changes. */
@@ -166,8 +175,14 @@ final class TableProtocol {
     private final Set<NodeLife> blank = new HashSet<>();
 
     /** The reachable nodes that weren't heard, and which parts of their tables have arrived. */
-    private final Map<NodeLife, BitSet> awaited = new HashMap<>();
+    private final Map<NodeLife, Arrival> awaited = new HashMap<>();
 
+    /** For each reachable node that has answered, whether it knows ranges. */
+    private final Map<NodeLife, Boolean> knowsRanges = new HashMap<>();
+
+    private final Map<NodeLife, Snapshot> snapshots = new HashMap<>(); // under way
+
+    private long since; // its beginning, or the last progress of a table that has several parts
     private long preparedAt;
     private boolean settled;
     private @Nullable Batch batch; // sent, but not committed
@@ -179,6 +194,11 @@ final class TableProtocol {
       this.prepareId = prepareId;
     }
   }
+
+  /** A node's table on its way to the leader. An older daemon sends numbered {@code parts}. */
+  private record Arrival(Cursor cursor, BitSet parts) {}
+
+  private record Snapshot(long id, boolean onDisk, Cursor cursor) {}
 
   private static final class Batch {
     /** The pieces that too few nodes have stored, by the id of their message. */
@@ -193,7 +213,9 @@ final class TableProtocol {
     private final Set<NodeLife> tried = new HashSet<>();
 
     private final long id;
-    private final long since;
+    private long since; // its beginning, or when the last piece was stored
+    private List<NodeLife> targets = List.of(); // of the latest attempt
+    private long lastSent; // the pieces up to this id have been sent
     private long sentAt;
     private int attempts;
     private boolean saving; // this node is writing it to its own disk, or has done so
@@ -221,7 +243,8 @@ final class TableProtocol {
   private final Set<Long> storing = new HashSet<>();
 
   private long snapshotId; // of the promised leader's snapshot that is arriving
-  private final BitSet snapshotParts = new BitSet();
+  private String snapshotEnd = ""; // its entries below this ID have arrived
+  private final BitSet snapshotParts = new BitSet(); // the same for an older leader
 
   /** The names of voters that have shown this blank node an empty table. */
   private final Set<String> empty = new HashSet<>();
@@ -301,8 +324,9 @@ final class TableProtocol {
       prepare(current, now, todo);
       settle(current, now, todo);
       continueTransfer(current, now, todo);
+      continueSnapshots(current, now, todo);
       if (current.batch != null) {
-        commitIfStored(current, current.batch, todo); // the voters may have changed
+        commitIfStored(current, current.batch, now, todo); // the voters may have changed
       }
       if (current.batch != null && now - current.batch.sentAt >= RETRY) {
         send(current, current.batch, now, todo);
@@ -336,10 +360,48 @@ final class TableProtocol {
         transfer(current).orElseGet(() -> new TableTransfer(wanted.get(), lastId));
     current.transfer = transfer;
     for (NodeLife node : transfer.due(lastId, now)) {
-      todo.add(
-          node.equals(self)
-              ? new Directive.SaveSnapshot(++lastId)
-              : new Directive.SendSnapshot(node, current.epoch, ++lastId, true));
+      Snapshot begun = current.snapshots.get(node);
+      if (node.equals(self)) {
+        todo.add(new Directive.SaveSnapshot(++lastId));
+      } else if (begun == null || !begun.onDisk || !transfer.counts(begun.id)) {
+        current.snapshots.put(node, new Snapshot(++lastId, true, new Cursor(now)));
+      }
+    }
+  }
+
+  /** Sends the parts that are due. */
+  private void continueSnapshots(Term current, long now, List<Directive> todo) {
+    current.snapshots.values().removeIf(it -> it.onDisk && view.transfer().isEmpty());
+    for (NodeLife node : List.copyOf(current.snapshots.keySet())) {
+      Snapshot snapshot = current.snapshots.get(node);
+      Boolean knowsRanges = current.knowsRanges.get(node);
+      if (snapshot != null && knowsRanges != null && snapshot.cursor.takeTurn(now)) {
+        Optional<String> from = Optional.of(snapshot.cursor.from()).filter(any -> knowsRanges);
+        todo.add(
+            new Directive.SendSnapshot(node, current.epoch, snapshot.id, snapshot.onDisk, from));
+        if (!knowsRanges) {
+          current.snapshots.remove(node);
+        }
+      }
+    }
+  }
+
+  /** A node has merged a part of a snapshot, or has the whole on its disk. */
+  private void onSnapshotAnswer(
+      Term current, NodeLife from, TableMessage answer, long now, List<Directive> todo) {
+    if (answer.getOnDisk()) {
+      onSnapshotStored(from, answer.getId());
+    }
+    Snapshot snapshot = current.snapshots.get(from);
+    if (snapshot == null || snapshot.id != answer.getId()) {
+      return;
+    }
+    TableRange range = answer.getRange();
+    if (range.getNext().isEmpty()) {
+      current.snapshots.remove(from);
+    } else if (range.getFrom().equals(snapshot.cursor.from())) {
+      snapshot.cursor.advance(range.getNext(), now);
+      continueSnapshots(current, now, todo);
     }
   }
 
@@ -373,21 +435,48 @@ final class TableProtocol {
     current.awaited.keySet().retainAll(others);
     current.heard.retainAll(others);
     current.blank.retainAll(others);
+    current.knowsRanges.keySet().retainAll(others);
+    current.snapshots.keySet().retainAll(others);
     boolean anyNew = false;
     for (NodeLife node : others) {
-      anyNew |=
-          !current.heard.contains(node) && current.awaited.putIfAbsent(node, new BitSet()) == null;
+      if (!current.heard.contains(node) && !current.awaited.containsKey(node)) {
+        current.awaited.put(node, new Arrival(new Cursor(now), new BitSet()));
+        anyNew = true;
+      }
     }
-    Set<NodeLife> asked = new HashSet<>(current.awaited.keySet());
+    Set<NodeLife> asked = new HashSet<>();
+    current.awaited.forEach(
+        (node, arrival) -> {
+          if (arrival.cursor.from().isEmpty()) {
+            asked.add(node);
+          } else {
+            askForPart(current, node, arrival.cursor, now, todo);
+          }
+        });
     if (current.settled) {
-      asked.addAll(current.blank);
+      current.blank.stream().filter(it -> !current.snapshots.containsKey(it)).forEach(asked::add);
     }
     long pause = current.settled ? TIMEOUT : RETRY;
     if (!asked.isEmpty() && (anyNew || now - current.preparedAt >= pause)) {
       current.preparedAt = now;
-      var prepare = message(current.epoch, current.prepareId).setClaim(view.digest()).build();
+      TableMessage prepare = claim(current, view.digest(), "");
       asked.forEach(node -> todo.add(new Directive.Send(node, prepare)));
     }
+  }
+
+  private static void askForPart(
+      Term current, NodeLife node, Cursor cursor, long now, List<Directive> todo) {
+    if (cursor.takeTurn(now)) {
+      todo.add(new Directive.Send(node, claim(current, 0, cursor.from())));
+    }
+  }
+
+  /** Only a request for the first part needs the digest. */
+  private static TableMessage claim(Term current, long digest, String from) {
+    return message(current.epoch, current.prepareId)
+        .setClaim(digest)
+        .setRange(TableRange.newBuilder().setFrom(from))
+        .build();
   }
 
   private void settle(Term current, long now, List<Directive> todo) {
@@ -399,7 +488,7 @@ final class TableProtocol {
       current.settled = true;
       todo.add(new Directive.Settle());
       todo.add(new Directive.Complete());
-      current.blank.forEach(node -> sendSnapshot(current, node, todo));
+      current.blank.forEach(node -> beginSnapshot(current, node, now, todo));
     }
   }
 
@@ -441,8 +530,9 @@ final class TableProtocol {
                 : current.heard.contains(node) && !current.blank.contains(node));
   }
 
-  private void sendSnapshot(Term current, NodeLife to, List<Directive> todo) {
-    todo.add(new Directive.SendSnapshot(to, current.epoch, ++lastId, false));
+  private void beginSnapshot(Term current, NodeLife to, long now, List<Directive> todo) {
+    current.snapshots.computeIfAbsent(to, any -> new Snapshot(++lastId, false, new Cursor(now)));
+    continueSnapshots(current, now, todo);
   }
 
   /** Sends a batch. The term must be settled, and the last batch committed. */
@@ -488,19 +578,36 @@ final class TableProtocol {
     }
     int needed = view.quorum().map(it -> it.needed - it.count(self::equals)).orElse(1);
     int wanted = view.transfer().isPresent() ? others.size() : COPIES * needed;
-    for (int i = 0; i < Math.min(wanted, others.size()); i++) {
-      NodeLife to = others.get((batch.attempts + i) % others.size());
-      batch.pieces.values().forEach(piece -> todo.add(new Directive.Send(to, piece.message)));
-      batch.tried.add(to);
-      if (batch.attempts == 0) {
-        batch.receivers.add(to);
-      }
+    batch.targets =
+        IntStream.range(0, Math.min(wanted, others.size()))
+            .mapToObj(i -> others.get((batch.attempts + i) % others.size()))
+            .toList();
+    batch.tried.addAll(batch.targets);
+    if (batch.attempts == 0) {
+      batch.receivers.addAll(batch.targets);
     }
+    sendPieces(batch, 0, todo);
     batch.sentAt = now;
     batch.attempts++;
     if (!batch.saving && nodes.contains(self)) {
       batch.saving = true;
       todo.add(new Directive.Save(batch.id));
+    }
+  }
+
+  /** Sends those of the first missing pieces whose id is above {@code after}. */
+  private static void sendPieces(Batch batch, long after, List<Directive> todo) {
+    for (Piece piece : batch.pieces.values().stream().limit(WINDOW).toList()) {
+      long id = piece.message.getId();
+      if (id > batch.lastSent) {
+        batch.lastSent = id;
+        batch.receivers.retainAll(batch.targets);
+      }
+      if (id > after) {
+        batch.targets.stream()
+            .filter(to -> !piece.storedBy.contains(to))
+            .forEach(to -> todo.add(new Directive.Send(to, piece.message)));
+      }
     }
   }
 
@@ -510,7 +617,8 @@ final class TableProtocol {
     if (current != null && current.batch != null && current.batch.id == id) {
       current.batch.saving = saved;
       if (saved) {
-        List.copyOf(current.batch.pieces.keySet()).forEach(it -> count(current, self, it, todo));
+        current.batch.pieces.values().forEach(piece -> piece.storedBy.add(self));
+        commitIfStored(current, current.batch, now, todo);
       }
     }
     return todo;
@@ -579,7 +687,7 @@ final class TableProtocol {
       promised = epoch;
       promisedTo = leader;
       storing.clear();
-      snapshotParts.clear();
+      expectSnapshot(0);
     }
   }
 
@@ -604,19 +712,42 @@ final class TableProtocol {
     return todo;
   }
 
+  private void expectSnapshot(long id) {
+    snapshotId = id;
+    snapshotEnd = "";
+    snapshotParts.clear();
+  }
+
   List<Directive> onRestored(NodeLife leader, TableMessage part) {
     if (part.getId() != snapshotId) {
-      snapshotId = part.getId();
-      snapshotParts.clear();
+      expectSnapshot(part.getId());
     }
-    snapshotParts.set(part.getSnapshot().getPart());
+    TableMessage.Builder answer = message(part.getEpoch(), part.getId()).setStored(true);
+    TableRange range = part.getRange();
+    boolean whole;
+    if (!part.hasRange()) {
+      snapshotParts.set(part.getSnapshot().getPart());
+      whole = snapshotParts.cardinality() >= part.getSnapshot().getParts();
+    } else if (range.getFrom().compareTo(snapshotEnd) > 0) {
+      // The earlier parts went to a former life of this node, so the leader must begin again.
+      whole = false;
+      answer.getRangeBuilder().setFrom(range.getFrom());
+    } else {
+      // Usually gossip has brought the table already, and the other parts aren't needed.
+      whole =
+          range.getNext().isEmpty()
+              || (range.getFrom().isEmpty() && range.getDigest() == view.digest());
+      snapshotEnd = range.getNext().compareTo(snapshotEnd) > 0 ? range.getNext() : snapshotEnd;
+      answer.getRangeBuilder().setFrom(range.getFrom()).setNext(whole ? "" : range.getNext());
+    }
     List<Directive> todo = new ArrayList<>();
-    if (snapshotParts.cardinality() >= part.getSnapshot().getParts()) {
+    if (whole) {
       todo.add(new Directive.Complete());
-      if (part.getOnDisk()) {
-        var answer = message(part.getEpoch(), part.getId()).setStored(true).setOnDisk(true);
-        todo.add(new Directive.Confirm(leader, answer.build()));
-      }
+    }
+    if (whole && part.getOnDisk()) {
+      todo.add(new Directive.Confirm(leader, answer.setOnDisk(true).build()));
+    } else if (part.hasRange()) {
+      todo.add(new Directive.Send(leader, answer.build()));
     }
     return todo;
   }
@@ -639,10 +770,10 @@ final class TableProtocol {
         endTerm(todo);
       }
     } else if (answer.getEpoch() == current.epoch) {
-      if (answer.hasStored() && answer.getOnDisk()) {
-        onSnapshotStored(from, answer.getId());
+      if (answer.hasStored() && (answer.getOnDisk() || answer.hasRange())) {
+        onSnapshotAnswer(current, from, answer, now, todo);
       } else if (answer.hasStored()) {
-        count(current, from, answer.getId(), todo);
+        count(current, from, answer.getId(), now, todo);
       } else if (answer.getId() == current.prepareId && isValid(answer.getState())) {
         todo.add(new Directive.Merge(from, answer));
       }
@@ -656,19 +787,24 @@ final class TableProtocol {
         && state.getParts() <= MAX_PARTS;
   }
 
-  private void count(Term current, NodeLife from, long id, List<Directive> todo) {
+  private void count(Term current, NodeLife from, long id, long now, List<Directive> todo) {
     Batch batch = current.batch;
     Piece piece = batch == null ? null : batch.pieces.get(id);
     if (batch != null && piece != null) {
       piece.storedBy.add(from);
-      commitIfStored(current, batch, todo);
+      batch.tried.remove(from);
+      commitIfStored(current, batch, now, todo);
     }
   }
 
-  private void commitIfStored(Term current, Batch batch, List<Directive> todo) {
-    batch.pieces.values().removeIf(piece -> isEnough(current, piece.storedBy));
+  private void commitIfStored(Term current, Batch batch, long now, List<Directive> todo) {
+    boolean progress = batch.pieces.values().removeIf(piece -> isEnough(current, piece.storedBy));
     if (batch.pieces.isEmpty()) {
       commit(current, batch, todo);
+    } else if (progress) {
+      batch.since = now;
+      batch.sentAt = now;
+      sendPieces(batch, batch.lastSent, todo);
     }
   }
 
@@ -686,22 +822,29 @@ final class TableProtocol {
       return todo;
     }
     TableState state = answer.getState();
+    TableRange range = answer.getRange();
+    current.knowsRanges.put(from, answer.hasRange());
     if (state.getBlank() && view.quorum().isPresent()) {
       current.blank.add(from);
       if (current.settled && state.getPart() == 0) {
-        sendSnapshot(current, from, todo);
+        beginSnapshot(current, from, now, todo);
       }
     } else if (current.settled) {
       current.blank.remove(from);
     }
-    BitSet parts = current.awaited.get(from);
-    if (parts != null) {
-      parts.set(state.getPart());
-      if (parts.cardinality() >= state.getParts()) {
-        current.awaited.remove(from);
-        current.heard.add(from);
-        settle(current, now, todo);
-      }
+    Arrival arrival = current.awaited.get(from);
+    if (arrival == null || !range.getFrom().equals(arrival.cursor.from())) {
+      return todo;
+    }
+    arrival.parts.set(state.getPart());
+    if (!range.getNext().isEmpty()) {
+      current.since = now;
+      arrival.cursor.advance(range.getNext(), now);
+      askForPart(current, from, arrival.cursor, now, todo);
+    } else if (arrival.parts.cardinality() >= state.getParts()) {
+      current.awaited.remove(from);
+      current.heard.add(from);
+      settle(current, now, todo);
     }
     return todo;
   }

@@ -53,8 +53,13 @@ final class TableTransfer {
     return due;
   }
 
+  /** Whether a snapshot has begun in the present round. */
+  boolean counts(long snapshotId) {
+    return snapshotId > lastEarlierId;
+  }
+
   void onStored(NodeLife node, long snapshotId) {
-    if (snapshotId > lastEarlierId && sentAt.containsKey(node)) {
+    if (counts(snapshotId) && sentAt.containsKey(node)) {
       stored.add(node);
     }
   }

@@ -95,6 +95,10 @@ final class ListSteps {
     tables.add(table);
   }
 
+  boolean hasBlankTable() {
+    return tables.stream().anyMatch(Majority.Table::isBlank);
+  }
+
   Optional<Majority.Transfer> transfer() {
     return Optional.ofNullable(step).map(current -> current.transfer);
   }

@@ -65,6 +65,12 @@ public final class Vote implements Majority {
   private static final long MAX_RETRY = 100 * MILLI;
   private static final int MAX_PROBLEM = 300;
 
+  /** A leader usually needs less time to send a voter the tables. */
+  private static final long MAX_BLANK = 15_000 * MILLI;
+
+  private static final String BLANK =
+      "started with an empty data_dir, and still lacks the leader's copy of the jobs and pools (check the network between them, and that both run the latest release)";
+
   private enum State {
     IDLE,
     QUESTIONING,
@@ -114,6 +120,7 @@ public final class Vote implements Majority {
   private long deadline; // of ASKING
   private long renewed; // in HOLDING: when the majority was last extended
   private @Nullable Long drainedSince;
+  private @Nullable Long blankSince; // as a voter: see Table#isBlank
   private CompletableFuture<Void> acquired = new CompletableFuture<>();
   private Runnable lost = () -> {};
   private Loop.Timer timer;
@@ -413,6 +420,8 @@ public final class Vote implements Majority {
     } else if (state == State.ASKING && now - deadline > 0) {
       begin(State.QUESTIONING, 0);
     }
+    blankSince =
+        steps.hasBlankTable() && isVoter() ? Objects.requireNonNullElse(blankSince, now) : null;
     updateProblems();
     steps.tick();
     changes.tick();
@@ -498,7 +507,8 @@ public final class Vote implements Majority {
     Consumer<VoteAnswer.Builder> reply =
         answer -> {
           answer
-              .setStarting(voter.isStarting())
+              .setStarting(voter.isStarting() || blankSince != null)
+              .setBlank(blankSince != null && world.nanoTime() - blankSince > MAX_BLANK)
               .setDrained(drainedSince != null)
               .setTimeouts(timeouts.recent(world.nanoTime()))
               .setStamped(list.toProto(ofRequest))
@@ -607,6 +617,9 @@ public final class Vote implements Majority {
               contact.problem = problem;
               if (newcomers.containsKey(address)) {
                 return;
+              }
+              if (problem.isEmpty() && contact.answer.getBlank()) {
+                problem = BLANK; // it stays ready for a change of voters, which sends it the tables
               }
               if (!problem.isEmpty()) {
                 String who =

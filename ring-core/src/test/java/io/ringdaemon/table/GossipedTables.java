@@ -7,26 +7,32 @@ import io.ringdaemon.election.Majority;
 import io.ringdaemon.election.Obstacle;
 import io.ringdaemon.kv.FailingStore;
 import io.ringdaemon.kv.InMemoryKvStore;
+import io.ringdaemon.kv.ProtobufLimit;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.RingDesc;
 import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.NodeLife;
+import io.ringdaemon.proto.TableMessage;
 import io.ringdaemon.ring.Health;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.ring.RingOptions;
 import io.ringdaemon.time.PeriodicTask;
 import io.ringdaemon.time.VirtualTime;
+import io.ringdaemon.token.Tokens;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -42,6 +48,14 @@ abstract class GossipedTables extends SharedTableContract {
   /** Nodes that get no messages. */
   final Set<Integer> deaf = new HashSet<>();
 
+  /** Nodes that neither send nor read the ranges of messages, like older releases. */
+  final Set<Integer> older = new HashSet<>();
+
+  /** The most bytes that were ever under way from one node to another. */
+  int maxUnderWay;
+
+  long sentBytes;
+  Duration latency = Duration.ofMillis(2);
   int leader = -1;
   private final boolean vote;
   private long epoch;
@@ -78,6 +92,21 @@ abstract class GossipedTables extends SharedTableContract {
     assertThat(deposed.apply(add(1)).join().effect()).isEmpty();
   }
 
+  /** Adds 100 entries with about 1.5 MiB. */
+  SharedTable.Rule<RingDesc, Integer> fill() {
+    Tokens tokens = Tokens.ofInts(IntStream.range(0, 3_000).map(i -> (1 << 30) + i));
+    RingDesc added =
+        RingDesc.of(
+            IntStream.range(0, 100)
+                .mapToObj(i -> InstanceDesc.of("large-" + i, "host:80", "").withTokens(tokens))
+                .map(it -> it.withTimestamp(time.now().getEpochSecond(), 1))
+                .toList());
+    return state -> {
+      RingDesc table = state.table().merge(added).value();
+      return new SharedTable.Outcome<>(table.entries().size(), table, added, Map.of());
+    };
+  }
+
   /** A crash and a start. */
   void restart(int node) {
     Node old = nodes.get(node);
@@ -110,6 +139,7 @@ abstract class GossipedTables extends SharedTableContract {
     Duration writeTime = Duration.ofMillis(1);
     boolean diskFull;
     int writes;
+    private final Map<Integer, Integer> underWay = new HashMap<>(); // bytes, by receiver
     private final int number;
     private final NodeLife self;
     private SharedTable<RingDesc> table;
@@ -148,8 +178,23 @@ abstract class GossipedTables extends SharedTableContract {
     public void send(NodeLife to, String topic, byte[] message) {
       Node other = nodes.get(Integer.parseInt(to.name()));
       if (other.self.equals(to) && !deaf.contains(other.number)) {
-        other.loop.after(Duration.ofMillis(2), () -> other.receiver.received(self, message));
+        byte[] read =
+            older.contains(number) || older.contains(other.number)
+                ? withoutRange(message)
+                : message;
+        sentBytes += message.length;
+        maxUnderWay =
+            Math.max(maxUnderWay, underWay.merge(other.number, message.length, Integer::sum));
+        time.after(latency, () -> underWay.merge(other.number, -message.length, Integer::sum));
+        other.loop.after(latency, () -> other.receiver.received(self, read));
       }
+    }
+
+    private static byte[] withoutRange(byte[] message) {
+      return ProtobufLimit.parse(message, TableMessage.getDefaultInstance()).toBuilder()
+          .clearRange()
+          .build()
+          .toByteArray();
     }
 
     @Override

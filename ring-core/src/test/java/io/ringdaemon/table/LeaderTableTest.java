@@ -2,6 +2,7 @@ package io.ringdaemon.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -28,6 +29,15 @@ class LeaderTableTest extends GossipedTables {
     runFor(4);
     done(writer.apply(add(1)));
     assertThat(nodes.get(1).store.get(KEY).entry("entry-3")).isPresent();
+  }
+
+  @Test
+  void aNewLeaderWaitsForATableAsLongAsItsPartsArrive() {
+    deaf.add(2);
+    done(writer(0).apply(fill()));
+    deaf.clear();
+    latency = Duration.ofMillis(250);
+    assertThat(done(writer(2).apply(READ))).isEqualTo(100);
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringdaemon.election.Majority;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.proto.TableMessage;
+import io.ringdaemon.proto.TableRange;
 import io.ringdaemon.table.TableProtocol.Directive;
 import java.util.List;
 import java.util.Optional;
@@ -93,6 +94,22 @@ class TableProtocolTest {
     assertThat(refusal.getRefused()).isTrue();
     leader.onMessage(C, refusal, 0);
     assertThat(leader.epoch()).isEqualTo(6);
+  }
+
+  private List<Directive> restored(String from, String next) {
+    var range = TableRange.newBuilder().setFrom(from).setNext(next).setDigest(1);
+    return follower.onRestored(B, TableProtocol.message(6, 1).setRange(range).build());
+  }
+
+  /** A connection may lead to a later life of the node that a message is for. */
+  @Test
+  void theLastPartOfASnapshotCompletesOnlyANodeThatHasAllOthers() {
+    assertThat(restored("m", "")).doesNotContain(new Directive.Complete());
+    assertThat(sent(restored("f", "m")).getRange().getNext()).as("begin again").isEmpty();
+    assertThat(sent(restored("", "f")).getRange().getNext()).isEqualTo("f");
+    restored("f", "m");
+    restored("", "f");
+    assertThat(restored("m", "")).contains(new Directive.Complete());
   }
 
   @Test

@@ -14,6 +14,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A {@link LeaderTable} with five voters. */
 class VotedTableTest extends GossipedTables {
@@ -152,6 +154,78 @@ class VotedTableTest extends GossipedTables {
     restart(2);
     assertThat(nodes.get(2).store.get(KEY).entries()).hasSize(9_001);
     assertThat(done(writer(2).apply(READ))).isEqualTo(9_001);
+  }
+
+  /** All voters have a large table, with 101 entries. */
+  private void filled() {
+    done(established().apply(fill()));
+    runFor(1);
+  }
+
+  private void assertRestored(int node) {
+    Node voter = nodes.get(node);
+    time.runUntil(
+        Duration.ofMinutes(1), () -> voter.onDisk.filter(TableDisk.Copy::complete).isPresent());
+    assertThat(voter.onDisk.orElseThrow().table().entries()).hasSize(101);
+  }
+
+  @Test
+  void batchesSnapshotsAndAnswersToClaimsLeaveRoomOnAConnection() {
+    filled();
+    loseDisk(2);
+    assertRestored(2);
+    leader = -1;
+    loseDisk(3);
+    runFor(1);
+    assertThat(done(writer(3).apply(READ))).isEqualTo(101);
+    assertThat(maxUnderWay).isBetween(400_000, 600_000);
+  }
+
+  @Test
+  void onlyTheMissingPartIsRepeated() {
+    filled();
+    latency = Duration.ofMillis(100);
+    loseDisk(2);
+    sentBytes = 0;
+    time.runUntil(Duration.ofSeconds(10), () -> sentBytes > 1_000_000);
+    deaf.add(2);
+    runFor(10);
+    deaf.clear();
+    assertRestored(2);
+    assertThat(sentBytes).isLessThan(1_800_000);
+  }
+
+  @Test
+  void aVoterThatHasTheEntriesByGossipIsSentOnlyOnePart() {
+    filled();
+    loseDisk(2);
+    RingDesc gossiped = nodes.get(0).store.get(KEY);
+    nodes.get(2).loop.enter(() -> nodes.get(2).store.accept(KEY, gossiped));
+    sentBytes = 0;
+    assertRestored(2);
+    assertThat(sentBytes).isLessThan(200_000);
+  }
+
+  @Test
+  void aLeaderThatIsFetchingATableReportsNoMissingVoters() {
+    filled();
+    latency = Duration.ofMillis(250);
+    leader = -1;
+    loseDisk(2);
+    assertThat(done(writer(2).apply(READ))).isEqualTo(101);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 2})
+  void olderDaemonsSendAndGetAllPartsAtOnce(int old) {
+    older.add(old);
+    filled();
+    loseDisk(2);
+    assertRestored(2);
+    leader = -1;
+    loseDisk(2);
+    down.add(4);
+    assertThat(done(writer(2).apply(READ))).isEqualTo(101);
   }
 
   @Test

@@ -5,6 +5,7 @@ import io.ringdaemon.job.JobTable;
 import io.ringdaemon.lifecycle.SavedInstance;
 import io.ringdaemon.lifecycle.TokenStore;
 import io.ringdaemon.model.InstanceDesc.ReadOnly;
+import io.ringdaemon.pool.PoolKind;
 import io.ringdaemon.pool.PoolTable;
 import io.ringdaemon.table.TableDisk;
 import io.ringdaemon.time.Loop;
@@ -218,6 +219,12 @@ public final class Disk {
 
   TableDisk<PoolTable> poolDisk(String table) {
     return tableDisk(Optional.ofNullable(pools.get(table)), copy -> pools.put(table, copy));
+  }
+
+  /** Whether all saved tables of pools have every change that this node has confirmed. */
+  boolean hasCompletePools() {
+    return PoolKind.POOL.tables().stream()
+        .allMatch(table -> pools.containsKey(table) && pools.get(table).complete());
   }
 
   private <V> TableDisk<V> tableDisk(

@@ -417,6 +417,12 @@ record Mutation(String name, String source, String text, String replacement, Str
               "",
               "jobs-before-the-last-voter"),
           new Mutation(
+              "tables: a snapshot is sent all at once",
+              CORE + "table/TableProtocol.java",
+              "current.knowsRanges.put(from, answer.hasRange());",
+              "current.knowsRanges.put(from, false);",
+              "large-table-disk-lost"),
+          new Mutation(
               "locks: the next leader executes a transaction again",
               CORE + "lock/LockKeeper.java",
               "state.executed().test(id)",

@@ -1,6 +1,7 @@
 package io.ringdaemon.gossip.sim;
 
 import io.ringdaemon.gossip.mesh.Mesh;
+import io.ringdaemon.gossip.mesh.wire.Wire;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.time.VirtualTime;
 import java.time.Duration;
@@ -23,7 +24,8 @@ import java.util.SplittableRandom;
  * so a thousand nodes cost no more than their messages.
  *
  * <p><b>Not modelled:</b> the mesh's own messages and their cost; how a join spreads (whoever finds
- * one of its seeds is met by all others within a third of a second); congestion.
+ * one of its seeds is met by all others within a third of a second); congestion, unless a scenario
+ * sets a {@link #bandwidth}.
  */
 public final class SimulatedMesh implements Network {
   private static final Duration ROUND = Duration.ofSeconds(1);
@@ -36,6 +38,8 @@ public final class SimulatedMesh implements Network {
   private final Map<NodeLife, MeshEnd> ends = new HashMap<>();
   private Conditions conditions = Conditions.CALM;
   private int maxMessage = Integer.MAX_VALUE;
+  private long bandwidth; // bytes per second; 0: unlimited
+  private final Map<List<NodeLife>, Long> busyUntil = new HashMap<>(); // by sender and receiver
   private boolean doubting;
   private long changedAt;
   private long cutSince = -1;
@@ -74,6 +78,14 @@ public final class SimulatedMesh implements Network {
   /** Larger messages are lost until {@link #heal}. Pings pass. */
   public void losesMessagesAbove(int size) {
     maxMessage = size;
+  }
+
+  /**
+   * From now on each connection carries so many bytes per second. Like a real one, it drops
+   * messages while it has more than {@link Wire#MAX_FRAME} unsent bytes.
+   */
+  void bandwidth(long bytesPerSecond) {
+    bandwidth = bytesPerSecond;
   }
 
   @Override
@@ -332,18 +344,32 @@ public final class SimulatedMesh implements Network {
     if (to == null || to.gone() || !cuts.open(from.number(), to.number())) {
       return;
     }
-    if (message.length > maxMessage || conditions.loses(chance)) {
+    if (message.length > Math.min(maxMessage, Wire.MAX_FRAME) || conditions.loses(chance)) {
       return;
+    }
+    long queued = 0;
+    if (bandwidth > 0) {
+      List<NodeLife> connection = List.of(from.id(), address);
+      queued = Math.max(0, busyUntil.getOrDefault(connection, time.nanoTime()) - time.nanoTime());
+      if (queued > sendingTime(Wire.MAX_FRAME)) {
+        return;
+      }
+      queued += sendingTime(message.length);
+      busyUntil.put(connection, time.nanoTime() + queued);
     }
     for (int copies = conditions.copies(chance); copies > 0; copies--) {
       time.after(
-          conditions.delay(chance),
+          conditions.delay(chance).plusNanos(queued),
           () -> {
             if (cuts.open(from.number(), to.number())) {
               to.deliver(from.id(), message.clone());
             }
           });
     }
+  }
+
+  private long sendingTime(int size) {
+    return size * ROUND.toNanos() / bandwidth;
   }
 
   /** Says goodbye to whoever is there; who misses it takes the node for dead in time. */

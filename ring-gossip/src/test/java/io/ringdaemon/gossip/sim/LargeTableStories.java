@@ -1,0 +1,112 @@
+package io.ringdaemon.gossip.sim;
+
+import static io.ringdaemon.gossip.sim.VotedCluster.MINUTE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringdaemon.proto.PoolResult.Decision;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** Tables that are larger than what a connection takes at once. */
+final class LargeTableStories {
+  static final List<Scenario> ALL =
+      List.of(
+          new Scenario("large-table-voter-replaced", 4, LargeTableStories::voterReplaced),
+          new Scenario("large-table-disk-lost", 3, LargeTableStories::diskLost),
+          new Scenario("large-table-blank-voter", 3, LargeTableStories::blankVoter));
+
+  /** With their data, three times what a connection takes. */
+  private static final int ITEMS = 3_000;
+
+  private LargeTableStories() {}
+
+  /** Three voters with a large pool, on a network of 10, 100 or 1,000 Mbit/s. */
+  private static VotedCluster filled(Simulation sim, int count, int size) {
+    VotedCluster cluster = new VotedCluster(sim, count, 3);
+    cluster.checked = false; // it looks for items in the table of small pools
+    long bandwidth = List.of(1_250_000, 12_500_000, 125_000_000).get(sim.chance().nextInt(3));
+    sim.tell("connections carry %d bytes per second".formatted(bandwidth));
+    sim.mesh().bandwidth(bandwidth);
+    cluster.pool.data =
+        item -> {
+          byte[] incompressible = new byte[750];
+          sim.chance().nextBytes(incompressible);
+          return Base64.getEncoder().encodeToString(incompressible);
+        };
+    List<String> items = IntStream.range(0, size).mapToObj(i -> "camera-" + i).toList();
+    var answer = cluster.pool.list(cluster.names.get(sim.chance().nextInt(count)), items);
+    sim.runUntil(MINUTE, "the list is stored", answer::isDone);
+    assertThat(answer.join().getDecision()).as(answer.join().getReason()).isEqualTo(Decision.DONE);
+    cluster.confirmed.addAll(items);
+    sim.runFor(Duration.ofSeconds(5));
+    sim.mesh().conditions(Conditions.CALM.loss(sim.chance().nextInt(2) * 0.02).doubling(0.02));
+    return cluster;
+  }
+
+  private static void wipe(Simulation sim, VotedCluster cluster, String host) {
+    sim.tell(host + " loses its disk");
+    sim.node(host).kill();
+    sim.disk(host).lose();
+    sim.disk(host).peers().addAll(cluster.names);
+    sim.runFor(Duration.ofMillis(50));
+    cluster.start(host);
+  }
+
+  /** The newcomer has only just started. Afterwards another of the first voters dies. */
+  private static void voterReplaced(Simulation sim, int count) {
+    VotedCluster cluster = filled(sim, count, ITEMS);
+    List<String> voters = Scenarios.shuffled(sim, cluster.hosts(0, 1, 2));
+    String newcomer = cluster.names.get(3);
+    sim.node(voters.get(0)).kill();
+    wipe(sim, cluster, newcomer);
+    cluster.change(voters.get(1), List.of(voters.get(0)), List.of(newcomer)).awaitDone();
+    sim.node(voters.get(1)).kill();
+    cluster.assertNothingIsLost();
+  }
+
+  /**
+   * Each voter in turn loses its disk, sometimes twice in a row. A new leader may be that voter,
+   * and must then fetch the whole table.
+   */
+  private static void diskLost(Simulation sim, int count) {
+    VotedCluster cluster = filled(sim, count, ITEMS);
+    List<String> voters = Scenarios.shuffled(sim, cluster.hosts(0, 1, 2));
+    for (String voter : voters) {
+      wipe(sim, cluster, voter);
+      if (sim.chance().nextBoolean()) {
+        sim.runFor(Duration.ofMillis(sim.chance().nextInt(3_000)));
+        wipe(sim, cluster, voter);
+      }
+      sim.runUntil(MINUTE, voter + " has the tables", sim.disk(voter)::hasCompletePools);
+      assertThat(sim.node(voter).pools().table().pool(SimPool.POOL).items()).hasSize(ITEMS);
+    }
+    sim.node(voters.get(0)).kill();
+    cluster.assertNothingIsLost();
+  }
+
+  /** Gossip reaches a voter that has lost its disk, but the larger parts of a table don't. */
+  private static void blankVoter(Simulation sim, int count) {
+    VotedCluster cluster = filled(sim, count, 200);
+    sim.mesh().conditions(Conditions.CALM);
+    String leader = sim.agreedLeader().orElseThrow();
+    String blank =
+        cluster.hosts(0, 1, 2).stream().filter(it -> !it.equals(leader)).findFirst().orElseThrow();
+    sim.mesh().losesMessagesAbove(20_000);
+    wipe(sim, cluster, blank);
+    sim.runUntil(
+        MINUTE,
+        "all warn of the voter",
+        () ->
+            sim.running().stream()
+                .map(node -> VotedCluster.vote(node).problems().toString())
+                .allMatch(it -> it.contains(blank + " started with an empty data_dir")));
+    sim.mesh().heal();
+    sim.runUntil(
+        MINUTE,
+        "the warning ends",
+        () -> sim.running().stream().allMatch(it -> VotedCluster.vote(it).problems().isEmpty()));
+    assertThat(sim.disk(blank).hasCompletePools()).isTrue();
+  }
+}
