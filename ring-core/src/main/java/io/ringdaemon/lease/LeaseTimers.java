@@ -9,7 +9,7 @@ import java.util.Map;
  * another version {@code V}, because that version may include a renewal that this node hasn't seen.
  *
  * <p>Pure; times are elapsed milliseconds. <b>Bounds:</b> a timer that is dropped for lack of room
- * starts anew, which only makes its lease last longer.
+ * starts anew. If that keeps happening, its lease never ends, so only holders may have timers.
  */
 public final class LeaseTimers<K, V> {
   private record Since<V>(V version, long millis) {

@@ -79,6 +79,7 @@ final class PoolTimers {
     rivals.clear();
   }
 
+  /** Only for a worker of the pool. Timers of others would push out theirs. */
   void renewed(PoolWorker worker, long now) {
     leases.renewed(Incarnation.of(worker), Mark.NONE, now);
   }

@@ -126,7 +126,9 @@ final class PoolWriter {
       if (latest.hasEvicted(worker)) { // a refusal is safe even if that version is never stored
         return CompletableFuture.completedFuture(PoolDraft.ended());
       }
-      timers.renewed(worker, millis());
+      if (latest.incarnationOf(worker).isPresent()) { // any number of others may be waiting
+        timers.renewed(worker, millis());
+      }
       Pool stored = confirmed;
       if (stored != null && isUnmarked(stored, worker) && isUnmarked(latest, worker)) {
         if (!PoolDraft.changesNothing(latest, request.getRenewal())) {
@@ -281,6 +283,12 @@ final class PoolWriter {
             kind, table, name, large, term, versions.next(name, last, now.toEpochMilli()));
     renewals.forEach(draft::apply);
     List<PoolResult> decisions = batch.stream().map(it -> draft.apply(it.request)).toList();
+    for (int i = 0; i < batch.size(); i++) {
+      PoolRequest request = batch.get(i).request;
+      if (request.hasRenewal() && decisions.get(i).getDecision() == Decision.DONE) {
+        timers.renewed(request.getRenewal().getWorker(), millis()); // it may have just joined
+      }
+    }
     timers.expire(before, draft, millis());
     if (timers.mayAssign(draft, millis())) {
       draft.assign();

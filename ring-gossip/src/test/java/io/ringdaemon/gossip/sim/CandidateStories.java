@@ -6,7 +6,9 @@ import io.ringdaemon.gossip.sim.SimPool.SimWorker;
 import io.ringdaemon.model.Registrant;
 import io.ringdaemon.pool.Pool;
 import io.ringdaemon.pool.PoolKind;
+import io.ringdaemon.proto.PoolRenewal;
 import io.ringdaemon.proto.PoolRequest;
+import io.ringdaemon.proto.PoolWorker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -25,6 +27,7 @@ final class CandidateStories {
               3,
               (sim, count) -> PoolStories.storm(sim, count, false, PoolKind.ELECTION)),
           new Scenario("candidates-take-turns", 3, CandidateStories::takeTurns),
+          new Scenario("candidates-in-a-crowd", 3, CandidateStories::crowd),
           new Scenario("candidates-cut-off", 3, CandidateStories::cutOff),
           new Scenario("candidates-on-two-hosts", 2, CandidateStories::twoHosts),
           new Scenario("candidates-return-later", 3, CandidateStories::returnLater));
@@ -50,6 +53,23 @@ final class CandidateStories {
 
   private static Pool seenBy(Simulation sim, String host) {
     return sim.node(host).pools(PoolKind.ELECTION).table().pool(SimPool.POOL);
+  }
+
+  /** The leader freezes while more processes ask for a taken ID than the election has timers. */
+  private static void crowd(Simulation sim, int count) {
+    SimPool election = PoolStories.started(sim, count, true, PoolKind.ELECTION);
+    List<SimWorker> team = team(sim, election, count);
+    String host = sim.agreedLeader().orElseThrow();
+    team.get(0).freeze(MINUTE);
+    for (int round = 0; team.get(1).items().isEmpty(); round++) {
+      assertThat(round).as("rounds without a successor").isLessThan(12);
+      for (int i = 0; i < 450; i++) {
+        var waiting = PoolWorker.newBuilder().setId(team.get(2).id).setIncarnation("other-" + i);
+        var join = PoolRenewal.newBuilder().setWorker(waiting.setLease(15_000));
+        var unused = election.submit(host, PoolRequest.newBuilder().setRenewal(join));
+      }
+      sim.runFor(SECOND.multipliedBy(2));
+    }
   }
 
   /** A resignation, a deploy, a task that returns, tasks that fail, and a drain. */

@@ -423,6 +423,12 @@ record Mutation(String name, String source, String text, String replacement, Str
               "current.knowsRanges.put(from, false);",
               "large-table-disk-lost"),
           new Mutation(
+              "elections: those that can't join get timers too",
+              CORE + "pool/PoolWriter.java",
+              "latest.incarnationOf(worker).isPresent()",
+              "true",
+              "candidates-in-a-crowd"),
+          new Mutation(
               "locks: the next leader executes a transaction again",
               CORE + "lock/LockKeeper.java",
               "state.executed().test(id)",
