@@ -6,6 +6,7 @@ import io.ringdaemon.kv.Codec;
 import io.ringdaemon.kv.DateLimit;
 import io.ringdaemon.kv.MalformedValueException;
 import io.ringdaemon.kv.ProtobufLimit;
+import io.ringdaemon.kv.Quota;
 import io.ringdaemon.proto.ChangeRequest;
 import io.ringdaemon.proto.ChangeResult;
 import io.ringdaemon.proto.Job;
@@ -36,6 +37,11 @@ public final class JobCodec implements Codec<JobTable> {
   @Override
   public String id() {
     return "jobTable";
+  }
+
+  @Override
+  public Quota quota() {
+    return Quota.TABLES;
   }
 
   @Override

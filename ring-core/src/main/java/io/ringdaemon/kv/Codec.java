@@ -37,6 +37,11 @@ public interface Codec<V extends Mergeable<V>> {
     return Quota.CLUSTER;
   }
 
+  /** How many entries of a value gossip accepts from peers, apart from tombstones. */
+  default int maxEntries() {
+    return 20_000;
+  }
+
   /** The value as readable text. */
   default String text(V value) {
     return value.toString();

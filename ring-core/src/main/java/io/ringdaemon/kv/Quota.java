@@ -8,11 +8,17 @@ import java.time.temporal.ChronoUnit;
  * worker can create never crowd out those of the cluster.
  */
 public enum Quota {
-  /** Rings of daemons, leaders, locks, jobs and the like. */
+  /** Rings of daemons, leaders, locks and the like. */
   CLUSTER(4, ChronoUnit.FOREVER.getDuration(), Integer.MAX_VALUE),
 
   /** Rings of applications. Their instances come and go often, so tombstones are dropped sooner. */
-  APPLICATIONS(8, Duration.ofHours(1), 10_000);
+  APPLICATIONS(8, Duration.ofHours(1), 10_000),
+
+  /**
+   * Jobs, pools and elections, which their leader limits. At those limits they would leave no room
+   * for a new host in {@link #CLUSTER}.
+   */
+  TABLES(2, ChronoUnit.FOREVER.getDuration(), Integer.MAX_VALUE);
 
   public static final int MAX_KEYS = 1_000;
 

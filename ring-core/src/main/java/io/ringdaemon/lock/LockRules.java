@@ -123,11 +123,19 @@ public final class LockRules {
     if (!result.done()) {
       return new Outcome(table, result);
     }
-    if (edit.growth > 0 && edit.table.memory() > maxMemory) {
+    if (edit.growth > 0 && memoryInUse(edit.table) > maxMemory) {
       String full = "no room for more locks: remove keys and sessions that nobody needs";
       return new Outcome(table, refused(new Failure(0, true, full)));
     }
     return new Outcome(edit.table, result);
+  }
+
+  /** Tombstones have a limit of their own. If they counted, a removal wouldn't make room. */
+  private static long memoryInUse(LockTable table) {
+    return table.entries().stream()
+        .filter(it -> !it.isTombstone())
+        .mapToLong(LockEntry::memory)
+        .sum();
   }
 
   /**

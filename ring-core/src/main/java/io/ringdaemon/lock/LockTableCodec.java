@@ -33,6 +33,12 @@ public final class LockTableCodec implements Codec<LockTable> {
     return "lockTable";
   }
 
+  /** The leader limits their memory. A node that lacked a key would answer that there is none. */
+  @Override
+  public int maxEntries() {
+    return Integer.MAX_VALUE;
+  }
+
   @Override
   public LockTable empty() {
     return LockTable.EMPTY;

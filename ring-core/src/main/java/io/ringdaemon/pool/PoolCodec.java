@@ -6,6 +6,7 @@ import io.ringdaemon.kv.Codec;
 import io.ringdaemon.kv.DateLimit;
 import io.ringdaemon.kv.MalformedValueException;
 import io.ringdaemon.kv.ProtobufLimit;
+import io.ringdaemon.kv.Quota;
 import io.ringdaemon.proto.ChangeRequest;
 import io.ringdaemon.proto.ChangeResult;
 import io.ringdaemon.proto.PoolEdit;
@@ -52,6 +53,11 @@ public final class PoolCodec implements Codec<PoolTable> {
   @Override
   public String id() {
     return "poolTable";
+  }
+
+  @Override
+  public Quota quota() {
+    return Quota.TABLES;
   }
 
   @Override

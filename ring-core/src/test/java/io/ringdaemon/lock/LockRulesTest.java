@@ -44,6 +44,18 @@ class LockRulesTest {
     return new Operation(verb, key, ByteString.copyFromUtf8(session), 7, 0, session);
   }
 
+  @Test
+  void removingKeysMakesRoomHoweverLongTheirNamesAre() {
+    int count = 0;
+    while (run(of(Verb.SET, "%01000d".formatted(count), "")).done()) {
+      count++;
+    }
+    for (int i = 0; i < 2; i++) {
+      assertThat(run(of(Verb.DELETE, "%01000d".formatted(i), "")).done()).isTrue();
+    }
+    assertThat(run(of(Verb.SET, "%01000d".formatted(count), "")).done()).isTrue();
+  }
+
   private boolean lock(String session) {
     return run(of(Verb.LOCK, "k", session)).done();
   }

@@ -51,7 +51,7 @@ final class NumberedIds {
   private final Courier courier;
   private final Supplier<NodeLife> arbiter;
   private final Optional<Pattern> numbered;
-  private final Map<String, Reservation> reservations = BoundedMap.fifo(MAX_RESERVATIONS);
+  private final Map<String, Reservation> reservations = BoundedMap.lru(MAX_RESERVATIONS);
   private final Map<String, CompletableFuture<Boolean>> questions = new HashMap<>();
 
   NumberedIds(World world, Courier courier, Supplier<NodeLife> arbiter, Optional<String> hostName) {

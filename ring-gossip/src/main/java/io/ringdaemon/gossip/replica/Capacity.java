@@ -11,12 +11,11 @@ import java.util.concurrent.atomic.LongAdder;
  * Decides which entries from peers are kept. Known entries are updated even if there is no room for
  * new ones. Changes made on this node are always kept.
  *
- * <p><b>Bounds:</b> {@link #MAX_INSTANCES} instances and {@link #MAX_TOMBSTONES} tombstones a key;
+ * <p><b>Bounds:</b> {@code Codec.maxEntries} entries and {@link #MAX_TOMBSTONES} tombstones a key;
  * a memory limit for all keys together, which updates of known entries may exceed by half. Refused
  * entries are counted.
  */
 final class Capacity {
-  static final int MAX_INSTANCES = 20_000;
   static final int MAX_TOMBSTONES = 10_000;
 
   private final long mostBytes;
@@ -45,7 +44,7 @@ final class Capacity {
           continue;
         }
         boolean tombstone = arriving.only(List.of(id)).tombstones() > 0;
-        if (tombstone ? tombstones < MAX_TOMBSTONES : instances < MAX_INSTANCES) {
+        if (tombstone ? tombstones < MAX_TOMBSTONES : instances < slot.key.codec().maxEntries()) {
           kept.add(id);
           tombstones += tombstone ? 1 : 0;
           instances += tombstone ? 0 : 1;

@@ -2,6 +2,7 @@ package io.ringdaemon.gossip.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.ringdaemon.election.LeaderRecord;
 import io.ringdaemon.election.LeaderRecordCodec;
 import io.ringdaemon.gossip.replica.Message.Stamps;
@@ -9,6 +10,10 @@ import io.ringdaemon.gossip.replica.Message.Updates;
 import io.ringdaemon.gossip.replica.Replica.EventTime;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.Quota;
+import io.ringdaemon.lock.LockEntry;
+import io.ringdaemon.lock.LockTable;
+import io.ringdaemon.lock.LockTableCodec;
+import io.ringdaemon.lock.LockedKey;
 import io.ringdaemon.model.ApplicationRingCodec;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.InstanceState;
@@ -45,8 +50,8 @@ class CapacityTest {
       receive(flood(from));
     }
     RingDesc full = replica.get(RING);
-    assertThat(full.instances()).hasSize(Capacity.MAX_INSTANCES);
-    assertThat(replica.refusedEntries()).isEqualTo(100_002 - Capacity.MAX_INSTANCES);
+    assertThat(full.instances()).hasSize(RING.codec().maxEntries());
+    assertThat(replica.refusedEntries()).isEqualTo(100_002 - RING.codec().maxEntries());
 
     receive(List.of(instance("peers", 9), instance("new", 9)));
     assertThat(replica.get(RING).instance("peers").orElseThrow().timestamp()).isEqualTo(stamp(9));
@@ -55,6 +60,18 @@ class CapacityTest {
         RING, replica.get(RING).with(instance("own", 9)).with(instance("own2", 9)), NOW);
     assertThat(replica.get(RING).instance("own").orElseThrow().timestamp()).isEqualTo(stamp(9));
     assertThat(replica.get(RING).instance("own2")).isPresent();
+  }
+
+  @Test
+  void allKeysOfLocksArriveThatTheLeaderHasRoomFor() {
+    Key<LockTable> locks = new Key<>("locks", LockTableCodec.INSTANCE);
+    long index = NOW.toEpochMilli() * 1_000;
+    var content = new LockedKey(ByteString.EMPTY, 0, "", 0, 1, 0);
+    var keys =
+        IntStream.range(0, 25_000).mapToObj(i -> new LockEntry(LockEntry.key("k" + i), index, content));
+    var update = new Update<>(locks, 0, LockTable.of(keys.toList()));
+    replica.onMessage(PEER, new Updates(List.of(update)), new EventTime(NOW, 0));
+    assertThat(replica.get(locks).entries()).hasSize(25_000);
   }
 
   @Test
