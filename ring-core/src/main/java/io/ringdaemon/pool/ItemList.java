@@ -29,6 +29,7 @@ final class ItemList {
   private final List<String> names;
   private final Map<String, String> data; // of each name; may be empty
   private volatile @Nullable List<String> pieceIds;
+  private volatile int bytes; // 0 until it is needed
 
   private ItemList(Map<String, String> data) {
     this.names = List.copyOf(data.keySet());
@@ -94,7 +95,10 @@ final class ItemList {
 
   /** Of names and data. */
   int bytes() {
-    return names.stream().mapToInt(this::bytes).sum();
+    if (bytes == 0) {
+      bytes = names.stream().mapToInt(this::bytes).sum();
+    }
+    return bytes;
   }
 
   private int bytes(String name) {
@@ -105,11 +109,11 @@ final class ItemList {
   List<PoolEdit> pieces() {
     List<PoolEdit> pieces = new ArrayList<>();
     int from = 0;
-    int bytes = 0;
+    int size = 0;
     for (int i = 0; i < names.size(); i++) {
-      bytes += bytes(names.get(i)) + 8;
+      size += bytes(names.get(i)) + 8;
       if (i == names.size() - 1
-          || bytes > MAX_PIECE_BYTES
+          || size > MAX_PIECE_BYTES
           || Hashes.scattered(names.get(i)) % ITEMS_PER_PIECE == 0) {
         List<String> part = names.subList(from, i + 1);
         List<String> texts = part.stream().map(this::data).toList();
@@ -119,7 +123,7 @@ final class ItemList {
                 .addAllData(texts.stream().allMatch(String::isEmpty) ? List.of() : texts)
                 .build());
         from = i + 1;
-        bytes = 0;
+        size = 0;
       }
     }
     return pieces;

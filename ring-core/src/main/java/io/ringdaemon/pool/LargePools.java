@@ -117,7 +117,7 @@ final class LargePools {
     this.main = main;
     this.entries = entries;
     this.pieceTable = pieceTable;
-    this.pieces = new Pieces(world, pieceTable);
+    this.pieces = new Pieces(world, pieceTable, entries);
   }
 
   /** Reads the pieces, unless {@code last} has the same. */
@@ -184,27 +184,23 @@ final class LargePools {
   }
 
   CompletionStage<PoolResult> store(List<PoolEdit> more) {
-    return pieces.store(more);
+    return pieces.store(more, false);
   }
 
   /** Stores the pieces of {@code next}, except for those that {@code before} names. */
   CompletionStage<PoolResult> storePieces(Items next, Pool before) {
-    Set<String> named = Set.copyOf(piecesOf(before).toList());
+    Set<String> named = Set.copyOf(Pieces.of(before).toList());
     return pieces.store(
         Stream.of(next.listed(), next.unlisted())
             .flatMap(list -> list.pieces().stream())
             .filter(piece -> !named.contains(ItemList.idOf(piece)))
-            .toList());
+            .toList(),
+        true);
   }
 
   boolean hasPieces(Pool pool) {
     PoolTable stored = pieceTable.latest();
-    return pieceTable.isWritable() && piecesOf(pool).noneMatch(id -> stored.pool(id).isRemoved());
-  }
-
-  private static Stream<String> piecesOf(Pool pool) {
-    return Stream.concat(
-        pool.record().getPiecesList().stream(), pool.record().getUnlistedPiecesList().stream());
+    return pieceTable.isWritable() && Pieces.of(pool).noneMatch(id -> stored.pool(id).isRemoved());
   }
 
   /**
@@ -284,9 +280,7 @@ final class LargePools {
         main.remove(stored, pool.version() + 1, timestamp);
       }
     }
-    pieces.sweep(
-        Set.copyOf(entries.latest().pools().stream().flatMap(LargePools::piecesOf).toList()),
-        complete);
+    pieces.sweep(complete);
   }
 
   private boolean isLeftover(String name) {

@@ -7,18 +7,25 @@ import io.ringdaemon.proto.PoolResult.Decision;
 import io.ringdaemon.table.SharedTable;
 import io.ringdaemon.time.World;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Stores the pieces of lists on the leader, and removes those that no pool has named for a while. A
  * piece has the form of a pool without workers, so that it can use the same kind of table.
  *
- * <p><b>Threading:</b> confined to the loop. <b>Bounds:</b> {@link PoolLimits#MAX_PIECES_BYTES}.
+ * <p>Only {@link Room} refuses a list. Pieces that no pool names, such as those of a refused
+ * upload, give way as soon as others need their room.
+ *
+ * <p><b>Threading:</b> confined to the loop. <b>Bounds:</b> {@link PoolLimits#MAX_PIECES_BYTES},
+ * and beyond that the pieces of edits that have been accepted.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a removal that fails is repeated
 final class Pieces {
@@ -30,25 +37,44 @@ final class Pieces {
    */
   private static final long MAX_UNUSED = 600_000;
 
+  /**
+   * A new leader needs less time to write each pool. Until then, a version that it doesn't know may
+   * win, and name any piece.
+   */
+  private static final long MIN_LEAD = 10_000;
+
   /** What an entry of the table takes besides its record. */
   private static final int OVERHEAD = 1_000;
 
   private final World world;
   private final StoredTable table;
+  private final StoredTable pools;
+  private long leadingSince;
 
   /** Since when each piece has been neither named nor stored, in elapsed milliseconds. */
   private final Map<String, Long> unusedSince = new HashMap<>();
 
-  Pieces(World world, StoredTable table) {
+  /** {@code pools} has the entries that name the pieces. */
+  Pieces(World world, StoredTable table, StoredTable pools) {
     this.world = world;
     this.table = table;
+    this.pools = pools;
   }
 
-  /** Completes when most voters have these pieces. */
-  CompletionStage<PoolResult> store(List<PoolEdit> pieces) {
+  static Stream<String> of(Pool pool) {
+    return Stream.concat(
+        pool.record().getPiecesList().stream(), pool.record().getUnlistedPiecesList().stream());
+  }
+
+  /**
+   * Completes when most voters have these pieces.
+   *
+   * @param accepted whether they are those of an edit that {@link Room} allows, or of an upload
+   */
+  CompletionStage<PoolResult> store(List<PoolEdit> pieces, boolean accepted) {
     return table
         .shared()
-        .apply(state -> storing(pieces, state))
+        .apply(state -> storing(pieces, accepted, state))
         .thenApply(
             result ->
                 result
@@ -60,12 +86,14 @@ final class Pieces {
   }
 
   private SharedTable.Outcome<PoolTable, PoolResult> storing(
-      List<PoolEdit> pieces, SharedTable.State<PoolTable> state) {
+      List<PoolEdit> pieces, boolean accepted, SharedTable.State<PoolTable> state) {
     List<Pool> entries = new ArrayList<>();
     long bytes = bytes(state.table());
+    Set<String> wanted = new HashSet<>();
     for (PoolEdit piece : pieces) {
       Pool stored = state.table().pool(ItemList.idOf(piece));
-      unusedSince.remove(stored.name());
+      wanted.add(stored.name());
+      unusedSince.put(stored.name(), millis());
       // A piece of an earlier leader may exist on too few voters.
       if (stored.isRemoved() || stored.record().getTerm() < state.votedEpoch()) {
         PoolRecord.Builder entry =
@@ -79,19 +107,49 @@ final class Pieces {
       }
     }
     if (bytes > PoolLimits.MAX_PIECES_BYTES && !entries.isEmpty()) {
-      return SharedTable.Outcome.unchanged(
-          PoolDraft.result(
-              Decision.FULL,
-              "The names and data of all pools together would exceed 13 MiB. Lists that were replaced still count for a minute."),
-          state);
+      for (Pool piece : expendable(state.table())) {
+        if (bytes > PoolLimits.MAX_PIECES_BYTES && !wanted.contains(piece.name())) {
+          PoolRecord.Builder next = piece.next(state.votedEpoch(), 0, world.now().getEpochSecond());
+          entries.add(new Pool(next.setRemoved(true).build()));
+          bytes -= bytes(piece);
+        }
+      }
+      if (bytes > PoolLimits.MAX_PIECES_BYTES && !accepted) {
+        return SharedTable.Outcome.unchanged(
+            PoolDraft.result(
+                Decision.WAIT, "The leader hasn't made room for the list yet. Send it again."),
+            state);
+      }
     }
     return StoredTable.writing(entries, PoolDraft.result(Decision.DONE, ""), state);
   }
 
+  /** The pieces that may be removed now. Those of the latest uploads are last. */
+  private List<Pool> expendable(PoolTable pieces) {
+    if (!pools.isWritable() || millis() - leadingSince < MIN_LEAD) {
+      return List.of();
+    }
+    return unused(pieces).stream()
+        .sorted(Comparator.comparingLong(it -> unusedSince.getOrDefault(it.name(), Long.MIN_VALUE)))
+        .toList();
+  }
+
+  /** The stored version of a pool keeps its pieces too, because the latest may never be stored. */
+  private List<Pool> unused(PoolTable pieces) {
+    Set<String> named =
+        Stream.of(pools.local(), pools.latest())
+            .flatMap(version -> version.pools().stream())
+            .flatMap(Pieces::of)
+            .collect(Collectors.toSet());
+    return pieces.pools().stream().filter(piece -> !named.contains(piece.name())).toList();
+  }
+
   private static long bytes(PoolTable pieces) {
-    return pieces.pools().stream()
-        .mapToLong(piece -> piece.record().getSerializedSize() + OVERHEAD)
-        .sum();
+    return pieces.pools().stream().mapToLong(Pieces::bytes).sum();
+  }
+
+  private static long bytes(Pool piece) {
+    return piece.record().getSerializedSize() + OVERHEAD;
   }
 
   /**
@@ -99,12 +157,11 @@ final class Pieces {
    *
    * @param complete whether this node can know of every pool that names a piece
    */
-  void sweep(Set<String> named, boolean complete) {
-    long now = world.nanoTime() / 1_000_000;
-    List<Pool> unused =
-        table.latest().pools().stream().filter(piece -> !named.contains(piece.name())).toList();
+  void sweep(boolean complete) {
+    long now = millis();
+    List<Pool> unused = unused(table.latest());
     unusedSince.keySet().retainAll(unused.stream().map(Pool::name).collect(Collectors.toSet()));
-    boolean crowded = bytes(table.latest()) > PoolLimits.MAX_PIECES_BYTES / 3;
+    boolean crowded = bytes(table.latest()) > PoolLimits.MAX_LISTS_BYTES / 3;
     for (Pool piece : unused) {
       long time = now - unusedSince.computeIfAbsent(piece.name(), any -> now);
       if (crowded ? time > MIN_UNUSED : complete && time > MAX_UNUSED) {
@@ -116,5 +173,10 @@ final class Pieces {
   /** Another leader may have named any piece meanwhile. */
   void countAnew() {
     unusedSince.clear();
+    leadingSince = millis();
+  }
+
+  private long millis() {
+    return world.nanoTime() / 1_000_000;
   }
 }

@@ -33,19 +33,26 @@ public final class PoolLimits {
   public static final int MAX_REASON = 100;
 
   static final int MAX_POOL_BYTES = 64 << 10;
+
+  /** Of the entries of all small pools, without their workers. */
   static final int MAX_TABLE_BYTES = 256 << 10;
+
+  /** Of the workers of all pools. */
+  static final int MAX_WORKERS_BYTES = 1 << 20;
+
   static final int MAX_ELECTIONS_BYTES = 1 << 20;
 
   /**
-   * Of the entries of all large pools. That bounds their items, each of which takes a few hundred
-   * bytes of heap.
+   * Of the entries of all large pools, without their workers. That bounds their items, each of
+   * which takes a few hundred bytes of heap.
    */
   static final int MAX_LARGE_TABLE_BYTES = 512 << 10;
 
-  /**
-   * Holds the longest list three times: the old one, the new one, and the items that are taken off.
-   */
-  static final int MAX_PIECES_BYTES = 13 << 20;
+  /** Of the names and data of all large pools. */
+  static final int MAX_LISTS_BYTES = 13 << 20;
+
+  /** Holds all lists and an upload of the longest, with what pieces take besides names and data. */
+  static final int MAX_PIECES_BYTES = MAX_LISTS_BYTES + MAX_LIST_BYTES + (2 << 20);
 
   /**
    * A list in an entry. This leaves room for {@link #MAX_WORKERS} with names of the usual length.
