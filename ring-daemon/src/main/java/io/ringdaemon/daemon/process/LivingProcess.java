@@ -5,77 +5,121 @@ import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
+import java.util.Set;
 
 /**
  * A process of this host, as {@code /proc} showed it. Any thread.
  *
  * <p>A search delays each stop of a command, and Java hasn't compiled it by then. So it uses {@code
  * java.io} and plain loops, which are several times faster than {@code Files} in the interpreter.
+ *
+ * @param started in clock ticks since the host started
+ * @param lockLimit its soft limit of file locks; empty if that isn't shown
  */
-final class LivingProcess {
+record LivingProcess(
+    String pid,
+    String name,
+    String parent,
+    String group,
+    String session,
+    long started,
+    String lockLimit) {
   static final String PROC = "/proc/";
 
   /** Enough for all of "limits", and for the fields of "stat" that are read. */
   private static final int MAX_BYTES = 2_048;
 
+  private static final int MAX_ROUNDS = 50;
   private static final String LOCKS = "Max file locks";
 
-  // The last search, and when it began. Guarded by the class.
-  private static Optional<List<LivingProcess>> found = Optional.empty();
-  private static long searchBegan = System.nanoTime();
-
-  private final String pid;
-  private final String name;
-  private final String group;
-  private final String session;
-  private @Nullable String lockLimit; // read when it is first needed
-
-  private LivingProcess(String pid, String name, String group, String session) {
-    this.pid = pid;
-    this.name = name;
-    this.group = group;
-    this.session = session;
-  }
+  // Among the fields that follow the name.
+  private static final int THREADS = 18;
+  private static final int STARTED = 20;
 
   /**
-   * All processes, from a search that began after this call; empty if there is no {@code /proc}.
-   * Threads that call together share a search, because a hundred commands may stop at once.
+   * @param complete false if processes came and went so fast that one may have been missed
    */
-  static Optional<List<LivingProcess>> all() {
-    long called = System.nanoTime();
+  record Search(List<LivingProcess> processes, boolean complete) {}
+
+  // The last search, and when it began. Guarded by the class.
+  private static Optional<Search> found = Optional.empty();
+  private static long searchBegan = System.nanoTime();
+
+  /**
+   * All processes, from a search that began less than {@code maxAge} before this call; empty if
+   * there is no {@code /proc}. Threads that call together share a search, because a hundred
+   * commands may stop at once.
+   */
+  static Optional<Search> all(Duration maxAge) {
+    long oldest = System.nanoTime() - maxAge.toNanos();
     synchronized (LivingProcess.class) {
-      if (searchBegan - called <= 0) {
+      if (found.isEmpty() || searchBegan - oldest <= 0) {
         searchBegan = System.nanoTime();
-        found = Optional.ofNullable(new File(PROC).list()).map(LivingProcess::search);
+        found = search();
       }
       return found;
     }
   }
 
-  private static List<LivingProcess> search(String[] folders) {
+  /**
+   * During a search a process can start another one and end. So the search goes on with the
+   * processes that are new, until all of these have lived long enough to be read.
+   */
+  private static Optional<Search> search() {
     List<LivingProcess> all = new ArrayList<>();
-    for (String folder : folders) {
-      if (Character.isDigit(folder.charAt(0))) {
-        read(folder).ifPresent(all::add);
+    Set<String> seen = new HashSet<>();
+    for (int round = 0; round < MAX_ROUNDS; round++) {
+      String[] folders = new File(PROC).list();
+      if (folders == null) {
+        return Optional.empty();
+      }
+      boolean complete = round > 0;
+      for (String folder : folders) {
+        if (Character.isDigit(folder.charAt(0)) && seen.add(folder)) {
+          Optional<LivingProcess> process = read(folder);
+          process.ifPresent(all::add);
+          complete &= process.isPresent();
+        }
+      }
+      if (complete) {
+        return Optional.of(new Search(all, true));
       }
     }
-    return all;
+    return Optional.of(new Search(all, false));
   }
 
   /** Reads "pid (name) state parent group session …"; the name may hold anything. */
   static Optional<LivingProcess> read(String pid) {
     String text = text(pid, "/stat");
     int nameEnd = text.lastIndexOf(')');
-    String[] fields = text.substring(nameEnd + 1).split(" ", 6);
-    if (nameEnd < 0 || fields.length < 6 || fields[1].equals("Z")) {
+    String[] fields = text.substring(nameEnd + 1).split(" ", STARTED + 2);
+    // A process whose first thread has ended is shown as a zombie, although its others go on.
+    if (nameEnd < 0
+        || fields.length <= STARTED
+        || (fields[1].equals("Z") && Integer.parseInt(fields[THREADS]) <= 1)) {
       return Optional.empty();
     }
-    String name = text.substring(text.indexOf('(') + 1, nameEnd);
-    return Optional.of(new LivingProcess(pid, name, fields[3], fields[4]));
+    String limits = text(pid, "/limits");
+    int line = limits.lastIndexOf(LOCKS);
+    if (line < 0 && !new File(PROC.concat(pid)).exists()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new LivingProcess(
+            pid,
+            text.substring(text.indexOf('(') + 1, nameEnd),
+            fields[2],
+            fields[3],
+            fields[4],
+            Long.parseLong(fields[STARTED]),
+            line < 0
+                ? ""
+                : limits.substring(line + LOCKS.length()).stripLeading().split(" ", 2)[0]));
   }
 
   /** Empty if the process has ended meanwhile. */
@@ -86,37 +130,5 @@ final class LivingProcess {
     } catch (IOException endedMeanwhile) {
       return "";
     }
-  }
-
-  String pid() {
-    return pid;
-  }
-
-  String name() {
-    return name;
-  }
-
-  String group() {
-    return group;
-  }
-
-  String session() {
-    return session;
-  }
-
-  /** See {@link ProcessGroup}. No process has the empty tag. */
-  boolean hasTag(String tag) {
-    return !tag.isEmpty() && lockLimit().equals(tag);
-  }
-
-  /** The soft limit. */
-  private synchronized String lockLimit() {
-    if (lockLimit == null) {
-      String limits = text(pid, "/limits");
-      int line = limits.lastIndexOf(LOCKS);
-      lockLimit =
-          line < 0 ? "" : limits.substring(line + LOCKS.length()).stripLeading().split(" ", 2)[0];
-    }
-    return lockLimit;
   }
 }

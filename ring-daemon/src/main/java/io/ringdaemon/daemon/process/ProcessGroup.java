@@ -13,17 +13,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 /**
  * A command and all it started, in a session and process group of its own, so that all of it can be
  * signalled at once.
  *
- * <p>Where there is a {@code /proc}, other groups of the session belong to it too, and so do
- * processes with its <b>tag</b>: a unique soft limit of file locks. Linux ignores that limit,
- * children inherit it, and it survives {@code setsid} and a program that overwrites its
- * environment. What another program starts for the command escapes.
+ * <p>Where there is a {@code /proc}, processes outside the group belong to it too: see {@link
+ * Membership}.
  *
  * <p><b>Threading:</b> any thread; some methods wait, and say how long.
  */
@@ -34,31 +31,36 @@ public final class ProcessGroup {
   private static final Duration STEP = Duration.ofMillis(20);
 
   private final Process process;
-  private final String tag;
+  private final Membership membership;
 
-  private ProcessGroup(Process process, String tag) {
+  private ProcessGroup(Process process, String tag, Optional<Path> folder) {
     this.process = process;
-    this.tag = tag;
+    this.membership = new Membership(process, tag, folder);
   }
 
   /** Starts {@code command} with the environment and redirections of {@code settings}. */
   public static ProcessGroup start(List<String> command, ProcessBuilder settings)
       throws IOException {
-    return start(command, settings, "");
+    return new ProcessGroup(inSession(command, settings), "", Optional.empty());
   }
 
-  /** The same for a command that gives itself {@code tag}. */
-  public static ProcessGroup start(List<String> command, ProcessBuilder settings, String tag)
+  /** The same for a command that gives itself {@code tag}. {@code folder} is its watchdog's. */
+  public static ProcessGroup start(
+      List<String> command, ProcessBuilder settings, String tag, Path folder) throws IOException {
+    return new ProcessGroup(inSession(command, settings), tag, Optional.of(folder));
+  }
+
+  private static Process inSession(List<String> command, ProcessBuilder settings)
       throws IOException {
     List<String> whole = new ArrayList<>(List.of("sh", "-c", SESSION, "session"));
     whole.addAll(command);
     restoreLocale(settings.environment());
-    return new ProcessGroup(settings.command(whole).start(), tag);
+    return settings.command(whole).start();
   }
 
-  /** A tag that is too high to limit anything, and fits into 31 bits. */
+  /** A tag that no other command has. */
   public static String newTag() {
-    return Integer.toString((1 << 30) | (UUID.randomUUID().hashCode() >>> 2));
+    return Membership.newTag();
   }
 
   /** Undoes in {@code environment} what the launcher changed so that Java can read UTF-8. */
@@ -106,15 +108,21 @@ public final class ProcessGroup {
     return process;
   }
 
-  /** Sends {@code TERM}, {@code KILL} … to all its processes; false: to nobody in the group. */
+  /**
+   * Sends {@code TERM}, {@code KILL} … to all its processes; false: to nobody in the group. A
+   * nested command gets only KILL, because its own program passes the others on.
+   */
   public boolean signal(String name) {
     // Found first, so that what the command starts in answer to the signal doesn't get it.
+    List<LivingProcess> members = members();
+    boolean reused = membership.numberReused();
     List<String> strays =
-        members().orElse(List.of()).stream()
-            .filter(it -> numberReused() || !it.group().equals("" + process.pid()))
+        members.stream()
+            .filter(it -> reused || !it.group().equals("" + process.pid()))
+            .filter(it -> name.equals("KILL") || !membership.isNested(it))
             .map(LivingProcess::pid)
             .toList();
-    boolean sent = !numberReused() && send(name, List.of("-" + process.pid()));
+    boolean sent = !reused && send(name, List.of("-" + process.pid()));
     if (!strays.isEmpty()) {
       send(name, strays);
     }
@@ -159,31 +167,53 @@ public final class ProcessGroup {
   }
 
   /**
-   * Whether nobody is left alive. A signal tells that only where there is no {@code /proc}: it
-   * can't be sent to processes of other users, and reaches dead ones that nobody has taken notice
-   * of.
+   * Whether nobody is left alive. A signal tells that only where {@code /proc} doesn't: it also
+   * reaches dead processes that nobody has taken notice of.
    */
   private boolean isEmpty() {
-    return !process.isAlive() && members().map(List::isEmpty).orElseGet(() -> !signal("0"));
+    return !process.isAlive()
+        && membership
+            .find(Duration.ZERO)
+            .map(it -> it.complete() && it.processes().isEmpty())
+            .orElseGet(() -> !signal("0"))
+        && !hasHiddenProcess();
+  }
+
+  /** Where the processes of other users are hidden, only a refused signal shows them. */
+  private boolean hasHiddenProcess() {
+    if (ProcessMark.of(1).isPresent() || membership.numberReused()) {
+      return false;
+    }
+    String ask = "case $(kill -s 0 -- \"-$1\" 2>&1) in *permitted*) exit 1 ;; esac";
+    ProcessBuilder settings = new ProcessBuilder("sh", "-c", ask, "kill", "" + process.pid());
+    settings.environment().put("LC_ALL", "C");
+    try {
+      return settings.start().onExit().join().exitValue() != 0;
+    } catch (IOException unknown) {
+      return true;
+    }
   }
 
   /** The names of its living processes, each once. */
   public List<String> names() {
-    return members().orElse(List.of()).stream().map(LivingProcess::name).distinct().toList();
+    return members().stream().map(LivingProcess::name).distinct().toList();
   }
 
-  /** Empty if there is no {@code /proc}. */
-  private Optional<List<LivingProcess>> members() {
-    String session = numberReused() ? "" : "" + process.pid();
-    return LivingProcess.all()
-        .map(
-            all ->
-                all.stream().filter(it -> it.session().equals(session) || it.hasTag(tag)).toList());
+  private List<LivingProcess> members() {
+    return membership.find(Duration.ZERO).map(LivingProcess.Search::processes).orElse(List.of());
   }
 
-  /** The kernel gives the command's number to another process once its session is empty. */
-  private boolean numberReused() {
-    return !process.isAlive() && new File(LivingProcess.PROC + process.pid()).exists();
+  /**
+   * Notes the sessions of processes without the tag, while their parents still lead to them. A
+   * search that is younger than {@code maxAge} will do.
+   */
+  public void takeNotes(Duration maxAge) {
+    var unused = membership.find(maxAge);
+  }
+
+  /** To be called when neither guard nor watchdog has to find its processes any more. */
+  public void removeNotes() {
+    membership.removeNotes();
   }
 
   /**
@@ -202,10 +232,7 @@ public final class ProcessGroup {
   public void terminate() {
     // signal() also fails if it was only slow. Check for the group, so that no TERM is sent twice.
     String id = "" + process.pid();
-    if (!signal("TERM")
-        && LivingProcess.read(id)
-            .filter(it -> it.session().equals(id) || it.hasTag(tag))
-            .isEmpty()) {
+    if (!signal("TERM") && LivingProcess.read(id).filter(it -> it.session().equals(id)).isEmpty()) {
       signalCommand("TERM");
     }
   }

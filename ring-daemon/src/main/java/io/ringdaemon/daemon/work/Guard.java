@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * leader ({@link GuardWatch}). So the guard needs no token and no connection.
  *
  * <p><b>Guarantee:</b> the guard knows of each command before that starts. A guard that can't be
- * told is killed. Without a guard the watchdogs still stop the commands, and the lease decides.
+ * told is killed. It gives no proof if a process was seen without its command's tag. Without a
+ * guard the watchdogs still stop the commands, and the lease decides.
  *
  * <p><b>Threading:</b> any thread.
  */
@@ -31,7 +32,7 @@ public final class Guard implements AutoCloseable {
   public static final String OPTION =
       "After a crash, move the work as soon as its processes have ended (=false: wait for the lease). Default: the daemon's quick_failover, but off with --stop-time.";
 
-  private static final String SCRIPT = ProcessGroup.script(Guard.class, "guard.sh");
+  static final String SCRIPT = LeasedCommand.searchingScript("guard.sh");
   private static final Duration MAX_START = Duration.ofSeconds(20);
   private static final Duration STEP = Duration.ofMillis(5);
 

@@ -20,8 +20,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 
 /**
  * A command that runs on a lease: unless the lease is renewed, all its processes get TERM and then
@@ -83,7 +86,20 @@ public final class LeasedCommand implements AutoCloseable {
   private static final Duration LAST_OUTPUT = Duration.ofSeconds(1);
 
   private static final String LEASED = ProcessGroup.script(LeasedCommand.class, "leased.sh");
-  private static final String WATCHDOG = ProcessGroup.script(LeasedCommand.class, "watchdog.sh");
+  static final String WATCHDOG = searchingScript("watchdog.sh");
+
+  // The pauses between the searches while a command runs. They double, because most commands start
+  // their processes early, and a search takes long on a large host.
+  private static final Duration FIRST_SEARCH = Duration.ofMillis(500);
+  private static final Duration MAX_SEARCH_PAUSE = Duration.ofMinutes(1);
+
+  private static final ScheduledExecutorService SEARCHES =
+      Executors.newSingleThreadScheduledExecutor(
+          task -> {
+            Thread thread = new Thread(task, "command-search");
+            thread.setDaemon(true);
+            return thread;
+          });
 
   /** The host was too busy to start the command while its lease was fresh; nothing runs. */
   public static final class NotStartedInTime extends IOException {
@@ -105,6 +121,8 @@ public final class LeasedCommand implements AutoCloseable {
   private final Grace grace;
   private Renewal.Granted lease;
   private boolean emptied; // no process is left
+  private boolean leftRunning;
+  private volatile boolean closed;
 
   /** The readers of the command's standard output and error. */
   private record Streams(ErrorTail output, ErrorTail errors) {}
@@ -129,6 +147,14 @@ public final class LeasedCommand implements AutoCloseable {
     this.mark = directory.resolve("ended");
     this.termClaim = directory.resolve("term");
     this.lease = lease;
+  }
+
+  /**
+   * A script with processes.sh in place of the line that reads it, because it runs without files.
+   */
+  static String searchingScript(String name) {
+    return ProcessGroup.script(LeasedCommand.class, name)
+        .replace(". ./processes.sh\n", ProcessGroup.script(LeasedCommand.class, "processes.sh"));
   }
 
   /** Starts {@code command} with {@code environment} added to ours. */
@@ -180,13 +206,18 @@ public final class LeasedCommand implements AutoCloseable {
       ProcessBuilder settings = new ProcessBuilder().inheritIO();
       settings.environment().putAll(environment);
       guarded = new Guarded(guard, guard.onStarting());
-      group = ProcessGroup.start(line, settings, tag);
+      group = ProcessGroup.start(line, settings, tag, directory);
       guard.onStarted(guarded.number, tag, group.process(), directory);
       awaitOpened(pipe, group, kind.starting);
-      return new LeasedCommand(group, watchdog, streams, guarded, directory, grace, lease);
+      var started = new LeasedCommand(group, watchdog, streams, guarded, directory, grace, lease);
+      started.searchAfter(FIRST_SEARCH);
+      return started;
     } catch (IOException | RuntimeException failed) {
       if (guarded != null) {
         guard.onEnded(guarded.number, group == null || group.killAfter(Duration.ZERO));
+      }
+      if (group != null) {
+        group.removeNotes();
       }
       if (watchdog != null) {
         tell(watchdog, "gone"); // the watchdog, if it is there, ends what was started
@@ -202,6 +233,18 @@ public final class LeasedCommand implements AutoCloseable {
         file.close();
       }
     }
+  }
+
+  /** Keeps track of what {@code su} and the like have started, which may outlive them. */
+  private void searchAfter(Duration pause) {
+    Runnable search =
+        () -> {
+          if (!closed) {
+            group.takeNotes(pause.dividedBy(2));
+            searchAfter(Collections.min(List.of(pause.multipliedBy(2), MAX_SEARCH_PAUSE)));
+          }
+        };
+    var unused = SEARCHES.schedule(search, pause.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** The named pipes that leased.sh finds decide what becomes of the command's output. */
@@ -398,17 +441,20 @@ public final class LeasedCommand implements AutoCloseable {
   }
 
   /**
-   * After {@link #end} has failed: repeats KILL until no process is left, however long it takes.
+   * After {@link #end} has failed: repeats KILL until no process is left, or the caller {@code
+   * givesUp}. Returns whether none is left.
    */
-  public void awaitGone() throws InterruptedException {
-    while (!emptied) {
+  public boolean awaitGone(BooleanSupplier givesUp) throws InterruptedException {
+    while (!emptied && !givesUp.getAsBoolean()) {
       TimeUnit.SECONDS.sleep(1);
       emptied = group.killAfter(Duration.ZERO);
     }
+    return emptied;
   }
 
   /** Tells the watchdog to leave the remaining processes running. */
   void leave() {
+    leftRunning = true;
     tell(watchdog, "leave");
   }
 
@@ -423,7 +469,11 @@ public final class LeasedCommand implements AutoCloseable {
   /** Lets the watchdog go; to be called when the command has ended. */
   @Override
   public void close() throws IOException {
+    closed = true;
     guarded.guard.onEnded(guarded.number, emptied);
+    if (emptied || leftRunning) {
+      group.removeNotes();
+    }
     tell(watchdog, emptied ? "leave" : "gone"); // "gone" makes it search all processes
     watchdog.close();
     Files.deleteIfExists(mark);
@@ -431,7 +481,8 @@ public final class LeasedCommand implements AutoCloseable {
     try {
       Files.deleteIfExists(directory);
     } catch (DirectoryNotEmptyException markedMeanwhile) {
-      // The watchdog has just written its mark, and removes the directory itself.
+      // The watchdog has just written its mark or needs the notes, and removes the directory
+      // itself.
     }
   }
 }

@@ -25,6 +25,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LeasedWork {
   private static final Duration CRON_RENEWAL = Duration.ofMillis(500);
+
+  /** How long this program waits for processes that have got KILL, before it exits without them. */
+  private static final Duration LAST_WAIT = Duration.ofSeconds(10);
+
   private static final Map<String, Integer> ENDING = Map.of("HUP", 1, "INT", 2, "TERM", 15);
 
   /**
@@ -45,6 +49,7 @@ public final class LeasedWork {
   private final PrintWriter err;
   private volatile @Nullable LeasedCommand running;
   private volatile boolean toldToEnd;
+  private boolean mayStillRun;
   private String said = "";
   private String plannedStop = ""; // why the running command is stopping while its lease goes on
   private Runnable afterRun = () -> {};
@@ -121,6 +126,11 @@ public final class LeasedWork {
     return toldToEnd;
   }
 
+  /** Whether the last command couldn't be stopped. Then its end must not be reported. */
+  public boolean mayStillRun() {
+    return mayStillRun;
+  }
+
   /** Prints a line, unless it was the last one. */
   public void say(String line) {
     if (!line.equals(said)) {
@@ -144,8 +154,7 @@ public final class LeasedWork {
       if (!lost.isEmpty()) {
         say("Stopping the command: " + lost);
       }
-      // The watchdog starts in the command's session and leaves it at once. After a very short
-      // command it may still be there, so wait a moment before calling it left behind.
+      // A process that is about to end too doesn't count as left behind.
       boolean clean = !lost.isEmpty() || toldToEnd || started.group().awaitEmpty(LeaseTimes.POLL);
       String left = clean ? "" : names(started);
       if (!left.isEmpty()) {
@@ -208,20 +217,41 @@ public final class LeasedWork {
 
   private Ended stop(LeasedCommand started, String why, String leftBehind) {
     boolean lapsed = !why.isEmpty() && started.overdue();
-    started.end();
-    if (!ends(started.process(), Duration.ofSeconds(10))) {
-      throw new CommandFailure(
-          ExitCode.NO,
-          "Can't stop the command. Does it run as another user? Run ring-daemon as that user.");
+    boolean gone = started.end();
+    mayStillRun = !gone;
+    if (!gone && !ends(started.process(), LAST_WAIT)) {
+      throw cannotStop();
     }
-    String survivors = names(started);
-    if (!survivors.isEmpty()) {
+    String survivors = gone ? "" : names(started);
+    if (!gone) {
       say(
-          "Can't stop %s. Do they run as another user? Run ring-daemon as that user."
-              .formatted(survivors));
+          "Can't stop %s. Do they run as another user? Run ring-daemon as that user, or as root."
+              .formatted(survivors.isEmpty() ? "some processes" : survivors));
+      if (kind != LeasedCommand.Kind.CRON) { // what a cron job leaves behind holds up no run
+        awaitGone(started);
+      }
     }
     String left = survivors.isEmpty() ? leftBehind : survivors;
     return new Ended(started.process().exitValue(), why, left, started.errors(), lapsed);
+  }
+
+  /** The end isn't reported while a process is left, so the lease runs out meanwhile. */
+  private void awaitGone(LeasedCommand started) {
+    Moment began = Moment.now();
+    try {
+      mayStillRun = !started.awaitGone(() -> toldToEnd && began.age().compareTo(LAST_WAIT) > 0);
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+    }
+    if (mayStillRun) {
+      throw cannotStop();
+    }
+  }
+
+  private static CommandFailure cannotStop() {
+    return new CommandFailure(
+        ExitCode.NO,
+        "Can't stop the command. Does it run as another user? Run ring-daemon as that user, or as root.");
   }
 
   private static String names(LeasedCommand started) {

@@ -65,7 +65,9 @@ final class LeadLoop {
       try {
         code = work(turn);
       } finally {
-        leases.release();
+        if (!work.mayStillRun()) {
+          leases.release();
+        }
       }
       if (code.isPresent()) {
         return code.getAsInt();

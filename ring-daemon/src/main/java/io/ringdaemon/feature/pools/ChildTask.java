@@ -129,7 +129,7 @@ final class ChildTask implements ItemTask {
           say.accept(
               "Processes of %s are left after SIGKILL, so the item isn't released yet. Do they run as another user?"
                   .formatted(item.name()));
-          child.awaitGone();
+          child.awaitGone(() -> false);
         }
       }
       // With a prefix, this also keeps the worker from exiting before the last lines are written.

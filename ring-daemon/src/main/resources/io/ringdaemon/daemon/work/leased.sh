@@ -1,10 +1,10 @@
 # Becomes the command given (from $6 on) once a watchdog over its processes is there. Sets no variables: they might be the command's.
-# $1 the directory with the named pipes, $2 the tag of the command's processes (see ProcessGroup), $3 watchdog.sh, $4 session.sh,
+# $1 the directory with the named pipes, $2 the tag of the command's processes (see Membership), $3 watchdog.sh, $4 session.sh,
 # $5 the program that holds the lease
 tag() {
   [ ! -r /proc/self/limits ] || ulimit -S -x "$1" || ulimit -S -w "$1" # dash has -w
 } 2>/dev/null
-tag unlimited # the helpers must outlast a command that this one is part of
+tag 1073741823 # the helpers belong to no command, and must outlast one that this one is part of
 exec 4<>"$1/pipe"
 # In a subshell of its own, so that the command doesn't find a child it never had.
 (LEASE_FOLDER=$1 sh -c "$4" session sh -c "$3" watchdog "$$" "$2" "$5" <&4 4<&- >/dev/null 2>&1 &)

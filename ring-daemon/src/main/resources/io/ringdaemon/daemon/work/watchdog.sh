@@ -1,4 +1,5 @@
-# Ends the session $1 and the processes with the tag $2 (see ProcessGroup) in time, whatever becomes of the program $3 that holds
+# shellcheck shell=sh
+# Ends the session $1 and the processes with the tag $2 (see Membership) in time, whatever becomes of the program $3 that holds
 # their lease (killed, frozen, out of memory). Times are hundredths of a second. Standard input is a pipe, open for writing too, with lines:
 #   until T K   TERM is sent at T and KILL at K of /proc/uptime, unless a later line comes first
 #   left T K    the same from now on, where there is no /proc
@@ -10,33 +11,25 @@
 # sent KILL: on a busy host that may be long after K.
 # This text and the arguments are the command line. They must not name the product or any path, or "pkill -f" would kill this
 # script together with the program, and nothing would stop the command.
-group=$1 tag=$2 program=$3 mark=$LEASE_FOLDER/ended claim=$LEASE_FOLDER/term
+# shellcheck source-path=SCRIPTDIR
+. ./processes.sh
+group=$1 tags=$2 program=$3 folder=$LEASE_FOLDER mark=$LEASE_FOLDER/ended claim=$LEASE_FOLDER/term
 empty='' now=0 pause=0 term='' kill='' grace='' told='' killed='' alone=''
 set -C # ">" fails if the file exists
 trap '' INT TERM HUP QUIT USR1 USR2
-
-# The living processes outside the process group.
-strays() {
-  for file in $(grep -ls -e ") . [0-9]* [0-9]* $group " -e "^Max file locks  *$tag " /proc/[0-9]*/stat /proc/[0-9]*/limits); do
-    { read -r stat <"${file%/*}/stat"; } 2>/dev/null || continue
-    set -- ${stat##*) } # state, parent, group, session
-    case $file in
-      */stat) [ "$4" = "$group" ] ;;
-      *) [ "$4" != "$group" ] ;;
-    esac && [ "$1" != Z ] && [ "$3" != "$group" ] && echo "${stat%% *}"
-  done
-}
 
 signal_group() {
   kill -s "$1" -- "-$group" 2>/dev/null
 }
 
-# What the command starts in answer to TERM doesn't get it. KILL doesn't wait for the search.
+# The search comes first: a signal may end the parent that leads to a process, and what the command starts in answer to TERM must
+# not get it. KILL can't wait for the search, so the group is frozen meanwhile.
 signal() {
-  [ "$1" = TERM ] || signal_group "$1"
-  found=$(strays)
+  [ "$1" = TERM ] || signal_group STOP
+  read_notes "$folder"
+  search /proc/[0-9]*
   signal_group "$1"
-  kill -s "$1" $found 2>/dev/null
+  signal_found "$1"
 }
 
 # Fails if the program has sent TERM. If no file can be made, two signals are better than none.
@@ -45,12 +38,13 @@ claim_term() {
 } 2>/dev/null
 
 finish() {
-  [ -z "$alone" ] || { rm -f "$mark" "$claim" && rmdir "$LEASE_FOLDER"; } 2>/dev/null
+  [ -z "$alone" ] || [ -z "$untagged" ] || sleep 10 # a guard must find the notes
+  [ -z "$alone" ] || { rm -f "$mark" "$claim" "$folder/untagged" "$folder"/session.* && rmdir "$folder"; } 2>/dev/null
   exit 0
 }
 
 read_clock() {
-  read -r up rest </proc/uptime && now=${up%.*}${up#*.}
+  read -r up _ </proc/uptime && now=${up%.*}${up#*.}
 } 2>/dev/null
 
 program_runs() {
@@ -72,7 +66,7 @@ read_lines() {
       left) [ -n "$told" ] || { term=$((now + first)) kill=$((now + second)); } ;;
       grace) grace=$first ;;
       gone) alone=1 ;;
-      leave) alone=1 && finish ;;
+      leave) alone=1 untagged='' && finish ;;
     esac
   done
 }
@@ -81,13 +75,19 @@ enforce() {
   [ -z "$empty" ] || [ ! -d "/proc/$group" ] || group=none # another process has got the number
   if ! signal_group 0 && [ ! -d "/proc/$group" ]; then # a process of another user can't be sent a signal
     empty=1
-    [ "$now" -lt "$term" ] || [ -n "$(strays)" ] || finish
+    if [ "$now" -ge "$term" ]; then
+      read_notes "$folder"
+      ! none_left || finish
+    fi
   fi
   if [ "$now" -ge "$term" ] && [ -z "$told" ]; then
     { true >"$mark"; } 2>/dev/null # not ":", whose failure would end this script
   fi
   if [ "$now" -ge "$kill" ]; then
-    [ "$now" -lt "$((${killed:-$now} + 100))" ] || finish # what is left is dead, and nobody takes notice of it
+    if [ "$now" -ge "$((${killed:-$now} + 100))" ]; then # what is left is dead and not collected, or can't be killed
+      [ -z "$found" ] || [ -z "$untagged" ] || exit 0    # only the notes lead to it, so they stay
+      finish
+    fi
     told=1 killed=${killed:-$now}
     signal KILL
   elif [ "$now" -ge "$term" ] && [ -z "$told" ]; then
@@ -98,6 +98,8 @@ enforce() {
 }
 
 exec 4<&0
+read_stat "$group" || started=0
+know "$group.$started"
 while :; do
   # The clock and the program come before the lines, so that a stall can't make an old line seem the last one.
   before=$now

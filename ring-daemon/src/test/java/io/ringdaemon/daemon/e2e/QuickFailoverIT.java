@@ -1,6 +1,7 @@
 package io.ringdaemon.daemon.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ringdaemon.FreePorts;
 import io.ringdaemon.daemon.harness.Cluster;
@@ -10,11 +11,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * {@code work} and {@code job} after SIGKILL, with a daemon as {@code init} sets it up: with tokens
@@ -122,6 +126,40 @@ class QuickFailoverIT {
     assertThat(programs.run(node, "flock web.lock true")).startsWith("0 ");
   }
 
+  /** Without the right to signal, root is like any user whose command has used {@code sudo}. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theEndOfAServiceIsNotReportedWhileAProcessOfAnotherUserIsLeft(boolean hidden)
+      throws Exception {
+    assumeTrue(System.getProperty("user.name").equals("root"), "only root can change users");
+    String name = hidden ? "hidden" : "visible";
+    String hide =
+        "unshare --mount sh -c 'mount -t proc -o hidepid=2,gid=1 proc /proc && exec \"$@\"' sh ";
+    Process job =
+        start(
+            (hidden ? hide : "") + "setpriv --bounding-set=-kill,-sys_ptrace",
+            "job %1$s --lease=10m -- sh -c 'setpriv --reuid=nobody sleep 300 & echo $! >%1$s.pid; sleep 1'"
+                .formatted(name));
+    cluster.until(SOON, "it runs", () -> !lines(name + ".pid").isEmpty());
+    ProcessHandle left =
+        ProcessHandle.of(Long.parseLong(lines(name + ".pid").get(0))).orElseThrow();
+    Callable<Boolean> running =
+        () ->
+            node.json("/api/v1/jobs/" + name)
+                .path("runs")
+                .path(0)
+                .toString()
+                .contains("\"running\"");
+    try {
+      cluster.until(SOON, "it says so", () -> programs.output(job).contains("Can't stop"));
+      cluster.always(A_WHILE, "the run goes on", running);
+    } finally {
+      left.destroyForcibly();
+    }
+    cluster.until(SOON, "its end is reported", () -> !running.call());
+    job.destroy();
+  }
+
   @Test
   void outputAndFailuresNameTheItemWithoutItsPassword() throws Exception {
     createPool("cameras", "[\"rtsp://admin:hunter2@door\"]");
@@ -177,10 +215,14 @@ class QuickFailoverIT {
   }
 
   private static Process start(String words) throws IOException {
+    return start("", words);
+  }
+
+  private static Process start(String launcher, String words) throws IOException {
     return programs.startAsWorker(
         node,
-        "env RING_DAEMON_URL=https://127.0.0.1:%d RING_DAEMON_CA_FILE=host/http.pem ring-daemon %s"
-            .formatted(node.httpPort, words));
+        "env RING_DAEMON_URL=https://127.0.0.1:%d RING_DAEMON_CA_FILE=host/http.pem %s ring-daemon %s"
+            .formatted(node.httpPort, launcher, words));
   }
 
   private static void awaitJoined(Process worker) {

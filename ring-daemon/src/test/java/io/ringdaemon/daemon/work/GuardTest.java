@@ -3,7 +3,6 @@ package io.ringdaemon.daemon.work;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ringdaemon.daemon.process.ProcessGroup;
 import io.ringdaemon.daemon.process.ProcessMark;
 import io.ringdaemon.daemon.work.Guard.Mode;
 import io.ringdaemon.web.http.HttpProblem;
@@ -45,8 +44,7 @@ class GuardTest {
   /** Its program is dead already, so closing its input is like a crash. */
   private Process startScript(String lines, String elsewhere) throws IOException {
     String dead = Long.toString(new ProcessBuilder("true").start().onExit().join().pid());
-    String script = ProcessGroup.script(Guard.class, "guard.sh");
-    var settings = new ProcessBuilder("sh", "-c", script, "guard", dead, NAME, "10");
+    var settings = new ProcessBuilder("sh", "-c", Guard.SCRIPT, "guard", dead, NAME, "10");
     settings.directory(folder.toFile()).environment().put("GUARD_ELSEWHERE", elsewhere);
     Process guard = settings.start();
     started.add(guard.toHandle());

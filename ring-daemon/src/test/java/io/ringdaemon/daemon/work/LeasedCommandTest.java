@@ -294,9 +294,7 @@ class LeasedCommandTest {
     ProcessGroup command =
         ProcessGroup.start(List.of("sh", "-c", "trap '' TERM; sleep 60"), new ProcessBuilder());
     until("a group of its own", () -> command.signal("0"));
-    String script =
-        "exec <>/dev/stdin; printf %s \"$4\" >&0\n"
-            + ProcessGroup.script(LeasedCommand.class, "watchdog.sh");
+    String script = "exec <>/dev/stdin; printf %s \"$4\" >&0\n" + LeasedCommand.WATCHDOG;
     String group = "" + command.process().pid();
     ProcessBuilder settings =
         new ProcessBuilder("sh", "-c", script, "watchdog", group, "none", "" + program, lines);
