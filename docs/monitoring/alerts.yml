@@ -278,6 +278,16 @@ groups:
           description: "The page /elections of any daemon shows why."
           runbook: "docs/runbooks.md#ringelectionfailing"
 
+      - alert: RingElectionRestarting
+        expr: min by (job, name) (ring_daemon_election_restarting) > 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "the task of election {{ $labels.name }} keeps returning at once"
+          description: "What it leaves running runs in every candidate."
+          runbook: "docs/runbooks.md#ringelectionrestarting"
+
       - alert: RingTargetsUnscraped
         expr: ring_daemon_targets_unscraped > 0
         for: 2m

@@ -453,6 +453,23 @@ tests:
               description: "The page /elections of any daemon shows why."
               runbook: "docs/runbooks.md#ringelectionfailing"
 
+  - name: the task of election billing keeps returning
+    interval: 1m
+    input_series:
+      - series: 'ring_daemon_election_restarting{job="r", name="billing"}'
+        values: 0x4 1x20
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: RingElectionRestarting
+      - eval_time: 20m
+        alertname: RingElectionRestarting
+        exp_alerts:
+          - exp_labels: {severity: warning, job: r, name: billing}
+            exp_annotations:
+              summary: "the task of election billing keeps returning at once"
+              description: "What it leaves running runs in every candidate."
+              runbook: "docs/runbooks.md#ringelectionrestarting"
+
   - name: an application is deployed, and then stopped
     interval: 1m
     input_series:

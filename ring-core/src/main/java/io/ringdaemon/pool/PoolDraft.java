@@ -131,7 +131,7 @@ final class PoolDraft {
     boolean byItself = !grant.recalled() && Pool.capacity(renewal.getWorker()) > 0;
     if (renewal.containsFailed(item)) {
       setbacks.onFailed(item, grant, renewal.getFailedOrThrow(item));
-    } else if (byItself && kind == PoolKind.POOL) {
+    } else if (byItself) {
       setbacks.onEnded(item, grant);
     } else {
       setbacks.onStopped(item, grant);

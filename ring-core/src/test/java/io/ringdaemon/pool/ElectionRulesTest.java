@@ -11,6 +11,8 @@ import io.ringdaemon.proto.PoolWorker;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * The limits of elections, and the rare orders of events. The cluster simulation tests the rest.
@@ -53,6 +55,44 @@ class ElectionRulesTest {
     assertThat(refused.getReason()).contains("the limit is 200");
     assertThat(table.pools()).hasSize(200);
     assertThat(PoolCodec.INSTANCE.decode(PoolCodec.INSTANCE.encode(table))).isEqualTo(table);
+  }
+
+  private Pool apply(PoolRequest request) {
+    var draft = new PoolDraft(PoolKind.ELECTION, table, "billing", false, 1, ++version);
+    assertThat(draft.apply(request).getDecision()).isEqualTo(Decision.DONE);
+    draft.assign();
+    table = table.with(new PoolEntry(draft.build(1_800_000_000)));
+    return table.pool("billing");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "returns, 1, true",
+    "returns, 10, false",
+    "resigns, 1, false",
+    "leaves, 1, false",
+    "is drained, 1, false"
+  })
+  void onlyLeadersThatReturnAtOnceByThemselvesMakeItRestarting(
+      String how, int seconds, boolean restarting) {
+    for (int number = 0; number < 3; number++) {
+      join("billing", number);
+      PoolRenewal.Builder next = PoolRenewal.newBuilder().setWorker(candidate(number)).setSeen(1);
+      Grant lead = apply(renewal("billing", next)).grants().get(PoolKind.LEAD);
+      assertThat(table.pool("billing").history(PoolKind.LEAD).keepsRestarting()).isFalse();
+      version += seconds * 1_000L;
+      switch (how) {
+        case "resigns" ->
+            apply(PoolRequest.newBuilder().setPool("billing").setResign(lead.epoch()).build());
+        case "leaves" -> next.getWorkerBuilder().setMax(0);
+        case "is drained" -> next.getWorkerBuilder().setDrained(true);
+        default -> {}
+      }
+      apply(renewal("billing", next.putReleased(PoolKind.LEAD, lead.epoch())));
+      apply(PoolRequest.newBuilder().setPool("billing").setLeave(candidate(number)).build());
+    }
+    assertThat(table.pool("billing").history(PoolKind.LEAD).keepsRestarting())
+        .isEqualTo(restarting);
   }
 
   private static Pool removed(String name, long version) {

@@ -21,7 +21,9 @@ record ApplicationElection(PoolView view) {
     /** The leader's task has outlasted its stop time. */
     STUCK("stuck", Finding.Level.WARNING),
     /** A leader's task has failed, and none has run for long enough since. */
-    FAILING("failing", Finding.Level.WARNING);
+    FAILING("failing", Finding.Level.WARNING),
+    /** The leaders' tasks keep returning at once, and none has run for long enough since. */
+    RESTARTING("restarting", Finding.Level.WARNING);
 
     private final String word;
     private final Finding.Level level;
@@ -65,6 +67,9 @@ record ApplicationElection(PoolView view) {
     }
     if (lead().status() == PoolView.Status.FAILING) {
       return Status.FAILING;
+    }
+    if (lead().status() == PoolView.Status.RESTARTING) {
+      return Status.RESTARTING;
     }
     if (leader().isPresent()) {
       return Status.HEALTHY;
@@ -115,6 +120,11 @@ record ApplicationElection(PoolView view) {
               "The task of the election %s has failed on %s".formatted(name(), reason()),
               "The candidates take turns, until a task runs for well beyond the time after which that one failed.",
               "See the log of that process.");
+      case RESTARTING ->
+          warning(
+              "The task of the election %s returns at once, again and again.".formatted(name()),
+              "Each return ends a term. What the task leaves running, such as a scheduler, then runs in every candidate.",
+              "Make the task wait until its term ends, and stop what it has started before it returns.");
     };
   }
 

@@ -168,6 +168,10 @@ public final class ApplicationElections implements Feature {
                     "ring_daemon_election_failing",
                     "1 if a leader's task has failed, and none has run for long enough since.",
                     it -> it.status() == ApplicationElection.Status.FAILING ? 1 : 0)
+                .add(
+                    "ring_daemon_election_restarting",
+                    "1 if the leaders' tasks keep returning at once.",
+                    it -> it.status() == ApplicationElection.Status.RESTARTING ? 1 : 0)
                 .build());
   }
 
