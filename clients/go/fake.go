@@ -5,19 +5,35 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"maps"
 	"net"
+	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"time"
+	"unicode"
+	"unicode/utf8"
 )
 
 const (
 	tokensPerWeight = 512
 	maxWeight       = 32
 	maxReplicas     = 16
+	maxLabelBytes   = 1024
+	maxText         = 256 // characters of an ID or zone
 	forever         = 100 * 365 * 24 * time.Hour
+)
+
+// What a daemon accepts. The cases of ring-core/src/test/resources/client/stand-ins.txt are run against it and the stand-ins.
+var (
+	validJob     = regexp.MustCompile(`^\w[\w.@:-]{0,127}$`)
+	validRing    = regexp.MustCompile(`^[[:alnum:]]([\w.-]{0,126}[[:alnum:]])?$`)
+	validLabel   = regexp.MustCompile(`^[\w./-]{1,64}$`)
+	validAddress = regexp.MustCompile(`^(?i)(https?://)?[\w.:%\[\]-]+/?$`)
+	anyAddress   = regexp.MustCompile(`^(0\.0\.0\.0|[0:]*:[0:]*)$`)
 )
 
 // spreads go from the narrowest to the widest. The first stands for a spread that isn't set.
@@ -71,6 +87,7 @@ type fakeEntry struct {
 func NewFakeRing(options FakeOptions) *FakeRing {
 	options = FakeOptions{cmp.Or(options.Name, "test"), cmp.Or(options.Replicas, 1), cmp.Or(options.Spread, SpreadHosts)}
 	must(checkLimits(0, options.Replicas, options.Spread))
+	announce("FakeRing", "leads, and has a ring of its own")
 	return &FakeRing{options: options, entries: map[string]*fakeEntry{}}
 }
 
@@ -138,6 +155,55 @@ func must(err error) {
 	}
 }
 
+// announce keeps a stand-in that has got into a real program from going unnoticed.
+func announce(standIn, effect string) {
+	slog.Warn("ringdaemon: " + standIn + " is a stand-in for tests, and asks no daemon: each instance of this program " + effect)
+}
+
+// require returns an error unless a value is valid.
+func require(valid bool, what string, value any, expected string) error {
+	if valid {
+		return nil
+	}
+	return fmt.Errorf("invalid %s %.80q: use %s", what, masked(fmt.Sprint(value)), expected)
+}
+
+func isPrintable(text string) bool {
+	return !strings.ContainsFunc(text, func(c rune) bool { return unicode.In(c, unicode.Cc, unicode.Cf, unicode.Zl, unicode.Zp) })
+}
+
+// isSegment says whether a text can be a part of a daemon's paths.
+func isSegment(text string) bool {
+	return strings.TrimSpace(text) != "" && text != "." && text != ".." && isPrintable(text)
+}
+
+func checkInstance(ring string, one FakeInstance) error {
+	size := 0
+	err := errors.Join(
+		require(validRing.MatchString(ring), "name for a ring", ring, "1 to 128 letters, digits, dots, dashes and underscores, beginning and ending with a letter or digit"),
+		require(isSegment(one.ID) && utf8.RuneCountInString(one.ID) <= maxText, "ID", one.ID, "1 to 256 printable characters, and not . or .."),
+		require(isPrintable(one.Zone) && utf8.RuneCountInString(one.Zone) <= maxText, "zone", one.Zone, "up to 256 printable characters"),
+	)
+	for name, value := range one.Labels {
+		size += len(name) + len(value)
+		err = errors.Join(err, require(validLabel.MatchString(name) && isPrintable(value), "label", name, "a name of 1 to 64 letters, digits and . / - _, and a printable value"))
+	}
+	return errors.Join(err, require(size <= maxLabelBytes, "size of the labels", size, "up to 1024 bytes in total"))
+}
+
+// checkAddress and checkDuration accept what isn't set.
+func checkAddress(address string, port int) error {
+	valid := address == "" || validAddress.MatchString(strings.TrimSpace(address)) && !anyAddress.MatchString(address)
+	return errors.Join(
+		require(valid, "address", address, "the name or IP address at which other hosts reach the process"),
+		require(port >= 0 && port <= 65535, "port", port, "a number from 1 to 65535"))
+}
+
+func checkDuration(what, text string, least, most time.Duration) error {
+	value, _ := time.ParseDuration(text) // this package has written it
+	return require(text == "" || value >= least && value <= most, what, value, fmt.Sprint(least, " to ", most))
+}
+
 func checkLimits(weight, replicas int, spread Spread) error {
 	switch {
 	case weight < 0 || weight > maxWeight:
@@ -187,7 +253,7 @@ func (f *FakeRing) set(entry *fakeEntry) error {
 	if entry.ID == "" || !slices.Contains(states, entry.State) {
 		return fmt.Errorf("an instance needs an ID and one of the states %v, but has %q and %q", states, entry.ID, entry.State)
 	}
-	if err := checkLimits(entry.Weight, entry.replicas, entry.spread); err != nil {
+	if err := errors.Join(checkLimits(entry.Weight, entry.replicas, entry.spread), checkInstance(f.options.Name, entry.FakeInstance)); err != nil {
 		return err
 	}
 	entry.tokens = derivedTokens(f.options.Name, entry.ID, cmp.Or(entry.Weight, 1))
@@ -261,6 +327,9 @@ func (f fakeRegistrar) put(ctx context.Context, id string, request registrationR
 	case entry != nil && !entry.failing || request.RegisteredAt != "":
 		return confirmation{}, ErrIDTaken
 	default:
+		if err := errors.Join(checkAddress(request.Address, request.Port), checkDuration("TTL", request.TTL, time.Second, 10*time.Minute)); err != nil {
+			return confirmation{}, setupError{err}
+		}
 		address := request.Address
 		if request.Port != 0 {
 			address = net.JoinHostPort(cmp.Or(address, f.host, id), strconv.Itoa(request.Port))

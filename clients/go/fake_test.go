@@ -4,8 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/url"
 	"os"
 	"slices"
+	"strconv"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -161,4 +164,99 @@ func TestTheFakeRefusesWhatADaemonWould(t *testing.T) {
 
 	defer func() { expect(t, recover(), `ringdaemon: the fake ring has no instance "typo"`) }()
 	fake.Remove("typo")
+}
+
+func TestTheStandInsAnswerAsADaemonDoes(t *testing.T) {
+	text, err := os.ReadFile("../../ring-core/src/test/resources/client/stand-ins.txt")
+	check(t, err)
+	for _, line := range strings.Split(string(text), "\n") {
+		words := strings.Fields(line)
+		if len(words) == 0 || words[0] == "#" {
+			continue
+		}
+		for i, word := range words {
+			word, times, _ := strings.Cut(word, "*")
+			word, err = url.PathUnescape(word)
+			check(t, err)
+			words[i] = strings.Repeat(word, max(1, numberIn(times)))
+		}
+		var ran bool
+		guard(func() (err error) {
+			ran, err = askStandIn(t, words[1], words[2:])
+			return err
+		}, func(err error) {
+			if answer := map[bool]string{true: "accepted", false: "skipped"}[ran]; err == nil && answer != words[0] || err != nil && words[0] != "refused" {
+				t.Errorf("%s: got %v, %v", line, ran, err)
+			}
+		})
+	}
+}
+
+// numberIn returns 0 for any other text.
+func numberIn(text string) int {
+	number, _ := strconv.Atoi(text)
+	return number
+}
+
+func askStandIn(t *testing.T, kind string, values []string) (bool, error) {
+	seconds := func(i int) time.Duration { return time.Duration(numberIn(values[i])) * time.Second }
+	jobs, pool := NewFakeJobs(), NewFakePool(func(context.Context, *Item) error { return nil })
+	value, ring, options := values[0], "test", RegisterOptions{ID: "a"}
+	switch kind {
+	case "job":
+		return jobs.Once(patient(t), value, time.Minute, nothing, OnceOptions{})
+	case "period":
+		return jobs.Once(patient(t), "report", seconds(0), nothing, OnceOptions{})
+	case "turn":
+		expect(t, fmt.Sprint(jobs.Once(patient(t), "report", seconds(0), nothing, OnceOptions{})), "true <nil>")
+		jobs.Advance(seconds(1))
+		return jobs.Once(patient(t), "report", seconds(2), nothing, OnceOptions{})
+	case "item":
+		return pool.Grant(value) != nil, nil
+	case "data":
+		return pool.GrantWithData("door", value) != nil, nil
+	case "ring":
+		ring = value
+	case "id":
+		options.ID = value
+	case "zone":
+		options.Zone = value
+	case "label":
+		options.Labels = map[string]string{value: values[1]}
+	case "weight":
+		options.Weight = numberIn(value)
+	case "replicas":
+		options.Replicas = numberIn(value)
+	case "port":
+		options.Port = numberIn(value)
+	case "address":
+		options.Address = value
+	case "ttl":
+		options.TTL = seconds(0)
+	default:
+		t.Fatal("unknown kind ", kind)
+	}
+	me, err := NewFakeRing(FakeOptions{Name: ring}).Register(patient(t), options)
+	if err != nil {
+		return false, err
+	}
+	return true, me.Leave(patient(t))
+}
+
+func TestAFakeRingRefusesACandidateWithTooShortALease(t *testing.T) {
+	me, err := NewFakeRing(FakeOptions{}).Register(patient(t), RegisterOptions{ID: "a"})
+	check(t, err)
+	candidate, err := leaveAtEnd(t, me).Lead(nil, LeadOptions{Lease: time.Second})
+	check(t, err)
+	eventually(t, "it has ended", candidate.hasEnded)
+	expectError(t, candidate.Problem(), "invalid Lease", "5s to 10m")
+}
+
+func TestEachStandInSaysThatItIsOne(t *testing.T) {
+	logs := captureLog(t)
+	NewFakeRing(FakeOptions{})
+	NewFakeElection(nil)
+	NewFakePool(nil)
+	NewFakeJobs()
+	expect(t, []int{logs.count("is a stand-in"), logs.count("each instance of this program leads")}, "[4 2]")
 }

@@ -4,7 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"slices"
+	"strings"
+	"time"
 )
 
 // FakeElection runs a leader's function in unit tests, without a daemon. The test decides when it leads. Any goroutine can use it.
@@ -12,7 +15,8 @@ type FakeElection struct{ pool *FakePool }
 
 // NewFakeElection returns an election in which the function doesn't lead yet.
 func NewFakeElection(function func(context.Context, *Term) error) *FakeElection {
-	return &FakeElection{NewFakePool(forItem(function))}
+	announce("FakeElection", "leads")
+	return &FakeElection{newFakePool(forItem(function))}
 }
 
 // Elect begins a term, and starts the function. Each term has a higher epoch. It panics if the last term hasn't been ended.
@@ -58,15 +62,16 @@ type fakeRingElection struct {
 
 // fakeCandidate is the grantor of one candidate in a [FakeRing].
 type fakeCandidate struct {
+	id           string
 	ring         *FakeRing
 	registration *Registration
 	seen         int64 // the last version that its worker has acted on
 }
 
-func (f fakeRegistrar) election(_ string, of *Registration) grantor {
+func (f fakeRegistrar) election(id string, of *Registration) grantor {
 	f.mutex.Lock()
 	defer f.mutex.Unlock()
-	c := &fakeCandidate{ring: f.FakeRing, registration: of}
+	c := &fakeCandidate{id: id, ring: f.FakeRing, registration: of}
 	f.leadership.candidates = append(f.leadership.candidates, c)
 	f.elect()
 	return c
@@ -109,6 +114,14 @@ func (f *FakeRing) awaitLeader(ctx context.Context) error {
 }
 
 func (c *fakeCandidate) renew(ctx context.Context, request workRequest) (answer workAnswer, err error) {
+	if err := errors.Join(
+		require(isSegment(c.id) && strings.TrimSpace(c.id) == c.id && len(c.id) <= 128, "ID", c.id, "up to 128 bytes of printable characters"),
+		checkAddress(request.Address, request.Port),
+		checkDuration("Lease", request.Lease, 5*time.Second, 10*time.Minute),
+		checkDuration("StopTime", request.StopTime, 0, time.Hour),
+	); err != nil {
+		return answer, &refusal{code: http.StatusBadRequest, status: "400 Bad Request", Detail: err.Error()}
+	}
 	e := &c.ring.leadership
 	c.ring.mutex.Lock()
 	if c.seen = max(c.seen, request.Seen); e.leader == c && request.Released[leaderItem] == e.epoch {

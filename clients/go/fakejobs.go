@@ -25,13 +25,19 @@ type FakeRun struct {
 }
 
 // NewFakeJobs returns jobs of which none has run yet.
-func NewFakeJobs() *FakeJobs { return &FakeJobs{last: map[string]*FakeRun{}} }
+func NewFakeJobs() *FakeJobs {
+	announce("FakeJobs", "runs every job")
+	return &FakeJobs{last: map[string]*FakeRun{}}
+}
 
 // Once is like the function [Once]. As with a daemon, a job is due again after five sixths of its period, unless it still runs.
 func (f *FakeJobs) Once(ctx context.Context, job string, every time.Duration, function func(context.Context) error, options OnceOptions) (bool, error) {
 	err := checkOnce(job, every, function, options)
 	if err != nil {
 		return false, err
+	}
+	if err := require(validJob.MatchString(job), "name for a job", job, "1 to 128 letters, digits and _ . @ : -, beginning with a letter, digit or _"); err != nil {
+		return false, fmt.Errorf("ringdaemon: %w", err)
 	}
 	if ctx.Err() != nil {
 		return false, ctx.Err()

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"strings"
 	"sync"
 	"time"
 )
@@ -26,14 +27,22 @@ type fakeCall struct {
 
 // NewFakePool returns a pool that has granted nothing yet.
 func NewFakePool(function func(context.Context, *Item) error) *FakePool {
+	announce("FakePool", "works on all items that it grants")
+	return newFakePool(function)
+}
+
+func newFakePool(function func(context.Context, *Item) error) *FakePool {
 	return &FakePool{function: function, calls: map[string]*fakeCall{}}
 }
 
-// Grant starts the function for an item. Each grant has a higher epoch. It panics if the item is granted already.
+// Grant starts the function for an item. Each grant has a higher epoch. It panics if the item is granted already, or no pool can have it.
 func (p *FakePool) Grant(name string) *Item { return p.GrantWithData(name, "") }
 
 // GrantWithData is like [FakePool.Grant], for an item that has data.
 func (p *FakePool) GrantWithData(name, data string) *Item {
+	must(errors.Join(
+		require(isSegment(name) && strings.TrimSpace(name) == name && len(name) <= 200, "item", name, "1 to 200 bytes of printable characters, without spaces at the ends, and not . or .."),
+		require(len(data) <= 1024 && !strings.Contains(data, "\x00"), "data of the item", name, "up to 1 KiB, without the character NUL")))
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
 	if p.calls[name] != nil {

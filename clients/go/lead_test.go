@@ -67,6 +67,34 @@ func TestALeaderThatPanicsGivesWayWithoutAnotherCall(t *testing.T) {
 	expect(t, []int64{next(t, calls), next(t, calls)}, "[7 8]")
 }
 
+func TestAFunctionThatKeepsReturningAtOnceIsLogged(t *testing.T) {
+	logs := captureLog(t)
+	me, err := NewFakeRing(FakeOptions{}).Register(patient(t), RegisterOptions{ID: "a"})
+	check(t, err)
+	check(t, leaveAtEnd(t, me).Ready(patient(t)))
+	_, err = me.Lead(func(context.Context, *Term) error { return nil }, LeadOptions{})
+	check(t, err)
+	eventually(t, "it is logged", func() bool { return logs.count("keeps returning at once") == 1 })
+}
+
+func TestAWaitForTheDaemonIsLoggedOnce(t *testing.T) {
+	away := answering(t, 503, `{"detail": "no leader"}`)
+	function, _ := leading()
+	for name, call := range map[string]func(context.Context){
+		"can't get or renew the lease":  func(ctx context.Context) { Lead(ctx, "billing", function, LeadOptions{Options: away}) },
+		"can't register yet":            func(ctx context.Context) { Register(ctx, "cache", RegisterOptions{Options: away}) },
+		"no decision on the job's turn": func(ctx context.Context) { Once(ctx, "report", time.Hour, nothing, OnceOptions{Options: away}) },
+	} {
+		logs := captureLog(t)
+		ctx, stop := context.WithCancel(patient(t))
+		ended := start(t, func(context.Context) error { call(ctx); return nil })
+		eventually(t, name, func() bool { return logs.count(name) > 0 })
+		stop()
+		check(t, next(t, ended))
+		expect(t, logs.count(name), "1")
+	}
+}
+
 func TestLeadReturnsRefusalsAndMistakes(t *testing.T) {
 	function, _ := leading()
 	refusing := answering(t, 422, `{"type": "/problems/election-refused", "detail": "a ring of daemons"}`)

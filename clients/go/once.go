@@ -97,7 +97,7 @@ func (r jobRun) path(verb string, query url.Values) string {
 // begin says whether this process has got the turn. The timeout counts from the last answer that told it to wait.
 func (r jobRun) begin(ctx context.Context, timeout time.Duration) (bool, error) {
 	called := time.Now()
-	for answered := called; ; {
+	for answered, first := called, true; ; first = false {
 		query := url.Values{"every": {millis(r.every)}, "polling": {"true"}, "wait": {"5s"}, "waited": {millis(time.Since(called))}}
 		var granted struct{ Epoch int64 }
 		err := r.daemon.askWithin(ctx, beginTimeout, "POST", r.path("begin", query), nil, &granted)
@@ -117,6 +117,9 @@ func (r jobRun) begin(ctx context.Context, timeout time.Duration) (bool, error) 
 			return false, explainTooOld(err, "jobs")
 		case time.Since(answered) >= timeout:
 			return false, fmt.Errorf("no decision within %v: %w", timeout, err)
+		}
+		if first && ctx.Err() == nil {
+			r.log.Warn("ringdaemon: no decision on the job's turn yet, and will keep asking", "error", err)
 		}
 		if !sleep(ctx, jobPause) {
 			return false, errors.Join(ctx.Err(), err)

@@ -117,7 +117,7 @@ func register(ctx context.Context, ring string, options RegisterOptions, at regi
 	if options.TTL != 0 {
 		r.request.TTL = options.TTL.String()
 	}
-	if err := r.claim(ctx, options.ID); err != nil {
+	if err := r.claim(ctx, ring, options.ID); err != nil {
 		return nil, fmt.Errorf("ringdaemon: can't register %q in the ring %q: %w", r.id, ring, err)
 	}
 	r.registered = time.Now()
@@ -142,7 +142,7 @@ func randomName() (string, error) {
 }
 
 // claim chooses the ID, and sends the first request until it is confirmed.
-func (r *Registration) claim(ctx context.Context, given string) error {
+func (r *Registration) claim(ctx context.Context, ring, given string) error {
 	host, err := os.Hostname()
 	if given == "" && err != nil {
 		return fmt.Errorf("this host has no name, so set RegisterOptions.ID: %w", err)
@@ -153,7 +153,7 @@ func (r *Registration) claim(ctx context.Context, given string) error {
 	}
 	numbered := given == "" && r.request.Port == 0
 	daemonDeadline, idDeadline := time.Now().Add(wait), time.Now().Add(2*r.ttl)
-	for number := 1; ; {
+	for number, waited := 1, false; ; {
 		r.id = cmp.Or(given, fmt.Sprint(host, "-", cmp.Or(r.request.Port, number)))
 		err := r.put(ctx, 0)
 		switch taken := errors.Is(err, ErrIDTaken); {
@@ -165,10 +165,16 @@ func (r *Registration) claim(ctx context.Context, given string) error {
 			number++
 		case taken && time.Now().After(idDeadline), !taken && time.Now().After(daemonDeadline):
 			return err
-		case !sleep(ctx, claimPause):
-			return errors.Join(ctx.Err(), err)
-		case !taken:
-			idDeadline = time.Now().Add(2 * r.ttl)
+		default:
+			if !waited && ctx.Err() == nil {
+				slog.Warn("ringdaemon: can't register yet, and will keep trying", "ring", ring, "id", r.id, "error", err)
+			}
+			if waited = true; !sleep(ctx, claimPause) {
+				return errors.Join(ctx.Err(), err)
+			}
+			if !taken {
+				idDeadline = time.Now().Add(2 * r.ttl)
+			}
 		}
 	}
 }

@@ -18,6 +18,10 @@ const (
 	retryPause    = 250 * time.Millisecond
 	refusalPause  = time.Second
 	leavePatience = 10 * time.Second // beyond the stop time, for calls that haven't returned when the worker leaves
+
+	quickReturn     = 10 * time.Second // work that ends by itself sooner than this has returned at once
+	maxQuickReturns = 3                // so many are reported,
+	quickReturnGap  = 10 * time.Minute // unless this much time lies between two of them
 )
 
 // workRules are the loop of docs/pool-protocol.md, without goroutines, sockets or a clock. After each event, advance says what to do.
@@ -48,6 +52,8 @@ type workRules struct {
 	hasNews               bool            // the daemon should hear something at once, so a request that is waiting there is ended
 	askAt                 time.Duration   // unless there is news
 	retryAt               time.Duration   // even if there is news
+	quickReturns          int
+	lastQuickReturn       time.Duration
 }
 
 // taskState is the state of a task. The comments say what happens when its time is up.
@@ -208,6 +214,19 @@ func (r *workRules) advanceAt() time.Duration {
 		at = min(at, r.timers[0].until)
 	}
 	return at
+}
+
+// countReturn is called before returned, for work that has succeeded.
+// It says whether it is time to report that the work keeps returning at once, which is so once in each series.
+func (r *workRules) countReturn(name string, now time.Duration) bool {
+	if t := r.tasks[name]; t == nil || t.state != taskRunning || now-t.started >= quickReturn {
+		return false
+	}
+	if now-r.lastQuickReturn >= quickReturnGap {
+		r.quickReturns = 0
+	}
+	r.quickReturns, r.lastQuickReturn = r.quickReturns+1, now
+	return r.quickReturns == maxQuickReturns
 }
 
 // returned notes that the call for an item has ended.

@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  * });
  * }</pre>
  *
+ * <p>When the JVM shuts down, the candidate leaves as in {@link #close}.
+ *
  * <p>{@link Registration#lead} elects the leader of a ring, and {@link FakeElection} runs a task
  * without a daemon. <b>Threading:</b> any thread. The task has a thread of its own.
  */

@@ -15,6 +15,7 @@ public final class FakeElection implements AutoCloseable {
 
   public FakeElection(LeaderTask task) {
     this.pool = new FakePool(lead -> task.run(new Term(lead)), true);
+    FakeRules.announce(FakeElection.class, "leads");
   }
 
   /** Starts the task, with a higher epoch than before. */

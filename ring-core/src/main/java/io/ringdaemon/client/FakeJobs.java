@@ -1,5 +1,6 @@
 package io.ringdaemon.client;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,10 +18,14 @@ public final class FakeJobs {
   /** A run that has ended, with what its task has thrown. */
   public record Run(String job, Optional<Throwable> failure) {}
 
-  private final Map<String, Duration> turnEnds = new HashMap<>();
+  private final Map<String, Duration> lastTurns = new HashMap<>();
   private final Set<String> running = new HashSet<>();
   private final List<Run> runs = new ArrayList<>();
   private Duration now = Duration.ZERO;
+
+  public FakeJobs() {
+    FakeRules.announce(FakeJobs.class, "runs every job");
+  }
 
   /** As {@link Once#of}. Each result stands for one process; its options are ignored. */
   public Once once(String name, Duration every) {
@@ -46,12 +51,20 @@ public final class FakeJobs {
     }
 
     @Override
-    public boolean take() {
+    public boolean take() throws IOException {
+      try {
+        FakeRules.checkJob(name);
+      } catch (IllegalArgumentException invalid) {
+        throw new IOException(invalid.getMessage(), invalid);
+      }
       synchronized (FakeJobs.this) {
-        if (now.compareTo(turnEnds.getOrDefault(name, now)) < 0 || !running.add(name)) {
+        // As at a daemon, the caller's period counts, not that of the last run.
+        Duration last = lastTurns.get(name);
+        Duration turn = every.multipliedBy(5).dividedBy(6);
+        if ((last != null && now.minus(last).compareTo(turn) < 0) || !running.add(name)) {
           return false;
         }
-        turnEnds.put(name, now.plus(every.multipliedBy(5).dividedBy(6)));
+        lastTurns.put(name, now);
         return true;
       }
     }

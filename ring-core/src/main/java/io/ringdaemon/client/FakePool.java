@@ -26,6 +26,7 @@ public final class FakePool implements AutoCloseable {
 
   public FakePool(ItemTask task) {
     this(task, false);
+    FakeRules.announce(FakePool.class, "works on all items that it grants");
   }
 
   /** {@code interrupts}: whether a task is interrupted when its item is taken away. */
@@ -34,13 +35,18 @@ public final class FakePool implements AutoCloseable {
     this.task = task;
   }
 
-  /** Starts the task for an item, with a higher epoch than before. */
+  /**
+   * Starts the task for an item, with a higher epoch than before.
+   *
+   * @throws IllegalArgumentException no pool can have such an item
+   */
   public Item grant(String name) {
     return grant(name, "");
   }
 
   /** The same for an item that has data. */
   public Item grant(String name, String data) {
+    FakeRules.checkItem(name, data);
     if (calls.containsKey(name)) {
       throw new IllegalStateException(name + " is granted already: revoke it first");
     }

@@ -80,6 +80,7 @@ public final class FakeRing implements AutoCloseable {
     this.spread = spread;
     RingOptions options = RingOptions.ofApplications(name, replicas, spread);
     this.view = Ring.of(options, RingDesc.EMPTY.version(), Instant.EPOCH, List.of());
+    FakeRules.announce(FakeRing.class, "leads, and has a ring of its own");
   }
 
   /** Adds an ACTIVE instance, on a host of its own. */
@@ -145,6 +146,7 @@ public final class FakeRing implements AutoCloseable {
 
     /** Adds it as a new process. That replaces one with the same id. */
     public void add() {
+      FakeRules.checkInstance(name, id, zone, labels);
       synchronized (FakeRing.this) {
         var process =
             new Registrant("added-" + ++added, 0, zone, weight, replicas, spread, labels, false);
@@ -358,6 +360,8 @@ public final class FakeRing implements AutoCloseable {
       RegistrationRequest.Options options = request.options();
       Registrant process;
       try {
+        FakeRules.checkInstance(name, request.id(), options.zone().orElse(""), options.labels());
+        FakeRules.checkOptions(options);
         process =
             new Registrant(
                 request.incarnation(),

@@ -48,7 +48,7 @@ final class JobTurn implements Once.Turn {
   @Override
   public boolean take() throws IOException, InterruptedException {
     long due = timing.now();
-    while (true) {
+    for (boolean first = true; ; first = false) {
       try {
         post("begin", "&polling=true&wait=5s&waited=" + since(due).toMillis() + "ms");
         renewals.start();
@@ -68,6 +68,13 @@ final class JobTurn implements Once.Turn {
               "can't ask for the turn of %s, so perhaps nobody runs it: %s"
                   .formatted(name, explain(failure)),
               failure);
+        }
+        if (first) {
+          LOG.log(
+              Level.WARNING,
+              "no decision on the turn of {0} yet, and will keep asking: {1}",
+              name,
+              Failures.message(failure));
         }
         timing.sleep(RETRY);
       }

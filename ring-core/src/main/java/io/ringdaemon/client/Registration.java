@@ -625,7 +625,7 @@ public class Registration implements AutoCloseable {
       try {
         Renewer renewer =
             Renewer.register(
-                link.api, timing, ids, options, finder.daemonWait(), "", failure -> {});
+                link.api, timing, ids, options, finder.daemonWait(), "", this::onWaiting);
         Registration registration = new Registration(link, renewer, listener);
         registration.start();
         return registration;
@@ -634,6 +634,13 @@ public class Registration implements AutoCloseable {
             "can't register %s in ring %s: %s".formatted(e.id(), ring, Failures.message(e)),
             e.getCause());
       }
+    }
+
+    private void onWaiting(IOException why) {
+      LOG.log(
+          Level.WARNING,
+          "can't register in ring %s yet, and will keep trying: %s"
+              .formatted(ring, Failures.message(why)));
     }
 
     /** Java's own way looks the name up in DNS, which can be slow or fail. */

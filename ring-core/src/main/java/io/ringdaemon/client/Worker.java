@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -37,17 +38,20 @@ import javax.net.ssl.SSLSocketFactory;
  * }</pre>
  *
  * <p>The worker keeps trying while its daemon is away. In the background it also waits for a pool
- * that doesn't exist yet. {@link FakePool} runs a task without a daemon. <b>Threading:</b> any
- * thread.
+ * that doesn't exist yet. When the JVM shuts down, it leaves as in {@link #close}. {@link FakePool}
+ * runs a task without a daemon. <b>Threading:</b> any thread.
  */
 public final class Worker implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger("io.ringdaemon.client");
+
+  private static final Duration EXIT_POLL = Duration.ofMillis(20);
 
   /** The worker that holds an item. {@code address} is empty if it has given no port. */
   public record Assignment(String worker, String host, String address, long epoch) {}
 
   private final WorkerLoop loop;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
+  private final Thread exitHook = new Thread(this::leaveAtExit, "ring-worker-leave");
 
   private Worker(WorkerLoop loop) {
     this.loop = loop;
@@ -72,6 +76,24 @@ public final class Worker implements AutoCloseable {
             Level.ERROR, "The " + routes.kind().member() + " in " + routes + " has ended", failure);
       }
       ended.completeExceptionally(failure);
+    } finally {
+      unlessExiting(() -> Runtime.getRuntime().removeShutdownHook(exitHook));
+    }
+  }
+
+  private static void unlessExiting(Runnable changeOfHooks) {
+    try {
+      changeOfHooks.run();
+    } catch (IllegalStateException exiting) {
+      // The hooks have been started.
+    }
+  }
+
+  /** A task that has called {@link System#exit} waits for this hook, so its item isn't released. */
+  private void leaveAtExit() {
+    leave();
+    while (!ended.isDone() && !loop.waitsOnlyForExit()) {
+      LockSupport.parkNanos(EXIT_POLL.toNanos());
     }
   }
 
@@ -83,7 +105,6 @@ public final class Worker implements AutoCloseable {
   /** Waits until the JVM shuts down, and leaves before that. */
   void awaitShutdown() throws IOException, InterruptedException {
     try {
-      Runtime.getRuntime().addShutdownHook(new Thread(this::close, "ring-worker-leave"));
       await();
     } finally {
       close();
@@ -306,6 +327,7 @@ public final class Worker implements AutoCloseable {
                   log));
       Thread thread = new Thread(() -> worker.run(routes), "ring-worker");
       thread.setDaemon(!keepsJvmAlive);
+      unlessExiting(() -> Runtime.getRuntime().addShutdownHook(worker.exitHook));
       thread.start();
       return worker;
     }

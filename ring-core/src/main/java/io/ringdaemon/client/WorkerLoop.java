@@ -26,6 +26,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,6 +111,19 @@ final class WorkerLoop {
   /** Whether the caller is a task of this worker. Any thread. */
   boolean isInTask() {
     return running.values().stream().anyMatch(call -> call.thread.equals(Thread.currentThread()));
+  }
+
+  /** Whether the only tasks left are in {@link System#exit}, which never returns. Any thread. */
+  boolean waitsOnlyForExit() {
+    List<Call> calls = List.copyOf(running.values());
+    return !calls.isEmpty() && calls.stream().allMatch(call -> isExiting(call.thread));
+  }
+
+  private static boolean isExiting(Thread thread) {
+    return Stream.of(thread.getStackTrace())
+        .anyMatch(
+            it ->
+                it.getClassName().equals("java.lang.Runtime") && it.getMethodName().equals("exit"));
   }
 
   /** Any thread. */
@@ -231,15 +245,22 @@ final class WorkerLoop {
             () -> {
               String failure = failureOf(item);
               item.stop();
-              events.add(
-                  () -> {
-                    running.remove(item.name());
-                    session.onReturned(item.name(), failure, clock.millis());
-                  });
+              events.add(() -> onReturned(item.name(), failure));
             },
             "ring-worker-item");
     running.put(item.name(), new Call(item, thread));
     thread.start();
+  }
+
+  private void onReturned(String item, String failure) {
+    running.remove(item);
+    if (failure.isEmpty() && session.countReturn(item, clock.millis())) {
+      log.accept(
+          Level.WARNING,
+          "%s keeps returning at once. Others then take over, beside whatever it has left running. It must go on until it is told to stop, and end what it has started before it returns."
+              .formatted(work(item)));
+    }
+    session.onReturned(item, failure, clock.millis());
   }
 
   /** Runs the task. Empty if it succeeds. */

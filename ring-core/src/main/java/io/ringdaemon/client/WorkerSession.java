@@ -44,6 +44,14 @@ public final class WorkerSession {
   /** Work that fails after this long isn't tried again. */
   private static final long EARLY_FAILURE = 10_000;
 
+  /** Work that ends by itself sooner than this has returned at once. */
+  private static final long QUICK_RETURN = 10_000;
+
+  /** So many quick returns are reported, unless this much time lies between two of them. */
+  private static final int QUICK_RETURNS = 3;
+
+  private static final long QUICK_RETURN_GAP = 600_000;
+
   private static final long SECOND = 1_000;
 
   /** What to do with the work on an item. */
@@ -171,6 +179,8 @@ public final class WorkerSession {
   private boolean hasNews; // the daemon should hear something at once
   private long askAt; // unless there is news
   private long retryAt; // even if there is news
+  private long quickReturns;
+  private long lastQuickReturn;
 
   public WorkerSession(String randomName, long stopTime) {
     this(randomName, stopTime, ATTEMPTS);
@@ -297,6 +307,20 @@ public final class WorkerSession {
     } else {
       task.fail(failure, now);
     }
+  }
+
+  /**
+   * To be called before {@link #onReturned} for work that has succeeded. Returns whether it is time
+   * to report that the work keeps returning at once, which is so once in each series.
+   */
+  boolean countReturn(String name, long now) {
+    Task task = tasks.get(name);
+    if (task == null || task.state != State.RUNNING || now - task.started >= QUICK_RETURN) {
+      return false;
+    }
+    quickReturns = now - lastQuickReturn < QUICK_RETURN_GAP ? quickReturns + 1 : 1;
+    lastQuickReturn = now;
+    return quickReturns == QUICK_RETURNS;
   }
 
   public void leave() {

@@ -30,6 +30,18 @@ class FakeLeadersTest {
   }
 
   @Test
+  void eachStandInSaysThatItIsOne() {
+    try (CapturedLog log = new CapturedLog()) {
+      new FakeRing().close();
+      new FakeElection(task("a")).close();
+      new FakePool(item -> {}).close();
+      assertThat(new FakeJobs().runs()).isEmpty();
+      assertThat(log.count("is a stand-in")).isEqualTo(4);
+      assertThat(log.count("each instance of this program leads")).isEqualTo(2);
+    }
+  }
+
+  @Test
   void aFakeElectionInterruptsItsTaskAndThrowsItsFailure() throws Exception {
     try (FakeElection election = new FakeElection(task("a"))) {
       Term term = election.elect();

@@ -86,6 +86,15 @@ class OnceTest {
   }
 
   @Test
+  void aWaitForTheDaemonIsLoggedOnce() throws Exception {
+    failures.addAll(List.of(noLeader(), noLeader()));
+    try (CapturedLog log = new CapturedLog()) {
+      assertThat(once().run(() -> {})).isTrue();
+      assertThat(log.count("report yet, and will keep asking: No leader")).isOne();
+    }
+  }
+
+  @Test
   void aWrongPeriodIsRefusedAtOnce() {
     assertThatThrownBy(() -> Once.of("report", Duration.ofMillis(3_600).dividedBy(10)))
         .hasMessageContaining("from 1 s to 366 days");

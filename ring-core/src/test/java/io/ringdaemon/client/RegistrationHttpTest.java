@@ -241,7 +241,10 @@ class RegistrationHttpTest {
           time.advanceSeconds(10);
           call.refuse(503, "/problems/starting", "starting");
         };
-    assertThatThrownBy(builder().id("a")::register).hasMessageContaining("starting");
+    try (CapturedLog log = new CapturedLog()) {
+      assertThatThrownBy(builder().id("a")::register).hasMessageContaining("starting");
+      assertThat(log.count("can't register in ring cache yet")).isOne();
+    }
     assertThat(changes).hasSize(30);
 
     changes.clear();

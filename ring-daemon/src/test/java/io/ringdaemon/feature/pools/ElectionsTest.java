@@ -13,7 +13,9 @@ import io.ringdaemon.web.Views;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.awaitility.core.ConditionFactory;
@@ -95,6 +97,22 @@ class ElectionsTest {
                 "ring_daemon_election_failing{name=\"billing\"} 1",
                 "ring_daemon_election_vacant{name=\"billing\"} 0");
       }
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void aTaskThatKeepsReturningAtOnceIsReportedByDaemonAndLibrary() throws Exception {
+    List<String> logged = new CopyOnWriteArrayList<>();
+    Candidate candidate =
+        candidate("billing", "first").log((level, text) -> logged.add(text)).start(term -> {});
+    try (candidate) {
+      SOON.until(() -> health().contains("returns at once"));
+      assertThat(site.get("/api/v1/elections/billing").body()).contains("\"restarting\"");
+      assertThat(site.get("/elections").body()).contains("restarting");
+      assertThat(site.get("/metrics").body())
+          .contains("ring_daemon_election_restarting{name=\"billing\"} 1");
+      assertThat(logged).filteredOn(it -> it.contains("keeps returning at once")).hasSize(1);
     }
   }
 
