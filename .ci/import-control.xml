@@ -444,7 +444,13 @@
     <allow pkg="io.ringdaemon.client" exact-match="true"/>
     <allow class="io.ringdaemon.model.Spread"/>
     <allow class="java.io.IOException"/>
+    <allow class="java.io.InterruptedIOException"/>
+    <allow class="java.nio.channels.ClosedByInterruptException"/>
     <allow class="java.nio.file.Path"/>
+    <allow pkg="io.ringdaemon.spring"/>
     <allow pkg="org.(springframework|aopalliance|apache.commons.logging)" regex="true"/>
+    <file name="RingMetrics">
+      <allow pkg="io.micrometer.core"/>
+    </file>
   </subpackage>
 </import-control>

@@ -2,14 +2,17 @@ package io.ringdaemon.spring;
 
 import io.ringdaemon.client.FakeRing;
 import io.ringdaemon.client.Once;
+import io.ringdaemon.client.PoolTransport;
 import io.ringdaemon.client.Registration;
+import io.ringdaemon.client.Worker;
 import java.io.IOException;
 import java.time.Duration;
-import org.springframework.boot.context.properties.PropertyMapper;
 
 /** What the starter asks of the daemon of this host, or of the fake in a test. */
 interface Daemon {
   Registration.Builder registration() throws IOException;
+
+  Worker.Builder worker(String pool) throws IOException;
 
   /** Runs the task if this process gets the turn, and returns whether it has. */
   boolean once(String job, Duration every, Once.Task<Exception> task) throws Exception;
@@ -22,16 +25,24 @@ interface Daemon {
     @Override
     public Registration.Builder registration() throws IOException {
       Registration.Builder builder = Registration.builder(ring);
-      PropertyMapper.get().from(properties.url()).whenHasText().to(builder::daemon);
-      PropertyMapper.get().from(properties.token()).whenHasText().to(builder::token);
+      RingDaemonProperties.text(properties.url()).ifPresent(builder::daemon);
+      RingDaemonProperties.text(properties.token()).ifPresent(builder::token);
+      return properties.caFile() == null ? builder : builder.caFile(properties.caFile());
+    }
+
+    @Override
+    public Worker.Builder worker(String pool) throws IOException {
+      Worker.Builder builder = Worker.of(pool);
+      RingDaemonProperties.text(properties.url()).ifPresent(builder::daemon);
+      RingDaemonProperties.text(properties.token()).ifPresent(builder::token);
       return properties.caFile() == null ? builder : builder.caFile(properties.caFile());
     }
 
     @Override
     public boolean once(String job, Duration every, Once.Task<Exception> task) throws Exception {
       var builder = Once.of(job, every);
-      PropertyMapper.get().from(properties.url()).whenHasText().to(builder::daemon);
-      PropertyMapper.get().from(properties.token()).whenHasText().to(builder::token);
+      RingDaemonProperties.text(properties.url()).ifPresent(builder::daemon);
+      RingDaemonProperties.text(properties.token()).ifPresent(builder::token);
       return (properties.caFile() == null ? builder : builder.caFile(properties.caFile()))
           .run(task);
     }
@@ -44,9 +55,26 @@ interface Daemon {
 
   /** Grants every turn, so that a test can call a scheduled method as often as it likes. */
   record Fake(FakeRing ring) implements Daemon {
+    static final String EFFECT =
+        "each instance leads, owns all keys and runs every @RunOnce method, and no worker gets an item";
+
+    /** The only way in which a message may recommend the fake. */
+    static final String ADVICE =
+        "Only in tests, ring-daemon.fake=true replaces the daemon. Then " + EFFECT + ".";
+
+    /** The answer to a worker that holds nothing, and to the question who holds an item. */
+    private static final PoolTransport.Response NO_ITEMS =
+        new PoolTransport.Response(
+            200, "{\"version\":1,\"leaseMillis\":86400000,\"hold\":{},\"release\":{}}");
+
     @Override
     public Registration.Builder registration() {
       return ring.registration("self", "localhost");
+    }
+
+    @Override
+    public Worker.Builder worker(String pool) {
+      return Worker.of(pool).transport((method, path, json, timeout) -> NO_ITEMS);
     }
 
     @Override

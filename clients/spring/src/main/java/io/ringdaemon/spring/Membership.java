@@ -1,11 +1,11 @@
 package io.ringdaemon.spring;
 
-import io.ringdaemon.client.Candidate;
 import io.ringdaemon.client.HandoverListener;
-import io.ringdaemon.client.LeaderTask;
 import io.ringdaemon.client.Registration;
 import io.ringdaemon.text.Failures;
 import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -14,7 +14,6 @@ import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
-import org.springframework.boot.context.properties.PropertyMapper;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.SmartLifecycle;
@@ -39,17 +38,22 @@ final class Membership implements SmartLifecycle, ApplicationListener<Applicatio
   private final ApplicationContext context;
   private final RingDaemonProperties properties;
   private final Daemon daemon;
+  private final Candidacy candidacy;
   private final Thread startingThread = Thread.currentThread();
   private final CountDownLatch triedToJoin = new CountDownLatch(1);
   private volatile @Nullable Registration registration; // stays after leaving, for late requests
-  private volatile Optional<Candidate> candidate = Optional.empty();
   private volatile boolean running;
   private volatile boolean applicationReady;
 
-  Membership(ApplicationContext context, RingDaemonProperties properties, Daemon daemon) {
+  Membership(
+      ApplicationContext context,
+      RingDaemonProperties properties,
+      Daemon daemon,
+      Candidacy candidacy) {
     this.context = context;
     this.properties = properties;
     this.daemon = daemon;
+    this.candidacy = candidacy;
   }
 
   /** Waits if necessary, because a request can arrive as soon as the port is open. */
@@ -71,29 +75,35 @@ final class Membership implements SmartLifecycle, ApplicationListener<Applicatio
     Registration joined = registration;
     return joined == null
         ? Optional.of("the application hasn't joined its ring yet")
-        : joined.problem();
+        : joined.problem().or(candidacy::problem);
   }
 
-  /** Empty without a {@link LeaderTask}. */
-  Optional<Boolean> leads() {
-    return candidate.map(Candidate::held);
+  /** What Actuator shows. The health is DOWN if there is a "problem". */
+  Map<String, Object> healthDetails() {
+    Map<String, Object> details = new LinkedHashMap<>();
+    problem().ifPresent(problem -> details.put("problem", problem));
+    if (candidacy.isCandidate()) {
+      details.put("leader", candidacy.epoch() > 0);
+    }
+    return details;
   }
 
   @Override
   public void start() {
     try {
-      // Looked up only now, so that these beans can themselves depend on the Registration.
-      LeaderTask task = context.getBeanProvider(LeaderTask.class).getIfAvailable();
+      candidacy.beforeJoining();
       Registration.Builder builder = configured(daemon.registration());
+      // Looked up only now, so that this bean can itself depend on the Registration.
       context.getBeanProvider(HandoverListener.class).ifAvailable(builder::onHandover);
       Registration joined = builder.register();
       registration = joined;
       running = true;
-      candidate = task == null ? Optional.empty() : Optional.of(joined.lead(task));
+      candidacy.onJoined(joined);
     } catch (IOException | IllegalArgumentException e) {
       throw new SetupException(
           "The application can't join its ring: " + Failures.message(e),
-          "Check the properties below ring-daemon, and that \"ring-daemon status\" works on this host. To run without a daemon, set ring-daemon.fake=true.",
+          "Check the properties below ring-daemon, and that \"ring-daemon status\" works on this host. "
+              + Daemon.Fake.ADVICE,
           e);
     } catch (InterruptedException e) {
       throw interrupted(e);
@@ -106,18 +116,17 @@ final class Membership implements SmartLifecycle, ApplicationListener<Applicatio
   }
 
   private Registration.Builder configured(Registration.Builder builder) {
-    PropertyMapper map = PropertyMapper.get();
-    map.from(context.getEnvironment().getProperty("local.server.port", Integer.class))
-        .when(port -> port > 0)
-        .to(builder::port);
-    map.from(properties.port()).to(builder::port);
-    map.from(properties.id()).whenHasText().to(builder::id);
-    map.from(properties.address()).whenHasText().to(builder::address);
-    map.from(properties.zone()).whenHasText().to(builder::zone);
-    map.from(properties.weight()).to(builder::weight);
-    map.from(properties.replicas()).to(builder::replicas);
-    map.from(properties.spread()).to(builder::spread);
-    map.from(properties.ttl()).to(builder::ttl);
+    Optional.ofNullable(context.getEnvironment().getProperty("local.server.port", Integer.class))
+        .filter(port -> port > 0)
+        .ifPresent(builder::port);
+    Optional.ofNullable(properties.port()).ifPresent(builder::port);
+    RingDaemonProperties.text(properties.id()).ifPresent(builder::id);
+    RingDaemonProperties.text(properties.address()).ifPresent(builder::address);
+    RingDaemonProperties.text(properties.zone()).ifPresent(builder::zone);
+    Optional.ofNullable(properties.weight()).ifPresent(builder::weight);
+    Optional.ofNullable(properties.replicas()).ifPresent(builder::replicas);
+    Optional.ofNullable(properties.spread()).ifPresent(builder::spread);
+    Optional.ofNullable(properties.ttl()).ifPresent(builder::ttl);
     properties.labels().forEach(builder::label);
     return builder;
   }
@@ -154,6 +163,7 @@ final class Membership implements SmartLifecycle, ApplicationListener<Applicatio
   @Override
   public void stop() {
     running = false;
+    candidacy.beforeLeaving();
     try {
       leave();
       TimeUnit.MILLISECONDS.sleep(daemon.leaveDelay().toMillis());

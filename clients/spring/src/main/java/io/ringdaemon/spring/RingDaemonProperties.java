@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -14,7 +15,8 @@ import org.springframework.boot.convert.DurationUnit;
  * The properties below {@code ring-daemon}. Where one is null, the client library has the default.
  *
  * @param enabled Whether the starter does anything.
- * @param fake Whether to use a ring in memory in place of a daemon, for tests.
+ * @param fake Whether to use a ring in memory in place of a daemon, for tests. Each instance then
+ *     leads.
  * @param ring Name of the ring. By default spring.application.name.
  * @param id ID of this instance, which decides its keys. By default HOSTNAME-PORT.
  * @param address Host name or IP address at which others reach this instance. By default the
@@ -60,6 +62,11 @@ public record RingDaemonProperties(
     if (leaveDelay.isNegative() || leaveDelay.compareTo(Duration.ofMinutes(1)) > 0) {
       throw new IllegalArgumentException("ring-daemon.leave-delay must be from 0s to 1m.");
     }
+  }
+
+  /** Empty if a property is missing or blank. */
+  static Optional<String> text(@Nullable String value) {
+    return Optional.ofNullable(value).filter(it -> !it.isBlank());
   }
 
   /** Leaves out the token. */

@@ -13,7 +13,8 @@ import java.lang.annotation.Target;
  * <p>A call returns without running the method if another instance has the turn. If the daemon
  * can't decide that within a minute, the call throws, and Spring logs the cause.
  *
- * <p>The method must return {@code void}, and must not be private, static or final.
+ * <p>The method must return {@code void}, and must not be private, static or final. The start fails
+ * if a proxy can't intercept it. A call from the same bean doesn't pass the proxy.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

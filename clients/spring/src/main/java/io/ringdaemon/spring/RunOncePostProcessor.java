@@ -1,14 +1,20 @@
 package io.ringdaemon.spring;
 
+import io.ringdaemon.spring.TurnListener.Outcome;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.AopConfigException;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
 import org.springframework.aop.support.AopUtils;
@@ -26,11 +32,14 @@ final class RunOncePostProcessor extends AbstractBeanFactoryAwareAdvisingPostPro
   private static final Log LOG = LogFactory.getLog(RunOnce.class);
 
   private final ObjectProvider<Daemon> daemon;
+  private final ObjectProvider<TurnListener> turns;
   private final Environment environment;
   private final Map<Method, ScheduledJob> jobs = new ConcurrentHashMap<>();
 
-  RunOncePostProcessor(ObjectProvider<Daemon> daemon, Environment environment) {
+  RunOncePostProcessor(
+      ObjectProvider<Daemon> daemon, ObjectProvider<TurnListener> turns, Environment environment) {
     this.daemon = daemon;
+    this.turns = turns;
     this.environment = environment;
     advisor =
         new DefaultPointcutAdvisor(
@@ -47,14 +56,47 @@ final class RunOncePostProcessor extends AbstractBeanFactoryAwareAdvisingPostPro
   @Override
   public Object postProcessAfterInitialization(Object bean, String name) {
     Class<?> type = AopProxyUtils.ultimateTargetClass(bean);
+    List<Method> methods = new ArrayList<>();
     if (AnnotationUtils.isCandidateClass(type, RunOnce.class)) {
       ReflectionUtils.doWithMethods(
           type,
-          this::job,
+          methods::add,
           method ->
               !method.isBridge() && AnnotatedElementUtils.hasAnnotation(method, RunOnce.class));
     }
-    return super.postProcessAfterInitialization(bean, name);
+    methods.forEach(this::job);
+    Object proxy;
+    try {
+      proxy = super.postProcessAfterInitialization(bean, name);
+    } catch (AopConfigException e) {
+      throw new SetupException(
+          "@RunOnce needs a proxy of %s, but Spring can't extend that class."
+              .formatted(type.getName()),
+          "Use a class that is neither final, sealed nor a record, with a constructor that isn't private.",
+          e);
+    }
+    methods.forEach(method -> checkIntercepted(method, type, proxy));
+    return proxy;
+  }
+
+  /** Spring calls a method that the proxy doesn't override all the same, and without the turn. */
+  private static void checkIntercepted(Method method, Class<?> type, Object proxy) {
+    if (!AopUtils.isAopProxy(proxy)) {
+      throw new SetupException(
+          "%s has no effect, because Spring makes no proxy of %s."
+              .formatted(ScheduledJob.where(method), type.getName()),
+          "Move the method to an ordinary bean.");
+    }
+    Class<?> owner = method.getDeclaringClass();
+    boolean samePackage =
+        owner.getPackageName().equals(proxy.getClass().getPackageName())
+            && Objects.equals(owner.getClassLoader(), proxy.getClass().getClassLoader());
+    if (!samePackage && (method.getModifiers() & (Modifier.PUBLIC | Modifier.PROTECTED)) == 0) {
+      throw new SetupException(
+          "%s can't intercept this method: it is package-private, and the proxy of %s has another package or class loader."
+              .formatted(ScheduledJob.where(method), type.getName()),
+          "Make the method protected or public.");
+    }
   }
 
   private ScheduledJob job(Method method) {
@@ -66,16 +108,25 @@ final class RunOncePostProcessor extends AbstractBeanFactoryAwareAdvisingPostPro
   private @Nullable Object runOnce(MethodInvocation call) throws Exception {
     Class<?> type = AopUtils.getTargetClass(Objects.requireNonNull(call.getThis()));
     ScheduledJob job = job(AopUtils.getMostSpecificMethod(call.getMethod(), type));
-    if (!daemon.getObject().once(job.name(), job.every(), () -> proceed(call))) {
-      LOG.debug("This instance didn't get the turn of " + job.name());
+    AtomicReference<Outcome> outcome = new AtomicReference<>(Outcome.UNDECIDED);
+    try {
+      if (!daemon.getObject().once(job.name(), job.every(), () -> proceed(call, outcome))) {
+        outcome.set(Outcome.REFUSED);
+        LOG.debug("This instance didn't get the turn of " + job.name());
+      }
+    } finally {
+      turns.ifAvailable(it -> it.onTurn(job.name(), Objects.requireNonNull(outcome.get())));
     }
     return null;
   }
 
-  private static void proceed(MethodInvocation call) throws Exception {
+  private static void proceed(MethodInvocation call, AtomicReference<Outcome> outcome)
+      throws Exception {
     try {
       call.proceed();
+      outcome.set(Outcome.SUCCEEDED);
     } catch (Throwable thrown) {
+      outcome.set(Outcome.FAILED);
       ReflectionUtils.rethrowException(thrown);
     }
   }

@@ -7,6 +7,9 @@ import java.time.Duration;
 import java.time.LocalDateTime;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.InitializingBean;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.env.PropertyResolver;
@@ -15,6 +18,7 @@ import org.springframework.format.datetime.standard.DurationFormatterUtils;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.Schedules;
 import org.springframework.scheduling.support.CronExpression;
+import org.springframework.util.ClassUtils;
 
 /** The name and period of the cron job that stands for a method with {@link RunOnce}. */
 record ScheduledJob(String name, Duration every) {
@@ -31,13 +35,17 @@ record ScheduledJob(String name, Duration every) {
 
   /** Throws {@link SetupException} for what would otherwise fail only at the first run. */
   static ScheduledJob of(Method method, RunOnce once, PropertyResolver properties) {
-    String where =
-        "@RunOnce on %s.%s".formatted(method.getDeclaringClass().getName(), method.getName());
+    String where = where(method);
     if (method.getReturnType() != void.class
         || (method.getModifiers() & (Modifier.PRIVATE | Modifier.STATIC | Modifier.FINAL)) != 0) {
       throw new SetupException(
           where + " can't intercept this method.",
           "Make it return void, and neither private, static nor final.");
+    }
+    if (isLifecycleCallback(method)) {
+      throw new SetupException(
+          where + " can't intercept this method, because Spring calls it without the bean's proxy.",
+          "Move the work to a method with @Scheduled or @EventListener(ApplicationReadyEvent.class).");
     }
     String name = properties.resolvePlaceholders(once.value());
     if (!NAME.matcher(name).matches()) {
@@ -58,6 +66,19 @@ record ScheduledJob(String name, Duration every) {
       throw new SetupException("%s has the period %s.".formatted(where, every), GIVE_PERIOD);
     }
     return new ScheduledJob(name, every);
+  }
+
+  /** The subject of a message about the method. */
+  static String where(Method method) {
+    return "@RunOnce on %s.%s".formatted(method.getDeclaringClass().getName(), method.getName());
+  }
+
+  private static boolean isLifecycleCallback(Method method) {
+    Class<?> owner = method.getDeclaringClass();
+    return AnnotatedElementUtils.isAnnotated(method, "jakarta.annotation.PostConstruct")
+        || AnnotatedElementUtils.isAnnotated(method, "jakarta.annotation.PreDestroy")
+        || Stream.of(InitializingBean.class, DisposableBean.class)
+            .anyMatch(type -> type.isAssignableFrom(owner) && ClassUtils.hasMethod(type, method));
   }
 
   private static Duration shortestPause(Method method, PropertyResolver properties) {

@@ -7,10 +7,6 @@ import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import java.io.File;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,9 +20,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -62,90 +55,28 @@ final class GuideIT {
       }
       """;
 
-  private final HttpClient http =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private final List<Service> services = new ArrayList<>();
   private Path folder;
   private Cluster cluster;
 
-  /** One run of the application, with {@code server.port=0}. */
-  private final class Service {
-    final DaemonProcess host;
-    final Path log = folder.resolve("shop-" + services.size() + ".log");
-    final Process process;
-    int port;
+  private Service start(DaemonProcess host) throws IOException {
+    return start(host, host.dataDir.resolve("worker.token").toString());
+  }
 
-    Service(DaemonProcess host) throws IOException {
-      this(host, host.dataDir.resolve("worker.token").toString());
-    }
-
-    Service(DaemonProcess host, String tokenFile) throws IOException {
-      this.host = host;
-      List<String> command =
-          List.of(
-              Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-              "-Xmx128m",
-              "-XX:TieredStopAtLevel=1",
-              "-XX:+UseSerialGC",
-              "-cp",
-              folder.resolve("classes")
-                  + File.pathSeparator
-                  + System.getProperty("java.class.path"),
-              "shop.Shop",
-              "--server.address=127.0.0.1",
-              "--server.port=0",
-              "--report.cron=*/2 * * * * *",
-              "--management.endpoint.health.show-details=always");
-      ProcessBuilder builder =
-          new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
-      builder
-          .environment()
-          .putAll(
-              Map.of(
-                  "RING_DAEMON_URL",
-                  "http://127.0.0.1:" + host.httpPort,
-                  "RING_DAEMON_TOKEN_FILE",
-                  tokenFile));
-      process = builder.start();
-      services.add(this);
-      cluster.otherLogs.add(log);
-    }
-
-    Service awaitReady() throws IOException {
-      Pattern started = Pattern.compile("Tomcat started on port (\\d+)");
-      cluster.until(
-          SOON, "its port is open", () -> started.matcher(output()).find() || !process.isAlive());
-      Matcher found = started.matcher(output());
-      assertThat(found.find()).as(output()).isTrue();
-      port = Integer.parseInt(found.group(1));
-      cluster.until(
-          SOON, "it is ready", () -> get("/actuator/health/readiness").join().startsWith("200"));
-      return this;
-    }
-
-    String output() throws IOException {
-      return Files.readString(log);
-    }
-
-    long count(String text) throws IOException {
-      return output().lines().filter(line -> line.startsWith(text)).count();
-    }
-
-    /** The status and the body, or the failure. */
-    CompletableFuture<String> get(String path) {
-      HttpRequest request =
-          HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
-              .timeout(SOON)
-              .build();
-      return http.sendAsync(request, HttpResponse.BodyHandlers.ofString())
-          .handle(
-              (answer, failure) ->
-                  failure == null ? answer.statusCode() + " " + answer.body() : failure.toString());
-    }
-
-    void awaitEnd() {
-      cluster.until(SOON, "it ends", () -> !process.isAlive());
-    }
+  private Service start(DaemonProcess host, String tokenFile) throws IOException {
+    Service service =
+        new Service(
+            cluster,
+            host,
+            folder.resolve("classes") + File.pathSeparator + System.getProperty("java.class.path"),
+            Map.of(
+                "RING_DAEMON_URL",
+                "http://127.0.0.1:" + host.httpPort,
+                "RING_DAEMON_TOKEN_FILE",
+                tokenFile),
+            "shop.Shop");
+    services.add(service);
+    return service;
   }
 
   /** Sends requests to its backends, as a load balancer does, and notes each wrong answer. */
@@ -196,14 +127,6 @@ final class GuideIT {
     }
   }
 
-  private static String block(String language) throws IOException {
-    Matcher block =
-        Pattern.compile("\n```" + language + "\n(.*?\n)```", Pattern.DOTALL)
-            .matcher(Files.readString(ROOT.resolve("docs/spring-boot.md")));
-    assertThat(block.find()).isTrue();
-    return block.group(1);
-  }
-
   @BeforeAll
   void startHostsAndCompileTheGuide(@TempDir Path shared) throws Exception {
     folder = shared;
@@ -230,25 +153,10 @@ final class GuideIT {
       cluster.nodes.add(node);
       cluster.until(SOON, name + " answers", () -> node.status("/api/v1/members") == 200);
     }
-    Path classes = Files.createDirectory(folder.resolve("classes"));
-    Files.writeString(classes.resolve("application.properties"), block("properties"));
-    String shop = Files.writeString(folder.resolve("Shop.java"), block("java")).toString();
-    String slow = Files.writeString(folder.resolve("Slow.java"), SLOW).toString();
-    String classPath = System.getProperty("java.class.path");
-    assertThat(
-            ToolProvider.getSystemJavaCompiler()
-                .run(
-                    null,
-                    null,
-                    null,
-                    "-parameters",
-                    "-cp",
-                    classPath,
-                    "-d",
-                    classes.toString(),
-                    shop,
-                    slow))
-        .isZero();
+    Guide.compile(
+        folder.resolve("classes"),
+        System.getProperty("java.class.path"),
+        List.of(Guide.blocks("java").get(0), SLOW));
     cluster.settled(cluster.nodes, SOON);
   }
 
@@ -272,8 +180,7 @@ final class GuideIT {
 
   @Test
   void rollingDeploysFailNoRequestAndMoveTheReportAndTheLead() throws Exception {
-    List<Service> old =
-        List.of(new Service(cluster.nodes.get(0)), new Service(cluster.nodes.get(1)));
+    List<Service> old = List.of(start(cluster.nodes.get(0)), start(cluster.nodes.get(1)));
     for (Service service : old) {
       service.awaitReady();
     }
@@ -296,7 +203,7 @@ final class GuideIT {
             SOON,
             "the survivor reports and leads",
             () -> survivor.count(REPORT) > reports && survivor.count(BILLING) > bills);
-        Service next = new Service(stopped.host).awaitReady();
+        Service next = start(stopped.host).awaitReady();
         all.add(next);
         load.backends.add(next);
       }
@@ -349,7 +256,7 @@ final class GuideIT {
 
   @Test
   void aMissingRoleFailsTheStartWithTheNextStep() throws Exception {
-    Service service = new Service(cluster.nodes.get(0), "");
+    Service service = start(cluster.nodes.get(0), "");
 
     service.awaitEnd();
 

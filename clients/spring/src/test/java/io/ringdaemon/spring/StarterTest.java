@@ -5,19 +5,24 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.ringdaemon.FreePorts;
 import io.ringdaemon.client.FakeRing;
 import io.ringdaemon.client.HandoverListener;
 import io.ringdaemon.client.LeaderTask;
 import io.ringdaemon.client.Registration;
+import io.ringdaemon.client.Worker;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.ring.Instance;
+import io.ringdaemon.spring.base.Purges;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -25,6 +30,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -40,6 +47,8 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.scheduling.annotation.Scheduled;
 
 /** The starter without a daemon. {@link GuideIT} has real ones. */
@@ -51,7 +60,7 @@ final class StarterTest {
   @ImportAutoConfiguration(RingDaemonAutoConfiguration.class)
   static class Plain {}
 
-  private static ConfigurableApplicationContext start(Class<?> beans, String... properties) {
+  static ConfigurableApplicationContext start(Class<?> beans, String... properties) {
     return new SpringApplicationBuilder(Plain.class, beans)
         .web(WebApplicationType.NONE)
         .properties(properties)
@@ -168,6 +177,124 @@ final class StarterTest {
   }
 
   @Test
+  void onlyFalseTurnsItOff() {
+    try (var context = start(Plain.class, "ring-daemon.enabled=yes", "ring-daemon.fake=true")) {
+      assertThat(context.getBeansOfType(Registration.class)).hasSize(1);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ring-daemon.port=9000,localhost:9000", "ring-daemon.weight=1,localhost"})
+  void aServiceLinkDoesNotHideThePort(String property, String address) {
+    StandardEnvironment pod = new StandardEnvironment();
+    String variables = StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME;
+    pod.getPropertySources()
+        .replace(
+            variables,
+            new SystemEnvironmentPropertySource(
+                variables, Map.of("RING_DAEMON_PORT", "tcp://127.0.0.1:1")));
+    try (var context =
+        new SpringApplicationBuilder(Plain.class)
+            .web(WebApplicationType.NONE)
+            .environment(pod)
+            .properties("ring-daemon.fake=true", property)
+            .run()) {
+      assertThat(context.getBean(Registration.class).ring().owner("key").address())
+          .isEqualTo(address);
+    }
+  }
+
+  static class OwnFake {
+    @Bean
+    FakeRing ring() {
+      return new FakeRing();
+    }
+  }
+
+  @Test
+  void theFakeSaysThatEachInstanceLeads(CapturedOutput output) {
+    start(Plain.class, "ring-daemon.fake=true").close();
+    start(OwnFake.class).close();
+
+    assertThat(output.getAll())
+        .containsPattern("WARN.*ring-daemon.fake is true.*each instance leads")
+        .containsPattern("WARN.*a bean of FakeRing.*each instance leads");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ring-daemon.fake=false", "ring-daemon.url=http://127.0.0.1:1"})
+  void aBeanOfTheFakeCannotOverruleAProperty(String property, CapturedOutput output) {
+    assertFails(output, OwnFake.class, "asks for a real daemon", property);
+  }
+
+  @Test
+  void aFakedWorkerNeedsNoDaemon() throws IOException {
+    List<String> log = new CopyOnWriteArrayList<>();
+    try (var context = start(Plain.class, "ring-daemon.fake=true")) {
+      Worker.Builder feeds = context.getBean(RingPools.class).worker("feeds");
+      try (Worker worker = feeds.log((level, text) -> log.add(text)).start(item -> {})) {
+        await().atMost(SOON).until(() -> !log.isEmpty());
+
+        assertThat(log.get(0)).contains("is a worker in the pool feeds");
+        assertThat(worker.problem()).isEmpty();
+        assertThat(feeds.find("news")).isEmpty();
+      }
+    }
+  }
+
+  private static ConfigurableApplicationContext startWithMeters(Class<?> beans) {
+    return new SpringApplicationBuilder(Plain.class, beans, SimpleMeterRegistry.class)
+        .web(WebApplicationType.NONE)
+        .properties("ring-daemon.fake=true")
+        .run();
+  }
+
+  @Test
+  void turnsAreCountedByOutcome() throws Exception {
+    Work.RUNS.set(0);
+    try (var context = startWithMeters(Work.class)) {
+      Work work = context.getBean(Work.class);
+      work.report();
+      assertThatThrownBy(work::report).isInstanceOf(IOException.class);
+      work.report();
+
+      assertThat(context.getBean(MeterRegistry.class).get("ringdaemon.turns").counters())
+          .extracting(it -> it.getId().getTag("outcome") + " " + it.count())
+          .containsExactlyInAnyOrder("succeeded 2.0", "failed 1.0", "refused 0.0", "undecided 0.0");
+    }
+  }
+
+  static class Inherited extends Purges.PackagePrivate {}
+
+  static class InheritedProtected extends Purges.Protected {}
+
+  record Unextendable() {
+    @RunOnce(value = "purge", every = "1h")
+    void purge() {}
+  }
+
+  static class Infrastructure extends Purges.Protected implements AopInfrastructureBean {}
+
+  @Test
+  void aMethodThatTheProxyCannotInterceptIsRefused(CapturedOutput output) {
+    assertFails(output, Inherited.class, "it is package-private", "ring-daemon.fake=true");
+    assertFails(output, Unextendable.class, "can't extend that class", "ring-daemon.fake=true");
+    assertFails(output, Infrastructure.class, "makes no proxy", "ring-daemon.fake=true");
+  }
+
+  @Test
+  void anInheritedProtectedMethodAsksForTheTurn() {
+    try (var context = startWithMeters(InheritedProtected.class)) {
+      Purges.call(context.getBean(InheritedProtected.class));
+
+      MeterRegistry meters = context.getBean(MeterRegistry.class);
+      assertThat(
+              meters.counter("ringdaemon.turns", "name", "purge", "outcome", "succeeded").count())
+          .isOne();
+    }
+  }
+
+  @Test
   void actuatorIsOptional() {
     new ApplicationContextRunner()
         .withConfiguration(AutoConfigurations.of(RingDaemonAutoConfiguration.class))
@@ -185,6 +312,8 @@ final class StarterTest {
     assertThatThrownBy(() -> start(beans, properties)).isInstanceOf(RuntimeException.class);
     assertThat(output.getAll())
         .containsSubsequence("APPLICATION FAILED TO START", message, "Action:");
+    assertThat(output.getAll().lines().filter(line -> line.contains("ring-daemon.fake=true")))
+        .allMatch(line -> line.contains("each instance leads"));
   }
 
   @ParameterizedTest
