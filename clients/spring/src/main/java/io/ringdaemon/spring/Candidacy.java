@@ -154,18 +154,19 @@ final class Candidacy implements DisposableBean {
   }
 
   private void publish(Term term, boolean held) {
+    long lastStepEnds = System.nanoTime() + STEP_TIME.toNanos();
     try {
       context.publishEvent(new LeadershipChangedEvent(context, held, term.epoch()));
     } finally {
       if (!held && leadershipInUse) {
-        awaitLastStep();
+        sleepUntil(lastStepEnds);
       }
     }
   }
 
-  private static void awaitLastStep() {
+  private static void sleepUntil(long nanoTime) {
     try {
-      TimeUnit.MILLISECONDS.sleep(STEP_TIME.toMillis());
+      TimeUnit.NANOSECONDS.sleep(nanoTime - System.nanoTime());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -9,6 +9,7 @@ import org.springframework.aop.TargetSource;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -140,8 +141,11 @@ public final class RingDaemonAutoConfiguration {
 
   @Bean
   static RunOncePostProcessor ringDaemonRunOnce(
-      ObjectProvider<Daemon> daemon, ObjectProvider<TurnListener> turns, Environment environment) {
-    return new RunOncePostProcessor(daemon, turns, environment);
+      ObjectProvider<Daemon> daemon,
+      ObjectProvider<TurnListener> turns,
+      ConfigurableListableBeanFactory beans,
+      Environment environment) {
+    return new RunOncePostProcessor(daemon, turns, beans, environment);
   }
 
   /** Reads the property as a boolean, so that "yes" or "on" doesn't turn the starter off. */

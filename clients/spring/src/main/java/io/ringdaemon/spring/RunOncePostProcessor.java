@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.apache.commons.logging.Log;
@@ -20,10 +21,15 @@ import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvis
 import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /** Puts a proxy around each bean that has a method with {@link RunOnce}. */
@@ -33,13 +39,18 @@ final class RunOncePostProcessor extends AbstractBeanFactoryAwareAdvisingPostPro
 
   private final ObjectProvider<Daemon> daemon;
   private final ObjectProvider<TurnListener> turns;
+  private final ConfigurableListableBeanFactory beans;
   private final Environment environment;
   private final Map<Method, ScheduledJob> jobs = new ConcurrentHashMap<>();
 
   RunOncePostProcessor(
-      ObjectProvider<Daemon> daemon, ObjectProvider<TurnListener> turns, Environment environment) {
+      ObjectProvider<Daemon> daemon,
+      ObjectProvider<TurnListener> turns,
+      ConfigurableListableBeanFactory beans,
+      Environment environment) {
     this.daemon = daemon;
     this.turns = turns;
+    this.beans = beans;
     this.environment = environment;
     advisor =
         new DefaultPointcutAdvisor(
@@ -64,7 +75,15 @@ final class RunOncePostProcessor extends AbstractBeanFactoryAwareAdvisingPostPro
           method ->
               !method.isBridge() && AnnotatedElementUtils.hasAnnotation(method, RunOnce.class));
     }
-    methods.forEach(this::job);
+    for (Method method : methods) {
+      job(method);
+      if (isLifecycleCallback(method, type, name)) {
+        throw new SetupException(
+            ScheduledJob.where(method)
+                + " can't intercept this method, because Spring calls it without the bean's proxy.",
+            "Move the work to a method with @Scheduled or @EventListener(ApplicationReadyEvent.class).");
+      }
+    }
     Object proxy;
     try {
       proxy = super.postProcessAfterInitialization(bean, name);
@@ -77,6 +96,20 @@ final class RunOncePostProcessor extends AbstractBeanFactoryAwareAdvisingPostPro
     }
     methods.forEach(method -> checkIntercepted(method, type, proxy));
     return proxy;
+  }
+
+  private boolean isLifecycleCallback(Method method, Class<?> type, String bean) {
+    if (beans.containsBeanDefinition(bean)) {
+      BeanDefinition definition = beans.getMergedBeanDefinition(bean);
+      if (method.getName().equals(definition.getInitMethodName())
+          || method.getName().equals(definition.getDestroyMethodName())) {
+        return true;
+      }
+    }
+    return AnnotatedElementUtils.isAnnotated(method, "jakarta.annotation.PostConstruct")
+        || AnnotatedElementUtils.isAnnotated(method, "jakarta.annotation.PreDestroy")
+        || Stream.of(InitializingBean.class, DisposableBean.class)
+            .anyMatch(it -> it.isAssignableFrom(type) && ClassUtils.hasMethod(it, method));
   }
 
   /** Spring calls a method that the proxy doesn't override all the same, and without the turn. */

@@ -7,9 +7,6 @@ import java.time.Duration;
 import java.time.LocalDateTime;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import org.springframework.beans.factory.DisposableBean;
-import org.springframework.beans.factory.InitializingBean;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.env.PropertyResolver;
@@ -18,7 +15,6 @@ import org.springframework.format.datetime.standard.DurationFormatterUtils;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.Schedules;
 import org.springframework.scheduling.support.CronExpression;
-import org.springframework.util.ClassUtils;
 
 /** The name and period of the cron job that stands for a method with {@link RunOnce}. */
 record ScheduledJob(String name, Duration every) {
@@ -41,11 +37,6 @@ record ScheduledJob(String name, Duration every) {
       throw new SetupException(
           where + " can't intercept this method.",
           "Make it return void, and neither private, static nor final.");
-    }
-    if (isLifecycleCallback(method)) {
-      throw new SetupException(
-          where + " can't intercept this method, because Spring calls it without the bean's proxy.",
-          "Move the work to a method with @Scheduled or @EventListener(ApplicationReadyEvent.class).");
     }
     String name = properties.resolvePlaceholders(once.value());
     if (!NAME.matcher(name).matches()) {
@@ -71,14 +62,6 @@ record ScheduledJob(String name, Duration every) {
   /** The subject of a message about the method. */
   static String where(Method method) {
     return "@RunOnce on %s.%s".formatted(method.getDeclaringClass().getName(), method.getName());
-  }
-
-  private static boolean isLifecycleCallback(Method method) {
-    Class<?> owner = method.getDeclaringClass();
-    return AnnotatedElementUtils.isAnnotated(method, "jakarta.annotation.PostConstruct")
-        || AnnotatedElementUtils.isAnnotated(method, "jakarta.annotation.PreDestroy")
-        || Stream.of(InitializingBean.class, DisposableBean.class)
-            .anyMatch(type -> type.isAssignableFrom(owner) && ClassUtils.hasMethod(type, method));
   }
 
   private static Duration shortestPause(Method method, PropertyResolver properties) {

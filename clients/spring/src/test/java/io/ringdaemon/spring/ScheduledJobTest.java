@@ -3,18 +3,16 @@ package io.ringdaemon.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import jakarta.annotation.PostConstruct;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.springframework.beans.factory.InitializingBean;
 import org.springframework.mock.env.MockEnvironment;
 import org.springframework.scheduling.annotation.Scheduled;
 
 final class ScheduledJobTest {
-  abstract static class Methods implements InitializingBean {
+  abstract static class Methods {
     @RunOnce("a")
     @Scheduled(fixedRate = 5, timeUnit = TimeUnit.MINUTES)
     abstract void rate();
@@ -74,14 +72,6 @@ final class ScheduledJobTest {
     @RunOnce(value = "a", every = "1d")
     final void cannotBeOverridden() {}
 
-    @RunOnce(value = "a", every = "1d")
-    @PostConstruct
-    abstract void init();
-
-    @RunOnce(value = "a", every = "1d")
-    @Override
-    public abstract void afterPropertiesSet();
-
     @RunOnce("a")
     @Scheduled(cron = "#{@schedule}")
     abstract void expression();
@@ -119,8 +109,6 @@ final class ScheduledJobTest {
     "oneTime,doesn't repeat,every =",
     "badName,daily report,128 letters",
     "expression,#{@schedule},every =",
-    "init,without the bean's proxy,ApplicationReadyEvent",
-    "afterPropertiesSet,without the bean's proxy,ApplicationReadyEvent",
     "result,can't intercept,return void",
     "cannotBeOverridden,can't intercept,nor final"
   })

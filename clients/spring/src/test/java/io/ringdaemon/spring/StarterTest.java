@@ -16,6 +16,7 @@ import io.ringdaemon.client.Worker;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.spring.base.Purges;
+import jakarta.annotation.PostConstruct;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.framework.AopInfrastructureBean;
+import org.springframework.beans.factory.InitializingBean;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -280,6 +282,31 @@ final class StarterTest {
     assertFails(output, Inherited.class, "it is package-private", "ring-daemon.fake=true");
     assertFails(output, Unextendable.class, "can't extend that class", "ring-daemon.fake=true");
     assertFails(output, Infrastructure.class, "makes no proxy", "ring-daemon.fake=true");
+  }
+
+  static class Constructed {
+    @PostConstruct
+    @RunOnce(value = "migrate", every = "1h")
+    void migrate() {}
+  }
+
+  static class Initializing implements InitializingBean {
+    @Override
+    @RunOnce(value = "migrate", every = "1h")
+    public void afterPropertiesSet() {}
+  }
+
+  static class InitMethod {
+    @Bean(initMethod = "purge")
+    Purges.Protected purges() {
+      return new Purges.Protected();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(classes = {Constructed.class, Initializing.class, InitMethod.class})
+  void soIsALifecycleCallback(Class<?> beans, CapturedOutput output) {
+    assertFails(output, beans, "without the bean's proxy", "ring-daemon.fake=true");
   }
 
   @Test
