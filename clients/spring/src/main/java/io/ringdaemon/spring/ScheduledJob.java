@@ -31,8 +31,7 @@ record ScheduledJob(String name, Duration every) {
 
   /** Throws {@link SetupException} for what would otherwise fail only at the first run. */
   static ScheduledJob of(Method method, RunOnce once, PropertyResolver properties) {
-    String where =
-        "@RunOnce on %s.%s".formatted(method.getDeclaringClass().getName(), method.getName());
+    String where = where(method);
     if (method.getReturnType() != void.class
         || (method.getModifiers() & (Modifier.PRIVATE | Modifier.STATIC | Modifier.FINAL)) != 0) {
       throw new SetupException(
@@ -58,6 +57,11 @@ record ScheduledJob(String name, Duration every) {
       throw new SetupException("%s has the period %s.".formatted(where, every), GIVE_PERIOD);
     }
     return new ScheduledJob(name, every);
+  }
+
+  /** The subject of a message about the method. */
+  static String where(Method method) {
+    return "@RunOnce on %s.%s".formatted(method.getDeclaringClass().getName(), method.getName());
   }
 
   private static Duration shortestPause(Method method, PropertyResolver properties) {

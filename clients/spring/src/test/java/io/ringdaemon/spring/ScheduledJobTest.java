@@ -71,6 +71,10 @@ final class ScheduledJobTest {
 
     @RunOnce(value = "a", every = "1d")
     final void cannotBeOverridden() {}
+
+    @RunOnce("a")
+    @Scheduled(cron = "#{@schedule}")
+    abstract void expression();
   }
 
   private static ScheduledJob job(String name) throws NoSuchMethodException {
@@ -104,6 +108,7 @@ final class ScheduledJobTest {
     "unscheduled,one @Scheduled,every =",
     "oneTime,doesn't repeat,every =",
     "badName,daily report,128 letters",
+    "expression,#{@schedule},every =",
     "result,can't intercept,return void",
     "cannotBeOverridden,can't intercept,nor final"
   })
