@@ -13,7 +13,6 @@ FakeRing, FakePool, FakeElection and FakeJobs replace the daemons in unit tests.
 Standard library only, Python 3.8 or newer. docs/client-protocol.md describes the protocol and the rules.
 """
 
-from ._client import RingClient
 from ._errors import JobError, NoOwnersError, NotOwnerError, PoolError, RegistrationError
 from ._fake_jobs import FakeJobs, FakeRun
 from ._fake_pool import FakeElection, FakePool
@@ -25,7 +24,8 @@ from ._once import once
 from ._pools import Assignment, add_items, find_worker, remove_items, set_items
 from ._register import register, register_async
 from ._registration import Registration
-from ._ring import OPERATIONS, Instance, Move, Owners, Ring, _Registered
+from ._ring import OPERATIONS, Instance, Move, Owners, Ring, _Registered, _View
+from ._ring_client import RingClient
 from ._tokens import CIRCLE, Ranges, token
 from ._worker import Worker, work
 
@@ -70,6 +70,6 @@ __all__ = [
 ]
 
 # Pickles and tracebacks name a class with its module. That is "ringdaemon", as in the single file and in earlier releases.
-for _exported in (_Registered, *map(globals().get, __all__)):
+for _exported in (_Registered, _View, *map(globals().get, __all__)):
     if isinstance(_exported, type):
         _exported.__module__ = __name__

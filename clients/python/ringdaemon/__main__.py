@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import sys
 
-from ._client import RingClient
+from ._ring_client import RingClient
 
 if __name__ == "__main__":
     client = RingClient(sys.argv[1])

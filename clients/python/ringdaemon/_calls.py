@@ -8,11 +8,11 @@ import contextlib
 import contextvars
 import functools
 import inspect
-import os
 import threading
 from collections.abc import Awaitable, Callable
 from typing import Any
 
+from ._forks import _Process, _spawn
 from ._loops import _library_loop, _running_loop
 
 
@@ -25,10 +25,10 @@ class _Function:
         self.uses_loop = self.declared_async  # also true once a plain function has returned an awaitable
         self.context = contextvars.copy_context()
         self._loop = loop
-        self._process = os.getpid()
+        self._process = _Process()
 
     def loop(self) -> asyncio.AbstractEventLoop:
-        usable = self._loop and not self._loop.is_closed() and os.getpid() == self._process
+        usable = self._loop and not self._loop.is_closed() and self._process.is_current()
         return self._loop if self._loop and usable else _library_loop()
 
     def has_lost_its_loop(self) -> bool:
@@ -66,7 +66,7 @@ class _Call:
             self.begin()
             return
         try:
-            threading.Thread(target=self.begin, name=thread_name, daemon=True).start()
+            _spawn(thread_name, self.begin)
         except RuntimeError as error:
             self._end(None, RuntimeError(f"can't start a thread, so use `async def` or set max: {error}"))
 
@@ -90,11 +90,11 @@ class _Call:
         if self.function.declared_async:
             self._schedule(self.function.loop(), None)
             return
-        process, before = os.getpid(), _current_call.set(self)
+        process, before = _Process(), _current_call.set(self)
         try:
             result = self.function.function(*self._arguments)
         except BaseException as error:  # also sys.exit(), which would end only this thread
-            if os.getpid() != process:
+            if not process.is_current():
                 raise
             self._end(None, error)
             return

@@ -9,12 +9,12 @@ import os
 import socket
 import ssl
 import urllib.parse
-import weakref
 from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ._daemon import _Daemon
 from ._errors import _describe
+from ._forks import _after_forks
 from ._passwords import _masked
 
 
@@ -38,8 +38,8 @@ class _Connection:
         self._http = http.client.HTTPConnection(daemon.host, daemon.port)
         self._socket: socket.socket | None = None  # http.client forgets it while it reads a response without a length
         self._response: http.client.HTTPResponse | None = None
-        self._aborted = False
-        _connections.add(self)
+        self.aborted = False
+        _after_forks(self._after_fork)
 
     def request(
         self, method: str, path: str, timeout: float, body: bytes | None = None, accept: str = "application/json"
@@ -92,7 +92,7 @@ class _Connection:
         self._socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         if secured:
             self._socket = daemon.tls.wrap_socket(self._socket, server_hostname=daemon.host, do_handshake_on_connect=False)
-        if self._aborted:
+        if self.aborted:
             raise ConnectionAbortedError("the client is closed")
         if isinstance(self._socket, ssl.SSLSocket):
             self._socket.do_handshake()
@@ -118,7 +118,7 @@ class _Connection:
 
     def abort(self) -> None:
         """Ends the current request at once, and refuses later ones."""
-        self._aborted = True
+        self.aborted = True
         current = self._socket
         if current:
             with contextlib.suppress(OSError):  # it is closed already
@@ -134,6 +134,3 @@ class _Connection:
 
 def _ring_path(ring: str) -> str:
     return "/api/v1/rings/" + urllib.parse.quote(ring, safe="")
-
-
-_connections: weakref.WeakSet[_Connection] = weakref.WeakSet()

@@ -7,10 +7,11 @@ import itertools
 import math
 import time
 from collections.abc import Callable
+from typing import Any
 
-from ._calls import _Call, _Function
+from ._calls import _Function
 from ._checks import _check_function, _check_name
-from ._item import Item, Term
+from ._item import Item, Term, _Grant, _ItemType
 from ._loops import _in_thread, _running_loop
 from ._passwords import _masked
 
@@ -20,32 +21,33 @@ class _FakeGrants:
 
     def __init__(self, function: Callable[..., object]):
         _check_function("function", function)
-        self.epochs = itertools.count(1)
-        self.calls: dict[str, tuple[Item, _Call]] = {}
+        self.granted: dict[str, _Grant[Any]] = {}
+        self._epochs = itertools.count(1)
         self._function = function
 
-    def start(self, item: Item) -> None:
-        call = item._call = _Call(_Function(self._function, _running_loop()), item)
-        call.always_begins = True  # so that a test which revokes at once sees the same each time
-        call.ended.add_done_callback(lambda _: item._stop())
-        self.calls[item.name] = item, call
-        call.start("pool-fake-" + _masked(item.name))
+    def start(self, kind: type[_ItemType], name: str, data: str = "") -> _ItemType:
+        grant = _Grant(kind, _Function(self._function, _running_loop()), name, next(self._epochs), lambda: math.inf, data)
+        grant.call.always_begins = True  # so that a test which revokes at once sees the same each time
+        grant.call.ended.add_done_callback(lambda _: grant.stop())
+        self.granted[name] = grant
+        grant.call.start("pool-fake-" + _masked(name))
+        return grant.item
 
     def wait(self, name: str, timeout: float, method: str) -> None:
-        call, deadline = self.calls[name][1], time.monotonic() + timeout
+        call, deadline = self.granted[name].call, time.monotonic() + timeout
         while not call.wait(0):
             call.function.check_may_block(method)
             if not call.wait(min(0.05, timeout)) and time.monotonic() >= deadline:
                 raise TimeoutError(f"the work on {_masked(name)} still runs after {timeout:g} s: it must return once held() is false")
-        del self.calls[name]
+        del self.granted[name]
         error = call.failure()
         if error:
             raise error
 
     def close(self) -> None:
         with contextlib.ExitStack() as waits:
-            for name, (item, _) in list(self.calls.items()):
-                item._stop()
+            for name, grant in list(self.granted.items()):
+                grant.stop()
                 waits.callback(self.wait, name, 60.0, "close")
 
 
@@ -77,15 +79,13 @@ class FakePool:
     def grant(self, name: str, data: str = "") -> Item:
         """Starts the function for an item. Each grant has a higher epoch."""
         _check_name("name", name)
-        if name in self._grants.calls:
+        if name in self._grants.granted:
             raise ValueError(f"{_masked(name)!r} is granted already: revoke it first")
-        item = Item(name, next(self._grants.epochs), lambda: math.inf, data)
-        self._grants.start(item)
-        return item
+        return self._grants.start(Item, name, data)
 
     def revoke(self, name: str, timeout: float = 60.0) -> None:
         """Makes held() false, cancels a task, and then does what wait() does."""
-        self._find(name)._stop()
+        self._find(name).stop()
         self._grants.wait(name, timeout, "revoke")
 
     def wait(self, name: str, timeout: float = 60.0) -> None:
@@ -106,10 +106,10 @@ class FakePool:
     async def close_async(self) -> None:
         await _in_thread(self.close)
 
-    def _find(self, name: str) -> Item:
-        if name not in self._grants.calls:
+    def _find(self, name: str) -> _Grant[Item]:
+        if name not in self._grants.granted:
             raise ValueError(f"{_masked(name)!r} isn't granted: call grant() first")
-        return self._grants.calls[name][0]
+        return self._grants.granted[name]
 
 
 class FakeElection:
@@ -141,17 +141,15 @@ class FakeElection:
 
     def elect(self) -> Term:
         """Starts the function. Each term has a higher epoch."""
-        if self._grants.calls:
+        if self._grants.granted:
             raise ValueError("it is elected already: call depose() first")
-        term = Term(self._name, next(self._grants.epochs), lambda: math.inf)
-        self._grants.start(term)
-        return term
+        return self._grants.start(Term, self._name)
 
     def depose(self, timeout: float = 60.0) -> None:
         """Ends the term, waits until the function has returned, and raises what it has raised. Raises TimeoutError if it still runs."""
-        if not self._grants.calls:
+        if not self._grants.granted:
             raise ValueError("it isn't elected: call elect() first")
-        self._grants.calls[self._name][0]._stop()
+        self._grants.granted[self._name].stop()
         self._grants.wait(self._name, timeout, "depose")
 
     def close(self) -> None:

@@ -12,15 +12,16 @@ from typing import Any
 
 from ._calls import _Function
 from ._checks import _check_labels, _check_listener, _check_name, _check_number, _check_placement
-from ._client import RingClient
 from ._errors import RegistrationError
 from ._fake_leader import _FakeCandidate, _FakeRingElection
-from ._handover import Handover
+from ._follower import _Follower
+from ._handover import Handover, _Listener
 from ._loops import _in_thread, _running_loop
 from ._pool_link import _PoolLink
-from ._registrar import _STATES, _Confirmation
+from ._registrar import _STATES, _Confirmation, _HttpRegistrar
 from ._registration import Registration
 from ._ring import Ring
+from ._ring_client import RingClient
 from ._tokens import _mixed
 
 _TOKENS_PER_WEIGHT = 512
@@ -47,8 +48,9 @@ class FakeRing:
         self._spread = spread
         self._changed = threading.Condition()  # also the lock of all clients, so that they get each change at once
         self._instances: dict[str, dict[str, Any]] = {}  # as in a daemon's stream, but with all tokens that they claim
-        self._registrations: dict[str, Registration] = {}
-        self._clients: list[RingClient] = []
+        self._registrars: dict[str, _FakeRegistrar] = {}
+        self._clients: list[_Follower] = []
+        self._listeners: dict[_Follower, _Listener] = {}
         self._election = _FakeRingElection(self._changed)
 
     def __enter__(self) -> FakeRing:  # noqa: PYI034 - typing.Self needs Python 3.11
@@ -101,27 +103,29 @@ class FakeRing:
                 raise RegistrationError(f"can't register {id} in ring {self._name}: a healthy instance has this ID")
             self._replace(id, instance)
             client = self._new_client(None)
-            incarnation, first = instance["registration"]["incarnation"], _Confirmation("JOINING", "", 0, math.inf)
-            registration = self._registrations[id] = Registration(client, id, incarnation, _FakeRegistrar(self, instance), first, 0)
-            client._start(_Function(on_handover, _running_loop()) if on_handover else None, 0)
-        return registration
+            listener = None
+            if on_handover:
+                listener = self._listeners[client] = _Listener(client, _Function(on_handover, _running_loop()), 0)
+            registrar = self._registrars[id] = _FakeRegistrar(instance, self._election, self._change, lambda: self._replace(id, None))
+            first = _Confirmation("JOINING", "", 0, math.inf)
+            return Registration(client, id, instance["registration"]["incarnation"], registrar, first, 0, listener)
 
     def client(self, on_change: Callable[[Ring, Ring], object] | None = None) -> RingClient:
         """A client that follows this ring. on_change runs in the thread that changes the ring."""
         with self._changed:
             client = self._new_client(on_change)
             before = client.ring
-            client._receive("ring", self._event(), True)
-        client._announce(before)
-        return client
+            client.receive("ring", self._event(), True)
+        client.announce(before)
+        return RingClient(_follower=client)
 
     def settle(self, timeout: float = 60.0) -> None:
         """Waits until all listeners have finished the latest view, and the lead has moved. Raises TimeoutError with the cause."""
 
         def busy() -> list[str]:
-            due = (one for one in self._clients if one._listener and one._listener.is_due())
+            due = (one for one, listener in self._listeners.items() if listener.is_due())
             causes = [f"{one.self_id}: {one.problem or 'the hand-over listener is still running'}" for one in due]
-            announcing = any(one._announcement and one._announcement.function.uses_loop and not one._announcement.wait(0) for one in self._clients)
+            announcing = any(one.is_announcing() for one in self._clients)
             return causes + ["on_change is still running"] * announcing + self._election.busy()
 
         deadline = time.monotonic() + timeout
@@ -139,15 +143,15 @@ class FakeRing:
 
     def _functions(self) -> Iterator[_Function]:
         """Those that settle() waits for."""
-        yield from (one._listener.function for one in self._clients if one._listener)
-        yield from (one._on_change for one in self._clients if one._on_change)
-        yield from (one._candidate._function for one in self._registrations.values() if one._candidate)
+        yield from (one.function for one in self._listeners.values())
+        yield from (one.on_change for one in self._clients if one.on_change)
+        yield from (one.leader_function for one in self._registrars.values() if one.leader_function)
 
     def close(self) -> None:
         """Stops the listeners and the leader, and closes all clients, without a hand-over."""
         with self._changed:
-            for registration in self._registrations.values():
-                registration._end(f"the fake ring {self._name} is closed")
+            for registrar in self._registrars.values():
+                registrar.end(f"the fake ring {self._name} is closed")
             for client in self._clients:
                 client.close()
 
@@ -170,9 +174,8 @@ class FakeRing:
             "registration": {"incarnation": os.urandom(12).hex(), "host": host, "labels": dict(labels or {})},
         }
 
-    def _new_client(self, on_change: Callable[[Ring, Ring], object] | None) -> RingClient:
-        client = RingClient.__new__(RingClient)
-        client._set_up(self._name, [], self._changed, on_change)
+    def _new_client(self, on_change: Callable[[Ring, Ring], object] | None) -> _Follower:
+        client = _Follower(self._name, [], self._changed, on_change)
         self._clients.append(client)
         return client
 
@@ -182,9 +185,9 @@ class FakeRing:
         return self._instances[id]
 
     def _replace(self, id: str, instance: dict[str, Any] | None) -> None:
-        registration = self._registrations.pop(id, None)
-        if registration:
-            registration._end(f"the registration of {id} in ring {self._name} is lost: the test has removed or replaced it")
+        registrar = self._registrars.pop(id, None)
+        if registrar:
+            registrar.end(f"the registration of {id} in ring {self._name} is lost: the test has removed or replaced it")
         self._instances.pop(id, None)
         if instance:
             self._instances[id] = instance
@@ -195,13 +198,14 @@ class FakeRing:
         with self._changed:
             yield
             self._election.decide()
-            self._clients = [client for client in self._clients if not client._closed]
+            self._clients = [client for client in self._clients if not client.closed]
+            self._listeners = {client: listener for client, listener in self._listeners.items() if not client.closed}
             views_before = [(client, client.ring) for client in self._clients]
             event = self._event()
             for client in self._clients:
-                client._receive("ring", event, True)
+                client.receive("ring", event, True)
         for client, before in views_before:
-            client._announce(before)
+            client.announce(before)
 
     def _event(self) -> dict[str, Any]:
         """The whole ring. A token that is claimed twice belongs to an instance that isn't LEAVING, then to the smaller ID."""
@@ -224,26 +228,44 @@ class FakeRing:
 class _FakeRegistrar:
     """One registration in a FakeRing. It never expires, so it needs no renewals."""
 
-    def __init__(self, ring: FakeRing, instance: dict[str, Any]):
-        self._ring = ring
+    def __init__(
+        self,
+        instance: dict[str, Any],
+        election: _FakeRingElection,
+        change: Callable[[], contextlib.AbstractContextManager[None]],
+        remove: Callable[[], None],
+    ):
+        self.leader_function: _Function | None = None
         self._instance = instance  # once the ring has dropped it, changes have no effect
+        self._election = election
+        self._change = change
+        self._remove = remove
+        self._end: Callable[[str], object] | None = None  # None once the registration has been told
+
+    def keep(self, start_renewing: Callable[[_HttpRegistrar], None], end: Callable[[str], object]) -> None:
+        self._end = end
+
+    def end(self, reason: str) -> None:
+        end, self._end = self._end, None
+        if end:
+            end(reason)
 
     def put(self, state: str, registered_at: str, timeout: float) -> _Confirmation:
-        with self._ring._change():
+        with self._change():
             state = self._instance["state"] = max(state, self._instance["state"], key=_STATES.index)
         return _Confirmation(state, "", 0, math.inf)
 
     def delete(self, timeout: float) -> None:
-        with self._ring._change():
-            if self._ring._instances.get(self._instance["id"]) is self._instance:
-                self._ring._replace(self._instance["id"], None)
+        with self._change():
+            if self._end:
+                self._remove()
 
     def stop_renewing(self) -> None:
         pass
 
-    def candidate_link(self, id: str, fields: Mapping[str, Any]) -> _PoolLink:
-        return _FakeCandidate(self._ring._election, self._instance["id"], self._is_active)
+    def candidate_link(self, id: str, fields: Mapping[str, Any], function: _Function) -> _PoolLink:
+        self.leader_function = function
+        return _FakeCandidate(self._election, self._instance["id"], self._is_active)
 
     def _is_active(self) -> bool:
-        instance = self._instance
-        return self._ring._instances.get(instance["id"]) is instance and (instance["state"], instance["status"]) == ("ACTIVE", "healthy")
+        return self._end is not None and (self._instance["state"], self._instance["status"]) == ("ACTIVE", "healthy")

@@ -4,16 +4,18 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
-import os
 import sys
 import threading
 import time
 from collections.abc import Callable
-from typing import Any
+from typing import Any, Generic, TypeVar
 
-from ._calls import _Call
+from ._calls import _Call, _Function
+from ._forks import _Process
 from ._loops import _MustAwait, _running_loop
 from ._passwords import _masked
+
+_ItemType = TypeVar("_ItemType", bound="Item")
 
 
 def _lease_clock() -> float:
@@ -24,59 +26,82 @@ def _lease_clock() -> float:
 class Item:
     """An item of a pool, as one call of the worker's function gets it. Any thread may use it."""
 
-    def __init__(self, name: str, epoch: int, lease_end: Callable[[], float], data: str = ""):
+    def __init__(self, name: str, epoch: int, lease_end: Callable[[], float], data: str = "", *, _stop: _StopRequest | None = None):
         self.name = name
         self.epoch = epoch  # higher with each grant; give it to your storage, so that it can refuse a former worker
         self.data = data  # from the pool's list, or empty; a row of a table is a JSON object; changed data comes with a new grant
         self._lease_end = lease_end
-        self._stopped = threading.Event()
-        self._process = os.getpid()
-        self._call: _Call | None = None  # that works on it
-        self._sleepers: set[asyncio.Future[None]] = set()  # one for each coroutine in wait(); only the call's loop uses them
+        self._stop = _stop or _StopRequest()
+        self._process = _Process()
 
     def __repr__(self) -> str:
         return f"{type(self).__name__}({_masked(self.name)!r}, epoch={self.epoch})"
 
     def held(self) -> bool:
         """Whether the work may go on. Once it is false, it stays false. It is false in a forked child."""
-        if os.getpid() != self._process:
+        if not self._process.is_current():
             return False
         if _lease_clock() >= self._lease_end():  # after a freeze, the worker's threads may not have run yet
-            self._stopped.set()
-        return not self._stopped.is_set()
+            self._stop.event.set()
+        return not self._stop.event.is_set()
 
     def wait(self, seconds: float) -> Any:
         """Sleeps, but only while the item is held. Returns held(). In an async function, await it."""
         loop = _running_loop()
-        if loop and self._call and self._call.loop is loop:
-            return _MustAwait("wait", self._sleep(loop, seconds))
+        if loop and self._stop.is_task_of(loop):
+            return _MustAwait("wait", self._sleep(seconds))
         if self.held():
-            self._stopped.wait(min(seconds, threading.TIMEOUT_MAX))
+            self._stop.event.wait(min(seconds, threading.TIMEOUT_MAX))
         return self.held()
 
-    async def _sleep(self, loop: asyncio.AbstractEventLoop, seconds: float) -> bool:
-        woken = loop.create_future()
+    async def _sleep(self, seconds: float) -> bool:
+        # It always suspends, so that a loop which ignores the result can still be cancelled.
+        await self._stop.sleep(min(seconds, threading.TIMEOUT_MAX) if self.held() else 0)
+        return self.held()
+
+
+class Term(Item):
+    """The time for which a process leads, as the leader's function gets it. Its name is that of the election."""
+
+
+class _StopRequest:
+    """Tells the work on an item to stop, be it a thread or a task."""
+
+    def __init__(self) -> None:
+        self.event = threading.Event()
+        self.call: _Call | None = None  # that works on the item
+        self._sleepers: set[asyncio.Future[None]] = set()  # one for each coroutine in sleep(); only the call's loop uses them
+
+    def is_task_of(self, loop: asyncio.AbstractEventLoop) -> bool:
+        return self.call is not None and self.call.loop is loop
+
+    async def sleep(self, seconds: float) -> None:
+        woken = asyncio.get_running_loop().create_future()
         self._sleepers.add(woken)
         try:
-            # It always suspends, so that a loop which ignores the result can still be cancelled.
-            await asyncio.wait([woken], timeout=min(seconds, threading.TIMEOUT_MAX) if self.held() else 0)
+            await asyncio.wait([woken], timeout=seconds)
         finally:
             self._sleepers.discard(woken)
-        return self.held()
 
-    def _stop(self) -> None:
+    def send(self) -> None:
         """Makes held() false, and cancels the call if it is a coroutine."""
-        self._stopped.set()
-        if self._call:
-            self._call.cancel()
-            if self._call.loop:
+        self.event.set()
+        if self.call:
+            self.call.cancel()
+            if self.call.loop:
                 with contextlib.suppress(RuntimeError):  # the loop is closed
-                    self._call.loop.call_soon_threadsafe(self._wake_sleepers)
+                    self.call.loop.call_soon_threadsafe(self._wake_sleepers)
 
     def _wake_sleepers(self) -> None:
         while self._sleepers:
             self._sleepers.pop().set_result(None)
 
 
-class Term(Item):
-    """The time for which a process leads, as the leader's function gets it. Its name is that of the election."""
+class _Grant(Generic[_ItemType]):
+    """An item or term, and the call that works on it."""
+
+    def __init__(self, kind: type[_ItemType], function: _Function, name: str, epoch: int, lease_end: Callable[[], float], data: str = ""):
+        stop = _StopRequest()
+        self.item: _ItemType = kind(name, epoch, lease_end, data, _stop=stop)
+        self.call = stop.call = _Call(function, self.item)
+        self.stop = stop.send

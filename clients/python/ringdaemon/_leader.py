@@ -7,18 +7,19 @@ import json
 import math
 import time
 from collections.abc import Callable
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from ._calls import _Function
-from ._checks import _check_function, _check_name
+from ._checks import _check_function, _check_listener, _check_name
 from ._connection import _Connection, _RequestError
 from ._daemon import _Daemon
 from ._errors import PoolError, _logger
-from ._item import Item, Term
+from ._item import Term, _Grant
 from ._loops import _running_loop
+from ._participant import _Participant
 from ._pool_link import _POOL_TIMEOUT, _api_path, _explained, _HttpPoolLink, _PoolLink
-from ._signals import _noting_signals
-from ._worker import Worker, _check_may_run_blocking, _worker_fields, _worker_id
+from ._worker import Worker, _check_may_run_blocking, _run_until_stopped, _worker_fields, _worker_ids
+from ._worker_loop import _Stopping, _WorkerLoop
 
 
 class Leader(Worker):
@@ -27,10 +28,6 @@ class Leader(Worker):
     Without a function, ask held() before each step of the leader's work. The process then keeps the lead for stop_time after
     held() has turned false, so that the last step can end.
     """
-
-    _kind = "election"
-    _verb = "take part"
-    _attempts = 1
 
     def __init__(
         self,
@@ -47,26 +44,18 @@ class Leader(Worker):
         token: str = "",
         ca_file: str | None = None,
         _blocking: bool = False,
+        _participant: _Participant | None = None,
     ):
+        if _participant:  # of a registration
+            self._participant = _participant
+            return
         _check_name("election", election)
-        id = _worker_id(id)
-        stop_time, proof = _stop_time_and_proof(stop_time, quick_failover)
-        link = _HttpPoolLink(_Daemon(url, token, ca_file), "elections", election, id, _worker_fields(port, address, lease, stop_time))
-        self._set_up_candidate(election, function, id, link, stop_time, proof, _blocking)
-        self._start()
-
-    def _set_up_candidate(
-        self, election: str, function: Callable[[Term], object] | None, id: str, link: _PoolLink, stop_time: float, proof: str, blocking: bool
-    ) -> None:
-        if function is not None:
-            _check_function("function", function)
-        self.id = id
-        self._has_function = function is not None
-        self._stop_time = stop_time
-        self._term: Term | None = None  # the latest
-        self._before_asking: Callable[[], None] | None = None  # set for the candidate of a shared registration
-        called = _Function(self._keep_lead if function is None else function, None if blocking else _running_loop())
-        self._set_up(election, called, link, stop_time, proof, blocking)
+        new_id = _worker_ids(id)
+        stopping = _candidate_stopping(stop_time, quick_failover)
+        daemon, fields = _Daemon(url, token, ca_file), _worker_fields(port, address, lease, stopping.time)
+        _check_listener("function", function)
+        self._participant = _candidate(election, function, new_id, lambda id, _: _HttpPoolLink(daemon, "elections", election, id, fields), stopping, _blocking)
+        self._participant.start_alone()
 
     def __enter__(self) -> Leader:  # noqa: PYI034 - typing.Self needs Python 3.11
         return self
@@ -76,41 +65,61 @@ class Leader(Worker):
 
     def held(self) -> bool:
         """Whether this process leads now."""
-        if self._before_asking:
-            self._before_asking()
-        term = self._term
-        return term is not None and term.held()
+        loop = self._participant.ask()
+        return loop is not None and loop.latest is not None and loop.latest.held()
 
     @property
     def epoch(self) -> int:
         """That of this candidate's latest term, or 0 before its first. Give it to your storage, so that it can refuse a former leader."""
-        return self._term.epoch if self._term else 0
+        loop = self._participant.loop
+        return loop.latest.epoch if loop and loop.latest else 0
 
-    def _keep_lead(self, term: Term) -> None:
+
+class _CandidateLoop(_WorkerLoop):
+    _kind = "election"
+    _verb = "take part"
+    _attempts = 1
+
+    def _new_grant(self, name: str, epoch: int) -> _Grant[Any]:
+        rules = self._rules
+        return _Grant(Term, self.function, self._name, epoch, lambda: rules.lease_end)
+
+    def _warn_overdue(self, name: str) -> None:
+        if not isinstance(self.function.function, _KeepLead):
+            _logger.warning("In %s, the function has outlasted stop_time, which delays the next leader. Check held() more often", self._title)
+
+
+class _KeepLead:
+    """The function of a candidate that has none."""
+
+    def __init__(self, stop_time: float):
+        self._stop_time = stop_time
+
+    def __call__(self, term: Term) -> None:
         while term.wait(math.inf):
             pass
         time.sleep(self._stop_time)
 
-    def _new_item(self, name: str, epoch: int) -> Item:
-        rules = self._rules
-        self._term = Term(self._name, epoch, lambda: rules.lease_end)
-        return self._term
 
-    def _warn_overdue(self, name: str) -> None:
-        if self._has_function:
-            _logger.warning("In %s, the function has outlasted stop_time, which delays the next leader. Check held() more often", self._title)
+def _candidate(
+    election: str,
+    function: Callable[[Term], object] | None,
+    new_id: Callable[[], str],
+    new_link: Callable[[str, _Function], _PoolLink],
+    stopping: _Stopping,
+    blocking: bool,
+) -> _Participant:
+    def new_loop(id: str) -> _WorkerLoop:
+        called = _Function(_KeepLead(stopping.time) if function is None else function, None if blocking else _running_loop())
+        return _CandidateLoop(election, id, called, new_link(id, called), stopping, blocking)
 
-    def _set_available(self, available: bool) -> None:
-        """While it isn't available, it stays in the election but doesn't get the lead."""
-        with self._changed:
-            self._rules.set_available(available)
-            self._advance()
+    return _Participant(f"election {election}", new_id, new_loop, has_function=function is not None)
 
 
-def _stop_time_and_proof(stop_time: float | None, quick_failover: bool | None) -> tuple[float, str]:
+def _candidate_stopping(stop_time: float | None, quick_failover: bool | None) -> _Stopping:
     """Fills in a candidate's defaults. A given stop time suggests work that goes on outside this process."""
     by_default = "configured" if quick_failover is None and stop_time is None else ""
-    return 2.0 if stop_time is None else stop_time, "always" if quick_failover else by_default
+    return _Stopping(2.0 if stop_time is None else stop_time, "always" if quick_failover else by_default)
 
 
 def lead(
@@ -137,8 +146,8 @@ def lead(
     """
     _check_function("function", function)
     _check_may_run_blocking(function, "Leader")
-    with _noting_signals() as signalled:
-        Leader(
+    _run_until_stopped(
+        lambda: Leader(
             election,
             function,
             id=id,
@@ -151,7 +160,8 @@ def lead(
             token=token,
             ca_file=ca_file,
             _blocking=True,
-        )._run_until(signalled)
+        )
+    )
 
 
 class Elected(NamedTuple):

@@ -5,10 +5,10 @@ from __future__ import annotations
 import asyncio
 import concurrent.futures
 import contextvars
-import os
-import threading
 from collections.abc import Callable, Generator
 from typing import Any, Coroutine, TypeVar
+
+from ._forks import _Process, _spawn
 
 _T = TypeVar("_T")
 _library_loops: dict[int, asyncio.AbstractEventLoop] = {}  # by process, because a forked child lacks the loop's thread
@@ -23,11 +23,11 @@ def _running_loop() -> asyncio.AbstractEventLoop | None:
 
 def _library_loop() -> asyncio.AbstractEventLoop:
     """Runs the coroutines of callers that have no loop. Its thread starts with the first of them."""
-    process = os.getpid()
+    process = _Process().id
     if process not in _library_loops:
         new = asyncio.new_event_loop()
         if _library_loops.setdefault(process, new) is new:
-            threading.Thread(target=new.run_forever, name="ringdaemon-loop", daemon=True).start()
+            _spawn("ringdaemon-loop", new.run_forever)
         else:
             new.close()
     return _library_loops[process]
@@ -44,7 +44,8 @@ def _start_thread(function: Callable[[], _T]) -> concurrent.futures.Future[_T]:
         except BaseException as error:  # noqa: BLE001 - the future raises it
             future.set_exception(error)
 
-    threading.Thread(target=contextvars.copy_context().run, args=(run,), name="ringdaemon-wait", daemon=True).start()
+    context = contextvars.copy_context()
+    _spawn("ringdaemon-wait", lambda: context.run(run))
     return future
 
 

@@ -17,6 +17,7 @@ from ._checks import _check_job, _check_seconds
 from ._connection import _Connection, _RequestError
 from ._daemon import _Daemon, _daemon_wait
 from ._errors import JobError, _describe, _logger
+from ._forks import _Process, _spawn
 from ._loops import _MustAwait, _running_loop, _start_thread
 from ._pool_link import _api_path
 
@@ -81,10 +82,10 @@ class _HttpTurn:
     def take(self, call: _Call) -> bool:
         if not self._begin(call):
             return False
-        ended = threading.Event()
+        ended, process = threading.Event(), _Process()
         outcome = {"exit_code": "0"}
         try:
-            threading.Thread(target=self._renew, args=(ended,), name="job-renewal-" + self._name, daemon=True).start()
+            _spawn("job-renewal-" + self._name, lambda: self._renew(ended))
             if call.cancelled:
                 raise asyncio.CancelledError
             call.run()
@@ -93,8 +94,9 @@ class _HttpTurn:
             outcome = {"exit_code": "1", "reason": " ".join(_describe(error).split())[:120], "stderr": stderr}
             raise
         finally:
-            ended.set()
-            self._end(call, outcome)
+            if process.is_current():  # the end of a forked child isn't that of the run
+                ended.set()
+                self._end(call, outcome)
         return True
 
     def _begin(self, call: _Call) -> bool:

@@ -52,7 +52,7 @@ class _HttpPoolLink:
         self._digest = ""  # of that answer; empty if the daemon is older
 
     def prepare(self) -> None:
-        if self._connection._aborted:
+        if self._connection.aborted:
             self._connection.close()
             self._connection = _Connection(self._daemon)
 

@@ -8,7 +8,7 @@ import re
 import socket
 import sys
 
-_fork_mark = object()  # replaced before each fork
+from ._forks import _Process
 
 
 class _ProofConnection:
@@ -22,7 +22,7 @@ class _ProofConnection:
         self.mode = mode if sys.platform == "linux" else ""
         self.key = ""  # empty without a connection
         self._descriptor = -1
-        self._fork_mark = _fork_mark
+        self._process = _Process()
 
     def offered(self, path: str) -> None:
         """Connects to the socket that an answer has named. If that fails, as on another host, the lease decides."""
@@ -31,7 +31,7 @@ class _ProofConnection:
             return
         self._discard()
         with contextlib.suppress(OSError, ValueError), socket.socket(socket.AF_UNIX) as opened:
-            if self._fork_mark is not _fork_mark:  # that fork lacks this socket, and may still work when this process has died
+            if self._process.has_forked():  # that fork lacks this socket, and may still work when this process has died
                 self.mode = ""
                 return
             opened.settimeout(0.5)
@@ -64,12 +64,3 @@ class _ProofConnection:
             self.key = ""
             with contextlib.suppress(OSError):  # the program has closed all descriptors
                 os.close(self._descriptor)
-
-
-def _note_fork() -> None:
-    global _fork_mark
-    _fork_mark = object()
-
-
-if hasattr(os, "register_at_fork"):  # Windows has no fork
-    os.register_at_fork(before=_note_fork)

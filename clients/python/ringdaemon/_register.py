@@ -12,15 +12,14 @@ from typing import Any
 
 from ._calls import _Function
 from ._checks import _check_labels, _check_listener, _check_name, _check_number, _check_placement
-from ._client import RingClient
 from ._connection import _RequestError
 from ._daemon import _Daemon, _daemon_wait
 from ._errors import RegistrationError
-from ._handover import Handover
+from ._follower import _Follower
+from ._handover import Handover, _Listener
 from ._loops import _running_loop, _start_thread
 from ._registrar import _HttpRegistrar
 from ._registration import Registration, _request_timeout
-from ._sharing import _Sharing
 
 _MAX_NUMBERED_IDS = 256
 _FIRST_HANDOVER_DELAY = 1.0  # seconds in which the peers learn of a newcomer, and begin to send it their writes
@@ -109,14 +108,10 @@ def register(
                 if error.status == 400 and error.problem.get("parameter") == "process":
                     advice = " (the daemon is too old for shared=True: upgrade it)"
                 raise RegistrationError(f"can't register {chosen} in ring {ring}: {error}{advice}") from None
-    client = RingClient.__new__(RingClient)
-    client._set_up(ring, [daemon], threading.Condition(), None)
-    registration = Registration(client, chosen, registrar.incarnation, registrar, first, ttl)
-    if shared:
-        registration._share(_Sharing(registration, lambda: _HttpRegistrar(daemon, ring, chosen, fields, shared)))
-    client._start(_Function(on_handover, _loop or _running_loop()) if on_handover else None, _FIRST_HANDOVER_DELAY)
-    registration._start_renewing(registrar)
-    return registration
+    client = _Follower(ring, [daemon], threading.Condition(), None)
+    listener = _Listener(client, _Function(on_handover, _loop or _running_loop()), _FIRST_HANDOVER_DELAY) if on_handover else None
+    for_fork = (lambda: _HttpRegistrar(daemon, ring, chosen, fields, shared)) if shared else None
+    return Registration(client, chosen, registrar.incarnation, registrar, first, ttl, listener, for_fork, _serves=_loop is not None)
 
 
 def register_async(ring: str, **options: Any) -> _Registering:
@@ -140,7 +135,6 @@ class _Registering:
         except asyncio.CancelledError:
             registering.add_done_callback(_leave_unwanted)
             raise
-        self._me._take_part()
         return self._me
 
     async def __aexit__(self, *exception: object) -> None:

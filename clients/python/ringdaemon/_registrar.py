@@ -7,9 +7,10 @@ import json
 import os
 import time
 import urllib.parse
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from typing import Any, NamedTuple, Protocol
 
+from ._calls import _Function
 from ._connection import _Connection, _ring_path
 from ._daemon import _Daemon
 from ._pool_link import _HttpPoolLink, _PoolLink
@@ -30,6 +31,9 @@ class _Confirmation(NamedTuple):
 class _Registrar(Protocol):
     """Where one process is registered: at a daemon, or in a FakeRing. Failures are raised as _RequestError."""
 
+    def keep(self, start_renewing: Callable[[_HttpRegistrar], None], end: Callable[[str], object]) -> None:
+        """Comes first. A daemon needs renewals, and answers them if the registration is lost. A FakeRing calls end() instead."""
+
     def put(self, state: str, registered_at: str, timeout: float) -> _Confirmation:
         """Sends the registration, and is answered at once."""
 
@@ -39,7 +43,7 @@ class _Registrar(Protocol):
     def stop_renewing(self) -> None:
         """Ends the renewal that is waiting."""
 
-    def candidate_link(self, id: str, fields: Mapping[str, Any]) -> _PoolLink:
+    def candidate_link(self, id: str, fields: Mapping[str, Any], function: _Function) -> _PoolLink:
         """For a candidate of this instance in the election of its ring's leader."""
 
 
@@ -55,6 +59,9 @@ class _HttpRegistrar:
         self._path = f"{_ring_path(ring)}/registrations/{urllib.parse.quote(id, safe='')}"
         self._fields = fields
         self.renewals = _Connection(daemon)
+
+    def keep(self, start_renewing: Callable[[_HttpRegistrar], None], end: Callable[[str], object]) -> None:
+        start_renewing(self)
 
     def put(self, state: str, registered_at: str, timeout: float) -> _Confirmation:
         with contextlib.closing(_Connection(self._daemon)) as connection:
@@ -85,5 +92,5 @@ class _HttpRegistrar:
     def stop_renewing(self) -> None:
         self.renewals.abort()
 
-    def candidate_link(self, id: str, fields: Mapping[str, Any]) -> _PoolLink:
+    def candidate_link(self, id: str, fields: Mapping[str, Any], function: _Function) -> _PoolLink:
         return _HttpPoolLink(self._daemon, "elections", self._ring, id, {**fields, "instance": self._id})

@@ -54,7 +54,18 @@ class _Registered(Instance):
     _incarnation: str
     _host: str
     _labels: dict[str, str]
-    _reason: str  # why it isn't healthy
+    _reason: str
+
+    def describe(self, registration: Mapping[str, Any], reason: str) -> _Registered:
+        """Sets the attributes. The constructor can't, because pickle calls it with the five fields."""
+        self._incarnation, self._host, self._labels = registration["incarnation"], registration["host"], registration.get("labels") or {}
+        self._reason = reason
+        return self
+
+    @property
+    def reason(self) -> str:
+        """Why it isn't healthy."""
+        return self._reason
 
     def __repr__(self) -> str:
         return repr(Instance(*self))
@@ -64,12 +75,7 @@ def _instance(data: Mapping[str, Any]) -> Instance:
     """Reads an instance of the daemon's stream."""
     plain = Instance(data["id"], data["address"], data["zone"] or "", data["state"], data["status"] in ("healthy", "suspect"))
     registration = data.get("registration")
-    if not registration:
-        return plain
-    one = _Registered(*plain)
-    one._incarnation, one._host, one._labels = registration["incarnation"], registration["host"], registration.get("labels") or {}
-    one._reason = data.get("reason") or data["status"]
-    return one
+    return _Registered(*plain).describe(registration, data.get("reason") or data["status"]) if registration else plain
 
 
 class Owners(NamedTuple):
@@ -279,25 +285,37 @@ class Ring:
         except NoOwnersError:
             return None
 
-    def _without(self, id: str) -> Ring:
+
+class _View(Ring):
+    """A ring as a daemon has sent it, with what the library needs to follow its changes."""
+
+    @property
+    def serving(self) -> set[str]:
+        return self._serving
+
+    @property
+    def tokens_by_id(self) -> Mapping[str, Sequence[int]]:
+        return self._tokens_by_id
+
+    def without(self, id: str) -> Ring:
         """The view in which that instance is LEAVING."""
         if id not in self.instances:
             return self
         instances = {**self.instances, id: Instance(*self.instances[id])._replace(state="LEAVING")}
         return Ring(instances, self._tokens, self._ids, self.replicas, self.zone_aware, self.key_hash, _tokens_by_id=self._tokens_by_id)
 
-    def _has_owners(self) -> bool:
+    def has_owners(self) -> bool:
         return bool(self._serving)
 
-    def _has_quorums(self) -> bool:
+    def has_quorums(self) -> bool:
         """Counts instead of looking up all keys, so it can deny what lookups would still achieve."""
         zones = [self.instances[id].zone if self.zone_aware else "" for id in self._serving]
         serving = zones.count("") + len(set(zones) - {""})
         return serving > self.replicas // 2 and len(self._tokens_by_id) - len(self._serving) <= (self.replicas - 1) // 2
 
-    def _places_keys_like(self, other: Ring) -> bool:
+    def places_keys_like(self, other: _View) -> bool:
         """Whether a hand-over listener can ignore the differences, such as addresses."""
-        of_ring = attrgetter("_tokens_by_id", "replicas", "zone_aware", "key_hash")
+        of_ring = attrgetter("tokens_by_id", "replicas", "zone_aware", "key_hash")
         of_instance = attrgetter("incarnation", "state", "healthy", "zone")
         return (
             of_ring(self) == of_ring(other)
@@ -305,7 +323,7 @@ class Ring:
             and all(one is other.instances[id] or of_instance(one) == of_instance(other.instances[id]) for id, one in self.instances.items())
         )
 
-    def _circle_for(self, tokens_by_id: Mapping[str, Sequence[int]]) -> tuple[Sequence[int], Sequence[str]]:
+    def circle_for(self, tokens_by_id: Mapping[str, Sequence[int]]) -> tuple[Sequence[int], Sequence[str]]:
         """The ascending tokens of a later view, and their IDs. Loops over the tokens that differ, and copies the rest in slices."""
         # A list is faster to search while it is small. An array is much faster to copy, and takes a tenth of the memory.
         tokens: MutableSequence[int] = [] if sum(map(len, tokens_by_id.values())) < 20_000 else array("I")

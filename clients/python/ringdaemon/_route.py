@@ -9,16 +9,14 @@ import socket
 import time
 import traceback
 from collections.abc import Callable, Iterator
-from typing import TYPE_CHECKING, Any
+from typing import Any, NamedTuple
 
 from ._calls import _Call, _Function
 from ._checks import _check_function, _check_seconds
 from ._errors import NoOwnersError, NotOwnerError, _describe
+from ._follower import _Follower
 from ._loops import _MustAwait, _running_loop
 from ._ring import Instance
-
-if TYPE_CHECKING:
-    from ._registration import Registration
 
 _ROUTE_PAUSE = 0.1  # seconds before the next attempt, unless a newer view arrives
 # Exceptions of httpx, requests, urllib3 and aiohttp, by name, because the client imports none of them.
@@ -26,18 +24,25 @@ _NOT_CONNECTED = {"ConnectError", "ConnectTimeout", "PoolTimeout", "NewConnectio
 _BROKEN_CONNECTION = {"TransportError", "ProtocolError", "ReadTimeoutError", "ClientConnectionError", "ClientPayloadError"}
 
 
+class _Caller(NamedTuple):
+    """What a route needs of its registration."""
+
+    client: _Follower
+    problem: Callable[[], str]
+    stands_for: Callable[[Instance], bool]  # whether calls for that instance belong in this process
+
+
 class _Route:
     """One call of route() or route_all(). The rules are a coroutine; without a running loop, it blocks and never suspends."""
 
     def __init__(
-        self, me: Registration, key: str | bytes, local: Callable[[], object], remote: Callable[[Instance], object], timeout: float, idempotent: bool
+        self, me: _Caller, key: str | bytes, local: Callable[[], object], remote: Callable[[Instance], object], timeout: float, idempotent: bool
     ):
         _check_function("local", local)
         _check_function("remote", remote)
         _check_seconds("timeout", timeout)
-        me.ring._is_current()  # fails in a forked child, unless the registration is shared
         self._me = me
-        self._client = me.ring
+        self._client = me.client
         self._key = key
         self._local = local
         self._remote = remote
@@ -61,7 +66,7 @@ class _Route:
         client = self._client
         deadline = time.monotonic() + self._timeout
         while True:
-            view = client._sent
+            view = client.sent
             for instance in self._targets(to_all):
                 if not self._has_accepted(instance):
                     await self._try(instance, client.holds if to_all else client.is_mine)
@@ -73,11 +78,11 @@ class _Route:
             if time.monotonic() >= deadline:
                 cause = _describe(self._last_error) if self._last_error else "its holders keep changing"
                 raise TimeoutError(
-                    f"can't route {self._key!r} in ring {client._name} within {self._timeout:g} s; last instance: {self._last_instance}; cause: {cause}"
+                    f"can't route {self._key!r} in ring {client.name} within {self._timeout:g} s; last instance: {self._last_instance}; cause: {cause}"
                 ) from self._last_error
             pause_end = min(deadline, time.monotonic() + _ROUTE_PAUSE)
             await self._sleep(0)  # lets other tasks run, however fast the views change
-            while client._sent is view and time.monotonic() < pause_end:
+            while client.sent is view and time.monotonic() < pause_end:
                 await self._sleep(0.01)
 
     def _has_accepted(self, instance: Instance) -> bool:
@@ -86,22 +91,22 @@ class _Route:
     def _targets(self, to_all: bool) -> tuple[Instance, ...]:
         client = self._client
         # After leave() the view no longer changes, but requests that were under way still need an answer.
-        view = client._sent._without(client.self_id) if client._closed else client._sent
+        view = client.sent.without(client.self_id) if client.closed else client.sent
         try:
             instances = view.holders(self._key) if to_all else (view.owner(self._key),)
             if not instances:
                 raise NoOwnersError("no instance holds the key")
         except NoOwnersError as error:
-            self._last_error = NoOwnersError("; ".join(filter(None, [str(error), self._me.problem])))
+            self._last_error = NoOwnersError("; ".join(filter(None, [str(error), self._me.problem()])))
             return ()
         return instances
 
     async def _try(self, instance: Instance, is_here: Callable[[str | bytes], bool]) -> None:
         """Notes the result, or a failure after which the call may be repeated. Raises any other failure."""
-        remote = not self._me._stands_for(instance)
+        remote = not self._me.stands_for(instance)
         try:
             if not remote and not is_here(self._key):
-                raise NotOwnerError(self._me.problem or "this process doesn't have the key at present")
+                raise NotOwnerError(self._me.problem() or "this process doesn't have the key at present")
             result = await (self._call(self._remote, instance) if remote else self._call(self._local))
             self._accepted[instance.id, instance.incarnation] = result
         except Exception as error:

@@ -10,6 +10,8 @@ import threading
 from collections.abc import Callable, Iterator
 from typing import Any
 
+from ._forks import _Process, _spawn
+
 _STOP_SIGNALS = (signal.SIGTERM, signal.SIGINT)
 
 
@@ -25,7 +27,7 @@ def _noting_signals() -> Iterator[Callable[[], bool]]:
     Ask it several times a second: a signal that another thread gets doesn't wake the main thread, which runs the handler.
     """
     handlers: dict[int, Any] = {number: signal.getsignal(number) for number in _STOP_SIGNALS if _in_main_thread()}
-    process, signalled = os.getpid(), False
+    process, signalled = _Process(), False
 
     def restore_handlers() -> None:
         for number, handler in handlers.items():
@@ -35,7 +37,7 @@ def _noting_signals() -> Iterator[Callable[[], bool]]:
         nonlocal signalled
         signalled = True
         restore_handlers()  # a second signal acts as usual
-        if os.getpid() != process:  # a forked child has inherited this handler
+        if not process.is_current():  # a forked child has inherited this handler
             signal.raise_signal(number)
 
     try:
@@ -51,12 +53,12 @@ class _SignalDelay:
 
     def __init__(self, first: Callable[[], None]):
         self._first = first
-        self._process = os.getpid()
+        self._process = _Process()
         self._passing = False  # whether signals go to the earlier handlers
         self._arrived: set[int] = set()
         self._wake: queue.SimpleQueue[int] = queue.SimpleQueue()  # unlike a lock, it is safe in a signal handler
         self._earlier: dict[int, Any] = {number: signal.signal(number, self._on_signal) for number in _STOP_SIGNALS}
-        threading.Thread(target=self._run, name="ringdaemon-signals", daemon=True).start()
+        _spawn("ringdaemon-signals", self._run)
 
     def close(self) -> None:
         """Later signals aren't delayed."""
@@ -72,7 +74,7 @@ class _SignalDelay:
             return
         # A second Ctrl-C comes from an impatient user. A second SIGTERM doesn't: systemd and a server's master may each send one.
         impatient = number == signal.SIGINT and number in self._arrived
-        if not (self._passing or impatient or os.getpid() != self._process):
+        if not (self._passing or impatient or not self._process.is_current()):
             self._arrived.add(number)
             self._wake.put(number)
         elif callable(earlier):
@@ -92,7 +94,7 @@ class _SignalDelay:
             self._first()
         finally:
             self._passing = True
-            if hasattr(signal, "pthread_kill"):  # this also wakes the main thread
-                signal.pthread_kill(threading.main_thread().ident or 0, number)
+            if os.name == "posix":  # this also wakes the main thread; with gevent, that has no ID that pthread_kill knows
+                os.kill(self._process.id, number)
             else:
                 signal.raise_signal(number)

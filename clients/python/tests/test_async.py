@@ -12,7 +12,7 @@ from unittest import mock
 import ringdaemon
 from ringdaemon import FakeElection, FakePool, Handover, Item, PoolError, Ring, Worker
 
-from .test_ringdaemon import PATIENCE, Case, HttpCase, until
+from .test_ringdaemon import PATIENCE, Case, HttpCase, loop_of, until
 
 
 async def soon(condition: Callable[[], object]) -> None:
@@ -78,7 +78,7 @@ class Tasks(HttpCase):
 
         async def main() -> None:
             async with Worker("cameras", function) as worker:
-                until(lambda: worker._calls and worker._calls["door"][1].loop)
+                until(lambda: loop_of(worker)._calls and loop_of(worker)._calls["door"].call.loop)
 
         asyncio.run(main())
         function.assert_not_awaited()
@@ -156,8 +156,8 @@ class Tasks(HttpCase):
                 os.kill(os.getpid(), signal.SIGTERM)
                 os.kill(os.getpid(), signal.SIGTERM)  # from systemd, and from the server's master
                 await soon(lambda: removals)
-                self.assertEqual((me.is_mine("key"), me.ring._closed), (False, False))
-            self.assertEqual((removals, me.ring._closed, signal.getsignal(signal.SIGTERM)), ([1], True, handler))
+                self.assertEqual((me.is_mine("key"), me._client.closed), (False, False))
+            self.assertEqual((removals, me._client.closed, signal.getsignal(signal.SIGTERM)), ([1], True, handler))
 
         self.addCleanup(signal.signal, signal.SIGTERM, signal.signal(signal.SIGTERM, handler))
         asyncio.run(main())

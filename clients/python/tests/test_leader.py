@@ -16,7 +16,7 @@ from unittest import mock
 import ringdaemon
 from ringdaemon import FakeElection, FakeJobs, Item, JobError, Leader, PoolError, RegistrationError, Term, Worker
 
-from .test_ringdaemon import PATIENCE, PROJECT, STARTING, Case, HttpCase, Refusal, until, work_while_held
+from .test_ringdaemon import PATIENCE, PROJECT, STARTING, Case, HttpCase, Refusal, loop_of, until, work_while_held
 
 SIGNAL_IN_ANOTHER_THREAD = """
 import signal, threading, ringdaemon
@@ -115,7 +115,7 @@ class InTheBackground(HttpCase):
         self.refuse_first(Refusal(400))
         with self.assertLogs("ringdaemon", "ERROR"):
             worker = Worker("cameras", work_while_held)
-            self.assertTrue(worker._done.wait(PATIENCE))
+            self.assertTrue(loop_of(worker).done.wait(PATIENCE))
         self.assertRaisesRegex(PoolError, "Detail of 400", worker.wait)
 
     def test_bad_arguments_send_nothing(self) -> None:

@@ -62,6 +62,12 @@ def until(condition: Callable[[], object]) -> None:
         time.sleep(0.01)
 
 
+def loop_of(worker: Worker) -> ringdaemon._worker_loop._WorkerLoop:
+    loop = worker._participant.loop
+    assert loop
+    return loop
+
+
 def ids(instances: Iterable[Instance]) -> str:
     return ",".join(one.id for one in instances) or "-"
 
@@ -97,10 +103,10 @@ class Case(unittest.TestCase):
     def fake(self, replicas: int = 1, spread: str = "hosts") -> FakeRing:
         return self.cleanup.enter_context(FakeRing("cache", replicas, spread))
 
-    def unconnected(self, on_handover: Callable[[Handover], object] | None = None) -> RingClient:
+    def unconnected(self) -> RingClient:
         """A client whose events come from the test."""
-        with mock.patch.object(RingClient, "_follow"):
-            client = RingClient("r", ["http://127.0.0.1:1"], on_handover=on_handover)
+        with mock.patch.object(ringdaemon._follower._Follower, "start"):
+            client = RingClient("r", ["http://127.0.0.1:1"])
         self.addCleanup(client.close)
         return client
 
@@ -118,8 +124,8 @@ class Lookups(Case):
                 fields = {"replicationFactor": int(words[0]), "zoneAware": words[1] == "true"}
                 ring = Ring({}, [], [], 1, False)
             elif kind == "view":
-                client._receive("ring", event(*map(self.instance_of_vector, words), **fields), True)
-                before, ring = ring, client._sent
+                client._follower.receive("ring", event(*map(self.instance_of_vector, words), **fields), True)
+                before, ring = ring, client._follower.sent
             else:
                 with self.subTest(line):
                     self.assertEqual(self.answer(kind, words, before, ring), expected)
@@ -150,7 +156,7 @@ class Lookups(Case):
         chance = random.Random(1)
         for replicas, zone_aware in itertools.product((1, 2, 4), (False, True)):
             client, tokens = self.unconnected(), {}
-            client._receive("ring", event(replicationFactor=replicas, zoneAware=zone_aware), True)
+            client._follower.receive("ring", event(replicationFactor=replicas, zoneAware=zone_aware), True)
             for _ in range(100):
                 id, gone = chance.sample("abcdefg", 2)
                 state, status = chance.choice(("ACTIVE", "ACTIVE", "JOINING", "LEAVING")), chance.choice(("healthy", "healthy", "down"))
@@ -160,9 +166,9 @@ class Lookups(Case):
                 else:
                     tokens[id] = one["tokens"]
                 removed = [gone] if chance.random() < 0.3 and tokens.pop(gone, None) is not None else []
-                client._receive("change", event(one, removed=removed), True)
+                client._follower.receive("change", event(one, removed=removed), True)
 
-                ring = client._sent
+                ring = client._follower.sent
                 self.assertEqual(list(zip(ring._tokens, ring._ids)), sorted((token, id) for id in tokens for token in tokens[id]))
                 ranges = {id: ring.ranges(id) for id in tokens}
                 with mock.patch.object(ring, "token_of", int):
@@ -172,13 +178,13 @@ class Lookups(Case):
     def test_a_change_looks_only_at_the_tokens_that_differ(self) -> None:
         client = self.unconnected()
         others = [instance(f"i{number}", range(number, 30_000, 20)) for number in range(19)]
-        client._receive("ring", event(*others), True)
+        client._follower.receive("ring", event(*others), True)
         with mock.patch("ringdaemon._ring._index_of", wraps=ringdaemon._ring._index_of) as search:
-            client._receive("change", event(instance("new", [19, 39, 59])), True)
+            client._follower.receive("change", event(instance("new", [19, 39, 59])), True)
             self.assertEqual(search.call_count, 3)
             tokens = client.ring._tokens
             self.assertEqual(list(tokens), [token for token in range(30_000) if token % 20 < 19 or token < 60])
-            client._receive("ring", event(*others, instance("new", [19, 39, 59], "LEAVING")), True)
+            client._follower.receive("ring", event(*others, instance("new", [19, 39, 59], "LEAVING")), True)
             self.assertIs(client.ring._tokens, tokens)
 
     def test_a_walk_ends_when_the_hosts_run_out(self) -> None:
@@ -235,37 +241,39 @@ class RingsOfDaemons(Case):
         for fields, limit in ({"restartGraceMillis": 30_000}, 40), ({}, 15):
             client = self.unconnected()
             with mock.patch("time.monotonic", return_value=100) as clock:
-                client._receive("ring", event(instance("a", [1]), **fields), True)
+                client._follower.receive("ring", event(instance("a", [1]), **fields), True)
                 for age, expected in (limit - 1, True), (limit + 1, False):
                     clock.return_value = 100 + age
                     self.assertEqual((client.is_mine("key"), client.holds("key"), client.owner("key").id), (expected, expected, "a"))
 
     def test_is_mine_never_uses_a_kept_view(self) -> None:
         client = self.unconnected()
-        client._receive("ring", event(instance("a", [1])), True)
-        client._receive("change", event(instance("a", [1], "LEAVING")), True)
+        client._follower.receive("ring", event(instance("a", [1])), True)
+        client._follower.receive("change", event(instance("a", [1], "LEAVING")), True)
         self.assertEqual((client.owner("key").id, client.is_mine("key"), client.holds("key"), client.holders("key")), ("a", False, False, ()))
 
     def test_the_listener_waits_for_the_own_id_and_gains_everything_with_another_hash(self) -> None:
         changes: queue.Queue[Handover] = queue.Queue()
-        client = self.unconnected(changes.put)
-        client._receive("ring", event(instance("a", [1]), selfId="b"), False)
-        self.assertFalse(client._listener and client._listener.is_due())
+        client = self.unconnected()
+        listener = ringdaemon._handover._Listener(client._follower, ringdaemon._calls._Function(changes.put, None), 0)
+        listener.start()
+        client._follower.receive("ring", event(instance("a", [1]), selfId="b"), False)
+        self.assertFalse(listener.is_due())
         for key_hash in "fnv1a", "mixed":
-            client._receive("ring", event(instance("a", [1]), keyHash=key_hash), True)
+            client._follower.receive("ring", event(instance("a", [1]), keyHash=key_hash), True)
             self.assertEqual(changes.get(timeout=PATIENCE).gained, EVERYTHING)
-        until(lambda: client._listener and not client._listener.is_due())
-        client._receive("change", event({**instance("a", [1], status="suspect"), "address": "other"}), True)
-        self.assertFalse(client._listener and client._listener.is_due())
+        until(lambda: not listener.is_due())
+        client._follower.receive("change", event({**instance("a", [1], status="suspect"), "address": "other"}), True)
+        self.assertFalse(listener.is_due())
         self.assertTrue(changes.empty())
 
     def test_wait_waits_for_an_instance_that_serves_but_fails_only_without_a_view(self) -> None:
         client = self.unconnected()
         with self.assertRaisesRegex(TimeoutError, "no daemon has answered"):
             client.wait(0.01)
-        client._receive("ring", event(instance("a", [1], "JOINING")), True)
+        client._follower.receive("ring", event(instance("a", [1], "JOINING")), True)
         client.wait(0.01)
-        threading.Timer(0.1, client._receive, ("change", event(instance("a", [1])), True)).start()
+        threading.Timer(0.1, client._follower.receive, ("change", event(instance("a", [1])), True)).start()
         client.wait(PATIENCE)
         self.assertEqual(client.owner("key").id, "a")
 
@@ -733,7 +741,7 @@ class Registering(HttpCase):
         me.ready(PATIENCE)
         with self.assertLogs("ringdaemon", "ERROR"):
             self.refuse_first(TAKEN)
-            until(lambda: me._renewer and not me._renewer.is_alive())
+            until(lambda: isinstance(me._renewer, threading.Thread) and not me._renewer.is_alive())
         self.assertEqual((me.is_mine("key"), me.holds("key"), me.ring.owner("key").id), (False, False, "a"))
         self.assertIn("is lost", me.problem)
         with self.assertRaisesRegex(RegistrationError, "is lost"):
@@ -915,12 +923,12 @@ import os, threading, ringdaemon
 forked = threading.Event()
 def on_change(before, after):
     if not os.fork():
-        os.write(1, repr(client._on_change).encode())
+        os.write(1, repr(client._follower.on_change).encode())
         os._exit(0)
     os.wait()
     forked.set()
 client = ringdaemon.RingClient("cache")
-client._on_change = ringdaemon._calls._Function(on_change, None)
+client._follower.on_change = ringdaemon._calls._Function(on_change, None)
 print("following", flush=True)
 forked.wait(60)
 """
@@ -1101,8 +1109,8 @@ class Working(HttpCase):
     def test_held_reads_the_clock_itself_and_stays_false(self) -> None:
         with Worker("cameras", self.record) as worker:
             item = self.items.get(timeout=PATIENCE)
-            with worker._changed:  # its threads stand still
-                with mock.patch("ringdaemon._item._lease_clock", return_value=worker._rules.lease_end):
+            with loop_of(worker)._changed:  # its threads stand still
+                with mock.patch("ringdaemon._item._lease_clock", return_value=loop_of(worker)._rules.lease_end):
                     self.assertFalse(item.held())
                 self.assertFalse(item.held())
 
@@ -1111,7 +1119,7 @@ class Working(HttpCase):
         with Worker("cameras", self.record):
             item = self.items.get(timeout=PATIENCE)
             self.daemon.refuse = lambda _: Refusal(403)
-            self.assertTrue(item._stopped.wait(PATIENCE))
+            self.assertTrue(item._stop.event.wait(PATIENCE))
             self.refuse_first(Refusal(410, "/problems/worker-ended"))
             self.assertIsNot(self.items.get(timeout=PATIENCE), item)
             self.assertIn("previous", self.daemon.requests[-1].body)

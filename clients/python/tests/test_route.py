@@ -45,7 +45,7 @@ class Routing(Case):
         self.assertEqual(self.route(lambda owner: owner.id), "c")
 
     def test_it_never_calls_local_without_the_confirmation_of_the_daemon(self) -> None:
-        self.me.ring._valid_until = 0
+        self.me._valid_until = 0
         never = mock.Mock(side_effect=AssertionError)
         with self.assertRaisesRegex(TimeoutError, f"'{self.mine}' in ring cache.*last instance: a at a.*has run out"):
             self.me.route(self.mine, never, never, timeout=0.1)

@@ -1,4 +1,4 @@
-"""The package and the single file in docs/clients/python are the same client."""
+"""The shape of the package, and that the single file in docs/clients/python is the same client."""
 
 from __future__ import annotations
 
@@ -60,3 +60,23 @@ class SingleFile(unittest.TestCase):
             shutil.copy(SINGLE_FILE, project)
             for writer, reader in (Path(project), PACKAGE.parent), (PACKAGE.parent, Path(project)):
                 self.assertEqual(python(reader, UNPICKLE, python(writer, PICKLE)), "{'version': '7'}")
+
+
+class Modules(unittest.TestCase):
+    def setUp(self) -> None:
+        self.texts = {file.stem: file.read_text(encoding="utf-8") for file in PACKAGE.glob("*.py")}
+
+    def test_their_imports_have_no_cycle_not_even_for_types(self) -> None:
+        remaining: dict[str, set[str]] = {}
+        for name, text in self.texts.items():
+            imports = [one for one in ast.walk(ast.parse(text)) if isinstance(one, ast.ImportFrom) and one.level]
+            remaining[name] = {one.module or "__init__" for one in imports}
+        self.assertIn("_ring", remaining["_follower"])
+        while leaves := [name for name, imported in remaining.items() if not imported & remaining.keys()]:
+            for name in leaves:
+                del remaining[name]
+        self.assertEqual(sorted(remaining), [])
+
+    def test_forks_and_signals_are_handled_in_one_each(self) -> None:
+        for pattern, module in (r"register_at_fork|getpid|threading\.Thread\(", "_forks"), (r"import signal", "_signals"):
+            self.assertEqual([name for name, text in self.texts.items() if re.search(pattern, text)], [module])

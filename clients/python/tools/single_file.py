@@ -23,8 +23,7 @@ class Module:
         tree = ast.parse(self.text)
         self.docstring = ast.get_docstring(tree, clean=False)
         self.imports = [one for one in tree.body if isinstance(one, (ast.Import, ast.ImportFrom))]
-        for_types = [one for one in tree.body if isinstance(one, ast.If) and getattr(one.test, "id", "") == "TYPE_CHECKING"]
-        end_of_imports = max(one.end_lineno or 0 for one in (*self.imports, *for_types))
+        end_of_imports = max(one.end_lineno or 0 for one in self.imports)
         self.code = "\n".join(self.text.split("\n")[end_of_imports:]).strip()
 
 
@@ -42,7 +41,7 @@ def standard_imports(modules: list[Module]) -> str:
     whole: set[str] = set()
     parts: dict[str, set[str]] = {}
     for one in (one for module in modules for one in module.imports):
-        names = {alias.name for alias in one.names} - {"TYPE_CHECKING"}
+        names = {alias.name for alias in one.names}
         if isinstance(one, ast.Import):
             whole |= names
         elif not one.level and one.module != "__future__" and names:
@@ -52,6 +51,10 @@ def standard_imports(modules: list[Module]) -> str:
     return "\n".join(["from __future__ import annotations", "", *lines])
 
 
+def comment(text: str | None) -> str:
+    return "\n".join(f"# {line}".rstrip() for line in str(text).strip().split("\n"))[2:]
+
+
 def generate() -> str:
     modules: dict[str, Module] = {}
     add("__init__", modules)
@@ -59,7 +62,7 @@ def generate() -> str:
     add("__main__", modules)
     exports = package.code[: package.code.index("]") + 1]  # __all__
     head = f'{HEADER}"""{package.docstring}"""\n\n{standard_imports(list(modules.values()))}\n\n{exports}'
-    return "\n\n\n".join([head, *(f"# ---- {one.docstring}\n\n{one.code}" for one in modules.values())]) + "\n"
+    return "\n\n\n".join([head, *(f"# ---- {comment(one.docstring)}\n\n{one.code}" for one in modules.values())]) + "\n"
 
 
 if __name__ == "__main__":

@@ -51,7 +51,7 @@ from collections import Counter
 from collections.abc import AsyncIterator, Awaitable, Callable, Generator, Iterable, Iterator, Mapping, MutableSequence, Sequence
 from operator import attrgetter
 from types import MappingProxyType
-from typing import Any, Coroutine, NamedTuple, Protocol, TypeVar, cast
+from typing import Any, Coroutine, Generic, NamedTuple, Protocol, TypeVar, cast
 
 __all__ = [
     "CIRCLE",
@@ -94,6 +94,160 @@ __all__ = [
 ]
 
 
+# ---- The exceptions that programs catch, and the logger for all other problems.
+
+_logger = logging.getLogger("ringdaemon")
+
+
+class NoOwnersError(Exception):
+    """The ring is empty or not known yet, or too few owners of the key are healthy."""
+
+
+class NotOwnerError(Exception):
+    """Raise it in a function of route() or route_all() if the instance has refused the key and done nothing. The call is repeated."""
+
+
+class RegistrationError(Exception):
+    """The daemon has refused a registration or can't be reached, or the registration has ended."""
+
+
+class PoolError(Exception):
+    """The daemon has refused a worker, a candidate, a lookup or a change of items, or one of the last two can't reach it."""
+
+
+class JobError(Exception):
+    """once() can't tell whether to run its function: the daemon has refused the request, or no leader has decided in time."""
+
+
+def _describe(error: BaseException) -> str:
+    return f"{type(error).__name__}: {error}" if str(error) else type(error).__name__
+
+
+# ---- Forks: tells a child from its parent, and starts threads that no child inherits.
+#
+# With gevent, threads are greenlets, and those survive a fork. So the library's greenlets, and all that these start, are never resumed
+# in a child. They aren't killed, because their `finally` blocks would act for the parent, for example on its database connection.
+
+_fork_mark = object()  # replaced before each fork
+_child_hooks: dict[weakref.WeakMethod[Callable[[], None]], None] = {}  # in the order of their registration
+_parent_hooks: dict[weakref.WeakMethod[Callable[[], None]], None] = {}
+_own_greenlets: weakref.WeakSet[Any] = weakref.WeakSet()  # those of the library that may run in this process
+
+
+class _Process:
+    """The process in which this object was made."""
+
+    def __init__(self) -> None:
+        self.id = os.getpid()
+        self._fork_mark = _fork_mark
+
+    def is_current(self) -> bool:
+        return os.getpid() == self.id
+
+    def has_forked(self) -> bool:
+        """Whether there has been a fork since this object was made."""
+        return self._fork_mark is not _fork_mark
+
+
+class _Thread(Protocol):
+    def join(self, timeout: float) -> None:
+        """Waits until it has ended."""
+
+
+def _after_forks(method: Callable[[], None], *, in_parent: bool = False) -> None:
+    """Calls a method in the child, or else in the parent, after each fork, as long as its object lives. The method must not block."""
+    hooks = _parent_hooks if in_parent else _child_hooks
+    hooks[weakref.WeakMethod(method, lambda dead: hooks.pop(dead, None))] = None
+
+
+def _spawn(name: str, function: Callable[[], object]) -> _Thread:
+    """Starts a thread that doesn't keep the process alive."""
+    if not _uses_gevent():
+        thread = threading.Thread(target=function, name=name, daemon=True)
+        thread.start()
+        return thread
+    # Thread.start() would let other greenlets run, which must not happen during a fork.
+    gevent = sys.modules["gevent"]
+    gevent.Greenlet.add_spawn_callback(_note_greenlet)
+    greenlet: _Thread = gevent.Greenlet(function)
+    _keep_from_children(greenlet).start()
+    return greenlet
+
+
+def _uses_gevent() -> bool:
+    monkey = sys.modules.get("gevent.monkey")
+    return bool(monkey and monkey.is_module_patched("threading"))
+
+
+def _note_greenlet(greenlet: Any) -> None:
+    if sys.modules["gevent"].getcurrent() in _own_greenlets and greenlet not in _own_greenlets:
+        _keep_from_children(greenlet)
+
+
+def _keep_from_children(greenlet: Any) -> Any:
+    """gevent resumes a greenlet only through these two methods."""
+
+    def resume(method: Callable[..., object], *arguments: object) -> object:
+        return method(*arguments) if greenlet in _own_greenlets else None
+
+    greenlet.switch, greenlet.throw = functools.partial(resume, greenlet.switch), functools.partial(resume, greenlet.throw)
+    _own_greenlets.add(greenlet)
+    return greenlet
+
+
+def _halt_greenlets() -> None:
+    for greenlet in list(_own_greenlets):
+        if greenlet is not sys.modules["gevent"].getcurrent():
+            _own_greenlets.remove(greenlet)
+            # If it waits for a socket, gevent would try to resume it without a pause, as long as that is ready.
+            awaited = greenlet.gr_frame.f_locals.get("self") if greenlet.gr_frame else None
+            for name in "_read_event", "_write_event":
+                if getattr(awaited, name, None):
+                    getattr(awaited, name).stop()
+
+
+def _is_multiprocessing_child() -> bool:
+    multiprocessing = sys.modules.get("multiprocessing")
+    return bool(multiprocessing and multiprocessing.parent_process())
+
+
+def _supervisor() -> str:
+    """Names this process if it loads the program only to start others, and can't run its tasks. Otherwise empty."""
+    runserver = "django" in sys.modules and sys.argv[1:2] == ["runserver"]
+    if runserver and "--noreload" not in sys.argv and os.environ.get("RUN_MAIN") != "true":
+        return "the reloader of Django's runserver"  # it never loads an edit
+    if _uses_gevent():
+        main = sys.modules["gevent"].getcurrent()
+        while main.parent is not None:
+            main = main.parent
+        stack = traceback.walk_stack(main.gr_frame or inspect.currentframe())
+        functions = [frame.f_code.co_name for frame, _ in stack if frame.f_globals.get("__name__", "").startswith("gunicorn.")]
+        if functions and not any(name.startswith("spawn_") for name in functions):
+            return "gunicorn's master with gevent"  # it may wait in a way that lets no greenlet run
+    return ""
+
+
+def _before_fork() -> None:
+    global _fork_mark
+    _fork_mark = object()
+
+
+def _run_hooks(hooks: dict[weakref.WeakMethod[Callable[[], None]], None]) -> None:
+    for reference in list(hooks):
+        method = reference()
+        if method:
+            method()
+
+
+def _in_child() -> None:
+    _halt_greenlets()
+    _run_hooks(_child_hooks)
+
+
+if hasattr(os, "register_at_fork"):  # Windows has no fork
+    os.register_at_fork(before=_before_fork, after_in_parent=lambda: _run_hooks(_parent_hooks), after_in_child=_in_child)
+
+
 # ---- Event loops: the caller's, the library's own, and waiting without blocking one.
 
 _T = TypeVar("_T")
@@ -109,11 +263,11 @@ def _running_loop() -> asyncio.AbstractEventLoop | None:
 
 def _library_loop() -> asyncio.AbstractEventLoop:
     """Runs the coroutines of callers that have no loop. Its thread starts with the first of them."""
-    process = os.getpid()
+    process = _Process().id
     if process not in _library_loops:
         new = asyncio.new_event_loop()
         if _library_loops.setdefault(process, new) is new:
-            threading.Thread(target=new.run_forever, name="ringdaemon-loop", daemon=True).start()
+            _spawn("ringdaemon-loop", new.run_forever)
         else:
             new.close()
     return _library_loops[process]
@@ -130,7 +284,8 @@ def _start_thread(function: Callable[[], _T]) -> concurrent.futures.Future[_T]:
         except BaseException as error:  # noqa: BLE001 - the future raises it
             future.set_exception(error)
 
-    threading.Thread(target=contextvars.copy_context().run, args=(run,), name="ringdaemon-wait", daemon=True).start()
+    context = contextvars.copy_context()
+    _spawn("ringdaemon-wait", lambda: context.run(run))
     return future
 
 
@@ -174,10 +329,10 @@ class _Function:
         self.uses_loop = self.declared_async  # also true once a plain function has returned an awaitable
         self.context = contextvars.copy_context()
         self._loop = loop
-        self._process = os.getpid()
+        self._process = _Process()
 
     def loop(self) -> asyncio.AbstractEventLoop:
-        usable = self._loop and not self._loop.is_closed() and os.getpid() == self._process
+        usable = self._loop and not self._loop.is_closed() and self._process.is_current()
         return self._loop if self._loop and usable else _library_loop()
 
     def has_lost_its_loop(self) -> bool:
@@ -215,7 +370,7 @@ class _Call:
             self.begin()
             return
         try:
-            threading.Thread(target=self.begin, name=thread_name, daemon=True).start()
+            _spawn(thread_name, self.begin)
         except RuntimeError as error:
             self._end(None, RuntimeError(f"can't start a thread, so use `async def` or set max: {error}"))
 
@@ -239,11 +394,11 @@ class _Call:
         if self.function.declared_async:
             self._schedule(self.function.loop(), None)
             return
-        process, before = os.getpid(), _current_call.set(self)
+        process, before = _Process(), _current_call.set(self)
         try:
             result = self.function.function(*self._arguments)
         except BaseException as error:  # also sys.exit(), which would end only this thread
-            if os.getpid() != process:
+            if not process.is_current():
                 raise
             self._end(None, error)
             return
@@ -513,35 +668,6 @@ def _naming(file: str) -> Iterator[None]:
         raise type(error)(error.errno, f"can't use {file}: {error.strerror}") from None
 
 
-# ---- The exceptions that programs catch, and the logger for all other problems.
-
-_logger = logging.getLogger("ringdaemon")
-
-
-class NoOwnersError(Exception):
-    """The ring is empty or not known yet, or too few owners of the key are healthy."""
-
-
-class NotOwnerError(Exception):
-    """Raise it in a function of route() or route_all() if the instance has refused the key and done nothing. The call is repeated."""
-
-
-class RegistrationError(Exception):
-    """The daemon has refused a registration or can't be reached, or the registration has ended."""
-
-
-class PoolError(Exception):
-    """The daemon has refused a worker, a candidate, a lookup or a change of items, or one of the last two can't reach it."""
-
-
-class JobError(Exception):
-    """once() can't tell whether to run its function: the daemon has refused the request, or no leader has decided in time."""
-
-
-def _describe(error: BaseException) -> str:
-    return f"{type(error).__name__}: {error}" if str(error) else type(error).__name__
-
-
 # ---- HTTP requests to a daemon.
 
 class _RequestError(Exception):
@@ -564,8 +690,8 @@ class _Connection:
         self._http = http.client.HTTPConnection(daemon.host, daemon.port)
         self._socket: socket.socket | None = None  # http.client forgets it while it reads a response without a length
         self._response: http.client.HTTPResponse | None = None
-        self._aborted = False
-        _connections.add(self)
+        self.aborted = False
+        _after_forks(self._after_fork)
 
     def request(
         self, method: str, path: str, timeout: float, body: bytes | None = None, accept: str = "application/json"
@@ -618,7 +744,7 @@ class _Connection:
         self._socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         if secured:
             self._socket = daemon.tls.wrap_socket(self._socket, server_hostname=daemon.host, do_handshake_on_connect=False)
-        if self._aborted:
+        if self.aborted:
             raise ConnectionAbortedError("the client is closed")
         if isinstance(self._socket, ssl.SSLSocket):
             self._socket.do_handshake()
@@ -644,7 +770,7 @@ class _Connection:
 
     def abort(self) -> None:
         """Ends the current request at once, and refuses later ones."""
-        self._aborted = True
+        self.aborted = True
         current = self._socket
         if current:
             with contextlib.suppress(OSError):  # it is closed already
@@ -662,898 +788,7 @@ def _ring_path(ring: str) -> str:
     return "/api/v1/rings/" + urllib.parse.quote(ring, safe="")
 
 
-_connections: weakref.WeakSet[_Connection] = weakref.WeakSet()
-
-
-# ---- The circle of tokens: the hashes of keys, and sets of ranges.
-
-CIRCLE = 1 << 32
-
-
-class Ranges:
-    """A part of the circle. `ring.token_of(key) in ranges` asks for a key, and `str(ranges)` is a text that all clients can parse."""
-
-    def __init__(self, ranges: Iterable[tuple[int, int]] = ()):
-        """Takes the first and last token of each range, in any order."""
-        self._bounds: list[int] = []  # ascending; in turn the first token inside, and the first outside
-        for first, last in sorted(ranges):
-            if not 0 <= first <= last < CIRCLE:
-                raise ValueError(f"a range must be ascending and within 0-{CIRCLE - 1}, but one is {first}-{last}")
-            if self._bounds and first <= self._bounds[-1]:
-                self._bounds[-1] = max(self._bounds[-1], last + 1)
-            else:
-                self._bounds += (first, last + 1)
-
-    @staticmethod
-    def parse(text: str) -> Ranges:
-        """Reads what str() has written. Raises ValueError for any other text."""
-        ranges: list[tuple[int, int]] = []
-        for part in text.strip().split(",") if text.strip() else ():
-            found = re.fullmatch("([0-9]{1,10})-([0-9]{1,10})", part)
-            if not found or not (ranges[-1][1] if ranges else -1) < int(found[1]) <= int(found[2]) < CIRCLE:
-                raise ValueError(f"ranges must be ascending and look like 0-99,200-{CIRCLE - 1}, but one is {part[:40]!r}")
-            ranges.append((int(found[1]), int(found[2])))
-        return Ranges(ranges)
-
-    def __contains__(self, token: int) -> bool:
-        if isinstance(token, (str, bytes)):
-            raise TypeError("ranges contain tokens, not keys: use ring.token_of(key)")
-        return bisect_right(self._bounds, token) % 2 == 1
-
-    def __iter__(self) -> Iterator[tuple[int, int]]:
-        """The first and last token of each range, ascending."""
-        return ((first, end - 1) for first, end in zip(self._bounds[::2], self._bounds[1::2]))
-
-    def __sub__(self, other: Ranges) -> Ranges:
-        bounds = sorted({*self._bounds, *other._bounds})
-        return Ranges((first, end - 1) for first, end in zip(bounds, bounds[1:]) if first in self and first not in other)
-
-    def __bool__(self) -> bool:
-        return bool(self._bounds)
-
-    def __eq__(self, other: object) -> bool:
-        return isinstance(other, Ranges) and self._bounds == other._bounds
-
-    def __hash__(self) -> int:
-        return hash(tuple(self._bounds))
-
-    def __str__(self) -> str:
-        return ",".join(f"{first}-{last}" for first, last in self)
-
-    def __repr__(self) -> str:
-        return f"Ranges.parse('{self}')"
-
-
-def _bytes(key: Any) -> bytes:
-    """What is hashed of a key."""
-    if isinstance(key, bytes):
-        return key
-    if hasattr(key, "encode"):  # subclasses and proxies of str
-        return bytes(key.encode())
-    raise TypeError(f"a key must be str or bytes, not {type(key).__name__}: convert it in the same way in all programs")
-
-
-def token(key: str | bytes) -> int:
-    """FNV-1a 32 of a key's UTF-8 bytes. That is wrong for a ring with another key_hash, so use Ring.token_of."""
-    value = 0x811C9DC5
-    for byte in key.encode() if type(key) is str else _bytes(key):
-        value = (value ^ byte) * 0x01000193 & 0xFFFFFFFF
-    return value
-
-
-def _mixed(key: str | bytes) -> int:
-    """FNV-1a 64, the last step of MurmurHash3, and of that the lower 32 bits."""
-    value = 0xCBF29CE484222325
-    for byte in key.encode() if type(key) is str else _bytes(key):
-        value = (value ^ byte) * 0x100000001B3 & 0xFFFFFFFFFFFFFFFF
-    for factor in (0xFF51AFD7ED558CCD, 0xC4CEB9FE1A85EC53):
-        value = (value ^ value >> 33) * factor & 0xFFFFFFFFFFFFFFFF
-    return (value ^ value >> 33) & 0xFFFFFFFF
-
-
-_KEY_HASHES = {"fnv1a": token, "mixed": _mixed}
-_KNOWN_HASHES = "keyHashes=" + ",".join(_KEY_HASHES)  # a daemon refuses rings with other hashes
-
-
-# ---- One view of a ring, and the lookups in it.
-
-# The states that serve an operation, and those that add another instance to the set.
-OPERATIONS = {
-    "live": ({"ACTIVE"}, None),  # every instance that can't serve adds another one
-    "read": ({"ACTIVE", "LEAVING", "PENDING"}, {"PENDING", "JOINING", "LEFT"}),
-    "write": ({"ACTIVE"}, {"LEAVING", "PENDING", "JOINING", "LEFT"}),
-    "write-no-extend": ({"ACTIVE"}, set()),
-    "reporting": ({"ACTIVE", "LEAVING", "PENDING", "JOINING", "LEFT"}, set()),
-}
-
-
-class Instance(NamedTuple):
-    """An entry of a ring. Only these five fields are compared and unpacked."""
-
-    id: str
-    address: str
-    zone: str
-    state: str
-    healthy: bool
-
-    @property
-    def incarnation(self) -> str:
-        """Differs after each restart of the process. Empty in a ring of daemons."""
-        return getattr(self, "_incarnation", "")
-
-    @property
-    def host(self) -> str:
-        """The name of the daemon at which the process has registered. Empty in a ring of daemons."""
-        return getattr(self, "_host", "")
-
-    @property
-    def labels(self) -> Mapping[str, str]:
-        """As the process has registered them. Empty in a ring of daemons."""
-        return MappingProxyType(getattr(self, "_labels", {}))
-
-
-class _Registered(Instance):
-    """An instance of a ring of applications. Released programs unpack five fields, so the others are attributes."""
-
-    _incarnation: str
-    _host: str
-    _labels: dict[str, str]
-    _reason: str  # why it isn't healthy
-
-    def __repr__(self) -> str:
-        return repr(Instance(*self))
-
-
-def _instance(data: Mapping[str, Any]) -> Instance:
-    """Reads an instance of the daemon's stream."""
-    plain = Instance(data["id"], data["address"], data["zone"] or "", data["state"], data["status"] in ("healthy", "suspect"))
-    registration = data.get("registration")
-    if not registration:
-        return plain
-    one = _Registered(*plain)
-    one._incarnation, one._host, one._labels = registration["incarnation"], registration["host"], registration.get("labels") or {}
-    one._reason = data.get("reason") or data["status"]
-    return one
-
-
-class Owners(NamedTuple):
-    """The instances to ask about a key, and how many of them may fail."""
-
-    instances: tuple[Instance, ...]
-    max_errors: int
-
-
-class Move(NamedTuple):
-    """Keys from start to just before end that another instance handles now. The range can contain the end of the circle."""
-
-    start: int
-    end: int
-    before: str | None
-    after: str | None
-
-    @property
-    def share(self) -> float:
-        return ((self.end - self.start - 1) % CIRCLE + 1) / CIRCLE
-
-
-class Ring:
-    """A ring at one moment. It never changes."""
-
-    def __init__(
-        self,
-        instances: dict[str, Instance],
-        tokens: Sequence[int],
-        holders: Sequence[str],
-        replicas: int,
-        zone_aware: bool,
-        key_hash: str = "fnv1a",
-        *,
-        _tokens_by_id: Mapping[str, Sequence[int]] | None = None,
-    ):
-        """tokens are ascending, and holders has the ID of the instance for each of them."""
-        self.instances = instances
-        self.replicas = replicas
-        self.zone_aware = zone_aware
-        self.key_hash = key_hash
-        self.token_of = _KEY_HASHES[key_hash]  # the place of a key on the circle
-        self._tokens = tokens
-        self._ids = holders
-        self._tokens_by_id = _by_id(tokens, holders) if _tokens_by_id is None else _tokens_by_id  # only instances that have tokens
-        healthy = [instances[id] for id in self._tokens_by_id if instances[id].healthy]
-        self._serving = {one.id for one in healthy if one.state == "ACTIVE"}
-        # The instances that can hold keys, each with its group. A key has at most one owner in a group.
-        self._groups: dict[str, object] = {
-            one.id: one.zone if zone_aware and one.zone else (one.id,) for one in healthy if one.state in ("ACTIVE", "JOINING")
-        }
-        self._group_sizes = Counter(self._groups.values())
-        # Results of lookups, by the index of the first token above the key.
-        self._known_owner: dict[int, Instance] = {}
-        self._known_owners: dict[tuple[str, int], Owners] = {}
-        self._known_holders: dict[int, tuple[Instance, ...]] = {}
-
-    def owner(self, key: str | bytes) -> Instance:
-        """The instance that handles the key now."""
-        index = bisect_right(self._tokens, self.token_of(key))
-        known = self._known_owner.get(index)
-        if known is None:
-            self._check_serving()
-            known = self._known_owner[index] = next(self.instances[id] for id in self._clockwise(index) if id in self._serving)
-        return known
-
-    def owners(self, key: str | bytes, operation: str = "live", *, count: int | None = None) -> Owners:
-        """The instances that handle the key now, or those to ask for another operation.
-
-        count asks for that many instead of the ring's replicas: from different zones first, and fewer if the ring has fewer.
-        """
-        index = bisect_right(self._tokens, self.token_of(key))
-        if count is None:
-            return self._known_owners.get((operation, index)) or self._find_owners(index, operation)
-        if operation != "live":
-            raise ValueError(f"count works only with the operation live, not {operation}")
-        if count < 1:
-            raise ValueError(f"count must be at least 1, not {count}")
-        self._check_serving()
-        found = {one.id: one for one in self._walk_live(index, count) if one.state == "ACTIVE"}
-        for id in self._clockwise(index):  # if the zones have run out
-            if len(found) >= min(count, len(self._serving)):
-                break
-            if id in self._serving:
-                found.setdefault(id, self.instances[id])
-        return Owners(tuple(found.values()), len(found) - 1)
-
-    def owners_of(self, key: int, operation: str = "live") -> Owners:
-        """The same for a place on the circle."""
-        index = bisect_right(self._tokens, key)
-        return self._known_owners.get((operation, index)) or self._find_owners(index, operation)
-
-    def holders(self, key: str | bytes) -> tuple[Instance, ...]:
-        """The instances that store the key: its owners, and the JOINING ones that will be owners. May be empty."""
-        index = bisect_right(self._tokens, self.token_of(key))
-        known = self._known_holders.get(index)
-        if known is None:
-            known = self._known_holders[index] = self._walk_live(index, self.replicas)
-        return known
-
-    def ranges(self, id: str) -> Ranges:
-        """The part of the circle of which an instance is a holder. Empty if the ring doesn't have it."""
-        ranges = []
-        for own in self._tokens_by_id[id] if id in self._groups else ():
-            index = self._range_start(id, _index_of(self._tokens, self._ids, own, id))
-            start = self._tokens[index]
-            ranges += [(start, own - 1)] if index >= 0 else [(start, CIRCLE - 1), (0, own - 1)]
-        return Ranges((first, last) for first, last in ranges if first <= last)
-
-    def _range_start(self, id: str, index: int) -> int:
-        """Goes back from a token of an instance, as far as a walk from there would still take the instance. Returns that index."""
-        passed = set()  # the groups that such a walk fills before it gets here
-        while True:
-            index -= 1  # below 0, it continues at the end of the circle
-            other = self._ids[index]
-            if other in self._serving:
-                passed.add(self._groups[other])
-            if other == id or self._groups[id] in passed or len(passed) >= self.replicas:
-                return index
-
-    def _clockwise(self, index: int) -> Iterator[str]:
-        """The instance of each token, once around."""
-        return map(self._ids.__getitem__, range(index - len(self._ids), index))
-
-    def _check_serving(self) -> None:
-        if not self._serving:
-            raise NoOwnersError("0 of 1 needed owners can serve" if self._tokens else "no instance owns keys")
-
-    def _walk_live(self, index: int, replicas: int) -> tuple[Instance, ...]:
-        """Takes healthy ACTIVE instances from different groups, and the healthy JOINING ones that it passes."""
-        found: dict[str, Instance] = {}
-        full_groups: set[object] = set()
-        joining: list[object] = []  # the group of each that was taken
-        left = len(self._groups)  # instances that can still be taken; this ends the walk if there are too few groups
-        for id in self._clockwise(index):
-            if not left or len(full_groups) >= replicas:
-                break
-            group = self._groups.get(id)
-            if group is None or group in full_groups or id in found:
-                continue
-            found[id] = self.instances[id]
-            if id in self._serving:
-                full_groups.add(group)
-                left -= self._group_sizes[group] - joining.count(group)
-            else:
-                joining.append(group)
-                left -= 1
-        return tuple(found.values())
-
-    def _find_owners(self, index: int, operation: str) -> Owners:
-        if operation == "live" or not self._tokens:
-            self._check_serving()
-            fit = tuple(one for one in self._walk_live(index, self.replicas) if one.state == "ACTIVE")
-            owners = Owners(fit, len(fit) - 1)
-        else:
-            owners = self._walk_for_quorum(index, operation)
-        self._known_owners[operation, index] = owners
-        return owners
-
-    def _walk_for_quorum(self, index: int, operation: str) -> Owners:
-        serving, extending = OPERATIONS[operation]
-        found = []
-        seen: set[str] = set()
-        full_zones = set()
-        counted = 0
-        for id in self._clockwise(index):
-            if counted == self.replicas or len(seen) == len(self._tokens_by_id):
-                break
-            if id in seen:
-                continue
-            seen.add(id)
-            instance = self.instances[id]
-            if self.zone_aware and instance.zone in full_zones:
-                continue
-            found.append(instance)
-            if extending and instance.state in extending:
-                continue  # another one takes its place
-            counted += 1
-            if instance.zone:
-                full_zones.add(instance.zone)
-        fit = tuple(one for one in found if one.healthy and one.state in serving)
-        needed = max(self.replicas, len(found)) // 2 + 1
-        if len(fit) < needed:
-            raise NoOwnersError(f"{len(fit)} of {needed} needed owners can serve")
-        return Owners(fit, len(fit) - needed)
-
-    def moves_since(self, before: Ring) -> Iterator[Move]:
-        """The keys that another instance handles than before. Slow in large rings: 1 s for 100,000 tokens."""
-        if before.key_hash != self.key_hash:  # every range has other keys now
-            before = Ring({}, [], [], 1, False)
-        bounds = sorted(set(before._tokens) | set(self._tokens))
-        last = None
-        for i, start in enumerate(bounds):
-            move = Move(start, bounds[(i + 1) % len(bounds)], before._first(start), self._first(start))
-            if last and last.end == move.start and last[2:] == move[2:]:
-                last = last._replace(end=move.end)
-                continue
-            if last and last.before != last.after:
-                yield last
-            last = move
-        if last and last.before != last.after:
-            yield last
-
-    def _first(self, key: int) -> str | None:
-        try:
-            return self.owners_of(key).instances[0].id
-        except NoOwnersError:
-            return None
-
-    def _without(self, id: str) -> Ring:
-        """The view in which that instance is LEAVING."""
-        if id not in self.instances:
-            return self
-        instances = {**self.instances, id: Instance(*self.instances[id])._replace(state="LEAVING")}
-        return Ring(instances, self._tokens, self._ids, self.replicas, self.zone_aware, self.key_hash, _tokens_by_id=self._tokens_by_id)
-
-    def _has_owners(self) -> bool:
-        return bool(self._serving)
-
-    def _has_quorums(self) -> bool:
-        """Counts instead of looking up all keys, so it can deny what lookups would still achieve."""
-        zones = [self.instances[id].zone if self.zone_aware else "" for id in self._serving]
-        serving = zones.count("") + len(set(zones) - {""})
-        return serving > self.replicas // 2 and len(self._tokens_by_id) - len(self._serving) <= (self.replicas - 1) // 2
-
-    def _places_keys_like(self, other: Ring) -> bool:
-        """Whether a hand-over listener can ignore the differences, such as addresses."""
-        of_ring = attrgetter("_tokens_by_id", "replicas", "zone_aware", "key_hash")
-        of_instance = attrgetter("incarnation", "state", "healthy", "zone")
-        return (
-            of_ring(self) == of_ring(other)
-            and self.instances.keys() == other.instances.keys()
-            and all(one is other.instances[id] or of_instance(one) == of_instance(other.instances[id]) for id, one in self.instances.items())
-        )
-
-    def _circle_for(self, tokens_by_id: Mapping[str, Sequence[int]]) -> tuple[Sequence[int], Sequence[str]]:
-        """The ascending tokens of a later view, and their IDs. Loops over the tokens that differ, and copies the rest in slices."""
-        # A list is faster to search while it is small. An array is much faster to copy, and takes a tenth of the memory.
-        tokens: MutableSequence[int] = [] if sum(map(len, tokens_by_id.values())) < 20_000 else array("I")
-        if not self._tokens:
-            pairs = sorted((one, id) for id, own in tokens_by_id.items() for one in own)
-            tokens.extend([pair[0] for pair in pairs])
-            return tokens, [pair[1] for pair in pairs]
-        edits: list[tuple[int, str, bool]] = []  # token, ID, and whether it is added or removed
-        for id in {*self._tokens_by_id, *tokens_by_id}:
-            before, after = self._tokens_by_id.get(id, ()), tokens_by_id.get(id, ())
-            if before is not after and before != after:
-                now = set(after)
-                edits += [(one, id, one in now) for one in now.symmetric_difference(before)]
-        if not edits:
-            return self._tokens, self._ids
-        ids: list[str] = []
-        copied = 0
-        for one, id, added in sorted(edits):
-            index = _index_of(self._tokens, self._ids, one, id)
-            tokens.extend(self._tokens[copied:index])
-            ids += self._ids[copied:index]
-            if added:
-                tokens.append(one)
-                ids.append(id)
-            copied = index if added else index + 1
-        tokens.extend(self._tokens[copied:])
-        ids += self._ids[copied:]
-        return tokens, ids
-
-
-def _index_of(tokens: Sequence[int], ids: Sequence[str], token: int, id: str) -> int:
-    """Where the token of an instance is, or belongs. Equal tokens are ordered by ID."""
-    index = bisect_left(tokens, token)
-    while index < len(tokens) and tokens[index] == token and ids[index] < id:
-        index += 1
-    return index
-
-
-def _by_id(tokens: Iterable[int], ids: Iterable[str]) -> dict[str, list[int]]:
-    result: dict[str, list[int]] = {}
-    for one, id in zip(tokens, ids):
-        result.setdefault(id, []).append(one)
-    return result
-
-
-# ---- Calls a program's listener when the keys that it holds change.
-
-class Handover:
-    """A change of the ring, as the listener on_handover gets it.
-
-    The listener fetches the gained ranges from the peers, sends lost keys to their holders, and deletes those that are still lost.
-    If it raises, it is called again with the latest view, and gains everything since the last call that it finished.
-    """
-
-    def __init__(self, client: RingClient, ring: Ring, gained: Ranges):
-        self.ring = ring  # the view of this change
-        self.gained = gained  # what this instance holds in that view, and didn't in the last one that the listener finished
-        self.peers = tuple(one for one in ring.instances.values() if one.healthy and one.id != client.self_id)
-        self._client = client
-
-    def lost(self, key: str | bytes) -> bool:
-        """Whether this instance doesn't hold the key, by the latest view. Ask again just before you delete."""
-        return not any(map(self._client._is_self, self.holders(key)))
-
-    def holders(self, key: str | bytes) -> tuple[Instance, ...]:
-        """The instances that store the key, by the latest view."""
-        return self._client.holders(key)
-
-
-class _Listener:
-    """Calls on_handover in a thread of its own, until it has finished the client's latest view. The client's lock guards all fields."""
-
-    def __init__(self, client: RingClient, on_handover: _Function, delay: float):
-        self.function = on_handover
-        self.finished = Ring({}, [], [], 1, False)  # the view of the last call that returned
-        self.failure = ""  # of the last call
-        self.stopped = False
-        self.thread = threading.Thread(target=self._run, args=(delay,), name="ring-handover-" + client._name, daemon=True)
-        self._client = client
-        self._finished_changes = 0  # the client's number of changes at that view
-
-    def is_due(self) -> bool:
-        return not self.stopped and self._finished_changes != self._client._changes and self._client._knows_self()
-
-    def progress(self) -> str:
-        """What renewals tell the daemon, which waits for "done" when its host is drained."""
-        client = self._client
-        with client._changed:
-            own = client._self_in(self.finished)
-            # A listener keeps the keys that have no holder, so it is only done if another instance serves.
-            if self._finished_changes == client._changes and own and not own.healthy and self.finished._has_owners():
-                return "done"
-            return "failing" if self.failure else "pending"
-
-    def _run(self, delay: float) -> None:
-        client = self._client
-        held = Ranges()  # in the finished view
-        while True:
-            with client._changed:
-                client._changed.wait_for(lambda: self.stopped, delay)
-                client._changed.wait_for(lambda: self.stopped or self.is_due())
-                if self.stopped:
-                    return
-                view, changes, id = client._sent, client._changes, client.self_id
-            holds = view.ranges(id)
-            call = _Call(self.function, Handover(client, view, holds - held if view.key_hash == self.finished.key_hash else holds))
-            call.begin()
-            while not call.wait(0.1):
-                if self.stopped:
-                    call.cancel()
-            if call.cancelled:
-                return
-            error = call.failure()
-            if not error:
-                failure, delay = "", 0
-            else:
-                failure, delay = "the hand-over listener has failed: " + _describe(error), min(2, delay * 2) if self.failure else 0.1
-                if failure != self.failure:
-                    # Peers that refuse or are away are usual during a deploy, so those errors get no traceback.
-                    usual = isinstance(error, (OSError, NotOwnerError))
-                    _logger.warning("Ring %s: %s. It will be called again", client._name, failure, exc_info=None if usual else error)
-            with client._changed:
-                self.failure = failure
-                if not failure:
-                    self.finished, self._finished_changes, held = view, changes, holds
-                client._report(client._view_problem)
-
-
-# ---- The rule that keeps an older view in use while daemons restart.
-
-_MAX_KEPT = 30  # seconds with a connection for which an older ring stays in use
-
-
-class _Usable:
-    """A usable view, and when the daemon last confirmed it."""
-
-    def __init__(self, ring: Ring, confirmed: float):
-        self.ring = ring
-        self.confirmed = confirmed
-        self.needed = False  # whether a lookup for a quorum had to use it
-
-
-class _Keeper:
-    """Keeps the last usable view while daemons stop and start: docs/clients.md, "While daemons restart"."""
-
-    def __init__(self, is_usable: Callable[[Ring], bool]):
-        self._is_usable = is_usable
-        self._last: _Usable | None = None  # None before the first, and once it is given up
-        self._keeping = False  # a later view than the last usable one has arrived
-        self._kept = 0.0  # seconds with a connection since that view
-        self._heard = 0.0
-
-    def update(self, view: Ring, failing: set[str], first: bool, now: float) -> _Usable | None:
-        """Takes the daemon's view, which may be the first of a connection. Returns the older view that is kept."""
-        if self._is_usable(view):
-            self._last, self._keeping, self._kept = _Usable(view, now), False, 0.0
-        elif self._last:
-            if self._keeping and not first:
-                self._kept += now - self._heard
-            # After a start, checks fail until their first result.
-            self._keeping = self._keeping or first or not failing & self._last.ring._serving
-            if not self._keeping or self._kept >= _MAX_KEPT:
-                self._last = None
-        self._heard = now
-        return self._last if self._keeping else None
-
-
-# ---- Follows a ring through a daemon's event stream, also in a forked child.
-
-_MAX_SILENCE = 10  # seconds between a daemon's signs of life
-_NO_OWNERS = "no instance can serve; using the last usable ring"
-_NO_QUORUM = "too few instances for a quorum; using the last usable ring"
-
-
-class RingClient:
-    """Follows a ring in a thread of its own. While daemons restart or can't be reached, lookups continue with the last usable view.
-
-    In a forked child it follows the ring again, but on_handover runs only in the parent.
-    """
-
-    def __init__(
-        self,
-        ring: str = "default",
-        urls: Sequence[str] = (),
-        token: str = "",
-        ca_file: str | None = None,
-        on_change: Callable[[Ring, Ring], object] | None = None,
-        on_handover: Callable[[Handover], object] | None = None,
-    ):
-        """The first of urls is the daemon of this host; others are used while it can't be reached.
-
-        Without urls, token or ca_file it finds them as the commands do. on_change gets the view before and after each change, and
-        delays the next one. on_handover has a thread of its own, and works for the instance of this host's daemon.
-        If they are async, they run on the loop in which the client is created, or on the library's if there is none.
-        """
-        _check_listener("on_handover", on_handover)
-        daemons = [_Daemon(url, token, ca_file) for url in ([urls] if isinstance(urls, str) else urls or [""])]
-        self._set_up(ring, daemons, threading.Condition(), on_change)
-        self._start(_Function(on_handover, _running_loop()) if on_handover else None, 0)
-
-    def _set_up(
-        self, ring: str, daemons: Sequence[_Daemon], changed: threading.Condition, on_change: Callable[[Ring, Ring], object] | None
-    ) -> None:
-        """Has no daemons if a FakeRing provides the views."""
-        _check_listener("on_change", on_change)
-        self.ring = Ring({}, [], [], 1, False)
-        self.self_id = ""  # the instance of the first daemon, so of this host; or that of the registration
-        self.leader: tuple[str, int] | None = None  # id and epoch
-        self.problem = "no daemon has answered yet"  # or why lookups use an older view, or the listener fails; otherwise empty
-        self._name = ring
-        self._daemons = daemons
-        self._on_change = _Function(on_change, _running_loop()) if on_change else None
-        self._announcement: _Call | None = None  # the latest call of on_change
-        self._changed = changed  # the lock for changes of all fields; notified after each
-        self._sent = self.ring  # the daemon's view
-        self._has_view = False
-        self._first_has_answered = False
-        self._changes = 0  # how often the daemon's view has changed in a way that matters for a hand-over
-        self._failing: set[str] = set()  # its ACTIVE instances whose check fails
-        self._owners_keeper = _Keeper(Ring._has_owners)
-        self._quorums_keeper = _Keeper(Ring._has_quorums)
-        self._for_quorums: _Usable | None = None
-        self._view_problem = self.problem
-        self._confirmed = time.monotonic()  # the view in use, which may be a kept one
-        self._restart_grace = 0.0
-        self._fresh_until = -math.inf  # until then, the daemon's view is young enough for is_mine and holds
-        self._incarnation = ""  # of the registration that this client belongs to, if any
-        self._valid_until = math.inf  # of that registration
-        self._before_asking: Callable[[], None] | None = None  # set if that registration is shared
-        self._forked = False
-        self._closed = False
-        self._listener: _Listener | None = None
-        self._follower: threading.Thread | None = None
-        self._stream: _Connection | None = None
-
-    def _start(self, on_handover: _Function | None, delay: float) -> None:
-        if on_handover:
-            self._listener = _Listener(self, on_handover, delay)
-            self._listener.thread.start()
-        _clients.add(self)
-        if self._daemons:
-            self._follower = threading.Thread(target=self._follow, name="ring-client-" + self._name, daemon=True)
-            self._follower.start()
-
-    def wait(self, seconds: float) -> None:
-        """Waits until an instance serves, so that lookups work. Raises TimeoutError only if no view has arrived in that time."""
-        with self._changed:
-            self._changed.wait_for(lambda: self.ring._has_owners() or self._closed, seconds)
-            if not self._has_view:
-                raise TimeoutError(f"ring {self._name} isn't known: {self.problem}")
-
-    async def wait_async(self, seconds: float) -> None:
-        """Like wait(), without blocking the event loop."""
-        await _in_thread(lambda: self.wait(seconds))
-
-    def owner(self, key: str | bytes) -> Instance:
-        """The instance that handles the key now."""
-        return self.ring.owner(key)
-
-    def owners(self, key: str | bytes, operation: str = "live", *, count: int | None = None) -> Owners:
-        """The instances that handle the key now, or those to ask for another operation. count is as in Ring.owners.
-
-        Unlike a lookup in self.ring, this one uses an older view if the key has no quorum while daemons restart.
-        """
-        ring = self.ring
-        try:
-            return ring.owners_of(ring.token_of(key), operation) if count is None else ring.owners(key, operation, count=count)
-        except NoOwnersError:
-            if operation == "live":
-                raise
-        with self._changed:
-            try:
-                return self.ring.owners(key, operation)  # it may have changed since
-            except NoOwnersError:
-                older = self._for_quorums
-                if not older:
-                    raise
-            older.needed = True
-            self._report(self._view_problem or _NO_QUORUM)
-        return older.ring.owners(key, operation)
-
-    def holders(self, key: str | bytes) -> tuple[Instance, ...]:
-        """The instances that store the key, by the daemon's latest view. Write to all of them. May be empty."""
-        return self._sent.holders(key)
-
-    def is_mine(self, key: str | bytes) -> bool:
-        """Whether the own instance handles the key. False once the daemon has been silent for its restart_grace and 10 s."""
-        current = self._is_current()
-        try:
-            return self._is_self(self._sent.owner(key)) and current
-        except NoOwnersError:
-            return False
-
-    def holds(self, key: str | bytes) -> bool:
-        """Whether the own instance is among the holders of the key. Turns false like is_mine."""
-        current = self._is_current()
-        return any(map(self._is_self, self._sent.holders(key))) and current
-
-    def age(self) -> float:
-        """How many seconds ago the daemon confirmed the view; at most 10 while there is no problem."""
-        if not self._daemons:
-            return 0.0
-        older = self._for_quorums
-        return time.monotonic() - (older.confirmed if older and older.needed else self._confirmed)
-
-    def close(self) -> None:
-        """Stops following. Lookups continue with the last view, but is_mine and holds are false."""
-        with self._changed:
-            self._closed, self._fresh_until = True, -math.inf
-            if self._listener:
-                self._listener.stopped = True
-            if self._stream:
-                self._stream.abort()
-            self._report("the client is closed")
-
-    def _is_current(self) -> bool:
-        """Call it before reading the view, so that an old view is never judged by the age of a newer one."""
-        self._check_not_forked()
-        if self._before_asking:
-            self._before_asking()
-        now = time.monotonic()
-        return now < self._fresh_until and now < self._valid_until
-
-    def _check_not_forked(self) -> None:
-        if self._forked and self._incarnation:
-            raise RegistrationError(f"{self.self_id} is the registration of the parent process: call register() after the fork, or with shared=True")
-
-    def _is_self(self, instance: Instance) -> bool:
-        return instance.id == self.self_id and self._incarnation in ("", instance.incarnation)
-
-    def _self_in(self, view: Ring) -> Instance | None:
-        instance = view.instances.get(self.self_id)
-        return instance if instance and self._is_self(instance) else None
-
-    def _knows_self(self) -> bool:
-        """Whether a listener can rely on the daemon's view. Otherwise it would take all keys for lost."""
-        return self._self_in(self._sent) is not None if self._incarnation else self._first_has_answered
-
-    def _report(self, view_problem: str) -> None:
-        """Updates problem, and wakes all that wait for a change. The caller has the lock."""
-        self._view_problem = view_problem
-        self.problem = view_problem or (self._listener.failure if self._listener else "")
-        self._changed.notify_all()
-
-    def _after_fork(self) -> None:
-        """A child has only the thread that forked, and locks may be held by threads that it doesn't have."""
-        self._changed = threading.Condition()
-        self._forked, self._stream, self._announcement = True, None, None
-        if self._listener:
-            self._listener.stopped, self._listener = True, None
-        if self._follower is threading.current_thread():
-            self._on_change = None  # it would fork again in each child, without end
-        if not self._closed:
-            self.problem = self._view_problem
-            self._start(None, 0)
-
-    def _follow(self) -> None:
-        pause = 0.1
-        longest_pause = 0.3 if self._incarnation else 2.0
-        while not self._closed and self._follower is threading.current_thread():
-            if any(self._follow_one(daemon) for daemon in self._daemons):
-                pause = 0.1
-            with self._changed:
-                self._changed.wait_for(lambda: self._closed, pause * random.uniform(0.5, 1.5))
-            pause = min(longest_pause, pause * 2)
-
-    def _follow_one(self, daemon: _Daemon) -> bool:
-        """Follows a daemon until the connection ends; returns whether it has sent the ring."""
-        with self._changed:
-            if self._closed:
-                return False
-            stream = self._stream = _Connection(daemon)
-        first, answered, event = daemon is self._daemons[0], False, ""
-        try:
-            path = f"{_ring_path(self._name)}?tokens=true&{_KNOWN_HASHES}"
-            response = stream.request("GET", path, 2.5 * _MAX_SILENCE, accept="text/event-stream")
-            tried = time.monotonic()
-            with stream.failing_as_request():
-                for line in response:
-                    if answered and not first and time.monotonic() - tried > 5:
-                        if self._first_answers():
-                            return True
-                        tried = time.monotonic()
-                    before = self.ring
-                    if line.startswith(b"event: "):
-                        event = line[7:].decode().strip()
-                    elif line.startswith(b"data: ") and event in ("ring", "change"):
-                        self._receive(event, json.loads(line[6:]), first)
-                        answered = True
-                        self._announce(before)
-                    elif line.startswith(b":") and answered:
-                        self._choose_view(False)  # confirms the view, or ends the time for which an older one is kept
-                        if self.ring is not before:
-                            self._announce(before)
-            problem = f"{daemon.url}: the daemon has closed the connection"
-        except _RequestError as error:
-            problem = str(error)
-        finally:
-            stream.close()
-        with self._changed:
-            if not self._closed:
-                self._report(problem)
-        return answered
-
-    def _first_answers(self) -> bool:
-        """Asks for the stream, because a daemon that is starting refuses only that."""
-        try:
-            with contextlib.closing(_Connection(self._daemons[0])) as connection:
-                connection.request("GET", f"{_ring_path(self._name)}?{_KNOWN_HASHES}", 2, accept="text/event-stream")
-        except _RequestError:
-            return False
-        return True
-
-    def _receive(self, event: str, data: Mapping[str, Any], first: bool) -> None:
-        """Takes an event of the stream. first is whether it comes from the daemon of this host."""
-        before = self._sent
-        whole = event == "ring"
-        key_hash = data.get("keyHash", "fnv1a") if whole else before.key_hash  # older daemons don't name it
-        if key_hash not in _KEY_HASHES:
-            raise ValueError(f"the ring has key_hash {key_hash}, which this client doesn't know: upgrade it")
-        instances = {} if whole else dict(before.instances)
-        tokens_by_id = {} if whole else dict(before._tokens_by_id)
-        failing = set() if whole else set(self._failing)
-        for gone in () if whole else data["removed"]:
-            del instances[gone]
-            failing.discard(gone)
-            tokens_by_id.pop(gone, None)
-        for one in data["instances"]:
-            id = one["id"]
-            instances[id] = _instance(one)
-            failing.discard(id)
-            if one["state"] == "ACTIVE" and one["status"] == "failing":
-                failing.add(id)
-            if one.get("tokens"):
-                tokens_by_id[id] = array("I", one["tokens"])
-            elif "tokens" in one:  # otherwise they are the same as before
-                tokens_by_id.pop(id, None)
-        tokens, ids = before._circle_for(tokens_by_id)
-        replicas = data["replicationFactor"] if whole else before.replicas
-        zone_aware = data["zoneAware"] if whole else before.zone_aware
-        view = Ring(instances, tokens, ids, replicas, zone_aware, key_hash, _tokens_by_id=tokens_by_id)
-        self_id = data["selfId"] if whole and first and not self._incarnation else self.self_id
-        leader = (data["leaderId"], data["epoch"]) if data["leaderId"] else None
-        with self._changed:
-            if self._closed:
-                return
-            if not self._has_view or self_id != self.self_id or not view._places_keys_like(before):
-                self._changes += 1
-            if whole:
-                self._restart_grace = data.get("restartGraceMillis", 5000) / 1000  # older daemons don't name it
-            self._sent, self._failing, self.self_id, self.leader = view, failing, self_id, leader
-            self._has_view = True
-            self._first_has_answered |= first
-            self._choose_view(whole)
-
-    def _choose_view(self, first_of_connection: bool) -> None:
-        with self._changed:
-            if self._closed:
-                return
-            now = time.monotonic()
-            kept = self._owners_keeper.update(self._sent, self._failing, first_of_connection, now)
-            older = self._quorums_keeper.update(self._sent, self._failing, first_of_connection, now)
-            self.ring, self._confirmed = (kept.ring, kept.confirmed) if kept else (self._sent, now)
-            self._for_quorums = older = older if older and older.ring.key_hash == self.ring.key_hash else None
-            self._fresh_until = now + self._restart_grace + _MAX_SILENCE
-            self._report(_NO_OWNERS if kept else _NO_QUORUM if older and older.needed else "")
-
-    def _announce(self, before: Ring) -> None:
-        if not self._on_change or self._closed:
-            return
-        call = _Call(self._on_change, before, self.ring)
-        call.ended.add_done_callback(lambda _: self._log_failure(call.failure()))
-        previous, self._announcement = self._announcement, call
-        if previous and self._on_change.uses_loop:
-            previous.ended.add_done_callback(lambda _: call.begin())
-        else:
-            call.begin()
-        while not _running_loop() and not call.wait(0.1):  # a test that changes a FakeRing in a coroutine can't wait here
-            if self._closed:
-                call.cancel()
-
-    def _log_failure(self, error: BaseException | None) -> None:
-        if error:
-            _logger.error("on_change of ring %s has failed", self._name, exc_info=error)
-
-
-_clients: weakref.WeakSet[RingClient] = weakref.WeakSet()
-
-
-def _after_fork() -> None:
-    for connection in list(_connections):
-        connection._after_fork()
-    for client in list(_clients):
-        client._after_fork()
-
-
-if hasattr(os, "register_at_fork"):  # Windows has no fork
-    os.register_at_fork(after_in_child=_after_fork)
-
-
 # ---- Lets the daemon notice that this process has ended, so that its work moves at once (docs/pool-protocol.md).
-
-_fork_mark = object()  # replaced before each fork
-
 
 class _ProofConnection:
     """A worker's connection to its daemon's Unix socket. The mode is "always", "configured", or empty for none. One thread uses it.
@@ -1566,7 +801,7 @@ class _ProofConnection:
         self.mode = mode if sys.platform == "linux" else ""
         self.key = ""  # empty without a connection
         self._descriptor = -1
-        self._fork_mark = _fork_mark
+        self._process = _Process()
 
     def offered(self, path: str) -> None:
         """Connects to the socket that an answer has named. If that fails, as on another host, the lease decides."""
@@ -1575,7 +810,7 @@ class _ProofConnection:
             return
         self._discard()
         with contextlib.suppress(OSError, ValueError), socket.socket(socket.AF_UNIX) as opened:
-            if self._fork_mark is not _fork_mark:  # that fork lacks this socket, and may still work when this process has died
+            if self._process.has_forked():  # that fork lacks this socket, and may still work when this process has died
                 self.mode = ""
                 return
             opened.settimeout(0.5)
@@ -1608,15 +843,6 @@ class _ProofConnection:
             self.key = ""
             with contextlib.suppress(OSError):  # the program has closed all descriptors
                 os.close(self._descriptor)
-
-
-def _note_fork() -> None:
-    global _fork_mark
-    _fork_mark = object()
-
-
-if hasattr(os, "register_at_fork"):  # Windows has no fork
-    os.register_at_fork(before=_note_fork)
 
 
 # ---- The rules of a pool's worker, without threads, clocks or requests.
@@ -1890,7 +1116,7 @@ class _HttpPoolLink:
         self._digest = ""  # of that answer; empty if the daemon is older
 
     def prepare(self) -> None:
-        if self._connection._aborted:
+        if self._connection.aborted:
             self._connection.close()
             self._connection = _Connection(self._daemon)
 
@@ -2016,10 +1242,10 @@ class _HttpTurn:
     def take(self, call: _Call) -> bool:
         if not self._begin(call):
             return False
-        ended = threading.Event()
+        ended, process = threading.Event(), _Process()
         outcome = {"exit_code": "0"}
         try:
-            threading.Thread(target=self._renew, args=(ended,), name="job-renewal-" + self._name, daemon=True).start()
+            _spawn("job-renewal-" + self._name, lambda: self._renew(ended))
             if call.cancelled:
                 raise asyncio.CancelledError
             call.run()
@@ -2028,8 +1254,9 @@ class _HttpTurn:
             outcome = {"exit_code": "1", "reason": " ".join(_describe(error).split())[:120], "stderr": stderr}
             raise
         finally:
-            ended.set()
-            self._end(call, outcome)
+            if process.is_current():  # the end of a forked child isn't that of the run
+                ended.set()
+                self._end(call, outcome)
         return True
 
     def _begin(self, call: _Call) -> bool:
@@ -2146,6 +1373,9 @@ class FakeJobs:
 
 # ---- What a worker's or a leader's function gets: the permission to work, while a lease lasts.
 
+_ItemType = TypeVar("_ItemType", bound="Item")
+
+
 def _lease_clock() -> float:
     """Seconds on a monotonic clock. On Linux it goes on while the host is suspended, as the leader's clock does."""
     return time.clock_gettime(time.CLOCK_BOOTTIME) if sys.platform == "linux" else time.monotonic()
@@ -2154,62 +1384,85 @@ def _lease_clock() -> float:
 class Item:
     """An item of a pool, as one call of the worker's function gets it. Any thread may use it."""
 
-    def __init__(self, name: str, epoch: int, lease_end: Callable[[], float], data: str = ""):
+    def __init__(self, name: str, epoch: int, lease_end: Callable[[], float], data: str = "", *, _stop: _StopRequest | None = None):
         self.name = name
         self.epoch = epoch  # higher with each grant; give it to your storage, so that it can refuse a former worker
         self.data = data  # from the pool's list, or empty; a row of a table is a JSON object; changed data comes with a new grant
         self._lease_end = lease_end
-        self._stopped = threading.Event()
-        self._process = os.getpid()
-        self._call: _Call | None = None  # that works on it
-        self._sleepers: set[asyncio.Future[None]] = set()  # one for each coroutine in wait(); only the call's loop uses them
+        self._stop = _stop or _StopRequest()
+        self._process = _Process()
 
     def __repr__(self) -> str:
         return f"{type(self).__name__}({_masked(self.name)!r}, epoch={self.epoch})"
 
     def held(self) -> bool:
         """Whether the work may go on. Once it is false, it stays false. It is false in a forked child."""
-        if os.getpid() != self._process:
+        if not self._process.is_current():
             return False
         if _lease_clock() >= self._lease_end():  # after a freeze, the worker's threads may not have run yet
-            self._stopped.set()
-        return not self._stopped.is_set()
+            self._stop.event.set()
+        return not self._stop.event.is_set()
 
     def wait(self, seconds: float) -> Any:
         """Sleeps, but only while the item is held. Returns held(). In an async function, await it."""
         loop = _running_loop()
-        if loop and self._call and self._call.loop is loop:
-            return _MustAwait("wait", self._sleep(loop, seconds))
+        if loop and self._stop.is_task_of(loop):
+            return _MustAwait("wait", self._sleep(seconds))
         if self.held():
-            self._stopped.wait(min(seconds, threading.TIMEOUT_MAX))
+            self._stop.event.wait(min(seconds, threading.TIMEOUT_MAX))
         return self.held()
 
-    async def _sleep(self, loop: asyncio.AbstractEventLoop, seconds: float) -> bool:
-        woken = loop.create_future()
+    async def _sleep(self, seconds: float) -> bool:
+        # It always suspends, so that a loop which ignores the result can still be cancelled.
+        await self._stop.sleep(min(seconds, threading.TIMEOUT_MAX) if self.held() else 0)
+        return self.held()
+
+
+class Term(Item):
+    """The time for which a process leads, as the leader's function gets it. Its name is that of the election."""
+
+
+class _StopRequest:
+    """Tells the work on an item to stop, be it a thread or a task."""
+
+    def __init__(self) -> None:
+        self.event = threading.Event()
+        self.call: _Call | None = None  # that works on the item
+        self._sleepers: set[asyncio.Future[None]] = set()  # one for each coroutine in sleep(); only the call's loop uses them
+
+    def is_task_of(self, loop: asyncio.AbstractEventLoop) -> bool:
+        return self.call is not None and self.call.loop is loop
+
+    async def sleep(self, seconds: float) -> None:
+        woken = asyncio.get_running_loop().create_future()
         self._sleepers.add(woken)
         try:
-            # It always suspends, so that a loop which ignores the result can still be cancelled.
-            await asyncio.wait([woken], timeout=min(seconds, threading.TIMEOUT_MAX) if self.held() else 0)
+            await asyncio.wait([woken], timeout=seconds)
         finally:
             self._sleepers.discard(woken)
-        return self.held()
 
-    def _stop(self) -> None:
+    def send(self) -> None:
         """Makes held() false, and cancels the call if it is a coroutine."""
-        self._stopped.set()
-        if self._call:
-            self._call.cancel()
-            if self._call.loop:
+        self.event.set()
+        if self.call:
+            self.call.cancel()
+            if self.call.loop:
                 with contextlib.suppress(RuntimeError):  # the loop is closed
-                    self._call.loop.call_soon_threadsafe(self._wake_sleepers)
+                    self.call.loop.call_soon_threadsafe(self._wake_sleepers)
 
     def _wake_sleepers(self) -> None:
         while self._sleepers:
             self._sleepers.pop().set_result(None)
 
 
-class Term(Item):
-    """The time for which a process leads, as the leader's function gets it. Its name is that of the election."""
+class _Grant(Generic[_ItemType]):
+    """An item or term, and the call that works on it."""
+
+    def __init__(self, kind: type[_ItemType], function: _Function, name: str, epoch: int, lease_end: Callable[[], float], data: str = ""):
+        stop = _StopRequest()
+        self.item: _ItemType = kind(name, epoch, lease_end, data, _stop=stop)
+        self.call = stop.call = _Call(function, self.item)
+        self.stop = stop.send
 
 
 # ---- A pool and an election without daemons, for unit tests.
@@ -2219,32 +1472,33 @@ class _FakeGrants:
 
     def __init__(self, function: Callable[..., object]):
         _check_function("function", function)
-        self.epochs = itertools.count(1)
-        self.calls: dict[str, tuple[Item, _Call]] = {}
+        self.granted: dict[str, _Grant[Any]] = {}
+        self._epochs = itertools.count(1)
         self._function = function
 
-    def start(self, item: Item) -> None:
-        call = item._call = _Call(_Function(self._function, _running_loop()), item)
-        call.always_begins = True  # so that a test which revokes at once sees the same each time
-        call.ended.add_done_callback(lambda _: item._stop())
-        self.calls[item.name] = item, call
-        call.start("pool-fake-" + _masked(item.name))
+    def start(self, kind: type[_ItemType], name: str, data: str = "") -> _ItemType:
+        grant = _Grant(kind, _Function(self._function, _running_loop()), name, next(self._epochs), lambda: math.inf, data)
+        grant.call.always_begins = True  # so that a test which revokes at once sees the same each time
+        grant.call.ended.add_done_callback(lambda _: grant.stop())
+        self.granted[name] = grant
+        grant.call.start("pool-fake-" + _masked(name))
+        return grant.item
 
     def wait(self, name: str, timeout: float, method: str) -> None:
-        call, deadline = self.calls[name][1], time.monotonic() + timeout
+        call, deadline = self.granted[name].call, time.monotonic() + timeout
         while not call.wait(0):
             call.function.check_may_block(method)
             if not call.wait(min(0.05, timeout)) and time.monotonic() >= deadline:
                 raise TimeoutError(f"the work on {_masked(name)} still runs after {timeout:g} s: it must return once held() is false")
-        del self.calls[name]
+        del self.granted[name]
         error = call.failure()
         if error:
             raise error
 
     def close(self) -> None:
         with contextlib.ExitStack() as waits:
-            for name, (item, _) in list(self.calls.items()):
-                item._stop()
+            for name, grant in list(self.granted.items()):
+                grant.stop()
                 waits.callback(self.wait, name, 60.0, "close")
 
 
@@ -2276,15 +1530,13 @@ class FakePool:
     def grant(self, name: str, data: str = "") -> Item:
         """Starts the function for an item. Each grant has a higher epoch."""
         _check_name("name", name)
-        if name in self._grants.calls:
+        if name in self._grants.granted:
             raise ValueError(f"{_masked(name)!r} is granted already: revoke it first")
-        item = Item(name, next(self._grants.epochs), lambda: math.inf, data)
-        self._grants.start(item)
-        return item
+        return self._grants.start(Item, name, data)
 
     def revoke(self, name: str, timeout: float = 60.0) -> None:
         """Makes held() false, cancels a task, and then does what wait() does."""
-        self._find(name)._stop()
+        self._find(name).stop()
         self._grants.wait(name, timeout, "revoke")
 
     def wait(self, name: str, timeout: float = 60.0) -> None:
@@ -2305,10 +1557,10 @@ class FakePool:
     async def close_async(self) -> None:
         await _in_thread(self.close)
 
-    def _find(self, name: str) -> Item:
-        if name not in self._grants.calls:
+    def _find(self, name: str) -> _Grant[Item]:
+        if name not in self._grants.granted:
             raise ValueError(f"{_masked(name)!r} isn't granted: call grant() first")
-        return self._grants.calls[name][0]
+        return self._grants.granted[name]
 
 
 class FakeElection:
@@ -2340,17 +1592,15 @@ class FakeElection:
 
     def elect(self) -> Term:
         """Starts the function. Each term has a higher epoch."""
-        if self._grants.calls:
+        if self._grants.granted:
             raise ValueError("it is elected already: call depose() first")
-        term = Term(self._name, next(self._grants.epochs), lambda: math.inf)
-        self._grants.start(term)
-        return term
+        return self._grants.start(Term, self._name)
 
     def depose(self, timeout: float = 60.0) -> None:
         """Ends the term, waits until the function has returned, and raises what it has raised. Raises TimeoutError if it still runs."""
-        if not self._grants.calls:
+        if not self._grants.granted:
             raise ValueError("it isn't elected: call elect() first")
-        self._grants.calls[self._name][0]._stop()
+        self._grants.granted[self._name].stop()
         self._grants.wait(self._name, timeout, "depose")
 
     def close(self) -> None:
@@ -2442,6 +1692,879 @@ class _FakeCandidate:
             self._election.release(self, stays=False)
 
 
+# ---- The circle of tokens: the hashes of keys, and sets of ranges.
+
+CIRCLE = 1 << 32
+
+
+class Ranges:
+    """A part of the circle. `ring.token_of(key) in ranges` asks for a key, and `str(ranges)` is a text that all clients can parse."""
+
+    def __init__(self, ranges: Iterable[tuple[int, int]] = ()):
+        """Takes the first and last token of each range, in any order."""
+        self._bounds: list[int] = []  # ascending; in turn the first token inside, and the first outside
+        for first, last in sorted(ranges):
+            if not 0 <= first <= last < CIRCLE:
+                raise ValueError(f"a range must be ascending and within 0-{CIRCLE - 1}, but one is {first}-{last}")
+            if self._bounds and first <= self._bounds[-1]:
+                self._bounds[-1] = max(self._bounds[-1], last + 1)
+            else:
+                self._bounds += (first, last + 1)
+
+    @staticmethod
+    def parse(text: str) -> Ranges:
+        """Reads what str() has written. Raises ValueError for any other text."""
+        ranges: list[tuple[int, int]] = []
+        for part in text.strip().split(",") if text.strip() else ():
+            found = re.fullmatch("([0-9]{1,10})-([0-9]{1,10})", part)
+            if not found or not (ranges[-1][1] if ranges else -1) < int(found[1]) <= int(found[2]) < CIRCLE:
+                raise ValueError(f"ranges must be ascending and look like 0-99,200-{CIRCLE - 1}, but one is {part[:40]!r}")
+            ranges.append((int(found[1]), int(found[2])))
+        return Ranges(ranges)
+
+    def __contains__(self, token: int) -> bool:
+        if isinstance(token, (str, bytes)):
+            raise TypeError("ranges contain tokens, not keys: use ring.token_of(key)")
+        return bisect_right(self._bounds, token) % 2 == 1
+
+    def __iter__(self) -> Iterator[tuple[int, int]]:
+        """The first and last token of each range, ascending."""
+        return ((first, end - 1) for first, end in zip(self._bounds[::2], self._bounds[1::2]))
+
+    def __sub__(self, other: Ranges) -> Ranges:
+        bounds = sorted({*self._bounds, *other._bounds})
+        return Ranges((first, end - 1) for first, end in zip(bounds, bounds[1:]) if first in self and first not in other)
+
+    def __bool__(self) -> bool:
+        return bool(self._bounds)
+
+    def __eq__(self, other: object) -> bool:
+        return isinstance(other, Ranges) and self._bounds == other._bounds
+
+    def __hash__(self) -> int:
+        return hash(tuple(self._bounds))
+
+    def __str__(self) -> str:
+        return ",".join(f"{first}-{last}" for first, last in self)
+
+    def __repr__(self) -> str:
+        return f"Ranges.parse('{self}')"
+
+
+def _bytes(key: Any) -> bytes:
+    """What is hashed of a key."""
+    if isinstance(key, bytes):
+        return key
+    if hasattr(key, "encode"):  # subclasses and proxies of str
+        return bytes(key.encode())
+    raise TypeError(f"a key must be str or bytes, not {type(key).__name__}: convert it in the same way in all programs")
+
+
+def token(key: str | bytes) -> int:
+    """FNV-1a 32 of a key's UTF-8 bytes. That is wrong for a ring with another key_hash, so use Ring.token_of."""
+    value = 0x811C9DC5
+    for byte in key.encode() if type(key) is str else _bytes(key):
+        value = (value ^ byte) * 0x01000193 & 0xFFFFFFFF
+    return value
+
+
+def _mixed(key: str | bytes) -> int:
+    """FNV-1a 64, the last step of MurmurHash3, and of that the lower 32 bits."""
+    value = 0xCBF29CE484222325
+    for byte in key.encode() if type(key) is str else _bytes(key):
+        value = (value ^ byte) * 0x100000001B3 & 0xFFFFFFFFFFFFFFFF
+    for factor in (0xFF51AFD7ED558CCD, 0xC4CEB9FE1A85EC53):
+        value = (value ^ value >> 33) * factor & 0xFFFFFFFFFFFFFFFF
+    return (value ^ value >> 33) & 0xFFFFFFFF
+
+
+_KEY_HASHES = {"fnv1a": token, "mixed": _mixed}
+_KNOWN_HASHES = "keyHashes=" + ",".join(_KEY_HASHES)  # a daemon refuses rings with other hashes
+
+
+# ---- One view of a ring, and the lookups in it.
+
+# The states that serve an operation, and those that add another instance to the set.
+OPERATIONS = {
+    "live": ({"ACTIVE"}, None),  # every instance that can't serve adds another one
+    "read": ({"ACTIVE", "LEAVING", "PENDING"}, {"PENDING", "JOINING", "LEFT"}),
+    "write": ({"ACTIVE"}, {"LEAVING", "PENDING", "JOINING", "LEFT"}),
+    "write-no-extend": ({"ACTIVE"}, set()),
+    "reporting": ({"ACTIVE", "LEAVING", "PENDING", "JOINING", "LEFT"}, set()),
+}
+
+
+class Instance(NamedTuple):
+    """An entry of a ring. Only these five fields are compared and unpacked."""
+
+    id: str
+    address: str
+    zone: str
+    state: str
+    healthy: bool
+
+    @property
+    def incarnation(self) -> str:
+        """Differs after each restart of the process. Empty in a ring of daemons."""
+        return getattr(self, "_incarnation", "")
+
+    @property
+    def host(self) -> str:
+        """The name of the daemon at which the process has registered. Empty in a ring of daemons."""
+        return getattr(self, "_host", "")
+
+    @property
+    def labels(self) -> Mapping[str, str]:
+        """As the process has registered them. Empty in a ring of daemons."""
+        return MappingProxyType(getattr(self, "_labels", {}))
+
+
+class _Registered(Instance):
+    """An instance of a ring of applications. Released programs unpack five fields, so the others are attributes."""
+
+    _incarnation: str
+    _host: str
+    _labels: dict[str, str]
+    _reason: str
+
+    def describe(self, registration: Mapping[str, Any], reason: str) -> _Registered:
+        """Sets the attributes. The constructor can't, because pickle calls it with the five fields."""
+        self._incarnation, self._host, self._labels = registration["incarnation"], registration["host"], registration.get("labels") or {}
+        self._reason = reason
+        return self
+
+    @property
+    def reason(self) -> str:
+        """Why it isn't healthy."""
+        return self._reason
+
+    def __repr__(self) -> str:
+        return repr(Instance(*self))
+
+
+def _instance(data: Mapping[str, Any]) -> Instance:
+    """Reads an instance of the daemon's stream."""
+    plain = Instance(data["id"], data["address"], data["zone"] or "", data["state"], data["status"] in ("healthy", "suspect"))
+    registration = data.get("registration")
+    return _Registered(*plain).describe(registration, data.get("reason") or data["status"]) if registration else plain
+
+
+class Owners(NamedTuple):
+    """The instances to ask about a key, and how many of them may fail."""
+
+    instances: tuple[Instance, ...]
+    max_errors: int
+
+
+class Move(NamedTuple):
+    """Keys from start to just before end that another instance handles now. The range can contain the end of the circle."""
+
+    start: int
+    end: int
+    before: str | None
+    after: str | None
+
+    @property
+    def share(self) -> float:
+        return ((self.end - self.start - 1) % CIRCLE + 1) / CIRCLE
+
+
+class Ring:
+    """A ring at one moment. It never changes."""
+
+    def __init__(
+        self,
+        instances: dict[str, Instance],
+        tokens: Sequence[int],
+        holders: Sequence[str],
+        replicas: int,
+        zone_aware: bool,
+        key_hash: str = "fnv1a",
+        *,
+        _tokens_by_id: Mapping[str, Sequence[int]] | None = None,
+    ):
+        """tokens are ascending, and holders has the ID of the instance for each of them."""
+        self.instances = instances
+        self.replicas = replicas
+        self.zone_aware = zone_aware
+        self.key_hash = key_hash
+        self.token_of = _KEY_HASHES[key_hash]  # the place of a key on the circle
+        self._tokens = tokens
+        self._ids = holders
+        self._tokens_by_id = _by_id(tokens, holders) if _tokens_by_id is None else _tokens_by_id  # only instances that have tokens
+        healthy = [instances[id] for id in self._tokens_by_id if instances[id].healthy]
+        self._serving = {one.id for one in healthy if one.state == "ACTIVE"}
+        # The instances that can hold keys, each with its group. A key has at most one owner in a group.
+        self._groups: dict[str, object] = {
+            one.id: one.zone if zone_aware and one.zone else (one.id,) for one in healthy if one.state in ("ACTIVE", "JOINING")
+        }
+        self._group_sizes = Counter(self._groups.values())
+        # Results of lookups, by the index of the first token above the key.
+        self._known_owner: dict[int, Instance] = {}
+        self._known_owners: dict[tuple[str, int], Owners] = {}
+        self._known_holders: dict[int, tuple[Instance, ...]] = {}
+
+    def owner(self, key: str | bytes) -> Instance:
+        """The instance that handles the key now."""
+        index = bisect_right(self._tokens, self.token_of(key))
+        known = self._known_owner.get(index)
+        if known is None:
+            self._check_serving()
+            known = self._known_owner[index] = next(self.instances[id] for id in self._clockwise(index) if id in self._serving)
+        return known
+
+    def owners(self, key: str | bytes, operation: str = "live", *, count: int | None = None) -> Owners:
+        """The instances that handle the key now, or those to ask for another operation.
+
+        count asks for that many instead of the ring's replicas: from different zones first, and fewer if the ring has fewer.
+        """
+        index = bisect_right(self._tokens, self.token_of(key))
+        if count is None:
+            return self._known_owners.get((operation, index)) or self._find_owners(index, operation)
+        if operation != "live":
+            raise ValueError(f"count works only with the operation live, not {operation}")
+        if count < 1:
+            raise ValueError(f"count must be at least 1, not {count}")
+        self._check_serving()
+        found = {one.id: one for one in self._walk_live(index, count) if one.state == "ACTIVE"}
+        for id in self._clockwise(index):  # if the zones have run out
+            if len(found) >= min(count, len(self._serving)):
+                break
+            if id in self._serving:
+                found.setdefault(id, self.instances[id])
+        return Owners(tuple(found.values()), len(found) - 1)
+
+    def owners_of(self, key: int, operation: str = "live") -> Owners:
+        """The same for a place on the circle."""
+        index = bisect_right(self._tokens, key)
+        return self._known_owners.get((operation, index)) or self._find_owners(index, operation)
+
+    def holders(self, key: str | bytes) -> tuple[Instance, ...]:
+        """The instances that store the key: its owners, and the JOINING ones that will be owners. May be empty."""
+        index = bisect_right(self._tokens, self.token_of(key))
+        known = self._known_holders.get(index)
+        if known is None:
+            known = self._known_holders[index] = self._walk_live(index, self.replicas)
+        return known
+
+    def ranges(self, id: str) -> Ranges:
+        """The part of the circle of which an instance is a holder. Empty if the ring doesn't have it."""
+        ranges = []
+        for own in self._tokens_by_id[id] if id in self._groups else ():
+            index = self._range_start(id, _index_of(self._tokens, self._ids, own, id))
+            start = self._tokens[index]
+            ranges += [(start, own - 1)] if index >= 0 else [(start, CIRCLE - 1), (0, own - 1)]
+        return Ranges((first, last) for first, last in ranges if first <= last)
+
+    def _range_start(self, id: str, index: int) -> int:
+        """Goes back from a token of an instance, as far as a walk from there would still take the instance. Returns that index."""
+        passed = set()  # the groups that such a walk fills before it gets here
+        while True:
+            index -= 1  # below 0, it continues at the end of the circle
+            other = self._ids[index]
+            if other in self._serving:
+                passed.add(self._groups[other])
+            if other == id or self._groups[id] in passed or len(passed) >= self.replicas:
+                return index
+
+    def _clockwise(self, index: int) -> Iterator[str]:
+        """The instance of each token, once around."""
+        return map(self._ids.__getitem__, range(index - len(self._ids), index))
+
+    def _check_serving(self) -> None:
+        if not self._serving:
+            raise NoOwnersError("0 of 1 needed owners can serve" if self._tokens else "no instance owns keys")
+
+    def _walk_live(self, index: int, replicas: int) -> tuple[Instance, ...]:
+        """Takes healthy ACTIVE instances from different groups, and the healthy JOINING ones that it passes."""
+        found: dict[str, Instance] = {}
+        full_groups: set[object] = set()
+        joining: list[object] = []  # the group of each that was taken
+        left = len(self._groups)  # instances that can still be taken; this ends the walk if there are too few groups
+        for id in self._clockwise(index):
+            if not left or len(full_groups) >= replicas:
+                break
+            group = self._groups.get(id)
+            if group is None or group in full_groups or id in found:
+                continue
+            found[id] = self.instances[id]
+            if id in self._serving:
+                full_groups.add(group)
+                left -= self._group_sizes[group] - joining.count(group)
+            else:
+                joining.append(group)
+                left -= 1
+        return tuple(found.values())
+
+    def _find_owners(self, index: int, operation: str) -> Owners:
+        if operation == "live" or not self._tokens:
+            self._check_serving()
+            fit = tuple(one for one in self._walk_live(index, self.replicas) if one.state == "ACTIVE")
+            owners = Owners(fit, len(fit) - 1)
+        else:
+            owners = self._walk_for_quorum(index, operation)
+        self._known_owners[operation, index] = owners
+        return owners
+
+    def _walk_for_quorum(self, index: int, operation: str) -> Owners:
+        serving, extending = OPERATIONS[operation]
+        found = []
+        seen: set[str] = set()
+        full_zones = set()
+        counted = 0
+        for id in self._clockwise(index):
+            if counted == self.replicas or len(seen) == len(self._tokens_by_id):
+                break
+            if id in seen:
+                continue
+            seen.add(id)
+            instance = self.instances[id]
+            if self.zone_aware and instance.zone in full_zones:
+                continue
+            found.append(instance)
+            if extending and instance.state in extending:
+                continue  # another one takes its place
+            counted += 1
+            if instance.zone:
+                full_zones.add(instance.zone)
+        fit = tuple(one for one in found if one.healthy and one.state in serving)
+        needed = max(self.replicas, len(found)) // 2 + 1
+        if len(fit) < needed:
+            raise NoOwnersError(f"{len(fit)} of {needed} needed owners can serve")
+        return Owners(fit, len(fit) - needed)
+
+    def moves_since(self, before: Ring) -> Iterator[Move]:
+        """The keys that another instance handles than before. Slow in large rings: 1 s for 100,000 tokens."""
+        if before.key_hash != self.key_hash:  # every range has other keys now
+            before = Ring({}, [], [], 1, False)
+        bounds = sorted(set(before._tokens) | set(self._tokens))
+        last = None
+        for i, start in enumerate(bounds):
+            move = Move(start, bounds[(i + 1) % len(bounds)], before._first(start), self._first(start))
+            if last and last.end == move.start and last[2:] == move[2:]:
+                last = last._replace(end=move.end)
+                continue
+            if last and last.before != last.after:
+                yield last
+            last = move
+        if last and last.before != last.after:
+            yield last
+
+    def _first(self, key: int) -> str | None:
+        try:
+            return self.owners_of(key).instances[0].id
+        except NoOwnersError:
+            return None
+
+
+class _View(Ring):
+    """A ring as a daemon has sent it, with what the library needs to follow its changes."""
+
+    @property
+    def serving(self) -> set[str]:
+        return self._serving
+
+    @property
+    def tokens_by_id(self) -> Mapping[str, Sequence[int]]:
+        return self._tokens_by_id
+
+    def without(self, id: str) -> Ring:
+        """The view in which that instance is LEAVING."""
+        if id not in self.instances:
+            return self
+        instances = {**self.instances, id: Instance(*self.instances[id])._replace(state="LEAVING")}
+        return Ring(instances, self._tokens, self._ids, self.replicas, self.zone_aware, self.key_hash, _tokens_by_id=self._tokens_by_id)
+
+    def has_owners(self) -> bool:
+        return bool(self._serving)
+
+    def has_quorums(self) -> bool:
+        """Counts instead of looking up all keys, so it can deny what lookups would still achieve."""
+        zones = [self.instances[id].zone if self.zone_aware else "" for id in self._serving]
+        serving = zones.count("") + len(set(zones) - {""})
+        return serving > self.replicas // 2 and len(self._tokens_by_id) - len(self._serving) <= (self.replicas - 1) // 2
+
+    def places_keys_like(self, other: _View) -> bool:
+        """Whether a hand-over listener can ignore the differences, such as addresses."""
+        of_ring = attrgetter("tokens_by_id", "replicas", "zone_aware", "key_hash")
+        of_instance = attrgetter("incarnation", "state", "healthy", "zone")
+        return (
+            of_ring(self) == of_ring(other)
+            and self.instances.keys() == other.instances.keys()
+            and all(one is other.instances[id] or of_instance(one) == of_instance(other.instances[id]) for id, one in self.instances.items())
+        )
+
+    def circle_for(self, tokens_by_id: Mapping[str, Sequence[int]]) -> tuple[Sequence[int], Sequence[str]]:
+        """The ascending tokens of a later view, and their IDs. Loops over the tokens that differ, and copies the rest in slices."""
+        # A list is faster to search while it is small. An array is much faster to copy, and takes a tenth of the memory.
+        tokens: MutableSequence[int] = [] if sum(map(len, tokens_by_id.values())) < 20_000 else array("I")
+        if not self._tokens:
+            pairs = sorted((one, id) for id, own in tokens_by_id.items() for one in own)
+            tokens.extend([pair[0] for pair in pairs])
+            return tokens, [pair[1] for pair in pairs]
+        edits: list[tuple[int, str, bool]] = []  # token, ID, and whether it is added or removed
+        for id in {*self._tokens_by_id, *tokens_by_id}:
+            before, after = self._tokens_by_id.get(id, ()), tokens_by_id.get(id, ())
+            if before is not after and before != after:
+                now = set(after)
+                edits += [(one, id, one in now) for one in now.symmetric_difference(before)]
+        if not edits:
+            return self._tokens, self._ids
+        ids: list[str] = []
+        copied = 0
+        for one, id, added in sorted(edits):
+            index = _index_of(self._tokens, self._ids, one, id)
+            tokens.extend(self._tokens[copied:index])
+            ids += self._ids[copied:index]
+            if added:
+                tokens.append(one)
+                ids.append(id)
+            copied = index if added else index + 1
+        tokens.extend(self._tokens[copied:])
+        ids += self._ids[copied:]
+        return tokens, ids
+
+
+def _index_of(tokens: Sequence[int], ids: Sequence[str], token: int, id: str) -> int:
+    """Where the token of an instance is, or belongs. Equal tokens are ordered by ID."""
+    index = bisect_left(tokens, token)
+    while index < len(tokens) and tokens[index] == token and ids[index] < id:
+        index += 1
+    return index
+
+
+def _by_id(tokens: Iterable[int], ids: Iterable[str]) -> dict[str, list[int]]:
+    result: dict[str, list[int]] = {}
+    for one, id in zip(tokens, ids):
+        result.setdefault(id, []).append(one)
+    return result
+
+
+# ---- The rule that keeps an older view in use while daemons restart.
+
+_MAX_KEPT = 30  # seconds with a connection for which an older ring stays in use
+
+
+class _Usable:
+    """A usable view, and when the daemon last confirmed it."""
+
+    def __init__(self, ring: _View, confirmed: float):
+        self.ring = ring
+        self.confirmed = confirmed
+        self.needed = False  # whether a lookup for a quorum had to use it
+
+
+class _Keeper:
+    """Keeps the last usable view while daemons stop and start: docs/clients.md, "While daemons restart"."""
+
+    def __init__(self, is_usable: Callable[[_View], bool]):
+        self._is_usable = is_usable
+        self._last: _Usable | None = None  # None before the first, and once it is given up
+        self._keeping = False  # a later view than the last usable one has arrived
+        self._kept = 0.0  # seconds with a connection since that view
+        self._heard = 0.0
+
+    def update(self, view: _View, failing: set[str], first: bool, now: float) -> _Usable | None:
+        """Takes the daemon's view, which may be the first of a connection. Returns the older view that is kept."""
+        if self._is_usable(view):
+            self._last, self._keeping, self._kept = _Usable(view, now), False, 0.0
+        elif self._last:
+            if self._keeping and not first:
+                self._kept += now - self._heard
+            # After a start, checks fail until their first result.
+            self._keeping = self._keeping or first or not failing & self._last.ring.serving
+            if not self._keeping or self._kept >= _MAX_KEPT:
+                self._last = None
+        self._heard = now
+        return self._last if self._keeping else None
+
+
+# ---- Follows a ring through a daemon's event stream, also in a forked child.
+
+_MAX_SILENCE = 10  # seconds between a daemon's signs of life
+_NO_OWNERS = "no instance can serve; using the last usable ring"
+_NO_QUORUM = "too few instances for a quorum; using the last usable ring"
+
+
+class _Follower:
+    """Has a client's views of a ring, and keeps them up to date. RingClient describes the lookups."""
+
+    def __init__(self, ring: str, daemons: Sequence[_Daemon], changed: threading.Condition, on_change: Callable[[Ring, Ring], object] | None):
+        """Has no daemons if a FakeRing provides the views."""
+        _check_listener("on_change", on_change)
+        self.ring = _View({}, [], [], 1, False)
+        self.self_id = ""  # the instance of the first daemon, so of this host; or that of the registration
+        self.leader: tuple[str, int] | None = None  # id and epoch
+        self.problem = "no daemon has answered yet"  # or why lookups use an older view, or the listener fails; otherwise empty
+        self.name = ring
+        self._daemons = daemons
+        self.on_change = _Function(on_change, _running_loop()) if on_change else None
+        self._announcement: _Call | None = None  # the latest call of on_change
+        self.changed = changed  # the lock for changes of all fields; notified after each
+        self.sent = self.ring  # the daemon's view
+        self._has_view = False
+        self._first_has_answered = False
+        self.changes = 0  # how often the daemon's view has changed in a way that matters for a hand-over
+        self._failing: set[str] = set()  # its ACTIVE instances whose check fails
+        self._owners_keeper = _Keeper(_View.has_owners)
+        self._quorums_keeper = _Keeper(_View.has_quorums)
+        self._for_quorums: _Usable | None = None
+        self._view_problem = self.problem
+        self._confirmed = time.monotonic()  # the view in use, which may be a kept one
+        self._restart_grace = 0.0
+        self._fresh_until = -math.inf  # until then, the daemon's view is young enough for is_mine and holds
+        self.incarnation = ""  # of the registration that this client belongs to, if any
+        self._is_confirmed: Callable[[], bool] = lambda: True  # asks that registration
+        self._listener_failure = ""
+        self.closed = False
+        self._thread: _Thread | None = None
+        self._stream: _Connection | None = None
+        _after_forks(self._after_fork)
+
+    def start(self) -> None:
+        if self._daemons:
+            self._thread = _spawn("ring-client-" + self.name, self._follow)
+
+    def represent(self, id: str, incarnation: str, is_confirmed: Callable[[], bool]) -> None:
+        """Makes a registration the own instance, instead of the daemon's."""
+        self.self_id, self.incarnation, self._is_confirmed = id, incarnation, is_confirmed
+
+    def wait(self, seconds: float) -> None:
+        with self.changed:
+            self.changed.wait_for(lambda: self.ring.has_owners() or self.closed, seconds)
+            if not self._has_view:
+                raise TimeoutError(f"ring {self.name} isn't known: {self.problem}")
+
+    def owners(self, key: str | bytes, operation: str, count: int | None) -> Owners:
+        ring = self.ring
+        try:
+            return ring.owners_of(ring.token_of(key), operation) if count is None else ring.owners(key, operation, count=count)
+        except NoOwnersError:
+            if operation == "live":
+                raise
+        with self.changed:
+            try:
+                return self.ring.owners(key, operation)  # it may have changed since
+            except NoOwnersError:
+                older = self._for_quorums
+                if not older:
+                    raise
+            older.needed = True
+            self._report(self._view_problem or _NO_QUORUM)
+        return older.ring.owners(key, operation)
+
+    def holders(self, key: str | bytes) -> tuple[Instance, ...]:
+        return self.sent.holders(key)
+
+    def is_mine(self, key: str | bytes) -> bool:
+        current = self._is_current()
+        try:
+            return self._is_self(self.sent.owner(key)) and current
+        except NoOwnersError:
+            return False
+
+    def holds(self, key: str | bytes) -> bool:
+        current = self._is_current()
+        return any(map(self._is_self, self.sent.holders(key))) and current
+
+    def age(self) -> float:
+        if not self._daemons:
+            return 0.0
+        older = self._for_quorums
+        return time.monotonic() - (older.confirmed if older and older.needed else self._confirmed)
+
+    def close(self) -> None:
+        with self.changed:
+            self.closed, self._fresh_until = True, -math.inf
+            if self._stream:
+                self._stream.abort()
+            self._report("the client is closed")
+
+    def join(self, timeout: float) -> None:
+        """Waits for the thread to end after close()."""
+        if self._thread:
+            self._thread.join(timeout)
+
+    def _is_current(self) -> bool:
+        """Call it before reading the view, so that an old view is never judged by the age of a newer one."""
+        return self._is_confirmed() and time.monotonic() < self._fresh_until
+
+    def _is_self(self, instance: Instance) -> bool:
+        return instance.id == self.self_id and self.incarnation in ("", instance.incarnation)
+
+    def self_in(self, view: Ring) -> Instance | None:
+        instance = view.instances.get(self.self_id)
+        return instance if instance and self._is_self(instance) else None
+
+    def knows_self(self) -> bool:
+        """Whether a listener can rely on the daemon's view. Otherwise it would take all keys for lost."""
+        return self.self_in(self.sent) is not None if self.incarnation else self._first_has_answered
+
+    def report_listener(self, failure: str) -> None:
+        """Takes the result of the listener's latest call. The caller has the lock."""
+        self._listener_failure = failure
+        self._report(self._view_problem)
+
+    def is_announcing(self) -> bool:
+        """Whether an async on_change hasn't finished."""
+        return bool(self._announcement and self._announcement.function.uses_loop and not self._announcement.wait(0))
+
+    def _report(self, view_problem: str) -> None:
+        """Updates problem, and wakes all that wait for a change. The caller has the lock."""
+        self._view_problem = view_problem
+        self.problem = view_problem or self._listener_failure
+        self.changed.notify_all()
+
+    def _after_fork(self) -> None:
+        """A child has only the thread that forked, and locks may be held by threads that it doesn't have."""
+        self.changed = threading.Condition()
+        self._stream, self._announcement, self._listener_failure = None, None, ""
+        if self.on_change and self.on_change.is_calling():
+            self.on_change = None  # it would fork again in each child, without end
+        if not self.closed:
+            self.problem = self._view_problem
+            self.start()
+
+    def _follow(self) -> None:
+        pause, process = 0.1, _Process()
+        longest_pause = 0.3 if self.incarnation else 2.0
+        while not self.closed and process.is_current():
+            if any(self._follow_one(daemon) for daemon in self._daemons):
+                pause = 0.1
+            with self.changed:
+                self.changed.wait_for(lambda: self.closed, pause * random.uniform(0.5, 1.5))
+            pause = min(longest_pause, pause * 2)
+
+    def _follow_one(self, daemon: _Daemon) -> bool:
+        """Follows a daemon until the connection ends; returns whether it has sent the ring."""
+        with self.changed:
+            if self.closed:
+                return False
+            stream = self._stream = _Connection(daemon)
+        first, answered, event = daemon is self._daemons[0], False, ""
+        try:
+            path = f"{_ring_path(self.name)}?tokens=true&{_KNOWN_HASHES}"
+            response = stream.request("GET", path, 2.5 * _MAX_SILENCE, accept="text/event-stream")
+            tried = time.monotonic()
+            with stream.failing_as_request():
+                for line in response:
+                    if answered and not first and time.monotonic() - tried > 5:
+                        if self._first_answers():
+                            return True
+                        tried = time.monotonic()
+                    before = self.ring
+                    if line.startswith(b"event: "):
+                        event = line[7:].decode().strip()
+                    elif line.startswith(b"data: ") and event in ("ring", "change"):
+                        self.receive(event, json.loads(line[6:]), first)
+                        answered = True
+                        self.announce(before)
+                    elif line.startswith(b":") and answered:
+                        self._choose_view(False)  # confirms the view, or ends the time for which an older one is kept
+                        if self.ring is not before:
+                            self.announce(before)
+            problem = f"{daemon.url}: the daemon has closed the connection"
+        except _RequestError as error:
+            problem = str(error)
+        finally:
+            stream.close()
+        with self.changed:
+            if not self.closed:
+                self._report(problem)
+        return answered
+
+    def _first_answers(self) -> bool:
+        """Asks for the stream, because a daemon that is starting refuses only that."""
+        try:
+            with contextlib.closing(_Connection(self._daemons[0])) as connection:
+                connection.request("GET", f"{_ring_path(self.name)}?{_KNOWN_HASHES}", 2, accept="text/event-stream")
+        except _RequestError:
+            return False
+        return True
+
+    def receive(self, event: str, data: Mapping[str, Any], first: bool) -> None:
+        """Takes an event of the stream. first is whether it comes from the daemon of this host."""
+        before = self.sent
+        whole = event == "ring"
+        key_hash = data.get("keyHash", "fnv1a") if whole else before.key_hash  # older daemons don't name it
+        if key_hash not in _KEY_HASHES:
+            raise ValueError(f"the ring has key_hash {key_hash}, which this client doesn't know: upgrade it")
+        instances = {} if whole else dict(before.instances)
+        tokens_by_id = {} if whole else dict(before.tokens_by_id)
+        failing = set() if whole else set(self._failing)
+        for gone in () if whole else data["removed"]:
+            del instances[gone]
+            failing.discard(gone)
+            tokens_by_id.pop(gone, None)
+        for one in data["instances"]:
+            id = one["id"]
+            instances[id] = _instance(one)
+            failing.discard(id)
+            if one["state"] == "ACTIVE" and one["status"] == "failing":
+                failing.add(id)
+            if one.get("tokens"):
+                tokens_by_id[id] = array("I", one["tokens"])
+            elif "tokens" in one:  # otherwise they are the same as before
+                tokens_by_id.pop(id, None)
+        tokens, ids = before.circle_for(tokens_by_id)
+        replicas = data["replicationFactor"] if whole else before.replicas
+        zone_aware = data["zoneAware"] if whole else before.zone_aware
+        view = _View(instances, tokens, ids, replicas, zone_aware, key_hash, _tokens_by_id=tokens_by_id)
+        self_id = data["selfId"] if whole and first and not self.incarnation else self.self_id
+        leader = (data["leaderId"], data["epoch"]) if data["leaderId"] else None
+        with self.changed:
+            if self.closed:
+                return
+            if not self._has_view or self_id != self.self_id or not view.places_keys_like(before):
+                self.changes += 1
+            if whole:
+                self._restart_grace = data.get("restartGraceMillis", 5000) / 1000  # older daemons don't name it
+            self.sent, self._failing, self.self_id, self.leader = view, failing, self_id, leader
+            self._has_view = True
+            self._first_has_answered |= first
+            self._choose_view(whole)
+
+    def _choose_view(self, first_of_connection: bool) -> None:
+        with self.changed:
+            if self.closed:
+                return
+            now = time.monotonic()
+            kept = self._owners_keeper.update(self.sent, self._failing, first_of_connection, now)
+            older = self._quorums_keeper.update(self.sent, self._failing, first_of_connection, now)
+            self.ring, self._confirmed = (kept.ring, kept.confirmed) if kept else (self.sent, now)
+            self._for_quorums = older = older if older and older.ring.key_hash == self.ring.key_hash else None
+            self._fresh_until = now + self._restart_grace + _MAX_SILENCE
+            self._report(_NO_OWNERS if kept else _NO_QUORUM if older and older.needed else "")
+
+    def announce(self, before: Ring) -> None:
+        if not self.on_change or self.closed:
+            return
+        call = _Call(self.on_change, before, self.ring)
+        call.ended.add_done_callback(lambda _: self._log_failure(call.failure()))
+        previous, self._announcement = self._announcement, call
+        if previous and self.on_change.uses_loop:
+            previous.ended.add_done_callback(lambda _: call.begin())
+        else:
+            call.begin()
+        while not _running_loop() and not call.wait(0.1):  # a test that changes a FakeRing in a coroutine can't wait here
+            if self.closed:
+                call.cancel()
+
+    def _log_failure(self, error: BaseException | None) -> None:
+        if error:
+            _logger.error("on_change of ring %s has failed", self.name, exc_info=error)
+
+
+# ---- Calls a program's listener when the keys that it holds change.
+
+class _Lookups(Protocol):
+    """A RingClient or its follower."""
+
+    @property
+    def self_id(self) -> str: ...
+
+    def holders(self, key: str | bytes) -> tuple[Instance, ...]: ...
+
+
+class Handover:
+    """A change of the ring, as the listener on_handover gets it.
+
+    The listener fetches the gained ranges from the peers, sends lost keys to their holders, and deletes those that are still lost.
+    If it raises, it is called again with the latest view, and gains everything since the last call that it finished.
+    """
+
+    def __init__(self, client: _Lookups, ring: Ring, gained: Ranges, *, _incarnation: str = ""):
+        self.ring = ring  # the view of this change
+        self.gained = gained  # what this instance holds in that view, and didn't in the last one that the listener finished
+        self.peers = tuple(one for one in ring.instances.values() if one.healthy and one.id != client.self_id)
+        self._client = client
+        self._incarnation = _incarnation
+
+    def lost(self, key: str | bytes) -> bool:
+        """Whether this instance doesn't hold the key, by the latest view. Ask again just before you delete."""
+        return not any(one.id == self._client.self_id and self._incarnation in ("", one.incarnation) for one in self.holders(key))
+
+    def holders(self, key: str | bytes) -> tuple[Instance, ...]:
+        """The instances that store the key, by the latest view."""
+        return self._client.holders(key)
+
+
+class _Listener:
+    """Calls on_handover in a thread of its own, until it has finished the client's latest view. The client's lock guards all fields."""
+
+    def __init__(self, client: _Follower, on_handover: _Function, delay: float):
+        self.function = on_handover
+        self.finished = _View({}, [], [], 1, False)  # the view of the last call that returned
+        self.failure = ""  # of the last call
+        self._stopped = False
+        self._first_delay = delay
+        self._thread: _Thread | None = None
+        self._process = _Process()
+        self._client = client
+        self._finished_changes = 0  # the client's number of changes at that view
+
+    def start(self) -> None:
+        self._thread = _spawn("ring-handover-" + self._client.name, lambda: self._run(self._first_delay))
+
+    def stop(self) -> None:
+        self._stopped = True
+
+    @property
+    def stopped(self) -> bool:
+        return self._stopped or self._client.closed or not self._process.is_current()
+
+    def join(self, timeout: float) -> None:
+        if self._thread:
+            self._thread.join(timeout)
+
+    def is_due(self) -> bool:
+        return not self.stopped and self._finished_changes != self._client.changes and self._client.knows_self()
+
+    def progress(self) -> str:
+        """What renewals tell the daemon, which waits for "done" when its host is drained."""
+        client = self._client
+        with client.changed:
+            own = client.self_in(self.finished)
+            # A listener keeps the keys that have no holder, so it is only done if another instance serves.
+            if self._finished_changes == client.changes and own and not own.healthy and self.finished.has_owners():
+                return "done"
+            return "failing" if self.failure else "pending"
+
+    def _run(self, delay: float) -> None:
+        client = self._client
+        held = Ranges()  # in the finished view
+        while True:
+            with client.changed:
+                client.changed.wait_for(lambda: self.stopped, delay)
+                client.changed.wait_for(lambda: self.stopped or self.is_due())
+                if self.stopped:
+                    return
+                view, changes, id = client.sent, client.changes, client.self_id
+            holds = view.ranges(id)
+            gained = holds - held if view.key_hash == self.finished.key_hash else holds
+            call = _Call(self.function, Handover(client, view, gained, _incarnation=client.incarnation))
+            call.begin()
+            while not call.wait(0.1):
+                if self.stopped:
+                    call.cancel()
+            if call.cancelled:
+                return
+            error = call.failure()
+            if not error:
+                failure, delay = "", 0
+            else:
+                failure, delay = "the hand-over listener has failed: " + _describe(error), min(2, delay * 2) if self.failure else 0.1
+                if failure != self.failure:
+                    # Peers that refuse or are away are usual during a deploy, so those errors get no traceback.
+                    usual = isinstance(error, (OSError, NotOwnerError))
+                    _logger.warning("Ring %s: %s. It will be called again", client.name, failure, exc_info=None if usual else error)
+            with client.changed:
+                self.failure = failure
+                if not failure:
+                    self.finished, self._finished_changes, held = view, changes, holds
+                client.report_listener(failure)
+
+
 # ---- The requests that create, renew and remove a registration.
 
 _STATES = ("JOINING", "ACTIVE", "LEAVING")  # of a registration, which only moves forward
@@ -2460,6 +2583,9 @@ class _Confirmation(NamedTuple):
 class _Registrar(Protocol):
     """Where one process is registered: at a daemon, or in a FakeRing. Failures are raised as _RequestError."""
 
+    def keep(self, start_renewing: Callable[[_HttpRegistrar], None], end: Callable[[str], object]) -> None:
+        """Comes first. A daemon needs renewals, and answers them if the registration is lost. A FakeRing calls end() instead."""
+
     def put(self, state: str, registered_at: str, timeout: float) -> _Confirmation:
         """Sends the registration, and is answered at once."""
 
@@ -2469,7 +2595,7 @@ class _Registrar(Protocol):
     def stop_renewing(self) -> None:
         """Ends the renewal that is waiting."""
 
-    def candidate_link(self, id: str, fields: Mapping[str, Any]) -> _PoolLink:
+    def candidate_link(self, id: str, fields: Mapping[str, Any], function: _Function) -> _PoolLink:
         """For a candidate of this instance in the election of its ring's leader."""
 
 
@@ -2485,6 +2611,9 @@ class _HttpRegistrar:
         self._path = f"{_ring_path(ring)}/registrations/{urllib.parse.quote(id, safe='')}"
         self._fields = fields
         self.renewals = _Connection(daemon)
+
+    def keep(self, start_renewing: Callable[[_HttpRegistrar], None], end: Callable[[str], object]) -> None:
+        start_renewing(self)
 
     def put(self, state: str, registered_at: str, timeout: float) -> _Confirmation:
         with contextlib.closing(_Connection(self._daemon)) as connection:
@@ -2515,215 +2644,145 @@ class _HttpRegistrar:
     def stop_renewing(self) -> None:
         self.renewals.abort()
 
-    def candidate_link(self, id: str, fields: Mapping[str, Any]) -> _PoolLink:
+    def candidate_link(self, id: str, fields: Mapping[str, Any], function: _Function) -> _PoolLink:
         return _HttpPoolLink(self._daemon, "elections", self._ring, id, {**fields, "instance": self._id})
 
 
-# ---- Leaves a pool, an election or a ring when the process is told to stop.
+# ---- Passes a shared registration, or a candidate without a function, on to forked children, such as the workers of a web server.
 
-_STOP_SIGNALS = (signal.SIGTERM, signal.SIGINT)
+class _Shared(NamedTuple):
+    """The steps of what is passed on. _Sharing decides when they are taken."""
+
+    title: str
+    is_over: Callable[[], bool]
+    serve: Callable[[bool], None]  # this process begins to serve; the argument says whether it is a fork
+    take_over: Callable[[], None]  # another child of the master serves
+    withdraw: Callable[[], None]
+    forked: Callable[[bool], None]  # this process is a new child; the argument says whether its parent may be a master
 
 
-def _in_main_thread() -> bool:
-    """Only that thread can handle signals."""
-    return threading.current_thread() is threading.main_thread()
+class _Sharing:
+    """Decides which processes of a family renew a shared registration, or are a candidate without a function.
 
+    A fork doesn't tell a server's worker from a helper of multiprocessing, so use decides. A process *serves* once it has asked
+    is_mine, held or the like.
 
-@contextlib.contextmanager
-def _noting_signals() -> Iterator[Callable[[], bool]]:
-    """Catches the first SIGTERM or Ctrl-C, and gives a function that says whether it has come.
-
-    Ask it several times a second: a signal that another thread gets doesn't wake the main thread, which runs the handler.
+    - A process that forks before it serves may be a master. Its children join the instance at once, because a worker that waits for
+      requests must keep the instance alive. When one of them serves, the master withdraws, and they take over its candidacy.
+    - The children of a process that serves are helpers. They don't join, and are no candidates.
+    - Any process that hasn't joined, or has withdrawn, joins when it begins to serve.
     """
-    handlers: dict[int, Any] = {number: signal.getsignal(number) for number in _STOP_SIGNALS if _in_main_thread()}
-    process, signalled = os.getpid(), False
 
-    def restore_handlers() -> None:
-        for number, handler in handlers.items():
-            signal.signal(number, signal.SIG_DFL if handler is None else handler)
+    def __init__(self, shared: _Shared):
+        self._shared = shared
+        self._lock = threading.RLock()  # held while this process joins or withdraws
+        self._serves = False
+        self._may_be_master = True
+        self._child_serves = mmap.mmap(-1, 1)  # memory that forks share; a descendant sets it to 1
+        self._masters: list[mmap.mmap] = []  # the same flag of each ancestor that may be a master
+        self._watching = False
+        self._process = _Process()
+        _after_forks(self._after_fork)
+        _after_forks(self._watch, in_parent=True)
 
-    def on_signal(number: int, frame: object) -> None:
-        nonlocal signalled
-        signalled = True
-        restore_handlers()  # a second signal acts as usual
-        if os.getpid() != process:  # a forked child has inherited this handler
-            signal.raise_signal(number)
-
-    try:
-        for number in handlers:
-            signal.signal(number, on_signal)
-        yield lambda: signalled
-    finally:
-        restore_handlers()
-
-
-class _SignalDelay:
-    """Keeps SIGTERM and Ctrl-C from their present handlers until a function has run in a thread. Create it in the main thread."""
-
-    def __init__(self, first: Callable[[], None]):
-        self._first = first
-        self._process = os.getpid()
-        self._passing = False  # whether signals go to the earlier handlers
-        self._arrived: set[int] = set()
-        self._wake: queue.SimpleQueue[int] = queue.SimpleQueue()  # unlike a lock, it is safe in a signal handler
-        self._earlier: dict[int, Any] = {number: signal.signal(number, self._on_signal) for number in _STOP_SIGNALS}
-        threading.Thread(target=self._run, name="ringdaemon-signals", daemon=True).start()
-
-    def close(self) -> None:
-        """Later signals aren't delayed."""
-        self._passing = True
-        self._wake.put(0)
-        for number in _STOP_SIGNALS:
-            if _in_main_thread() and signal.getsignal(number) == self._on_signal:
-                self._restore(number)
-
-    def _on_signal(self, number: int, frame: object) -> None:
-        earlier = self._earlier[number]
-        if earlier == signal.SIG_IGN:
+    def serve(self) -> None:
+        """Comes before each question of the program."""
+        if self._serves:
             return
-        # A second Ctrl-C comes from an impatient user. A second SIGTERM doesn't: systemd and a server's master may each send one.
-        impatient = number == signal.SIGINT and number in self._arrived
-        if not (self._passing or impatient or os.getpid() != self._process):
-            self._arrived.add(number)
-            self._wake.put(number)
-        elif callable(earlier):
-            earlier(number, frame)
-        else:
-            self._restore(number)
-            signal.raise_signal(number)
+        with self._lock:
+            if self._serves:
+                return
+            self._may_be_master = False
+            self._shared.serve(not self._process.is_current())
+            self._serves = True
+            self.release_masters()
 
-    def _restore(self, number: int) -> None:
-        signal.signal(number, self._earlier[number] or signal.SIG_DFL)
+    def take_part(self, joined: bool) -> None:
+        """Comes before ready() and lead().
 
-    def _run(self) -> None:
-        number = self._wake.get()
-        if not number:
-            return
-        try:
-            self._first()
-        finally:
-            self._passing = True
-            if hasattr(signal, "pthread_kill"):  # this also wakes the main thread
-                signal.pthread_kill(threading.main_thread().ident or 0, number)
-            else:
-                signal.raise_signal(number)
+        A master that preloads the program calls these too, and must still withdraw later. So they count as serving only where no
+        master calls them: in a forked child, on an event loop, or after a withdrawal.
+        """
+        if not self._process.is_current() or not joined or _running_loop():
+            self.serve()
+
+    def release_masters(self) -> None:
+        """Makes them withdraw. A worker also calls it when it leaves, because it may never have served."""
+        for flag in self._masters:
+            flag[0] = 1
+
+    def _watch(self) -> None:
+        if self._may_be_master and not self._watching and not self._shared.is_over():
+            self._watching = True
+            _spawn("ring-sharing", self._follow_family)
+
+    def _follow_family(self) -> None:
+        while True:
+            with self._lock:
+                if self._serves or self._shared.is_over():
+                    return
+                if self._child_serves[0]:
+                    _logger.info("The children of process %d take over %s", _Process().id, self._shared.title)
+                    self._shared.withdraw()
+                    return
+                if any(flag[0] for flag in self._masters):
+                    self._shared.take_over()
+            time.sleep(0.05)
+
+    def _after_fork(self) -> None:
+        self._lock, self._serves, self._watching = threading.RLock(), False, False
+        self._masters = [*self._masters, self._child_serves] if self._may_be_master else []
+        self._child_serves = mmap.mmap(-1, 1)
+        self._shared.forked(self._may_be_master)
+        self._watch()
 
 
-# ---- Works on the items of a pool. An election's candidate runs the same loop.
+# ---- Renews a worker's lease, and calls its function for each item. An election's candidate runs the same loop.
 
 _MAX_LOGGED_REFUSALS = 32  # distinct messages that a worker remembers
 
 
-class Worker:
-    """This process as a worker of a pool, in the background. It takes the arguments of work(); `with` and `async with` leave at the end.
+class _Stopping(NamedTuple):
+    """How a worker's items move when its work ends."""
 
-    Coroutines run on the loop in which it is created, or on the library's if there is none. If the daemon refuses the worker, as for
-    a pool that doesn't exist yet, it logs that, stops its items, and tries again every second. While wait() is called, it ends instead.
-    """
+    time: float
+    proof: str  # the mode of its _ProofConnection
+
+
+class _WorkerLoop:
+    """The threads of a worker in one process: one sends the requests, and one stops the items in time."""
 
     _kind = "pool"
     _verb = "work"
     _attempts = 3  # for an item whose function raises
 
-    def __init__(
-        self,
-        pool: str,
-        function: Callable[[Item], object],
-        *,
-        id: str | None = None,
-        max: int | None = None,
-        port: int | None = None,
-        address: str | None = None,
-        lease: float = 15.0,
-        stop_time: float = 2.0,
-        url: str | None = None,
-        token: str = "",
-        ca_file: str | None = None,
-        items: Iterable[str] | Mapping[str, str] | int | None = None,
-        quick_failover: bool = False,
-        _blocking: bool = False,
-    ):
-        self.id = _worker_id(id)
-        _check_name("pool", pool)
-        _check_function("function", function)
-        if max is not None:
-            _check_number("max", max, 2**31 - 1)
-        fields = {"max": max, **_worker_fields(port, address, lease, stop_time)}
-        link = _HttpPoolLink(_Daemon(url, token, ca_file), "pools", pool, self.id, fields, _new_pool(items))
-        self._set_up(pool, _Function(function, None if _blocking else _running_loop()), link, stop_time, "always" if quick_failover else "", _blocking)
-        self._start()
-
-    def _set_up(self, name: str, function: _Function, link: _PoolLink, stop_time: float, proof: str, blocking: bool) -> None:
+    def __init__(self, name: str, id: str, function: _Function, link: _PoolLink, stopping: _Stopping, blocking: bool):
+        self.id = id
         self.problem = "no daemon has answered yet"  # or why the last request has failed; otherwise empty
+        self.latest: Item | None = None  # that it has been granted
         self._name = name
         self._title = f"{self._kind} {name}"  # for messages
-        self._function = function
+        self.function = function
         self._link = link
-        self._proof = _ProofConnection(proof)
-        self._process = os.getpid()
+        self._proof = _ProofConnection(stopping.proof)
+        self.process = _Process()
         self._changed = threading.Condition()  # the lock of the fields below; notified after each event
-        self._rules = _WorkerRules(os.urandom(12).hex(), stop_time, self._attempts)
-        self._calls: dict[str, tuple[Item, _Call]] = {}
+        self._rules = _WorkerRules(os.urandom(12).hex(), stopping.time, self._attempts)
+        self._calls: dict[str, _Grant[Any]] = {}
         self._request: _PoolRequest | None = None  # the one that is under way
         self._failures = 0  # of requests, in a row
         self._accepted = False  # whether a request has ever succeeded
         self._refusals: set[str] = set()  # those that were logged since the last request that succeeded
         self._waiters = int(blocking)  # callers that get a refusal as an exception
         self._fatal = ""  # why the worker can't go on
-        self._done = threading.Event()
+        self.done = threading.Event()
 
-    def _start(self) -> None:
-        threading.Thread(target=self._keep_time, name=f"{self._kind}-timer-{self._name}", daemon=True).start()
-        threading.Thread(target=self._keep_asking, name=f"{self._kind}-requests-{self._name}", daemon=True).start()
-
-    def __enter__(self) -> Worker:  # noqa: PYI034 - typing.Self needs Python 3.11
-        return self
-
-    def __exit__(self, *exception: object) -> None:
-        if os.getpid() == self._process:
-            self.leave()
-
-    async def __aenter__(self) -> Worker:  # noqa: PYI034
-        return self
-
-    async def __aexit__(self, *exception: object) -> None:
-        if os.getpid() == self._process:
-            await self.leave_async()
-
-    def leave(self) -> None:
-        """Stops all items, releases each when its call has returned, and leaves. Raises PoolError if a refusal has ended the worker.
-
-        If a call still runs 10 s after stop_time, the worker stops renewing its lease, and leave() returns.
-        If the worker's own function calls it, it doesn't wait.
-        """
-        self._begin_leaving()
-        if not self._function.is_calling():
-            self._wait("leave", None)
-
-    async def leave_async(self) -> None:
-        """Like leave(), without blocking the event loop."""
-        self._begin_leaving()
-        if not self._function.is_calling():
-            await self._wait_async(None)
-
-    def wait(self, timeout: float | None = None) -> bool:
-        """Waits until the worker has left, and returns whether it has. A refusal meanwhile ends the worker, and raises PoolError."""
-        with self._waiting():
-            return self._wait("wait", timeout)
-
-    async def wait_async(self, timeout: float | None = None) -> bool:
-        """Like wait(), without blocking the event loop."""
-        with self._waiting():
-            return await self._wait_async(timeout)
-
-    def _run_until(self, signalled: Callable[[], bool]) -> None:
-        with self:
-            while not signalled() and not self._done.wait(0.05):
-                pass
+    def start(self) -> None:
+        _spawn(f"{self._kind}-timer-{self._name}", self._keep_time)
+        _spawn(f"{self._kind}-requests-{self._name}", self._keep_asking)
 
     @contextlib.contextmanager
-    def _waiting(self) -> Iterator[None]:
-        self._check_not_forked()
+    def waiting(self) -> Iterator[None]:
         with self._changed:
             self._waiters += 1
         try:
@@ -2732,44 +2791,34 @@ class Worker:
             with self._changed:
                 self._waiters -= 1
 
-    def _wait(self, method: str, timeout: float | None) -> bool:
-        for step in self._steps(timeout):
-            self._function.check_may_block(method)
-            self._done.wait(step)
-        return self._has_left()
-
-    async def _wait_async(self, timeout: float | None) -> bool:
-        for step in self._steps(timeout):
-            await asyncio.sleep(step)
-        return self._has_left()
-
-    def _steps(self, timeout: float | None) -> Iterator[float]:
-        """Short pauses, until the worker is done or the time is up."""
-        deadline = time.monotonic() + (math.inf if timeout is None else timeout)
-        while not self._done.is_set() and (left := deadline - time.monotonic()) > 0:
-            yield min(0.05, left)
-
-    def _has_left(self) -> bool:
-        done = self._done.is_set()
+    def has_left(self) -> bool:
+        done = self.done.is_set()
         if done and self._fatal:
             raise PoolError(f"{self.id} can't {self._verb} in {self._title}: {self._fatal}")
         return done
 
-    def _begin_leaving(self) -> None:
-        self._check_not_forked()
+    def begin_leaving(self) -> None:
         with self._changed:
             self._rules.leave()
             self._advance()
 
-    def _check_not_forked(self) -> None:
-        if os.getpid() != self._process:
-            raise PoolError(f"{self.id} belongs to the parent process: join {self._title} after the fork")
+    def set_available(self, available: bool) -> None:
+        """While it isn't available, it stays in the pool or election but gets nothing."""
+        with self._changed:
+            self._rules.set_available(available)
+            self._advance()
+
+    def is_leaving(self) -> bool:
+        return self._rules.leaving
+
+    def is_refused(self) -> bool:
+        return bool(self._refusals)
 
     def _keep_time(self) -> None:
         """Stops the items in time, however long a request takes."""
         with self._changed:
             while True:
-                if self._function.has_lost_its_loop():
+                if self.function.has_lost_its_loop():
                     self._end_without_loop()
                 self._advance()
                 if self._rules.is_over():
@@ -2781,8 +2830,8 @@ class Worker:
             self.problem = self._fatal = "its event loop is closed: use `async with`, or leave before the loop ends"
             _logger.error("%s leaves %s, because %s", self.id, self._title, self._fatal)
             self._rules.leave()
-        for _, call in list(self._calls.values()):
-            call.end_if_loop_is_closed()
+        for grant in list(self._calls.values()):
+            grant.call.end_if_loop_is_closed()
 
     def _advance(self) -> None:
         """Does what the rules say. The caller has the lock."""
@@ -2791,9 +2840,9 @@ class Worker:
         overdue = []
         for action, name, epoch in rules.advance(_lease_clock()):
             if action == "start":
-                self._call(name, self._new_item(name, epoch))
+                self._call(name, self._new_grant(name, epoch))
             elif action == "stop":
-                self._calls[name][0]._stop()
+                self._calls[name].stop()
             else:
                 overdue.append(name)
         if overdue:
@@ -2805,30 +2854,28 @@ class Worker:
             self._link.abort()
         self._changed.notify_all()
 
-    def _new_item(self, name: str, epoch: int) -> Item:
+    def _new_grant(self, name: str, epoch: int) -> _Grant[Any]:
         rules = self._rules
-        return Item(name, epoch, lambda: rules.lease_end, rules.data.get(name, ""))
+        return _Grant(Item, self.function, name, epoch, lambda: rules.lease_end, rules.data.get(name, ""))
 
     def _warn_overdue(self, name: str) -> None:
         _logger.warning("In %s, the work on %s has outlasted stop_time, which delays its move. Check held() more often", self._title, name)
 
-    def _call(self, name: str, item: Item) -> None:
-        call = item._call = _Call(self._function, item)
-        self._calls[name] = item, call
-        call.ended.add_done_callback(lambda _: self._note_end(name, item, call.failure()))
-        call.start(f"{self._kind}-{self._name}-{_masked(name)}")
+    def _call(self, name: str, grant: _Grant[Any]) -> None:
+        self._calls[name], self.latest = grant, grant.item
+        grant.call.ended.add_done_callback(lambda _: self._note_end(name, grant, grant.call.failure()))
+        grant.call.start(f"{self._kind}-{self._name}-{_masked(name)}")
 
-    def _note_end(self, name: str, item: Item, error: BaseException | None) -> None:
-        if os.getpid() != self._process:
+    def _note_end(self, name: str, grant: _Grant[Any], error: BaseException | None) -> None:
+        if not self.process.is_current():
             return
         if error:
             self._log_failure(_masked(name), error)
-        item._stop()
+        grant.stop()
         with self._changed:
-            if name in self._calls and self._calls[name][0] is item:  # otherwise it has outlasted a candidate that was started again
-                del self._calls[name]
-                self._rules.returned(name, _describe(error) if error else "", _lease_clock())
-                self._changed.notify_all()
+            del self._calls[name]
+            self._rules.returned(name, _describe(error) if error else "", _lease_clock())
+            self._changed.notify_all()
 
     def _log_failure(self, name: str, error: BaseException) -> None:
         trace = "".join(traceback.format_exception(type(error), error, error.__traceback__))
@@ -2854,7 +2901,7 @@ class Worker:
                 _logger.warning("%s couldn't leave %s, so its work moves when its lease ends: %s", self.id, self._title, error)
         finally:
             self._link.close()
-            self._done.set()
+            self.done.set()
 
     def _next_request(self) -> _PoolRequest | None:
         """Waits until a request is due. Returns None once the worker is over."""
@@ -2919,10 +2966,378 @@ def _some_names(items: list[str]) -> str:
     return ", ".join(map(_masked, items[:5])) + (f" and {len(items) - 5} more" if len(items) > 5 else "")
 
 
-def _worker_id(given: str | None) -> str:
-    id = f"{socket.gethostname()}-{os.getpid()}" if given is None else given
-    _check_name("id", id)
-    return id
+# ---- Decides in which processes of a family a worker or candidate runs.
+
+class _Participant:
+    """A program's worker or candidate. Each process in which it runs has a loop of its own, with its own ID and lease.
+
+    - A function runs in the process that has given it. A forked child is *barred*: it doesn't join, and learns why when it asks.
+    - With gevent, a child joins anew as soon as its greenlets run, because those of a parent that only supervises may never run.
+      The children of multiprocessing and of the function itself are helpers, and are barred.
+    - A candidate without a function runs where the program asks it, and that of a shared registration where that serves. See _Sharing.
+    - The candidate of any other registration stays in its process.
+    - A process that is known to be only a supervisor doesn't join.
+    """
+
+    def __init__(self, title: str, new_id: Callable[[], str], new_loop: Callable[[str], _WorkerLoop], has_function: bool):
+        self.id = new_id()  # in the latest process that has joined
+        self._title = title
+        self._new_id = new_id
+        self._new_loop = new_loop
+        self._has_function = has_function
+        self._latest: _WorkerLoop | None = None  # may be that of an ancestor; None after a withdrawal
+        self._available = True
+        self._leaving = False
+        self._stays = False  # whether all children are barred
+        self._before_asking: Callable[[], None] | None = None  # set if a _Sharing decides where it runs
+        self._barred = False
+        self._explained = False  # whether this process has logged that it is barred
+        self._absence = "this process hasn't joined yet"
+        _after_forks(self._after_fork)
+
+    def start_alone(self) -> None:
+        """For one that belongs to no registration."""
+        if not self._has_function:
+            steps = _Shared(self._title, self.is_leaving, lambda _: self.join(), lambda: None, self.withdraw, self.bar_helper)
+            self._before_asking = _Sharing(steps).serve
+        self.join()
+
+    def start_for_instance(self, serve: Callable[[], None] | None) -> None:
+        """For a registration's candidate. serve is that of the registration's _Sharing, if it has one."""
+        self._before_asking, self._stays = serve, not serve
+        if self._stays and _supervisor():
+            raise PoolError(f"this process is {_supervisor()}, and can't lead {self._title}: call register() in its children, or with shared=True")
+        self.join()
+
+    @property
+    def loop(self) -> _WorkerLoop | None:
+        """That of this process."""
+        latest = self._latest
+        return latest if latest and latest.process.is_current() else None
+
+    @property
+    def problem(self) -> str:
+        loop = self.loop
+        return loop.problem if loop else self._refusal() if self._barred else self._absence
+
+    def join(self) -> None:
+        """Starts a loop in this process, unless there is one or it must have none."""
+        if self.loop or self._barred or self.is_leaving():
+            return
+        supervisor = _supervisor()
+        if supervisor:
+            self._absence = f"this process is {supervisor}, so only its children join {self._title}"
+            _logger.info("Process %d is %s, so only its children join %s", _Process().id, supervisor, self._title)
+            return
+        self.id = self._new_id()
+        loop = self._latest = self._new_loop(self.id)
+        loop.set_available(self._available)
+        loop.start()
+        if self._leaving:  # another thread has just begun to leave, and may have missed this loop
+            loop.begin_leaving()
+
+    def ask(self) -> _WorkerLoop | None:
+        """Returns the loop for a program's question. Asking may make this process join."""
+        if self._before_asking:
+            self._before_asking()
+        if self._barred and not self._explained:
+            self._explained = True
+            _logger.warning("Process %d never leads: %s", _Process().id, self._refusal())
+        return self.loop
+
+    def withdraw(self) -> None:
+        """Leaves until the next join(). Waits for that, because the next loop has the same ID."""
+        loop = self.loop
+        self._leaving = self.is_leaving()
+        self._latest, self._absence = None, f"the children of this process have taken over in {self._title}"
+        if loop:
+            loop.begin_leaving()
+            loop.done.wait()
+
+    def bar_helper(self, of_master: bool) -> None:
+        """Comes after each fork, if a _Sharing decides."""
+        self._barred |= not of_master
+
+    def set_available(self, available: bool) -> None:
+        self._available = available
+        loop = self.loop
+        if loop:
+            loop.set_available(available)
+
+    def is_leaving(self) -> bool:
+        latest = self._latest
+        return self._leaving or (latest is not None and latest.is_leaving())
+
+    def is_calling(self) -> bool:
+        """Whether the current thread or task works for the program's function."""
+        latest = self._latest
+        return latest is not None and latest.function.is_calling()
+
+    def is_barred(self) -> bool:
+        return self._barred
+
+    def check_not_barred(self) -> None:
+        if self._barred:
+            raise PoolError(self._refusal())
+
+    def check_may_block(self, method: str) -> None:
+        loop = self.loop
+        if loop and not loop.done.is_set():
+            loop.function.check_may_block(method)
+
+    def begin_leaving(self) -> None:
+        self._leaving = True
+        loop = self.loop
+        if loop:
+            loop.begin_leaving()
+
+    @contextlib.contextmanager
+    def taking_refusals(self) -> Iterator[None]:
+        """Meanwhile a refusal ends the loop, so that wait() raises it."""
+        self.check_not_barred()
+        loop = self.loop or self.ask()
+        with loop.waiting() if loop else contextlib.nullcontext():
+            yield
+
+    def wait(self, method: str, timeout: float | None) -> bool:
+        """Returns whether it has left. Raises PoolError if a refusal has ended it."""
+        for step in self._steps(timeout):
+            self.check_may_block(method)
+            loop = self.loop
+            if loop:
+                loop.done.wait(step)
+            else:
+                time.sleep(step)
+        return self._has_left()
+
+    async def wait_async(self, timeout: float | None) -> bool:
+        for step in self._steps(timeout):
+            await asyncio.sleep(step)
+        return self._has_left()
+
+    def _steps(self, timeout: float | None) -> Iterator[float]:
+        """Short pauses, until it has left or the time is up."""
+        deadline = time.monotonic() + (math.inf if timeout is None else timeout)
+        while not self._has_left() and (left := deadline - time.monotonic()) > 0:
+            yield min(0.05, left)
+
+    def _has_left(self) -> bool:
+        loop = self.loop
+        return loop.has_left() if loop else self.is_leaving()
+
+    def _refusal(self) -> str:
+        return f"{self.id} belongs to the parent process: join {self._title} after the fork"
+
+    def _after_fork(self) -> None:
+        self._explained, self._absence = False, "this process hasn't joined yet"
+        joins = self._has_function and _uses_gevent() and not self.is_calling()
+        self._barred |= self._stays or not (joins or self._before_asking)
+        if joins and not self._barred:
+            _spawn("ringdaemon-join", self._join_unless_helper)
+
+    def _join_unless_helper(self) -> None:
+        self._barred |= _is_multiprocessing_child()  # which isn't known yet during the fork
+        self.join()
+
+
+# ---- Leaves a pool, an election or a ring when the process is told to stop.
+
+_STOP_SIGNALS = (signal.SIGTERM, signal.SIGINT)
+
+
+def _in_main_thread() -> bool:
+    """Only that thread can handle signals."""
+    return threading.current_thread() is threading.main_thread()
+
+
+@contextlib.contextmanager
+def _noting_signals() -> Iterator[Callable[[], bool]]:
+    """Catches the first SIGTERM or Ctrl-C, and gives a function that says whether it has come.
+
+    Ask it several times a second: a signal that another thread gets doesn't wake the main thread, which runs the handler.
+    """
+    handlers: dict[int, Any] = {number: signal.getsignal(number) for number in _STOP_SIGNALS if _in_main_thread()}
+    process, signalled = _Process(), False
+
+    def restore_handlers() -> None:
+        for number, handler in handlers.items():
+            signal.signal(number, signal.SIG_DFL if handler is None else handler)
+
+    def on_signal(number: int, frame: object) -> None:
+        nonlocal signalled
+        signalled = True
+        restore_handlers()  # a second signal acts as usual
+        if not process.is_current():  # a forked child has inherited this handler
+            signal.raise_signal(number)
+
+    try:
+        for number in handlers:
+            signal.signal(number, on_signal)
+        yield lambda: signalled
+    finally:
+        restore_handlers()
+
+
+class _SignalDelay:
+    """Keeps SIGTERM and Ctrl-C from their present handlers until a function has run in a thread. Create it in the main thread."""
+
+    def __init__(self, first: Callable[[], None]):
+        self._first = first
+        self._process = _Process()
+        self._passing = False  # whether signals go to the earlier handlers
+        self._arrived: set[int] = set()
+        self._wake: queue.SimpleQueue[int] = queue.SimpleQueue()  # unlike a lock, it is safe in a signal handler
+        self._earlier: dict[int, Any] = {number: signal.signal(number, self._on_signal) for number in _STOP_SIGNALS}
+        _spawn("ringdaemon-signals", self._run)
+
+    def close(self) -> None:
+        """Later signals aren't delayed."""
+        self._passing = True
+        self._wake.put(0)
+        for number in _STOP_SIGNALS:
+            if _in_main_thread() and signal.getsignal(number) == self._on_signal:
+                self._restore(number)
+
+    def _on_signal(self, number: int, frame: object) -> None:
+        earlier = self._earlier[number]
+        if earlier == signal.SIG_IGN:
+            return
+        # A second Ctrl-C comes from an impatient user. A second SIGTERM doesn't: systemd and a server's master may each send one.
+        impatient = number == signal.SIGINT and number in self._arrived
+        if not (self._passing or impatient or not self._process.is_current()):
+            self._arrived.add(number)
+            self._wake.put(number)
+        elif callable(earlier):
+            earlier(number, frame)
+        else:
+            self._restore(number)
+            signal.raise_signal(number)
+
+    def _restore(self, number: int) -> None:
+        signal.signal(number, self._earlier[number] or signal.SIG_DFL)
+
+    def _run(self) -> None:
+        number = self._wake.get()
+        if not number:
+            return
+        try:
+            self._first()
+        finally:
+            self._passing = True
+            if os.name == "posix":  # this also wakes the main thread; with gevent, that has no ID that pthread_kill knows
+                os.kill(self._process.id, number)
+            else:
+                signal.raise_signal(number)
+
+
+# ---- Works on the items of a pool.
+
+class Worker:
+    """This process as a worker of a pool, in the background. It takes the arguments of work(); `with` and `async with` leave at the end.
+
+    Coroutines run on the loop in which it is created, or on the library's if there is none. If the daemon refuses the worker, as for
+    a pool that doesn't exist yet, it logs that, stops its items, and tries again every second. While wait() is called, it ends instead.
+    """
+
+    def __init__(
+        self,
+        pool: str,
+        function: Callable[[Item], object],
+        *,
+        id: str | None = None,
+        max: int | None = None,
+        port: int | None = None,
+        address: str | None = None,
+        lease: float = 15.0,
+        stop_time: float = 2.0,
+        url: str | None = None,
+        token: str = "",
+        ca_file: str | None = None,
+        items: Iterable[str] | Mapping[str, str] | int | None = None,
+        quick_failover: bool = False,
+        _blocking: bool = False,
+    ):
+        new_id = _worker_ids(id)
+        _check_name("pool", pool)
+        _check_function("function", function)
+        if max is not None:
+            _check_number("max", max, 2**31 - 1)
+        stopping = _Stopping(stop_time, "always" if quick_failover else "")
+        fields = {"max": max, **_worker_fields(port, address, lease, stopping.time)}
+        daemon, new_pool = _Daemon(url, token, ca_file), _new_pool(items)
+
+        def new_loop(id: str) -> _WorkerLoop:
+            link = _HttpPoolLink(daemon, "pools", pool, id, fields, new_pool)
+            return _WorkerLoop(pool, id, _Function(function, None if _blocking else _running_loop()), link, stopping, _blocking)
+
+        self._participant = _Participant(f"pool {pool}", new_id, new_loop, has_function=True)
+        self._participant.start_alone()
+
+    @property
+    def id(self) -> str:
+        return self._participant.id
+
+    @property
+    def problem(self) -> str:
+        """Why the last request has failed, or why this process takes no part; otherwise empty."""
+        return self._participant.problem
+
+    def __enter__(self) -> Worker:  # noqa: PYI034 - typing.Self needs Python 3.11
+        return self
+
+    def __exit__(self, *exception: object) -> None:
+        if not self._participant.is_barred():
+            self.leave()
+
+    async def __aenter__(self) -> Worker:  # noqa: PYI034
+        return self
+
+    async def __aexit__(self, *exception: object) -> None:
+        if not self._participant.is_barred():
+            await self.leave_async()
+
+    def leave(self) -> None:
+        """Stops all items, releases each when its call has returned, and leaves. Raises PoolError if a refusal has ended the worker.
+
+        If a call still runs 10 s after stop_time, the worker stops renewing its lease, and leave() returns.
+        If the worker's own function calls it, it doesn't wait.
+        """
+        self._participant.check_not_barred()
+        self._participant.begin_leaving()
+        if not self._participant.is_calling():
+            self._participant.wait("leave", None)
+
+    async def leave_async(self) -> None:
+        """Like leave(), without blocking the event loop."""
+        self._participant.check_not_barred()
+        self._participant.begin_leaving()
+        if not self._participant.is_calling():
+            await self._participant.wait_async(None)
+
+    def wait(self, timeout: float | None = None) -> bool:
+        """Waits until the worker has left, and returns whether it has. A refusal meanwhile ends the worker, and raises PoolError."""
+        with self._participant.taking_refusals():
+            return self._participant.wait("wait", timeout)
+
+    async def wait_async(self, timeout: float | None = None) -> bool:
+        """Like wait(), without blocking the event loop."""
+        with self._participant.taking_refusals():
+            return await self._participant.wait_async(timeout)
+
+
+def _run_until_stopped(start: Callable[[], Worker]) -> None:
+    with _noting_signals() as signalled, start() as worker, contextlib.suppress(PoolError):  # leave() raises it again
+        while not signalled() and not worker.wait(0.05):
+            pass
+
+
+def _worker_ids(given: str | None) -> Callable[[], str]:
+    """Returns a function that gives the current process's ID. A fork can't have the same as its parent."""
+    if given is None:
+        return lambda: f"{socket.gethostname()}-{_Process().id}"
+    _check_name("id", given)
+    first = _Process()
+    return lambda: given if first.is_current() else f"{given[:100]}-{_Process().id}"
 
 
 def _worker_fields(port: int | None, address: str | None, lease: float, stop_time: float) -> dict[str, Any]:
@@ -2979,8 +3394,8 @@ def work(
     It keeps trying while the daemon is away, and raises PoolError if the daemon refuses the worker.
     """
     _check_may_run_blocking(function, "Worker")
-    with _noting_signals() as signalled:
-        Worker(
+    _run_until_stopped(
+        lambda: Worker(
             pool,
             function,
             id=id,
@@ -2995,7 +3410,8 @@ def work(
             ca_file=ca_file,
             items=items,
             _blocking=True,
-        )._run_until(signalled)
+        )
+    )
 
 
 # ---- Elects one process as the leader, and finds it. An election is a pool with one item.
@@ -3006,10 +3422,6 @@ class Leader(Worker):
     Without a function, ask held() before each step of the leader's work. The process then keeps the lead for stop_time after
     held() has turned false, so that the last step can end.
     """
-
-    _kind = "election"
-    _verb = "take part"
-    _attempts = 1
 
     def __init__(
         self,
@@ -3026,26 +3438,18 @@ class Leader(Worker):
         token: str = "",
         ca_file: str | None = None,
         _blocking: bool = False,
+        _participant: _Participant | None = None,
     ):
+        if _participant:  # of a registration
+            self._participant = _participant
+            return
         _check_name("election", election)
-        id = _worker_id(id)
-        stop_time, proof = _stop_time_and_proof(stop_time, quick_failover)
-        link = _HttpPoolLink(_Daemon(url, token, ca_file), "elections", election, id, _worker_fields(port, address, lease, stop_time))
-        self._set_up_candidate(election, function, id, link, stop_time, proof, _blocking)
-        self._start()
-
-    def _set_up_candidate(
-        self, election: str, function: Callable[[Term], object] | None, id: str, link: _PoolLink, stop_time: float, proof: str, blocking: bool
-    ) -> None:
-        if function is not None:
-            _check_function("function", function)
-        self.id = id
-        self._has_function = function is not None
-        self._stop_time = stop_time
-        self._term: Term | None = None  # the latest
-        self._before_asking: Callable[[], None] | None = None  # set for the candidate of a shared registration
-        called = _Function(self._keep_lead if function is None else function, None if blocking else _running_loop())
-        self._set_up(election, called, link, stop_time, proof, blocking)
+        new_id = _worker_ids(id)
+        stopping = _candidate_stopping(stop_time, quick_failover)
+        daemon, fields = _Daemon(url, token, ca_file), _worker_fields(port, address, lease, stopping.time)
+        _check_listener("function", function)
+        self._participant = _candidate(election, function, new_id, lambda id, _: _HttpPoolLink(daemon, "elections", election, id, fields), stopping, _blocking)
+        self._participant.start_alone()
 
     def __enter__(self) -> Leader:  # noqa: PYI034 - typing.Self needs Python 3.11
         return self
@@ -3055,41 +3459,61 @@ class Leader(Worker):
 
     def held(self) -> bool:
         """Whether this process leads now."""
-        if self._before_asking:
-            self._before_asking()
-        term = self._term
-        return term is not None and term.held()
+        loop = self._participant.ask()
+        return loop is not None and loop.latest is not None and loop.latest.held()
 
     @property
     def epoch(self) -> int:
         """That of this candidate's latest term, or 0 before its first. Give it to your storage, so that it can refuse a former leader."""
-        return self._term.epoch if self._term else 0
+        loop = self._participant.loop
+        return loop.latest.epoch if loop and loop.latest else 0
 
-    def _keep_lead(self, term: Term) -> None:
+
+class _CandidateLoop(_WorkerLoop):
+    _kind = "election"
+    _verb = "take part"
+    _attempts = 1
+
+    def _new_grant(self, name: str, epoch: int) -> _Grant[Any]:
+        rules = self._rules
+        return _Grant(Term, self.function, self._name, epoch, lambda: rules.lease_end)
+
+    def _warn_overdue(self, name: str) -> None:
+        if not isinstance(self.function.function, _KeepLead):
+            _logger.warning("In %s, the function has outlasted stop_time, which delays the next leader. Check held() more often", self._title)
+
+
+class _KeepLead:
+    """The function of a candidate that has none."""
+
+    def __init__(self, stop_time: float):
+        self._stop_time = stop_time
+
+    def __call__(self, term: Term) -> None:
         while term.wait(math.inf):
             pass
         time.sleep(self._stop_time)
 
-    def _new_item(self, name: str, epoch: int) -> Item:
-        rules = self._rules
-        self._term = Term(self._name, epoch, lambda: rules.lease_end)
-        return self._term
 
-    def _warn_overdue(self, name: str) -> None:
-        if self._has_function:
-            _logger.warning("In %s, the function has outlasted stop_time, which delays the next leader. Check held() more often", self._title)
+def _candidate(
+    election: str,
+    function: Callable[[Term], object] | None,
+    new_id: Callable[[], str],
+    new_link: Callable[[str, _Function], _PoolLink],
+    stopping: _Stopping,
+    blocking: bool,
+) -> _Participant:
+    def new_loop(id: str) -> _WorkerLoop:
+        called = _Function(_KeepLead(stopping.time) if function is None else function, None if blocking else _running_loop())
+        return _CandidateLoop(election, id, called, new_link(id, called), stopping, blocking)
 
-    def _set_available(self, available: bool) -> None:
-        """While it isn't available, it stays in the election but doesn't get the lead."""
-        with self._changed:
-            self._rules.set_available(available)
-            self._advance()
+    return _Participant(f"election {election}", new_id, new_loop, has_function=function is not None)
 
 
-def _stop_time_and_proof(stop_time: float | None, quick_failover: bool | None) -> tuple[float, str]:
+def _candidate_stopping(stop_time: float | None, quick_failover: bool | None) -> _Stopping:
     """Fills in a candidate's defaults. A given stop time suggests work that goes on outside this process."""
     by_default = "configured" if quick_failover is None and stop_time is None else ""
-    return 2.0 if stop_time is None else stop_time, "always" if quick_failover else by_default
+    return _Stopping(2.0 if stop_time is None else stop_time, "always" if quick_failover else by_default)
 
 
 def lead(
@@ -3116,8 +3540,8 @@ def lead(
     """
     _check_function("function", function)
     _check_may_run_blocking(function, "Leader")
-    with _noting_signals() as signalled:
-        Leader(
+    _run_until_stopped(
+        lambda: Leader(
             election,
             function,
             id=id,
@@ -3130,7 +3554,8 @@ def lead(
             token=token,
             ca_file=ca_file,
             _blocking=True,
-        )._run_until(signalled)
+        )
+    )
 
 
 class Elected(NamedTuple):
@@ -3157,6 +3582,101 @@ def find_leader(election: str, *, url: str | None = None, token: str = "", ca_fi
         raise PoolError(f"can't find the leader of election {election}: {_explained(error, 'elections')}") from None
 
 
+# ---- Looks up the owners of keys in the latest view of a ring.
+
+class RingClient:
+    """Follows a ring in a thread of its own. While daemons restart or can't be reached, lookups continue with the last usable view.
+
+    In a forked child it follows the ring again, but on_handover runs only in the parent.
+    """
+
+    def __init__(
+        self,
+        ring: str = "default",
+        urls: Sequence[str] = (),
+        token: str = "",
+        ca_file: str | None = None,
+        on_change: Callable[[Ring, Ring], object] | None = None,
+        on_handover: Callable[[Handover], object] | None = None,
+        *,
+        _follower: _Follower | None = None,
+    ):
+        """The first of urls is the daemon of this host; others are used while it can't be reached.
+
+        Without urls, token or ca_file it finds them as the commands do. on_change gets the view before and after each change, and
+        delays the next one. on_handover has a thread of its own, and works for the instance of this host's daemon.
+        If they are async, they run on the loop in which the client is created, or on the library's if there is none.
+        """
+        if _follower:  # of a registration or a FakeRing
+            self._follower = _follower
+            return
+        _check_listener("on_handover", on_handover)
+        daemons = [_Daemon(url, token, ca_file) for url in ([urls] if isinstance(urls, str) else urls or [""])]
+        self._follower = _Follower(ring, daemons, threading.Condition(), on_change)
+        if on_handover:
+            _Listener(self._follower, _Function(on_handover, _running_loop()), 0).start()
+        self._follower.start()
+
+    @property
+    def ring(self) -> Ring:
+        """The view that lookups use."""
+        return self._follower.ring
+
+    @property
+    def self_id(self) -> str:
+        """The instance of the first daemon, so of this host; or that of the registration."""
+        return self._follower.self_id
+
+    @property
+    def leader(self) -> tuple[str, int] | None:
+        """The leader's ID and epoch."""
+        return self._follower.leader
+
+    @property
+    def problem(self) -> str:
+        """Why there is no view, lookups use an older one, or the listener fails; otherwise empty."""
+        return self._follower.problem
+
+    def wait(self, seconds: float) -> None:
+        """Waits until an instance serves, so that lookups work. Raises TimeoutError only if no view has arrived in that time."""
+        self._follower.wait(seconds)
+
+    async def wait_async(self, seconds: float) -> None:
+        """Like wait(), without blocking the event loop."""
+        await _in_thread(lambda: self.wait(seconds))
+
+    def owner(self, key: str | bytes) -> Instance:
+        """The instance that handles the key now."""
+        return self._follower.ring.owner(key)
+
+    def owners(self, key: str | bytes, operation: str = "live", *, count: int | None = None) -> Owners:
+        """The instances that handle the key now, or those to ask for another operation. count is as in Ring.owners.
+
+        Unlike a lookup in self.ring, this one uses an older view if the key has no quorum while daemons restart.
+        """
+        return self._follower.owners(key, operation, count)
+
+    def holders(self, key: str | bytes) -> tuple[Instance, ...]:
+        """The instances that store the key, by the daemon's latest view. Write to all of them. May be empty."""
+        return self._follower.holders(key)
+
+    def is_mine(self, key: str | bytes) -> bool:
+        """Whether the own instance handles the key. False once the daemon has been silent for its restart_grace and 10 s."""
+        return self._follower.is_mine(key)
+
+    def holds(self, key: str | bytes) -> bool:
+        """Whether the own instance is among the holders of the key. Turns false like is_mine."""
+        return self._follower.holds(key)
+
+    def age(self) -> float:
+        """How many seconds ago the daemon confirmed the view; at most 10 while there is no problem."""
+        return self._follower.age()
+
+    def close(self) -> None:
+        """Stops following. Lookups continue with the last view, but is_mine and holds are false."""
+        self._follower.close()
+
+
 # ---- Takes a call to the owner or the holders of a key, and repeats it while the ring changes.
 
 _ROUTE_PAUSE = 0.1  # seconds before the next attempt, unless a newer view arrives
@@ -3165,18 +3685,25 @@ _NOT_CONNECTED = {"ConnectError", "ConnectTimeout", "PoolTimeout", "NewConnectio
 _BROKEN_CONNECTION = {"TransportError", "ProtocolError", "ReadTimeoutError", "ClientConnectionError", "ClientPayloadError"}
 
 
+class _Caller(NamedTuple):
+    """What a route needs of its registration."""
+
+    client: _Follower
+    problem: Callable[[], str]
+    stands_for: Callable[[Instance], bool]  # whether calls for that instance belong in this process
+
+
 class _Route:
     """One call of route() or route_all(). The rules are a coroutine; without a running loop, it blocks and never suspends."""
 
     def __init__(
-        self, me: Registration, key: str | bytes, local: Callable[[], object], remote: Callable[[Instance], object], timeout: float, idempotent: bool
+        self, me: _Caller, key: str | bytes, local: Callable[[], object], remote: Callable[[Instance], object], timeout: float, idempotent: bool
     ):
         _check_function("local", local)
         _check_function("remote", remote)
         _check_seconds("timeout", timeout)
-        me.ring._is_current()  # fails in a forked child, unless the registration is shared
         self._me = me
-        self._client = me.ring
+        self._client = me.client
         self._key = key
         self._local = local
         self._remote = remote
@@ -3200,7 +3727,7 @@ class _Route:
         client = self._client
         deadline = time.monotonic() + self._timeout
         while True:
-            view = client._sent
+            view = client.sent
             for instance in self._targets(to_all):
                 if not self._has_accepted(instance):
                     await self._try(instance, client.holds if to_all else client.is_mine)
@@ -3212,11 +3739,11 @@ class _Route:
             if time.monotonic() >= deadline:
                 cause = _describe(self._last_error) if self._last_error else "its holders keep changing"
                 raise TimeoutError(
-                    f"can't route {self._key!r} in ring {client._name} within {self._timeout:g} s; last instance: {self._last_instance}; cause: {cause}"
+                    f"can't route {self._key!r} in ring {client.name} within {self._timeout:g} s; last instance: {self._last_instance}; cause: {cause}"
                 ) from self._last_error
             pause_end = min(deadline, time.monotonic() + _ROUTE_PAUSE)
             await self._sleep(0)  # lets other tasks run, however fast the views change
-            while client._sent is view and time.monotonic() < pause_end:
+            while client.sent is view and time.monotonic() < pause_end:
                 await self._sleep(0.01)
 
     def _has_accepted(self, instance: Instance) -> bool:
@@ -3225,22 +3752,22 @@ class _Route:
     def _targets(self, to_all: bool) -> tuple[Instance, ...]:
         client = self._client
         # After leave() the view no longer changes, but requests that were under way still need an answer.
-        view = client._sent._without(client.self_id) if client._closed else client._sent
+        view = client.sent.without(client.self_id) if client.closed else client.sent
         try:
             instances = view.holders(self._key) if to_all else (view.owner(self._key),)
             if not instances:
                 raise NoOwnersError("no instance holds the key")
         except NoOwnersError as error:
-            self._last_error = NoOwnersError("; ".join(filter(None, [str(error), self._me.problem])))
+            self._last_error = NoOwnersError("; ".join(filter(None, [str(error), self._me.problem()])))
             return ()
         return instances
 
     async def _try(self, instance: Instance, is_here: Callable[[str | bytes], bool]) -> None:
         """Notes the result, or a failure after which the call may be repeated. Raises any other failure."""
-        remote = not self._me._stands_for(instance)
+        remote = not self._me.stands_for(instance)
         try:
             if not remote and not is_here(self._key):
-                raise NotOwnerError(self._me.problem or "this process doesn't have the key at present")
+                raise NotOwnerError(self._me.problem() or "this process doesn't have the key at present")
             result = await (self._call(self._remote, instance) if remote else self._call(self._local))
             self._accepted[instance.id, instance.incarnation] = result
         except Exception as error:
@@ -3291,111 +3818,9 @@ def _is_io_error(error: BaseException) -> bool:
     return isinstance(error, (OSError, EOFError, http.client.HTTPException, asyncio.TimeoutError)) or _has_class(error, _BROKEN_CONNECTION)
 
 
-# ---- Passes a shared registration on to forked children, such as the workers of a web server.
-
-_JOIN_PATIENCE = 2.0  # seconds for which a process's first question waits for the daemon
-
-
-class _Sharing:
-    """Decides which processes of a family renew a shared registration.
-
-    A fork doesn't tell a server's worker from a helper of multiprocessing, so use decides. A process *serves* once it has asked
-    is_mine or the like.
-
-    - A process that forks before it serves may be a master. Its children join the instance at once, because a worker that waits for
-      requests must keep the instance alive. When one of them serves, the master withdraws, and they take over its candidacy.
-    - The children of a process that serves are helpers. They don't join, and are no candidates.
-    - Any process that hasn't joined, or has withdrawn, joins when it begins to serve.
-    """
-
-    def __init__(self, me: Registration, new_registrar: Callable[[], _HttpRegistrar]):
-        self._me = me
-        self._new_registrar = new_registrar
-        self._lock = threading.RLock()  # held while this process joins or withdraws
-        self._serves = False
-        self._may_be_master = True
-        self._child_serves = mmap.mmap(-1, 1)  # memory that forks share; a descendant sets it to 1
-        self._masters: list[mmap.mmap] = []  # the same flag of each ancestor that may be a master
-        self._watching = False
-        self._process = os.getpid()
-        _sharings.add(self)
-
-    def serve(self) -> None:
-        """Comes before each question about keys."""
-        if self._serves:
-            return
-        with self._lock:
-            if self._serves:
-                return
-            self._may_be_master = False
-            newcomer = os.getpid() != self._process
-            if not self._me._joined:
-                self._me._join(self._new_registrar())
-                newcomer = True
-            if newcomer and not _running_loop():
-                self._me._await_confirmation(_JOIN_PATIENCE)
-            self._serves = True
-            self.release_masters()
-            self._me._resume_candidacy()
-
-    def take_part(self) -> None:
-        """Comes before ready() and lead(). A master calls these too, so they only count as serving after a fork or on an event loop."""
-        if os.getpid() != self._process or not self._me._joined or _running_loop():
-            self.serve()
-
-    def release_masters(self) -> None:
-        """Makes them withdraw. A worker also calls it when it leaves, because it may never have served."""
-        for flag in self._masters:
-            flag[0] = 1
-
-    def _watch(self) -> None:
-        if self._may_be_master and not self._watching and not self._me._ended:
-            self._watching = True
-            threading.Thread(target=self._follow_family, name="ring-sharing-" + self._me.ring._name, daemon=True).start()
-
-    def _follow_family(self) -> None:
-        me = self._me
-        while True:
-            with self._lock:
-                if self._serves or me._ended or me._leaver:
-                    return
-                if self._child_serves[0]:
-                    _logger.info("The children of process %d now keep %s in ring %s", os.getpid(), me.id, me.ring._name)
-                    me._withdraw()
-                    return
-                if any(flag[0] for flag in self._masters):
-                    me._resume_candidacy()
-            time.sleep(0.05)
-
-    def _after_fork(self) -> None:
-        self._lock, self._serves, self._watching = threading.RLock(), False, False
-        self._masters = [*self._masters, self._child_serves] if self._may_be_master else []
-        self._child_serves = mmap.mmap(-1, 1)
-        self._me._after_fork(keeps_candidacy=self._may_be_master)
-        if self._may_be_master:
-            self._me._join(self._new_registrar())
-            self._watch()
-
-
-_sharings: weakref.WeakSet[_Sharing] = weakref.WeakSet()
-
-
-def _watch_children() -> None:
-    for sharing in list(_sharings):
-        sharing._watch()
-
-
-def _share_with_child() -> None:
-    for sharing in list(_sharings):
-        sharing._after_fork()
-
-
-if hasattr(os, "register_at_fork"):  # after the hook of the clients, which replaces their locks
-    os.register_at_fork(after_in_parent=_watch_children, after_in_child=_share_with_child)
-
-
 # ---- Makes this process an instance of a ring, until it leaves.
 
+_JOIN_PATIENCE = 2.0  # seconds for which a process's first question waits for the daemon
 _UNCONFIRMED = _Confirmation("JOINING", "", -math.inf, -math.inf)
 
 
@@ -3411,69 +3836,91 @@ class Registration:
     In a forked child, lookups work, but the other methods raise RegistrationError, unless the registration is shared.
     """
 
-    def __init__(self, client: RingClient, id: str, incarnation: str, registrar: _Registrar, first: _Confirmation, ttl: float):
+    def __init__(
+        self,
+        client: _Follower,
+        id: str,
+        incarnation: str,
+        registrar: _Registrar,
+        first: _Confirmation,
+        ttl: float,
+        _listener: _Listener | None = None,
+        _new_registrar: Callable[[], _HttpRegistrar] | None = None,
+        _serves: bool = False,
+    ):
+        """Starts the client, the listener and the renewals. A shared registration gets a _new_registrar for each process that joins."""
         self.id = id
         self.incarnation = incarnation
-        self.ring = client  # for lookups; its lock guards the fields below
+        self.ring = RingClient(_follower=client)  # for lookups
+        self._client = client  # its lock guards the fields below
+        self._listener = _listener
+        self._process = _Process()
         self._registrar = registrar
         self._ttl = ttl
         self._state = "JOINING"  # what renewals say
         self._confirmation = first  # the answer to the request that was sent last
+        self._valid_until = first.valid_until
         self._failure = ""  # of the last request
         self._ended = ""  # why it isn't renewed any more
         self._was_ready = False
         self._leaver: threading.Thread | None = None  # the thread that has called leave() first
         self._has_left = False
-        self._renewer: threading.Thread | None = None
-        self._sharing: _Sharing | None = None
+        self._renewer: _Thread | None = None
+        self._sharing = self._share(_new_registrar) if _new_registrar else None
         self._joined = True  # false while a shared registration is left to other processes
-        self._candidate: Leader | None = None  # of this process
-        self._start_candidate: Callable[[], None] | None = None  # set while that candidate is to be started, here or after a fork
-        client.self_id, client._incarnation, client._valid_until = id, incarnation, first.valid_until
+        self._candidate: _Participant | None = None
+        self._caller = _Caller(client, lambda: self.problem, self._stands_for)
+        client.represent(id, incarnation, self._is_confirmed)
+        client.start()
+        if _listener:
+            _listener.start()
+        registrar.keep(self._start_renewing, self._end)
+        if _serves and self._sharing:
+            self._sharing.serve()
 
     def __enter__(self) -> Registration:  # noqa: PYI034 - typing.Self needs Python 3.11
         return self
 
     def __exit__(self, *exception: object) -> None:
-        if not self.ring._forked:
+        if self._process.is_current():
             self.leave()
 
     async def __aenter__(self) -> Registration:  # noqa: PYI034
         return self
 
     async def __aexit__(self, *exception: object) -> None:
-        if not self.ring._forked:
+        if self._process.is_current():
             await self.leave_async()
 
     @property
     def problem(self) -> str:
         """What is wrong with the registration, the view, the listener or the candidate; otherwise empty."""
-        client = self.ring
-        if client._forked or not (self._joined or self._ended):
+        client = self._client
+        if not self._process.is_current() or not (self._joined or self._ended):
             return client.problem
-        own = client._self_in(client._sent)
+        own = client.self_in(client.sent)
         if self._ended or self._failure:
             return self._ended or self._failure
-        if time.monotonic() >= client._valid_until:
+        if time.monotonic() >= self._valid_until:
             return "the daemon's confirmation of the registration has run out"
         if isinstance(own, _Registered) and not own.healthy:
-            return "; ".join(filter(None, [f"{self.id} isn't healthy: {own._reason}", client.problem]))
+            return "; ".join(filter(None, [f"{self.id} isn't healthy: {own.reason}", client.problem]))
         if not own:
             return client.problem or f"the daemon's view doesn't show {self.id}"
-        candidate = self._candidate
-        return client.problem or (f"it can't be the ring's leader: {candidate.problem}" if candidate and candidate._refusals else "")
+        loop = self._candidate.loop if self._candidate else None
+        return client.problem or (f"it can't be the ring's leader: {loop.problem}" if loop and loop.is_refused() else "")
 
     def is_mine(self, key: str | bytes) -> bool:
         """Whether this process handles the key. False while the daemon doesn't confirm the registration, or the view is too old."""
-        return self.ring.is_mine(key)
+        return self._client.is_mine(key)
 
     def holds(self, key: str | bytes) -> bool:
         """Whether this process is among the holders of the key. Refuse to store other keys. Turns false like is_mine."""
-        return self.ring.holds(key)
+        return self._client.holds(key)
 
     def holders(self, key: str | bytes) -> tuple[Instance, ...]:
         """The instances that store the key. Write to all of them. May be empty."""
-        return self.ring.holders(key)
+        return self._client.holders(key)
 
     def route(self, key: str | bytes, local: Callable[[], _T], remote: Callable[[Instance], _T], timeout: float = 10.0, idempotent: bool = False) -> _T:
         """Returns local() if this process handles the key, and otherwise remote(owner). In a coroutine, await it.
@@ -3482,13 +3929,15 @@ class Registration:
         raises TimeoutError with the cause; it never interrupts a function. Any other exception is passed on, because the call may
         have been executed. If the call is idempotent, it also tries again after I/O errors.
         """
-        return cast(_T, _Route(self, key, local, remote, timeout, idempotent).run(to_all=False))
+        self._note_question()
+        return cast(_T, _Route(self._caller, key, local, remote, timeout, idempotent).run(to_all=False))
 
     def route_all(
         self, key: str | bytes, local: Callable[[], object], remote: Callable[[Instance], object], timeout: float = 10.0, idempotent: bool = False
     ) -> Any:
         """Like route(), but ends when every holder of the key has accepted the call once, and has no result. In a coroutine, await it."""
-        return _Route(self, key, local, remote, timeout, idempotent).run(to_all=True)
+        self._note_question()
+        return _Route(self._caller, key, local, remote, timeout, idempotent).run(to_all=True)
 
     def lead(
         self, function: Callable[[Term], object] | None = None, *, lease: float = 15.0, stop_time: float | None = None, quick_failover: bool | None = None
@@ -3497,28 +3946,27 @@ class Registration:
 
         leave() ends the candidacy first. Each process of a shared registration is a candidate of its own.
         """
-        self.ring._check_not_forked()
+        self._check_not_forked()
         _check_listener("function", function)
-        seconds, proof = _stop_time_and_proof(stop_time, quick_failover)
-        fields = _worker_fields(None, None, lease, seconds)
+        stopping = _candidate_stopping(stop_time, quick_failover)
+        fields = _worker_fields(None, None, lease, stopping.time)
         self._take_part()
-        candidate = Leader.__new__(Leader)
 
-        def start() -> None:
-            chosen = f"{re.sub('[^!-~]', '_', self.id)[:100]}-{os.getpid()}"  # a restarted process needn't wait for the last one's lease
-            candidate._set_up_candidate(self.ring._name, function, chosen, self._registrar.candidate_link(chosen, fields), seconds, proof, False)
-            candidate._before_asking = self.ring._before_asking
-            candidate._set_available(self._state == "ACTIVE")
-            candidate._start()
-            self._candidate = candidate
+        def new_id() -> str:
+            return f"{re.sub('[^!-~]', '_', self.id)[:100]}-{_Process().id}"  # a restarted process needn't wait for the last one's lease
 
-        with self.ring._changed:
+        def new_link(id: str, called: _Function) -> _PoolLink:
+            return self._registrar.candidate_link(id, fields, called)
+
+        with self._client.changed:
             self._check_not_leaving()
-            if self._candidate and not self._candidate._rules.leaving:
-                raise RegistrationError(f"{self.id} is a candidate in ring {self.ring._name} already: call lead() once")
-            start()
-            self._start_candidate = start
-        return candidate
+            if self._candidate and not (self._candidate.is_leaving() or self._candidate.is_barred()):
+                raise RegistrationError(f"{self.id} is a candidate in ring {self._client.name} already: call lead() once")
+            candidate = _candidate(self._client.name, function, new_id, new_link, stopping, blocking=False)
+            candidate.set_available(self._state == "ACTIVE")
+            candidate.start_for_instance(self._sharing.serve if self._sharing else None)
+            self._candidate = candidate
+        return Leader(self._client.name, _participant=candidate)
 
     @contextlib.asynccontextmanager
     async def serving(self, pause: float = 1.0, timeout: float = 60.0) -> AsyncIterator[Registration]:
@@ -3536,7 +3984,7 @@ class Registration:
 
         The earlier handler gets the signal after the pause, in which the peers learn of the change. Lookups and route() go on.
         """
-        self.ring._check_not_forked()
+        self._check_not_forked()
         _check_seconds("pause", pause)
         _SignalDelay(lambda: self._leave_before_stop(pause, timeout))
 
@@ -3560,26 +4008,26 @@ class Registration:
         """Waits until the listener has fetched this process's keys, and then becomes ACTIVE. Raises TimeoutError with the cause."""
         self._check_caller("ready")
         self._take_part()
-        client, listener = self.ring, self.ring._listener
+        client, listener = self._client, self._listener
         deadline = time.monotonic() + timeout
 
         def is_healthy(view: Ring) -> bool:
-            own = client._self_in(view)
+            own = client.self_in(view)
             return own is not None and own.healthy
 
         def wait_for(condition: Callable[[], bool]) -> None:
-            with client._changed:
+            with client.changed:
                 met = self._wait_for("ready", lambda: self._ended or self._leaver or condition(), deadline)
                 self._check_not_leaving()
                 if not met:
-                    raise TimeoutError(f"{self.id} isn't ready in ring {client._name} after {timeout:g} s: {self._cause('ACTIVE')}")
+                    raise TimeoutError(f"{self.id} isn't ready in ring {client.name} after {timeout:g} s: {self._cause('ACTIVE')}")
 
         while self._state == "JOINING":
-            wait_for(lambda: is_healthy(client._sent) and (not listener or is_healthy(listener.finished)))
+            wait_for(lambda: is_healthy(client.sent) and (not listener or is_healthy(listener.finished)))
             if not self._send(lambda: self._registrar.put("ACTIVE", self._confirmation.registered_at, _request_timeout(deadline))):
                 time.sleep(random.uniform(0.1, 0.3))
             wait_for(lambda: self._state != "JOINING" or time.monotonic() < deadline)
-        wait_for(lambda: self._was_ready or self._shows(client._sent, "ACTIVE"))
+        wait_for(lambda: self._was_ready or self._shows(client.sent, "ACTIVE"))
         self._was_ready = True
 
     def leave(self, timeout: float = 60.0) -> None:
@@ -3588,28 +4036,28 @@ class Registration:
         After the timeout it removes the registration all the same, and then raises TimeoutError with the cause.
         """
         self._check_caller("leave")
-        if self._candidate and not self._candidate._done.is_set() and not self._candidate._function.is_calling():
-            self._candidate._function.check_may_block("leave")
+        if self._candidate and not self._candidate.is_calling():
+            self._candidate.check_may_block("leave")
         self._leave(timeout, keep_following=False)
 
     def _leave(self, timeout: float, keep_following: bool) -> None:
-        client, listener = self.ring, self.ring._listener
+        client, listener = self._client, self._listener
         deadline = time.monotonic() + timeout
-        with client._changed:
+        with client.changed:
             if self._leaver:  # it is this thread if a signal handler has interrupted leave()
                 if not self._wait_for("leave", lambda: self._has_left or self._leaver is threading.current_thread(), deadline):
-                    raise TimeoutError(f"{self.id} is still leaving ring {client._name} after {timeout:g} s: {self._cause('LEAVING')}")
+                    raise TimeoutError(f"{self.id} is still leaving ring {client.name} after {timeout:g} s: {self._cause('LEAVING')}")
                 if self._has_left and not keep_following:
                     client.close()
                 return
             self._leaver = threading.current_thread()
-            client._changed.notify_all()
+            client.changed.notify_all()
         problems = []
         try:
             if self._sharing:
                 self._sharing.release_masters()
             self._end_candidacy(deadline)
-            with client._changed:
+            with client.changed:
                 self._state = "LEAVING"
             if self._joined and not self._ended:  # if this request fails, the renewals send the state
                 self._send(lambda: self._registrar.put("LEAVING", self._confirmation.registered_at, _request_timeout(deadline)))
@@ -3620,50 +4068,63 @@ class Registration:
         if not_removed:
             problems.append(f"couldn't remove its registration, which will expire: {not_removed}")
         if problems:
-            raise TimeoutError(f"{self.id} has left ring {client._name}, but " + "; and ".join(problems))
+            raise TimeoutError(f"{self.id} has left ring {client.name}, but " + "; and ".join(problems))
 
     def _end_candidacy(self, deadline: float) -> None:
         candidate = self._candidate
         if candidate:
-            candidate._begin_leaving()
-            if not candidate._function.is_calling():
+            candidate.begin_leaving()
+            if not candidate.is_calling():
                 with contextlib.suppress(PoolError):  # a refusal, which it has logged
-                    candidate._wait("leave", deadline - time.monotonic())
+                    candidate.wait("leave", deadline - time.monotonic())
 
     def _wait_for(self, method: str, condition: Callable[[], object], deadline: float) -> bool:
         """Waits in short steps, because a plain listener may turn out to need the event loop that this thread runs."""
-        client = self.ring
-        with client._changed:
-            while not client._changed.wait_for(condition, min(0.1, deadline - time.monotonic())):
-                if client._listener:
-                    client._listener.function.check_may_block(method)
+        client = self._client
+        with client.changed:
+            while not client.changed.wait_for(condition, min(0.1, deadline - time.monotonic())):
+                if self._listener:
+                    self._listener.function.check_may_block(method)
                 if time.monotonic() >= deadline:
                     return False
         return True
 
     def _check_caller(self, method: str) -> None:
-        self.ring._check_not_forked()
-        listener = self.ring._listener
+        self._check_not_forked()
+        listener = self._listener
         if listener and not listener.stopped:
             if listener.function.is_calling():
                 raise RuntimeError(f"{method}() waits for the hand-over listener, so the listener can't call it")
             listener.function.check_may_block(method)
 
+    def _check_not_forked(self) -> None:
+        if not self._process.is_current():
+            raise RegistrationError(f"{self.id} is the registration of the parent process: call register() after the fork, or with shared=True")
+
+    def _note_question(self) -> None:
+        self._check_not_forked()
+        if self._sharing:
+            self._sharing.serve()
+
+    def _is_confirmed(self) -> bool:
+        self._note_question()
+        return time.monotonic() < self._valid_until
+
     def _check_not_leaving(self) -> None:
         if self._ended or self._leaver:
-            raise RegistrationError(self._ended or f"{self.id} is leaving ring {self.ring._name}")
+            raise RegistrationError(self._ended or f"{self.id} is leaving ring {self._client.name}")
 
     def _stands_for(self, instance: Instance) -> bool:
         """Whether calls for that instance belong in this process. Once it has left, a successor or a sharing process may serve its ID."""
         return instance.id == self.id and not (self._ended and (self._sharing or instance.incarnation != self.incarnation))
 
     def _shows(self, view: Ring, state: str) -> bool:
-        own = self.ring._self_in(view)
+        own = self._client.self_in(view)
         return own is not None and own.state == state
 
     def _cause(self, state: str) -> str:
         """Why the way to that state takes so long."""
-        listener, problem = self.ring._listener, self.problem
+        listener, problem = self._listener, self.problem
         if listener and listener.failure not in problem:
             return f"{problem}; {listener.failure}"
         busy = listener and listener.is_due()
@@ -3671,17 +4132,17 @@ class Registration:
 
     def _remove(self, deadline: float, keep_following: bool) -> str:
         """Stops the threads and removes the registration. Returns why that has failed."""
-        client = self.ring
+        client = self._client
         try:
-            registered = self._end(f"{self.id} has left ring {client._name}") and self._joined
+            registered = self._end(f"{self.id} has left ring {client.name}") and self._joined
             if not keep_following:
                 client.close()
             return self._delete(deadline) if registered else ""
         finally:
-            with client._changed:
+            with client.changed:
                 self._has_left = True
-                client._changed.notify_all()
-            for thread in self._renewer, None if keep_following else client._follower, client._listener.thread if client._listener else None:
+                client.changed.notify_all()
+            for thread in self._renewer, None if keep_following else client, self._listener:
                 if thread:
                     thread.join(1)  # a listener that hangs can't be stopped
 
@@ -3701,27 +4162,27 @@ class Registration:
 
     def _end(self, reason: str) -> bool:
         """Stops the renewals, the listener and the candidate. Returns False if that was done before."""
-        client = self.ring
-        with client._changed:
+        client = self._client
+        with client.changed:
             if self._ended:
                 return False
-            self._ended, client._valid_until = reason, -math.inf
-            if client._listener:
-                client._listener.stopped = True
+            self._ended, self._valid_until = reason, -math.inf
+            if self._listener:
+                self._listener.stop()
             if self._candidate:
-                self._candidate._begin_leaving()
-            client._changed.notify_all()
+                self._candidate.begin_leaving()
+            client.changed.notify_all()
         if self._joined:
             self._registrar.stop_renewing()
         return True
 
     def _lose(self, why: str) -> None:
-        if self._end(f"the registration of {self.id} in ring {self.ring._name} is lost, so register again: {why}"):
-            _logger.error("The registration of %s in ring %s is lost: %s", self.id, self.ring._name, why)
+        if self._end(f"the registration of {self.id} in ring {self._client.name} is lost, so register again: {why}"):
+            _logger.error("The registration of %s in ring %s is lost: %s", self.id, self._client.name, why)
 
     def _send(self, request: Callable[[], _Confirmation]) -> bool:
         """Makes a request and notes its result. Returns whether it has succeeded."""
-        client, registrar = self.ring, self._registrar
+        client, registrar = self._client, self._registrar
         try:
             answer = request()
         except _RequestError as error:
@@ -3729,30 +4190,30 @@ class Registration:
                 return False
             if error.id_taken:
                 self._lose(str(error))
-            with client._changed:
+            with client.changed:
                 self._failure = f"the registration isn't confirmed: {error}"
-                client._changed.notify_all()
+                client.changed.notify_all()
             return False
-        with client._changed:
+        with client.changed:
             self._failure = ""
             self._state = max(self._state, answer.state, key=_STATES.index)
             if answer.sent >= self._confirmation.sent and self._renews(registrar):
-                self._confirmation, client._valid_until = answer, answer.valid_until
-                self.incarnation = client._incarnation = answer.incarnation or self.incarnation
+                self._confirmation, self._valid_until = answer, answer.valid_until
+                self.incarnation = answer.incarnation or self.incarnation
+                client.represent(self.id, self.incarnation, self._is_confirmed)
             if self._candidate:
-                self._candidate._set_available(self._state == "ACTIVE")
-            client._changed.notify_all()
+                self._candidate.set_available(self._state == "ACTIVE")
+            client.changed.notify_all()
         return True
 
     def _renews(self, registrar: _Registrar) -> bool:
         return registrar is self._registrar and self._joined and not self._ended
 
     def _handover_progress(self) -> str:
-        return self.ring._listener.progress() if self.ring._listener else "none"
+        return self._listener.progress() if self._listener else "none"
 
     def _start_renewing(self, registrar: _HttpRegistrar) -> None:
-        self._renewer = threading.Thread(target=self._renew, args=(registrar,), name="ring-renewal-" + self.ring._name, daemon=True)
-        self._renewer.start()
+        self._renewer = _spawn("ring-renewal-" + self._client.name, lambda: self._renew(registrar))
 
     def _renew(self, registrar: _HttpRegistrar) -> None:
         failures = 0  # in a row
@@ -3761,29 +4222,43 @@ class Registration:
                 began = time.monotonic()
                 if self._send(lambda: registrar.renew(self._state, self._confirmation.registered_at, self._handover_progress())):
                     if failures > 1:
-                        _logger.info("The registration of %s in ring %s is confirmed again", self.id, self.ring._name)
+                        _logger.info("The registration of %s in ring %s is confirmed again", self.id, self._client.name)
                     failures, pause = 0, began + 0.1 - time.monotonic()
                 else:
                     # The first failure may be only a closed connection, and the daemon allows a second to replace that.
                     failures += 1
                     pause = 0 if failures == 1 else random.uniform(0.1, min(0.5, 0.1 * failures))
                     if failures == 2 and self._renews(registrar):
-                        _logger.warning("%s keeps trying to renew its registration in ring %s: %s", self.id, self.ring._name, self._failure)
-                with self.ring._changed:
-                    self.ring._changed.wait_for(lambda: not self._renews(registrar), pause)
+                        _logger.warning("%s keeps trying to renew its registration in ring %s: %s", self.id, self._client.name, self._failure)
+                with self._client.changed:
+                    self._client.changed.wait_for(lambda: not self._renews(registrar), pause)
 
     # The steps of a shared registration. _Sharing decides when they are taken.
 
-    def _share(self, sharing: _Sharing) -> None:
-        self._sharing, self.ring._before_asking = sharing, sharing.serve
+    def _share(self, new_registrar: Callable[[], _HttpRegistrar]) -> _Sharing:
+        def serve(is_fork: bool) -> None:
+            newcomer = is_fork or not self._joined
+            if not self._joined:
+                self._join(new_registrar())
+            if newcomer and not _running_loop():
+                self._await_confirmation(_JOIN_PATIENCE)
+            self._resume_candidacy()
+
+        def forked(of_master: bool) -> None:
+            self._after_fork(of_master)
+            if of_master:
+                self._join(new_registrar())
+
+        title = f"{self.id} in ring {self._client.name}"
+        return _Sharing(_Shared(title, lambda: bool(self._ended or self._leaver), serve, self._resume_candidacy, self._withdraw, forked))
 
     def _take_part(self) -> None:
         if self._sharing:
-            self._sharing.take_part()
+            self._sharing.take_part(self._joined)
 
     def _join(self, registrar: _HttpRegistrar) -> None:
         """Begins to renew the registration as a new process of the instance, in the state that it has reached."""
-        with self.ring._changed:
+        with self._client.changed:
             if not self._ended and not self._leaver:
                 self._registrar, self._joined, self._confirmation, self._failure, self._was_ready = registrar, True, _UNCONFIRMED, "", False
                 self._start_renewing(registrar)
@@ -3792,42 +4267,34 @@ class Registration:
         def is_decided() -> bool:
             return bool(self._ended or self._failure) or (self._confirmation is not _UNCONFIRMED and self._is_shown())
 
-        with self.ring._changed:
-            self.ring._changed.wait_for(is_decided, timeout)
+        with self._client.changed:
+            self._client.changed.wait_for(is_decided, timeout)
 
     def _is_shown(self) -> bool:
-        return self._shows(self.ring._sent, "ACTIVE") or self._shows(self.ring._sent, self._state)
+        return self._shows(self._client.sent, "ACTIVE") or self._shows(self._client.sent, self._state)
 
     def _withdraw(self) -> None:
         """Leaves the instance and the candidacy to other processes."""
-        with self.ring._changed:
-            self._joined, self.ring._valid_until = False, -math.inf
-            candidate = self._suspend_candidacy(resumes=True)
-            if candidate:
-                candidate._begin_leaving()
+        if self._candidate:
+            self._candidate.withdraw()
+        with self._client.changed:
+            self._joined, self._valid_until = False, -math.inf
         self._registrar.stop_renewing()
         not_removed = self._delete(math.inf)
         if not_removed:
-            _logger.warning("Process %d stays a part of %s in ring %s until its ttl ends: %s", os.getpid(), self.id, self.ring._name, not_removed)
-        if candidate:
-            candidate._done.wait()  # before it can be started again
+            _logger.warning("Process %d stays a part of %s in ring %s until its ttl ends: %s", self._process.id, self.id, self._client.name, not_removed)
 
-    def _after_fork(self, keeps_candidacy: bool) -> None:
-        self.ring._forked, self.ring._valid_until, self._joined, self._renewer = False, -math.inf, False, None
-        self._suspend_candidacy(keeps_candidacy)
+    def _after_fork(self, of_master: bool) -> None:
+        self._process, self._valid_until, self._joined, self._renewer = _Process(), -math.inf, False, None
+        if self._candidate:
+            self._candidate.bar_helper(of_master)
         if self._leaver:  # that thread doesn't exist here
-            self._ended, self._has_left = f"{self.id} has left ring {self.ring._name}", True
-
-    def _suspend_candidacy(self, resumes: bool) -> Leader | None:
-        candidate, self._candidate = self._candidate, None
-        if not resumes or (candidate and candidate._rules.leaving):
-            self._start_candidate = None
-        return candidate
+            self._ended, self._has_left = f"{self.id} has left ring {self._client.name}", True
 
     def _resume_candidacy(self) -> None:
-        with self.ring._changed:
-            if self._start_candidate and not (self._candidate or self._ended or self._leaver):
-                self._start_candidate()
+        with self._client.changed:
+            if self._candidate and not (self._ended or self._leaver):
+                self._candidate.join()
 
 
 # ---- A ring without daemons, for unit tests.
@@ -3856,8 +4323,9 @@ class FakeRing:
         self._spread = spread
         self._changed = threading.Condition()  # also the lock of all clients, so that they get each change at once
         self._instances: dict[str, dict[str, Any]] = {}  # as in a daemon's stream, but with all tokens that they claim
-        self._registrations: dict[str, Registration] = {}
-        self._clients: list[RingClient] = []
+        self._registrars: dict[str, _FakeRegistrar] = {}
+        self._clients: list[_Follower] = []
+        self._listeners: dict[_Follower, _Listener] = {}
         self._election = _FakeRingElection(self._changed)
 
     def __enter__(self) -> FakeRing:  # noqa: PYI034 - typing.Self needs Python 3.11
@@ -3910,27 +4378,29 @@ class FakeRing:
                 raise RegistrationError(f"can't register {id} in ring {self._name}: a healthy instance has this ID")
             self._replace(id, instance)
             client = self._new_client(None)
-            incarnation, first = instance["registration"]["incarnation"], _Confirmation("JOINING", "", 0, math.inf)
-            registration = self._registrations[id] = Registration(client, id, incarnation, _FakeRegistrar(self, instance), first, 0)
-            client._start(_Function(on_handover, _running_loop()) if on_handover else None, 0)
-        return registration
+            listener = None
+            if on_handover:
+                listener = self._listeners[client] = _Listener(client, _Function(on_handover, _running_loop()), 0)
+            registrar = self._registrars[id] = _FakeRegistrar(instance, self._election, self._change, lambda: self._replace(id, None))
+            first = _Confirmation("JOINING", "", 0, math.inf)
+            return Registration(client, id, instance["registration"]["incarnation"], registrar, first, 0, listener)
 
     def client(self, on_change: Callable[[Ring, Ring], object] | None = None) -> RingClient:
         """A client that follows this ring. on_change runs in the thread that changes the ring."""
         with self._changed:
             client = self._new_client(on_change)
             before = client.ring
-            client._receive("ring", self._event(), True)
-        client._announce(before)
-        return client
+            client.receive("ring", self._event(), True)
+        client.announce(before)
+        return RingClient(_follower=client)
 
     def settle(self, timeout: float = 60.0) -> None:
         """Waits until all listeners have finished the latest view, and the lead has moved. Raises TimeoutError with the cause."""
 
         def busy() -> list[str]:
-            due = (one for one in self._clients if one._listener and one._listener.is_due())
+            due = (one for one, listener in self._listeners.items() if listener.is_due())
             causes = [f"{one.self_id}: {one.problem or 'the hand-over listener is still running'}" for one in due]
-            announcing = any(one._announcement and one._announcement.function.uses_loop and not one._announcement.wait(0) for one in self._clients)
+            announcing = any(one.is_announcing() for one in self._clients)
             return causes + ["on_change is still running"] * announcing + self._election.busy()
 
         deadline = time.monotonic() + timeout
@@ -3948,15 +4418,15 @@ class FakeRing:
 
     def _functions(self) -> Iterator[_Function]:
         """Those that settle() waits for."""
-        yield from (one._listener.function for one in self._clients if one._listener)
-        yield from (one._on_change for one in self._clients if one._on_change)
-        yield from (one._candidate._function for one in self._registrations.values() if one._candidate)
+        yield from (one.function for one in self._listeners.values())
+        yield from (one.on_change for one in self._clients if one.on_change)
+        yield from (one.leader_function for one in self._registrars.values() if one.leader_function)
 
     def close(self) -> None:
         """Stops the listeners and the leader, and closes all clients, without a hand-over."""
         with self._changed:
-            for registration in self._registrations.values():
-                registration._end(f"the fake ring {self._name} is closed")
+            for registrar in self._registrars.values():
+                registrar.end(f"the fake ring {self._name} is closed")
             for client in self._clients:
                 client.close()
 
@@ -3979,9 +4449,8 @@ class FakeRing:
             "registration": {"incarnation": os.urandom(12).hex(), "host": host, "labels": dict(labels or {})},
         }
 
-    def _new_client(self, on_change: Callable[[Ring, Ring], object] | None) -> RingClient:
-        client = RingClient.__new__(RingClient)
-        client._set_up(self._name, [], self._changed, on_change)
+    def _new_client(self, on_change: Callable[[Ring, Ring], object] | None) -> _Follower:
+        client = _Follower(self._name, [], self._changed, on_change)
         self._clients.append(client)
         return client
 
@@ -3991,9 +4460,9 @@ class FakeRing:
         return self._instances[id]
 
     def _replace(self, id: str, instance: dict[str, Any] | None) -> None:
-        registration = self._registrations.pop(id, None)
-        if registration:
-            registration._end(f"the registration of {id} in ring {self._name} is lost: the test has removed or replaced it")
+        registrar = self._registrars.pop(id, None)
+        if registrar:
+            registrar.end(f"the registration of {id} in ring {self._name} is lost: the test has removed or replaced it")
         self._instances.pop(id, None)
         if instance:
             self._instances[id] = instance
@@ -4004,13 +4473,14 @@ class FakeRing:
         with self._changed:
             yield
             self._election.decide()
-            self._clients = [client for client in self._clients if not client._closed]
+            self._clients = [client for client in self._clients if not client.closed]
+            self._listeners = {client: listener for client, listener in self._listeners.items() if not client.closed}
             views_before = [(client, client.ring) for client in self._clients]
             event = self._event()
             for client in self._clients:
-                client._receive("ring", event, True)
+                client.receive("ring", event, True)
         for client, before in views_before:
-            client._announce(before)
+            client.announce(before)
 
     def _event(self) -> dict[str, Any]:
         """The whole ring. A token that is claimed twice belongs to an instance that isn't LEAVING, then to the smaller ID."""
@@ -4033,29 +4503,47 @@ class FakeRing:
 class _FakeRegistrar:
     """One registration in a FakeRing. It never expires, so it needs no renewals."""
 
-    def __init__(self, ring: FakeRing, instance: dict[str, Any]):
-        self._ring = ring
+    def __init__(
+        self,
+        instance: dict[str, Any],
+        election: _FakeRingElection,
+        change: Callable[[], contextlib.AbstractContextManager[None]],
+        remove: Callable[[], None],
+    ):
+        self.leader_function: _Function | None = None
         self._instance = instance  # once the ring has dropped it, changes have no effect
+        self._election = election
+        self._change = change
+        self._remove = remove
+        self._end: Callable[[str], object] | None = None  # None once the registration has been told
+
+    def keep(self, start_renewing: Callable[[_HttpRegistrar], None], end: Callable[[str], object]) -> None:
+        self._end = end
+
+    def end(self, reason: str) -> None:
+        end, self._end = self._end, None
+        if end:
+            end(reason)
 
     def put(self, state: str, registered_at: str, timeout: float) -> _Confirmation:
-        with self._ring._change():
+        with self._change():
             state = self._instance["state"] = max(state, self._instance["state"], key=_STATES.index)
         return _Confirmation(state, "", 0, math.inf)
 
     def delete(self, timeout: float) -> None:
-        with self._ring._change():
-            if self._ring._instances.get(self._instance["id"]) is self._instance:
-                self._ring._replace(self._instance["id"], None)
+        with self._change():
+            if self._end:
+                self._remove()
 
     def stop_renewing(self) -> None:
         pass
 
-    def candidate_link(self, id: str, fields: Mapping[str, Any]) -> _PoolLink:
-        return _FakeCandidate(self._ring._election, self._instance["id"], self._is_active)
+    def candidate_link(self, id: str, fields: Mapping[str, Any], function: _Function) -> _PoolLink:
+        self.leader_function = function
+        return _FakeCandidate(self._election, self._instance["id"], self._is_active)
 
     def _is_active(self) -> bool:
-        instance = self._instance
-        return self._ring._instances.get(instance["id"]) is instance and (instance["state"], instance["status"]) == ("ACTIVE", "healthy")
+        return self._end is not None and (self._instance["state"], self._instance["status"]) == ("ACTIVE", "healthy")
 
 
 # ---- Finds the worker of an item, and changes the items of a pool.
@@ -4197,14 +4685,10 @@ def register(
                 if error.status == 400 and error.problem.get("parameter") == "process":
                     advice = " (the daemon is too old for shared=True: upgrade it)"
                 raise RegistrationError(f"can't register {chosen} in ring {ring}: {error}{advice}") from None
-    client = RingClient.__new__(RingClient)
-    client._set_up(ring, [daemon], threading.Condition(), None)
-    registration = Registration(client, chosen, registrar.incarnation, registrar, first, ttl)
-    if shared:
-        registration._share(_Sharing(registration, lambda: _HttpRegistrar(daemon, ring, chosen, fields, shared)))
-    client._start(_Function(on_handover, _loop or _running_loop()) if on_handover else None, _FIRST_HANDOVER_DELAY)
-    registration._start_renewing(registrar)
-    return registration
+    client = _Follower(ring, [daemon], threading.Condition(), None)
+    listener = _Listener(client, _Function(on_handover, _loop or _running_loop()), _FIRST_HANDOVER_DELAY) if on_handover else None
+    for_fork = (lambda: _HttpRegistrar(daemon, ring, chosen, fields, shared)) if shared else None
+    return Registration(client, chosen, registrar.incarnation, registrar, first, ttl, listener, for_fork, _serves=_loop is not None)
 
 
 def register_async(ring: str, **options: Any) -> _Registering:
@@ -4228,7 +4712,6 @@ class _Registering:
         except asyncio.CancelledError:
             registering.add_done_callback(_leave_unwanted)
             raise
-        self._me._take_part()
         return self._me
 
     async def __aexit__(self, *exception: object) -> None:

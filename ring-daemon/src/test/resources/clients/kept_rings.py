@@ -37,10 +37,10 @@ class KeptRings(unittest.TestCase):
                 client = ringdaemon.RingClient()
             for second, event, *instances, _, in_use, for_quorums in steps:
                 data = view(int(head[1]), head[2] == "true", "", instances)
-                data["removed"] = list(client._sent.instances)
+                data["removed"] = list(client._follower.sent.instances)
                 with mock.patch("time.monotonic", return_value=float(second)):
-                    client._receive(event, data, True)
-                older = client._for_quorums
+                    client._follower.receive(event, data, True)
+                older = client._follower._for_quorums
                 found = serving(client.ring), serving(older.ring) if older else "-"
                 self.assertEqual(found, (in_use, for_quorums), f"{head}, second {second}")
 
@@ -48,12 +48,12 @@ class KeptRings(unittest.TestCase):
         with mock.patch("threading.Thread"):
             client = ringdaemon.RingClient()
         data = view(1, False, "", ["a:ACTIVE:healthy:-"])
-        client._receive("ring", data, True)
+        client._follower.receive("ring", data, True)
         before = client.ring
-        client._receive("ring", {**data, "keyHash": "mixed"}, True)
-        client._receive("change", {**data, "removed": []}, True)
+        client._follower.receive("ring", {**data, "keyHash": "mixed"}, True)
+        client._follower.receive("change", {**data, "removed": []}, True)
         with self.assertRaisesRegex(ValueError, "key_hash later"):
-            client._receive("ring", {**data, "keyHash": "later"}, True)
+            client._follower.receive("ring", {**data, "keyHash": "later"}, True)
         self.assertEqual((before.token_of("hello"), client.ring.token_of("hello")), (1335831723, 4256313924))
         self.assertEqual([(move.share, move.before) for move in client.ring.moves_since(before)], [(1, None)])
 
