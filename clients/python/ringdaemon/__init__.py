@@ -20,7 +20,8 @@ from ._fake_ring import FakeRing
 from ._handover import Handover
 from ._item import Item, Term
 from ._leader import Elected, Leader, find_leader, lead
-from ._once import once
+from ._loops import to_thread
+from ._once import once, once_async
 from ._pools import Assignment, add_items, find_worker, remove_items, set_items
 from ._register import register, register_async
 from ._registration import Registration
@@ -61,10 +62,12 @@ __all__ = [
     "find_worker",
     "lead",
     "once",
+    "once_async",
     "register",
     "register_async",
     "remove_items",
     "set_items",
+    "to_thread",
     "token",
     "work",
 ]

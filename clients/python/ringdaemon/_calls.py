@@ -8,10 +8,12 @@ import contextlib
 import contextvars
 import functools
 import inspect
+import re
 import threading
 from collections.abc import Awaitable, Callable
 from typing import Any
 
+from ._errors import _logger
 from ._forks import _Process, _spawn
 from ._loops import _library_loop, _running_loop
 
@@ -24,15 +26,15 @@ class _Function:
         self.declared_async = _is_async(function)
         self.uses_loop = self.declared_async  # also true once a plain function has returned an awaitable
         self.context = contextvars.copy_context()
-        self._loop = loop
+        self.given_loop = loop
         self._process = _Process()
 
     def loop(self) -> asyncio.AbstractEventLoop:
-        usable = self._loop and not self._loop.is_closed() and self._process.is_current()
-        return self._loop if self._loop and usable else _library_loop()
+        usable = self.given_loop and not self.given_loop.is_closed() and self._process.is_current()
+        return self.given_loop if self.given_loop and usable else _library_loop()
 
     def has_lost_its_loop(self) -> bool:
-        return self.uses_loop and self._loop is not None and self._loop.is_closed()
+        return self.uses_loop and self.given_loop is not None and self.given_loop.is_closed()
 
     def is_calling(self) -> bool:
         """Whether the current thread or task works for a call of this function."""
@@ -154,6 +156,8 @@ class _Call:
         except GeneratorExit:  # the loop is closed
             raise
         except BaseException as error:  # noqa: BLE001 - also sys.exit(), which would stop the loop
+            if self.loop is not self.function.given_loop and isinstance(error, RuntimeError) and re.search("different (event )?loop", str(error)):
+                _logger.error("An async function has run on the library's event loop, and needs another: use once_async() or Leader() on that one")
             return None, error
 
     def _cancel_task(self) -> None:

@@ -91,7 +91,7 @@ class _Connection:
         self._socket = socket.create_connection((daemon.host, daemon.port), timeout)
         self._socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         if secured:
-            self._socket = daemon.tls.wrap_socket(self._socket, server_hostname=daemon.host, do_handshake_on_connect=False)
+            self._socket = daemon.tls().wrap_socket(self._socket, server_hostname=daemon.host, do_handshake_on_connect=False)
         if self.aborted:
             raise ConnectionAbortedError("the client is closed")
         if isinstance(self._socket, ssl.SSLSocket):
@@ -121,8 +121,10 @@ class _Connection:
         self.aborted = True
         current = self._socket
         if current:
+            # SSLSocket's method would disturb the thread that reads. gevent may have replaced socket.socket since this one was made.
+            plain: Any = next(kind for kind in type(current).__mro__ if kind.__name__ == "socket")
             with contextlib.suppress(OSError):  # it is closed already
-                socket.socket.shutdown(current, socket.SHUT_RDWR)  # SSLSocket's method would disturb the thread that reads
+                plain.shutdown(current, socket.SHUT_RDWR)
 
     def _after_fork(self) -> None:
         """Closes only the child's copy of the socket, so that the daemon still notices when the parent dies."""

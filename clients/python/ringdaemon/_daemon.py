@@ -46,7 +46,7 @@ class _Daemon:
         if self._given_token and not re.fullmatch("[ -~]+", self._given_token):
             raise ValueError("the token must be one line of ASCII text")
         self.token = self.read_token()
-        self.tls = self._tls_context()
+        self._tls = self._tls_context()
         self.upgraded = False  # whether the daemon has asked for https, although the URL says http
 
     def read_token(self) -> str:
@@ -63,6 +63,11 @@ class _Daemon:
         if not re.fullmatch(b"[!-~]+", text):
             raise ValueError(f"{file} must contain one line with a token")
         return text.decode()
+
+    def tls(self) -> ssl.SSLContext:
+        if not isinstance(self._tls, ssl.SSLContext):  # gevent has patched since; this context's sockets would block all greenlets
+            self._tls = self._tls_context()
+        return self._tls
 
     def _tls_context(self) -> ssl.SSLContext:
         ca_file = self._ca_file or self._usual_ca_file

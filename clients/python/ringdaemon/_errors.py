@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import logging
+import time
 
 _logger = logging.getLogger("ringdaemon")
+_LONG_WAIT = 5  # seconds
 
 
 class NoOwnersError(Exception):
@@ -29,3 +31,18 @@ class JobError(Exception):
 
 def _describe(error: BaseException) -> str:
     return f"{type(error).__name__}: {error}" if str(error) else type(error).__name__
+
+
+class _WaitLog:
+    """Says that something waits for a daemon: after a few seconds, and then once a minute."""
+
+    def __init__(self, subject: str):
+        self._subject = subject
+        self._began = time.monotonic()
+        self._due = self._began + _LONG_WAIT
+
+    def still_waiting(self, cause: object) -> None:
+        now = time.monotonic()
+        if now >= self._due:
+            self._due = now + 60
+            _logger.warning("%s has waited %d s for a daemon, and keeps trying: %s", self._subject, now - self._began, cause)

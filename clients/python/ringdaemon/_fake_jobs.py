@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
+import math
 import threading
 from collections.abc import Callable
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from ._calls import _Call
 from ._checks import _check_job, _check_seconds
+from ._errors import JobError
+from ._fake_rules import _announce_stand_in, _job_refusal
+from ._loops import _BoolOrAwaitable
 from ._once import _run_turn
 
 
@@ -28,10 +32,11 @@ class FakeJobs:
     """
 
     def __init__(self) -> None:
+        _announce_stand_in("FakeJobs", "leads, and runs every job")
         self.now = 0.0  # seconds
         self.runs: list[FakeRun] = []
         self._lock = threading.Lock()
-        self._next_turns: dict[str, float] = {}
+        self._turns: dict[str, float] = {}  # when the latest run of each job began
         self._running: set[str] = set()
 
     def advance(self, seconds: float) -> None:
@@ -50,17 +55,33 @@ class FakeJobs:
         url: str | None = None,
         token: str = "",
         ca_file: str | None = None,
-    ) -> Any:
+    ) -> _BoolOrAwaitable:
         """Like ringdaemon.once. The options for the daemon are ignored."""
         _check_job(name, function, every)
         return _run_turn(lambda call: self._take(name, every, call), function)
 
+    async def once_async(
+        self,
+        name: str,
+        function: Callable[[], object],
+        every: float,
+        *,
+        timeout: float | None = None,
+        url: str | None = None,
+        token: str = "",
+        ca_file: str | None = None,
+    ) -> bool:
+        """Like ringdaemon.once_async."""
+        return await self.once(name, function, every)
+
     def _take(self, name: str, every: float, call: _Call) -> bool:
+        if refusal := _job_refusal(name):
+            raise JobError(f"can't run job {name}: {refusal}")
         with self._lock:
-            if name in self._running or self.now < self._next_turns.get(name, 0):
+            if name in self._running or self.now < self._turns.get(name, -math.inf) + every * 5 / 6:
                 return False
             run = FakeRun(name, self.now, None)
-            self._next_turns[name] = self.now + every * 5 / 6
+            self._turns[name] = self.now
             self._running.add(name)
         try:
             call.run()

@@ -6,6 +6,7 @@ import math
 import threading
 from collections.abc import Callable
 
+from ._connection import _RequestError
 from ._worker_rules import _PoolAnswer, _PoolRequest
 
 
@@ -48,10 +49,11 @@ class _FakeRingElection:
 class _FakeCandidate:
     """Answers the requests of a real Leader. Its lease never ends."""
 
-    def __init__(self, election: _FakeRingElection, id: str, may_lead: Callable[[], bool]):
+    def __init__(self, election: _FakeRingElection, id: str, may_lead: Callable[[], bool], refusal: str):
         self.id = id
-        self.may_lead = may_lead
+        self.may_lead: Callable[[], bool] = lambda: not refusal and may_lead()
         self.seen = 0
+        self._refusal = refusal
         self._election = election
         self._aborted = threading.Event()  # abort() can't take the ring's lock, because its caller has the Leader's
         with election.changed:
@@ -62,6 +64,8 @@ class _FakeCandidate:
         self._aborted.clear()
 
     def ask(self, request: _PoolRequest, proof: object) -> _PoolAnswer:
+        if self._refusal:
+            raise _RequestError(self._refusal, 400)
         election = self._election
         with election.changed:
             self.seen = request.fields["seen"]

@@ -10,7 +10,9 @@ from collections.abc import Callable
 from typing import Any
 
 from ._calls import _Function
-from ._checks import _check_function, _check_name
+from ._checks import _check_function, _check_name, _checked_list
+from ._errors import PoolError
+from ._fake_rules import _announce_stand_in, _item_refusal, _ring_refusal
 from ._item import Item, Term, _Grant, _ItemType
 from ._loops import _in_thread, _running_loop
 from ._passwords import _masked
@@ -62,6 +64,7 @@ class FakePool:
     """
 
     def __init__(self, function: Callable[[Item], object]):
+        _announce_stand_in("FakePool", "leads, and holds every item that it grants")
         self._grants = _FakeGrants(function)
 
     def __enter__(self) -> FakePool:  # noqa: PYI034 - typing.Self needs Python 3.11
@@ -79,6 +82,9 @@ class FakePool:
     def grant(self, name: str, data: str = "") -> Item:
         """Starts the function for an item. Each grant has a higher epoch."""
         _check_name("name", name)
+        _checked_list({name: data})
+        if refusal := _item_refusal(name, data):
+            raise PoolError(f"can't grant {_masked(name)!r}: {refusal}")
         if name in self._grants.granted:
             raise ValueError(f"{_masked(name)!r} is granted already: revoke it first")
         return self._grants.start(Item, name, data)
@@ -124,6 +130,9 @@ class FakeElection:
 
     def __init__(self, function: Callable[[Term], object], name: str = "test"):
         _check_name("name", name)
+        if refusal := _ring_refusal(name):
+            raise PoolError(f"can't take part in election {name}: {refusal}")
+        _announce_stand_in("FakeElection", "leads")
         self._name = name
         self._grants = _FakeGrants(function)
 

@@ -14,6 +14,7 @@ from ._calls import _Function
 from ._checks import _check_labels, _check_listener, _check_name, _check_number, _check_placement
 from ._errors import RegistrationError
 from ._fake_leader import _FakeCandidate, _FakeRingElection
+from ._fake_rules import _announce_stand_in, _candidate_refusal, _instance_refusal, _ring_refusal
 from ._follower import _Follower
 from ._handover import Handover, _Listener
 from ._loops import _in_thread, _running_loop
@@ -43,6 +44,9 @@ class FakeRing:
     def __init__(self, name: str = "test", replicas: int = 1, spread: str = "hosts"):
         _check_name("name", name)
         _check_placement(replicas, spread)
+        if refusal := _ring_refusal(name):
+            raise RegistrationError(f"can't register in ring {name}: {refusal}")
+        _announce_stand_in("FakeRing", "leads, and has a ring of its own")
         self._name = name
         self._replicas = replicas
         self._spread = spread
@@ -163,6 +167,8 @@ class FakeRing:
         _check_labels(labels)
         if state not in _STATES:
             raise ValueError(f"state must be JOINING, ACTIVE or LEAVING, not {state!r}")
+        if refusal := _instance_refusal(id, address, zone, labels or {}):
+            raise RegistrationError(f"can't register {id} in ring {self._name}: {refusal}")
         host = host or id
         return {
             "id": id,
@@ -265,7 +271,7 @@ class _FakeRegistrar:
 
     def candidate_link(self, id: str, fields: Mapping[str, Any], function: _Function) -> _PoolLink:
         self.leader_function = function
-        return _FakeCandidate(self._election, self._instance["id"], self._is_active)
+        return _FakeCandidate(self._election, self._instance["id"], self._is_active, _candidate_refusal(fields))
 
     def _is_active(self) -> bool:
         return self._end is not None and (self._instance["state"], self._instance["status"]) == ("ACTIVE", "healthy")

@@ -16,7 +16,7 @@ from ._calls import _Call, _Function
 from ._checks import _check_listener
 from ._connection import _Connection, _RequestError, _ring_path
 from ._daemon import _Daemon
-from ._errors import NoOwnersError, _logger
+from ._errors import NoOwnersError, _logger, _WaitLog
 from ._forks import _after_forks, _Process, _spawn, _Thread
 from ._keeper import _Keeper, _Usable
 from ._loops import _running_loop
@@ -170,9 +170,12 @@ class _Follower:
     def _follow(self) -> None:
         pause, process = 0.1, _Process()
         longest_pause = 0.3 if self.incarnation else 2.0
+        log = _WaitLog(f"The client of ring {self.name}")
         while not self.closed and process.is_current():
             if any(self._follow_one(daemon) for daemon in self._daemons):
-                pause = 0.1
+                pause, log = 0.1, _WaitLog(f"The client of ring {self.name}")
+            elif not self.closed:
+                log.still_waiting(self._view_problem)
             with self.changed:
                 self.changed.wait_for(lambda: self.closed, pause * random.uniform(0.5, 1.5))
             pause = min(longest_pause, pause * 2)

@@ -7,6 +7,7 @@ in a child. They aren't killed, because their `finally` blocks would act for the
 from __future__ import annotations
 
 import functools
+import importlib
 import inspect
 import os
 import sys
@@ -17,8 +18,9 @@ from collections.abc import Callable
 from typing import Any, Protocol
 
 _fork_mark = object()  # replaced before each fork
-_child_hooks: dict[weakref.WeakMethod[Callable[[], None]], None] = {}  # in the order of their registration
-_parent_hooks: dict[weakref.WeakMethod[Callable[[], None]], None] = {}
+_is_forking = False  # true while a child runs its hooks
+_child_hooks: weakref.WeakKeyDictionary[object, str] = weakref.WeakKeyDictionary()  # names of methods, in the order of registration
+_parent_hooks: weakref.WeakKeyDictionary[object, str] = weakref.WeakKeyDictionary()
 _own_greenlets: weakref.WeakSet[Any] = weakref.WeakSet()  # those of the library that may run in this process
 
 
@@ -42,24 +44,46 @@ class _Thread(Protocol):
         """Waits until it has ended."""
 
 
-def _after_forks(method: Callable[[], None], *, in_parent: bool = False) -> None:
+def _after_forks(method: Any, *, in_parent: bool = False) -> None:
     """Calls a method in the child, or else in the parent, after each fork, as long as its object lives. The method must not block."""
     hooks = _parent_hooks if in_parent else _child_hooks
-    hooks[weakref.WeakMethod(method, lambda dead: hooks.pop(dead, None))] = None
+    hooks[method.__self__] = method.__name__
 
 
-def _spawn(name: str, function: Callable[[], object]) -> _Thread:
-    """Starts a thread that doesn't keep the process alive."""
+def _spawn(name: str, function: Callable[[], object]) -> _Thread | None:
+    """Starts a thread that doesn't keep the process alive. Returns it if it can be joined."""
+    if _awaits_patch():
+        _start_after_patch(name, function)
+        return None
     if not _uses_gevent():
         thread = threading.Thread(target=function, name=name, daemon=True)
         thread.start()
         return thread
-    # Thread.start() would let other greenlets run, which must not happen during a fork.
     gevent = sys.modules["gevent"]
+    if not gevent.get_hub().loop.default:  # the caller is a real thread from before the patch, and its greenlets would end with it
+        sys.modules["gevent.monkey"].get_original("_thread", "start_new_thread")(function, ())
+        return None
     gevent.Greenlet.add_spawn_callback(_note_greenlet)
     greenlet: _Thread = gevent.Greenlet(function)
-    _keep_from_children(greenlet).start()
+    _keep_from_children(greenlet).start()  # unlike Thread.start(), it lets no other greenlet run, which must not happen during a fork
     return greenlet
+
+
+def _awaits_patch() -> bool:
+    """Whether this is a gevent worker of gunicorn during its fork. It patches next, which threads that run by then don't survive well."""
+    return _is_forking and "gunicorn.workers.ggevent" in sys.modules and not _uses_gevent() and "spawn_worker" in _gunicorn_functions()
+
+
+def _start_after_patch(name: str, function: Callable[[], object]) -> None:
+    events, process, started = importlib.import_module("gevent.events"), _Process(), False
+
+    def on_event(event: object) -> None:
+        nonlocal started
+        if isinstance(event, events.GeventDidPatchAllEvent) and process.is_current() and not started:
+            started = True
+            _spawn(name, function)
+
+    events.subscribers.append(on_event)
 
 
 def _uses_gevent() -> bool:
@@ -104,15 +128,19 @@ def _supervisor() -> str:
     runserver = "django" in sys.modules and sys.argv[1:2] == ["runserver"]
     if runserver and "--noreload" not in sys.argv and os.environ.get("RUN_MAIN") != "true":
         return "the reloader of Django's runserver"  # it never loads an edit
-    if _uses_gevent():
-        main = sys.modules["gevent"].getcurrent()
-        while main.parent is not None:
-            main = main.parent
-        stack = traceback.walk_stack(main.gr_frame or inspect.currentframe())
-        functions = [frame.f_code.co_name for frame, _ in stack if frame.f_globals.get("__name__", "").startswith("gunicorn.")]
-        if functions and not any(name.startswith("spawn_") for name in functions):
-            return "gunicorn's master with gevent"  # it may wait in a way that lets no greenlet run
+    functions = _gunicorn_functions() if _uses_gevent() else []
+    if functions and not any(name.startswith("spawn_") for name in functions):
+        return "gunicorn's master with gevent"  # it may wait in a way that lets no greenlet run
     return ""
+
+
+def _gunicorn_functions() -> list[str]:
+    """Those on the stack of the main greenlet. Needs gevent."""
+    main = sys.modules["gevent"].getcurrent()
+    while main.parent is not None:
+        main = main.parent
+    stack = traceback.walk_stack(main.gr_frame or inspect.currentframe())
+    return [frame.f_code.co_name for frame, _ in stack if frame.f_globals.get("__name__", "").startswith("gunicorn.")]
 
 
 def _before_fork() -> None:
@@ -120,16 +148,21 @@ def _before_fork() -> None:
     _fork_mark = object()
 
 
-def _run_hooks(hooks: dict[weakref.WeakMethod[Callable[[], None]], None]) -> None:
-    for reference in list(hooks):
-        method = reference()
-        if method:
-            method()
+def _run_hooks(hooks: weakref.WeakKeyDictionary[object, str]) -> None:
+    for reference in hooks.keyrefs():  # a copy, so other threads may add more
+        owner = reference()
+        if owner is not None:
+            getattr(owner, hooks[owner])()
 
 
 def _in_child() -> None:
+    global _is_forking
     _halt_greenlets()
-    _run_hooks(_child_hooks)
+    _is_forking = True
+    try:
+        _run_hooks(_child_hooks)
+    finally:
+        _is_forking = False
 
 
 if hasattr(os, "register_at_fork"):  # Windows has no fork

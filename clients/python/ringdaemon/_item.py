@@ -8,11 +8,11 @@ import sys
 import threading
 import time
 from collections.abc import Callable
-from typing import Any, Generic, TypeVar
+from typing import Generic, TypeVar, cast
 
 from ._calls import _Call, _Function
 from ._forks import _Process
-from ._loops import _MustAwait, _running_loop
+from ._loops import _BoolOrAwaitable, _MustAwait, _running_loop
 from ._passwords import _masked
 
 _ItemType = TypeVar("_ItemType", bound="Item")
@@ -45,14 +45,14 @@ class Item:
             self._stop.event.set()
         return not self._stop.event.is_set()
 
-    def wait(self, seconds: float) -> Any:
+    def wait(self, seconds: float) -> _BoolOrAwaitable:
         """Sleeps, but only while the item is held. Returns held(). In an async function, await it."""
         loop = _running_loop()
         if loop and self._stop.is_task_of(loop):
-            return _MustAwait("wait", self._sleep(seconds))
+            return cast(_BoolOrAwaitable, _MustAwait("wait", self._sleep(seconds)))
         if self.held():
             self._stop.event.wait(min(seconds, threading.TIMEOUT_MAX))
-        return self.held()
+        return cast(_BoolOrAwaitable, self.held())
 
     async def _sleep(self, seconds: float) -> bool:
         # It always suspends, so that a loop which ignores the result can still be cancelled.
@@ -105,3 +105,4 @@ class _Grant(Generic[_ItemType]):
         self.item: _ItemType = kind(name, epoch, lease_end, data, _stop=stop)
         self.call = stop.call = _Call(function, self.item)
         self.stop = stop.send
+        self.began = _lease_clock()

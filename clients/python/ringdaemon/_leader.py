@@ -84,6 +84,13 @@ class _CandidateLoop(_WorkerLoop):
         rules = self._rules
         return _Grant(Term, self.function, self._name, epoch, lambda: rules.lease_end)
 
+    def _warn_returning(self, name: str) -> None:
+        _logger.warning(
+            "In %s, the function keeps returning at once. That ends its term, so what it has started runs in several processes. "
+            "It must work or wait while term.held(), and stop what it has started before it returns",
+            self._title,
+        )
+
     def _warn_overdue(self, name: str) -> None:
         if not isinstance(self.function.function, _KeepLead):
             _logger.warning("In %s, the function has outlasted stop_time, which delays the next leader. Check held() more often", self._title)
@@ -119,7 +126,7 @@ def _candidate(
 def _candidate_stopping(stop_time: float | None, quick_failover: bool | None) -> _Stopping:
     """Fills in a candidate's defaults. A given stop time suggests work that goes on outside this process."""
     by_default = "configured" if quick_failover is None and stop_time is None else ""
-    return _Stopping(2.0 if stop_time is None else stop_time, "always" if quick_failover else by_default)
+    return _Stopping(stop_time, "always" if quick_failover else by_default)
 
 
 def lead(

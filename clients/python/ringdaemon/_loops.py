@@ -4,14 +4,25 @@ from __future__ import annotations
 
 import asyncio
 import concurrent.futures
+import contextlib
 import contextvars
 from collections.abc import Callable, Generator
-from typing import Any, Coroutine, TypeVar
+from typing import TYPE_CHECKING, Any, Coroutine, TypeVar
 
+from ._errors import _logger
 from ._forks import _Process, _spawn
 
 _T = TypeVar("_T")
 _library_loops: dict[int, asyncio.AbstractEventLoop] = {}  # by process, because a forked child lacks the loop's thread
+_never_awaited: set[str] = set()  # the methods of which that has been logged
+
+if TYPE_CHECKING:
+
+    class _BoolOrAwaitable(bool, Coroutine[Any, Any, bool]):  # type: ignore[misc]
+        """A bool in a thread, and awaited in a coroutine. A type checker can't tell which the caller is, so it is both."""
+
+else:
+    _BoolOrAwaitable = bool
 
 
 def _running_loop() -> asyncio.AbstractEventLoop | None:
@@ -54,25 +65,50 @@ async def _in_thread(function: Callable[[], _T]) -> _T:
     return await asyncio.wrap_future(_start_thread(function))
 
 
+async def to_thread(function: Callable[..., _T], /, *arguments: object, **keywords: object) -> _T:
+    """Like asyncio.to_thread, but a cancellation takes effect only when the function has returned. So an item or term lasts that long."""
+    running = asyncio.wrap_future(_start_thread(lambda: function(*arguments, **keywords)))
+    try:
+        await asyncio.wait([running])
+    except asyncio.CancelledError:
+        while not running.done():
+            with contextlib.suppress(asyncio.CancelledError):
+                await asyncio.wait([running])
+        if running.exception():
+            _logger.error("A function in to_thread() has failed after its caller was cancelled", exc_info=running.exception())
+        raise
+    return running.result()
+
+
 class _MustAwait(Coroutine[Any, Any, _T]):
     """The result of a call that blocks in a thread but is awaited in a coroutine. Without the await, it would count as true."""
 
     def __init__(self, method: str, coroutine: Coroutine[Any, Any, _T]):
         self._method = method
         self._coroutine = coroutine
+        self._used = False
+
+    def __del__(self) -> None:
+        if not self._used and self._method not in _never_awaited:
+            _never_awaited.add(self._method)
+            _logger.error("A call of %s() has done nothing. In a coroutine, write `await %s(...)`", self._method, self._method)
+
+    def _use(self) -> Coroutine[Any, Any, _T]:
+        self._used = True
+        return self._coroutine
 
     def __bool__(self) -> bool:
         self.close()
         raise TypeError(f"in a coroutine, write `await {self._method}(...)`")
 
     def __await__(self) -> Generator[Any, None, _T]:
-        return self._coroutine.__await__()
+        return self._use().__await__()
 
     def send(self, value: Any) -> Any:
-        return self._coroutine.send(value)
+        return self._use().send(value)
 
     def throw(self, *error: Any) -> Any:
-        return self._coroutine.throw(*error)
+        return self._use().throw(*error)
 
     def close(self) -> None:
-        self._coroutine.close()
+        self._use().close()

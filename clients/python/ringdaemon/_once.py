@@ -10,15 +10,15 @@ import time
 import traceback
 import urllib.parse
 from collections.abc import Callable
-from typing import Any
+from typing import cast
 
 from ._calls import _Call, _Function
 from ._checks import _check_job, _check_seconds
 from ._connection import _Connection, _RequestError
 from ._daemon import _Daemon, _daemon_wait
-from ._errors import JobError, _describe, _logger
+from ._errors import JobError, _describe, _logger, _WaitLog
 from ._forks import _Process, _spawn
-from ._loops import _MustAwait, _running_loop, _start_thread
+from ._loops import _BoolOrAwaitable, _MustAwait, _running_loop, _start_thread
 from ._pool_link import _api_path
 
 _JOB_TIMEOUT = 10  # seconds for a request, of which a daemon waits up to 5 for a leader
@@ -35,7 +35,7 @@ def once(
     url: str | None = None,
     token: str = "",
     ca_file: str | None = None,
-) -> Any:
+) -> _BoolOrAwaitable:
     """Calls function() unless a process has done so in this period. Returns True if this one has called it. In a coroutine, await it.
 
     Call it in every process, from your scheduler. every is the period in seconds, from 1 s to 366 days. The job's history shows the
@@ -49,11 +49,24 @@ def once(
     return _run_turn(_HttpTurn(_Daemon(url, token, ca_file), name, every, timeout).take, function)
 
 
-def _run_turn(take: Callable[[_Call], bool], function: Callable[[], object]) -> Any:
+async def once_async(
+    name: str,
+    function: Callable[[], object],
+    every: float,
+    *,
+    timeout: float | None = None,
+    url: str | None = None,
+    token: str = "",
+    ca_file: str | None = None,
+) -> bool:
+    """once() as a coroutine function, for a scheduler that runs only those on its event loop."""
+    return await once(name, function, every, timeout=timeout, url=url, token=token, ca_file=ca_file)
+
+
+def _run_turn(take: Callable[[_Call], bool], function: Callable[[], object]) -> _BoolOrAwaitable:
     """take() blocks, and runs the call if it gets the turn. For a coroutine it gets a thread, so a blocked loop delays no renewal."""
-    if _running_loop():
-        return _MustAwait("once", _await_turn(take, function))
-    return take(_Call(_Function(function, None)))
+    result = _MustAwait("once", _await_turn(take, function)) if _running_loop() else take(_Call(_Function(function, None)))
+    return cast(_BoolOrAwaitable, result)
 
 
 async def _await_turn(take: Callable[[_Call], bool], function: Callable[[], object]) -> bool:
@@ -100,7 +113,7 @@ class _HttpTurn:
         return True
 
     def _begin(self, call: _Call) -> bool:
-        asked = time.monotonic()
+        asked, log = time.monotonic(), _WaitLog(f"Job {self._name}")
         while not call.cancelled:
             try:
                 self._post("begin", every=self._every, polling="true", wait="5s", waited=f"{round((time.monotonic() - asked) * 1000)}ms")
@@ -115,6 +128,7 @@ class _HttpTurn:
                     raise JobError(f"can't run job {self._name}: {error}{advice}") from None
                 if time.monotonic() - asked >= self._timeout:
                     raise JobError(f"can't run job {self._name}, because no leader has decided within {self._timeout:g} s: {error}") from None
+                log.still_waiting(error)
             time.sleep(_JOB_RETRY_PAUSE)
         return False
 

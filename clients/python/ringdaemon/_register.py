@@ -14,7 +14,7 @@ from ._calls import _Function
 from ._checks import _check_labels, _check_listener, _check_name, _check_number, _check_placement
 from ._connection import _RequestError
 from ._daemon import _Daemon, _daemon_wait
-from ._errors import RegistrationError
+from ._errors import RegistrationError, _WaitLog
 from ._follower import _Follower
 from ._handover import Handover, _Listener
 from ._loops import _running_loop, _start_thread
@@ -87,7 +87,7 @@ def register(
     }
     daemon_deadline = time.monotonic() + _daemon_wait(2 * ttl)
     id_deadline = time.monotonic() + 2 * ttl
-    number = 1
+    number, log = 1, _WaitLog(f"The registration in ring {ring}")
     while True:
         chosen = id or f"{socket.gethostname()}-{port or number}"
         registrar = _HttpRegistrar(daemon, ring, chosen, fields, shared)
@@ -99,9 +99,11 @@ def register(
             if numbered and number < _MAX_NUMBERED_IDS:
                 number += 1
             elif error.id_taken and not numbered and time.monotonic() < id_deadline:
+                log.still_waiting(error)
                 time.sleep(0.25)
             elif error.temporary and time.monotonic() < daemon_deadline:
                 id_deadline = time.monotonic() + 2 * ttl
+                log.still_waiting(error)
                 time.sleep(0.25)
             else:
                 advice = " (the daemon is too old for registrations: upgrade it)" if error.status in (404, 405) else ""

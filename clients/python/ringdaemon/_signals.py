@@ -7,7 +7,7 @@ import os
 import queue
 import signal
 import threading
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 
 from ._forks import _Process, _spawn
@@ -51,20 +51,20 @@ def _noting_signals() -> Iterator[Callable[[], bool]]:
 class _SignalDelay:
     """Keeps SIGTERM and Ctrl-C from their present handlers until a function has run in a thread. Create it in the main thread."""
 
-    def __init__(self, first: Callable[[], None]):
+    def __init__(self, first: Callable[[], None], numbers: Sequence[int] = _STOP_SIGNALS):
         self._first = first
         self._process = _Process()
         self._passing = False  # whether signals go to the earlier handlers
         self._arrived: set[int] = set()
         self._wake: queue.SimpleQueue[int] = queue.SimpleQueue()  # unlike a lock, it is safe in a signal handler
-        self._earlier: dict[int, Any] = {number: signal.signal(number, self._on_signal) for number in _STOP_SIGNALS}
+        self._earlier: dict[int, Any] = {number: signal.signal(number, self._on_signal) for number in numbers}
         _spawn("ringdaemon-signals", self._run)
 
     def close(self) -> None:
         """Later signals aren't delayed."""
         self._passing = True
         self._wake.put(0)
-        for number in _STOP_SIGNALS:
+        for number in self._earlier:
             if _in_main_thread() and signal.getsignal(number) == self._on_signal:
                 self._restore(number)
 
@@ -98,3 +98,18 @@ class _SignalDelay:
                 os.kill(self._process.id, number)
             else:
                 signal.raise_signal(number)
+
+
+def _delay_fatal_sigterm(first: Callable[[], None], present: _SignalDelay | None) -> _SignalDelay | None:
+    """Delays SIGTERM if it would end the process without running its exit hooks. Returns the delay that is in place then."""
+    handler = signal.getsignal(signal.SIGTERM)
+    # uvicorn's handler stops the server, and then raises the signal again with its default action.
+    if handler != signal.SIG_DFL and not str(getattr(handler, "__module__", "")).startswith("uvicorn."):
+        return present
+    try:
+        delay = _SignalDelay(first, [signal.SIGTERM])
+    except ValueError:  # it isn't the main thread, or one of that thread's greenlets
+        return present
+    if present:
+        present.close()
+    return delay

@@ -4,13 +4,15 @@ from __future__ import annotations
 
 import contextlib
 import socket
+import threading
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
 from ._calls import _Function, _is_async
 from ._checks import _check_function, _check_name, _check_number, _check_seconds, _checked_list
 from ._daemon import _Daemon
-from ._errors import PoolError
+from ._errors import PoolError, _logger
+from ._exits import _ended_by_ctrl_c, _main_thread_has_ended
 from ._forks import _Process
 from ._item import Item
 from ._loops import _running_loop
@@ -25,6 +27,8 @@ class Worker:
 
     Coroutines run on the loop in which it is created, or on the library's if there is none. If the daemon refuses the worker, as for
     a pool that doesn't exist yet, it logs that, stops its items, and tries again every second. While wait() is called, it ends instead.
+
+    It leaves when the process exits. docs/python-web.md says what happens after a fork.
     """
 
     def __init__(
@@ -37,7 +41,7 @@ class Worker:
         port: int | None = None,
         address: str | None = None,
         lease: float = 15.0,
-        stop_time: float = 2.0,
+        stop_time: float | None = None,
         url: str | None = None,
         token: str = "",
         ca_file: str | None = None,
@@ -115,8 +119,11 @@ class Worker:
 
 def _run_until_stopped(start: Callable[[], Worker]) -> None:
     with _noting_signals() as signalled, start() as worker, contextlib.suppress(PoolError):  # leave() raises it again
-        while not signalled() and not worker.wait(0.05):
-            pass
+        warned = False
+        while not signalled() and not _ended_by_ctrl_c() and not worker.wait(0.05):
+            if _main_thread_has_ended() and not _ended_by_ctrl_c() and not warned and not threading.current_thread().daemon:
+                warned = True
+                _logger.warning("The main thread has ended, and %s keeps the process alive. To end with the program, use Leader or Worker", worker.id)
 
 
 def _worker_ids(given: str | None) -> Callable[[], str]:
@@ -157,7 +164,7 @@ def work(
     port: int | None = None,
     address: str | None = None,
     lease: float = 15.0,
-    stop_time: float = 2.0,
+    stop_time: float | None = None,
     url: str | None = None,
     token: str = "",
     ca_file: str | None = None,
@@ -175,7 +182,8 @@ def work(
     max            the most items that it takes; by default any number
     port, address  where other processes reach this one; see find_worker
     lease          the seconds for which the work goes on without an answer of the leader
-    stop_time      the seconds that the function may take to return once held() is false; after that the item is stuck
+    stop_time      the seconds that the function may take to return once held() is false, by default 2; after that the item is stuck.
+                   If it is given, a cancelled task keeps its item for that time, because it may have left a thread behind
     quick_failover  the items move at once when this process and its forks have died; the work must not run in a subprocess
     url, token, ca_file  of this host's daemon; by default they are found as the commands find them
 

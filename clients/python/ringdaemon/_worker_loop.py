@@ -6,6 +6,7 @@ import contextlib
 import math
 import os
 import threading
+import time
 import traceback
 from collections.abc import Iterator
 from typing import Any, NamedTuple
@@ -13,7 +14,8 @@ from typing import Any, NamedTuple
 from ._calls import _Function
 from ._connection import _RequestError
 from ._errors import PoolError, _describe, _logger
-from ._forks import _Process, _spawn
+from ._exits import _exits
+from ._forks import _Process, _spawn, _uses_gevent
 from ._item import Item, _Grant, _lease_clock
 from ._passwords import _masked
 from ._pool_link import _PoolLink
@@ -21,13 +23,21 @@ from ._proof import _ProofConnection
 from ._worker_rules import _PoolRequest, _WorkerRules
 
 _MAX_LOGGED_REFUSALS = 32  # distinct messages that a worker remembers
+_QUICK_RETURN = 10  # seconds; three such calls for an item in a row are logged, at most once in _QUICK_RETURN_PAUSE
+_QUICK_RETURN_PAUSE = 600
+_MAX_QUICK_ITEMS = 10_000  # for which those calls are counted; no pool has more
+_EXIT_PATIENCE = 2  # seconds beyond the stop time for which an exit waits
 
 
 class _Stopping(NamedTuple):
     """How a worker's items move when its work ends."""
 
-    time: float
+    given_time: float | None  # the program's stop time
     proof: str  # the mode of its _ProofConnection
+
+    @property
+    def time(self) -> float:
+        return 2.0 if self.given_time is None else self.given_time
 
 
 class _WorkerLoop:
@@ -44,7 +54,9 @@ class _WorkerLoop:
         self._name = name
         self._title = f"{self._kind} {name}"  # for messages
         self.function = function
+        self._on_gevent = _uses_gevent()
         self._link = link
+        self._stopping = stopping
         self._proof = _ProofConnection(stopping.proof)
         self.process = _Process()
         self._changed = threading.Condition()  # the lock of the fields below; notified after each event
@@ -55,10 +67,13 @@ class _WorkerLoop:
         self._accepted = False  # whether a request has ever succeeded
         self._refusals: set[str] = set()  # those that were logged since the last request that succeeded
         self._waiters = int(blocking)  # callers that get a refusal as an exception
+        self._quick_returns: dict[str, int] = {}  # in a row, by item
+        self._quick_returns_logged = -math.inf
         self._fatal = ""  # why the worker can't go on
         self.done = threading.Event()
 
     def start(self) -> None:
+        _exits.add(self)
         _spawn(f"{self._kind}-timer-{self._name}", self._keep_time)
         _spawn(f"{self._kind}-requests-{self._name}", self._keep_asking)
 
@@ -82,6 +97,12 @@ class _WorkerLoop:
         with self._changed:
             self._rules.leave()
             self._advance()
+
+    def await_exit(self, began: float) -> None:
+        if not self.done.wait(max(0.0, began + self._stopping.time + _EXIT_PATIENCE - time.monotonic())):
+            running = _some_names(list(self._calls))
+            cause = f"the work on {running} has outlasted stop_time, and is cut off" if running else "the daemon hasn't answered"
+            _logger.warning("%s exits without having left %s: %s", self.id, self._title, cause)
 
     def set_available(self, available: bool) -> None:
         """While it isn't available, it stays in the pool or election but gets nothing."""
@@ -116,6 +137,9 @@ class _WorkerLoop:
 
     def _advance(self) -> None:
         """Does what the rules say. The caller has the lock."""
+        if _uses_gevent() and not self._on_gevent:
+            self._on_gevent = True
+            _logger.error("gevent has patched the process after %s has joined %s, which can break imports and locks. Patch first", self.id, self._title)
         rules = self._rules
         incarnation = rules.incarnation
         overdue = []
@@ -152,11 +176,33 @@ class _WorkerLoop:
             return
         if error:
             self._log_failure(_masked(name), error)
+        lingers = grant.call.loop is not None and grant.call.cancelled and self._stopping.given_time is not None
+        quick = not error and grant.item.held() and _lease_clock() - grant.began < _QUICK_RETURN
         grant.stop()
         with self._changed:
             del self._calls[name]
-            self._rules.returned(name, _describe(error) if error else "", _lease_clock())
+            self._rules.returned(name, _describe(error) if error else "", _lease_clock(), lingers)
+            self._count_return(name, quick)
             self._changed.notify_all()
+
+    def _count_return(self, name: str, quick: bool) -> None:
+        count = self._quick_returns.pop(name, 0) + 1
+        if not quick:
+            return
+        if len(self._quick_returns) >= _MAX_QUICK_ITEMS:
+            self._quick_returns.clear()
+        self._quick_returns[name] = count
+        if count >= 3 and _lease_clock() >= self._quick_returns_logged + _QUICK_RETURN_PAUSE:
+            self._quick_returns_logged = _lease_clock()
+            self._warn_returning(_masked(name))
+
+    def _warn_returning(self, name: str) -> None:
+        _logger.warning(
+            "In %s, the function keeps returning at once for %s. That releases the item, so what it has started runs in several processes. "
+            "It must work or wait while item.held(), and stop what it has started before it returns",
+            self._title,
+            name,
+        )
 
     def _log_failure(self, name: str, error: BaseException) -> None:
         trace = "".join(traceback.format_exception(type(error), error, error.__traceback__))
@@ -182,6 +228,7 @@ class _WorkerLoop:
                 _logger.warning("%s couldn't leave %s, so its work moves when its lease ends: %s", self.id, self._title, error)
         finally:
             self._link.close()
+            _exits.remove(self)
             self.done.set()
 
     def _next_request(self) -> _PoolRequest | None:

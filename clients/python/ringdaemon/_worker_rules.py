@@ -23,6 +23,7 @@ class _TaskState(enum.Enum):
     RUNNING = enum.auto()  # no time limit
     STOPPING = enum.auto()  # the call has been told to stop; it is stuck after the stop time
     STUCK = enum.auto()  # the call has outlasted the stop time; no time limit
+    LINGERING = enum.auto()  # the call has ended, but may have left a thread behind; the item is released after the stop time
     FINISHED = enum.auto()  # the work has ended for good, or never began; the item is released
 
 
@@ -102,7 +103,7 @@ class _WorkerRules:
         while self._next_timer() <= now:
             name = heapq.heappop(self._timers)[1]
             task = self._tasks[name]
-            if task.state is _TaskState.FINISHED:
+            if task.state in (_TaskState.FINISHED, _TaskState.LINGERING):
                 del self._tasks[name]
                 self._released[name], self.has_news = (task.epoch, task.given_up), True
             elif task.state is _TaskState.STOPPING:
@@ -155,13 +156,15 @@ class _WorkerRules:
         lease_end = self.lease_end if self._has_lease() and not self._ended else math.inf
         return min(lease_end, math.inf if self._given_up else self._give_up_at, self._next_timer())
 
-    def returned(self, name: str, failure: str, now: float) -> None:
-        """The call for an item has ended. The failure is empty if it didn't raise."""
+    def returned(self, name: str, failure: str, now: float, lingers: bool = False) -> None:
+        """The call for an item has ended. The failure is empty if it didn't raise. One that lingers keeps the item for the stop time."""
         if name in self._orphans:
             self._orphans.remove(name)
             return
         task = self._tasks[name]
-        if task.state is not _TaskState.RUNNING:
+        if task.state is _TaskState.STOPPING and lingers:
+            task.state = _TaskState.LINGERING
+        elif task.state is not _TaskState.RUNNING:
             self._enter(name, _TaskState.FINISHED, now)
         elif failure and task.failures + 1 < self._attempts and now - task.started < _EARLY_FAILURE:
             task.failures += 1
@@ -203,7 +206,7 @@ class _WorkerRules:
             fields["failed"] = failed
         if self.leaving or not self._available:
             fields["max"] = 0
-        stopping = any(task.state is _TaskState.STOPPING for task in self._tasks.values())
+        stopping = any(task.state in (_TaskState.STOPPING, _TaskState.LINGERING) for task in self._tasks.values())
         waits = not (self.has_news or stopping or len(self._released) > _MAX_RELEASED)
         self.has_news, self._ask_at = False, now + 0.2
         return _PoolRequest(now, waits, fields)

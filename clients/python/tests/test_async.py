@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 import asyncio
+import inspect
 import os
 import signal
 import threading
+import time
+import warnings
 from collections.abc import Callable
 from unittest import mock
 
@@ -69,9 +72,60 @@ class Tasks(HttpCase):
                 await soon(lambda: len(self.daemon.requests) > before + 2)
                 steps.append([one for one in self.daemon.requests if one.method == "DELETE" or "released" in one.body])
 
-        with mock.patch("ringdaemon._errors._logger.error") as error, Worker("cameras", sleep, stop_time=PATIENCE):
+        with mock.patch("ringdaemon._errors._logger.error") as error, Worker("cameras", sleep):
             until(lambda: steps)
         self.assertEqual((steps, error.call_count), (["begun", []], 0))
+
+    def test_a_cancelled_task_keeps_its_item_for_a_given_stop_time(self) -> None:
+        with mock.patch("ringdaemon._errors._logger.warning") as warning, Worker("cameras", self.poll, stop_time=0.7):
+            until(lambda: self.loops)
+            began = time.monotonic()
+            self.daemon.hold, self.daemon.more = {}, {"release": {"door": 7}}
+            until(lambda: any("released" in one.body for one in self.daemon.requests))
+            self.assertGreaterEqual(time.monotonic() - began, 0.7)
+        warning.assert_not_called()
+
+    def test_to_thread_outlasts_cancellations_and_loses_no_error(self) -> None:
+        finish = threading.Event()
+
+        def charge() -> None:
+            finish.wait(PATIENCE)
+            raise OSError("declined")
+
+        async def main() -> None:
+            self.assertEqual(await ringdaemon.to_thread(int, "ff", base=16), 255)
+            task = asyncio.create_task(ringdaemon.to_thread(charge))
+            for _ in range(3):
+                await asyncio.sleep(0.01)
+                task.cancel()
+            self.assertFalse(task.done())
+            finish.set()
+            await asyncio.wait([task])
+            self.assertTrue(task.cancelled())
+
+        with self.assertLogs("ringdaemon", "ERROR") as logs:
+            asyncio.run(main())
+        self.assertIn("declined", logs.output[0])
+
+    def test_once_async_is_a_coroutine_function_and_mistakes_with_once_are_explained(self) -> None:
+        async def main() -> None:
+            future = asyncio.get_running_loop().create_future()
+
+            async def report() -> None:
+                await future
+
+            with self.assertLogs("ringdaemon", "ERROR") as logs, warnings.catch_warnings():
+                warnings.simplefilter("ignore", RuntimeWarning)
+                ringdaemon.once("report", report, 60)
+                with self.assertRaisesRegex(RuntimeError, "different loop"):
+                    await ringdaemon.to_thread(ringdaemon.once, "report", report, 60)
+            self.assertRegex(" ".join(logs.output), "write `await once.*use once_async")
+            future = asyncio.get_running_loop().create_future()
+            asyncio.get_running_loop().call_later(0.1, future.set_result, None)
+            self.assertIs(await ringdaemon.once_async("report", report, 60), True)
+
+        self.assertTrue(inspect.iscoroutinefunction(ringdaemon.once_async))
+        asyncio.run(main())
 
     def test_a_task_does_not_begin_if_its_item_was_lost_while_the_loop_was_blocked(self) -> None:
         function = mock.AsyncMock()

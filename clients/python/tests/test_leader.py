@@ -10,13 +10,14 @@ import sys
 import threading
 import time
 import urllib.parse
+from collections.abc import Callable
 from typing import Any
 from unittest import mock
 
 import ringdaemon
 from ringdaemon import FakeElection, FakeJobs, Item, JobError, Leader, PoolError, RegistrationError, Term, Worker
 
-from .test_ringdaemon import PATIENCE, PROJECT, STARTING, Case, HttpCase, Refusal, loop_of, until, work_while_held
+from .test_ringdaemon import PATIENCE, PROJECT, STARTING, Case, HttpCase, Refusal, Request, instance, loop_of, until, work_while_held
 
 SIGNAL_IN_ANOTHER_THREAD = """
 import signal, threading, ringdaemon
@@ -91,6 +92,39 @@ class Leading(HttpCase):
         self.assertRaisesRegex(PoolError, "too old for items=", ringdaemon.work, "feeds", work_while_held, items=["a"])
         self.daemon.refuse = lambda _: Refusal(400, fields=(("parameter", "process"),))
         self.assertRaisesRegex(RegistrationError, "too old for shared=True", self.register, port=80, shared=True)
+
+
+class Warnings(HttpCase):
+    def test_a_function_that_keeps_returning_at_once_is_logged_once(self) -> None:
+        def grant_again(request: Request) -> None:
+            for name, epoch in request.body.get("released", {}).items():
+                self.daemon.hold = {name: epoch + 1}
+
+        self.daemon.refuse = grant_again
+        for kind, advice in (Leader, "while term.held()"), (Worker, "while item.held()"):
+            self.daemon.hold, function = {"leader": 1}, mock.Mock()
+            with self.assertLogs("ringdaemon", "WARNING") as logs, kind("billing", function):
+                until(lambda: function.call_count >= 4)  # noqa: B023
+            self.assertEqual([advice in line for line in logs.output], [True])
+
+    def test_a_long_wait_for_the_daemon_is_logged(self) -> None:
+        self.cleanup.enter_context(mock.patch("ringdaemon._errors._LONG_WAIT", 0))
+        self.daemon.instances = [instance("a", [1])]
+        waits: dict[str, Callable[[], object]] = {
+            "Job report": lambda: ringdaemon.once("report", mock.Mock(), 60),
+            "The client of ring cache": lambda: self.follow().wait(PATIENCE),
+            "The registration in ring cache": self.register,
+        }
+        for subject, wait in waits.items():
+            self.refuse_first(STARTING, STARTING)
+            with self.assertLogs("ringdaemon", "WARNING") as logs:
+                wait()
+            self.assertRegex("\n".join(logs.output), f"^WARNING:ringdaemon:{subject} has waited .* Detail of 503.$")
+
+    def test_each_stand_in_says_that_each_instance_leads(self) -> None:
+        with self.assertLogs("ringdaemon", "WARNING") as logs:
+            FakeJobs(), FakeElection(print), ringdaemon.FakePool(print), self.fake()
+        self.assertEqual(["each instance of this program leads" in line for line in logs.output], [True] * 4)
 
 
 class InTheBackground(HttpCase):
@@ -180,6 +214,8 @@ class StandIns(Case):
         jobs.advance(60)
         self.assertRaises(OSError, jobs.once, "report", mock.AsyncMock(side_effect=OSError), 60)
         self.assertEqual([(one.began, type(one.error)) for one in jobs.runs], [(0, type(None)), (60, OSError)])
+        jobs.advance(5)
+        self.assertEqual([jobs.once("report", mock.Mock(), every) for every in (60, 5)], [False, True])
 
     def test_the_first_active_instance_of_a_fake_ring_leads_and_the_next_takes_over(self) -> None:
         ring, only_one = self.fake(), threading.Lock()

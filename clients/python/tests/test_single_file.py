@@ -31,7 +31,7 @@ def python(folder: Path, *arguments: str) -> str:
 def top_level_names() -> list[str]:
     names = []
     for statement in ast.parse(generate()).body:
-        if isinstance(statement, (ast.ClassDef, ast.FunctionDef)):
+        if isinstance(statement, (ast.ClassDef, ast.FunctionDef, ast.AsyncFunctionDef)):
             names.append(statement.name)
         elif isinstance(statement, (ast.Assign, ast.AnnAssign)):
             targets = statement.targets if isinstance(statement, ast.Assign) else [statement.target]
@@ -77,6 +77,6 @@ class Modules(unittest.TestCase):
                 del remaining[name]
         self.assertEqual(sorted(remaining), [])
 
-    def test_forks_and_signals_are_handled_in_one_each(self) -> None:
-        for pattern, module in (r"register_at_fork|getpid|threading\.Thread\(", "_forks"), (r"import signal", "_signals"):
+    def test_forks_signals_and_exits_are_handled_in_one_each(self) -> None:
+        for pattern, module in (r"register_at_fork|getpid|threading\.Thread\(", "_forks"), ("import signal", "_signals"), ("import atexit", "_exits"):
             self.assertEqual([name for name, text in self.texts.items() if re.search(pattern, text)], [module])

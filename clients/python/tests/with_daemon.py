@@ -7,12 +7,16 @@ import contextlib
 import multiprocessing
 import os
 import unittest
+from collections.abc import Callable, Iterable
 from multiprocessing.connection import Connection
+from typing import Any, TypeVar
 
 import ringdaemon
 from ringdaemon import Item, Leader, Worker
 
 from .test_ringdaemon import PATIENCE, until, work_while_held
+
+_T = TypeVar("_T")
 
 
 class WithDaemon(unittest.TestCase):
@@ -64,6 +68,51 @@ class Verbs(WithDaemon):
         until(lambda: held == {"y", "z"})
         ringdaemon.set_items(self.name, ["w"])
         until(lambda: held == {"w"})
+
+
+class StandIns(WithDaemon):
+    def agree(self, values: Iterable[_T], real: Callable[[_T], object], fake: Callable[[_T], object]) -> None:
+        def outcome(function: Callable[[_T], object], value: _T) -> str:
+            try:
+                function(value)
+            except (ringdaemon.JobError, ringdaemon.PoolError, ringdaemon.RegistrationError) as error:
+                return type(error).__name__
+            return "accepted"
+
+        expected = [(value, outcome(real, value)) for value in values]
+        self.assertEqual([(value, outcome(fake, value)) for value in values], expected)
+        self.assertEqual(len({result for _, result in expected}), 2)
+
+    def test_names(self) -> None:
+        names = [pattern % self.name for pattern in ("%s", "_%s@a:b.", "%s report", "-%s", "%s/a", "%sé", "%s\n", "%s" + "x" * 115, "%s" + "x" * 116)]
+
+        def take_part(name: str) -> None:
+            with Leader(name, work_while_held) as leader:
+                until(lambda: leader.wait(0.01) or not leader.problem)
+
+        self.agree(names, lambda name: ringdaemon.once(name, int, 60), lambda name: ringdaemon.FakeJobs().once(name, int, 60))
+        self.agree(names, take_part, lambda name: ringdaemon.FakeElection(work_while_held, name))
+        self.agree(names, lambda name: ringdaemon.register(name).leave(), ringdaemon.FakeRing)
+
+    def test_items(self) -> None:
+        items = [(name, "") for name in ("front door", " door", "..", "a\tb", "a\u200bb", "é" * 100, "é" * 101)]
+        items += [("door", data) for data in ("a\nb", "a\0b", "é" * 512, "é" * 513)]
+        self.agree(items, lambda item: ringdaemon.set_items(self.name, dict([item])), lambda item: ringdaemon.FakePool(id).grant(*item))
+
+    def test_instances(self) -> None:
+        options: list[dict[str, Any]] = [{"id": id} for id in ("a b", " ", "..", "a\nb", "x" * 256, "x" * 257)]
+        options += [{"id": "a", "address": address} for address in ("10.0.0.1:80", "0.0.0.0", "::", "a b", "http://a")]
+        options += [{"id": "a", "labels": labels} for labels in ({"a/b": "é"}, {"a b": ""}, {"a": "\n"}, {"a": "x" * 1023}, {"a": "x" * 1024})]
+        options += [{"id": "a", "zone": "a\nb"}]
+        self.agree(options, lambda one: ringdaemon.register(self.name, **one).leave(), lambda one: ringdaemon.FakeRing().register(**one))
+
+    def test_times_of_a_candidate(self) -> None:
+        def lead(me: ringdaemon.Registration, times: tuple[float, float]) -> None:
+            with me, me.lead(work_while_held, lease=times[0], stop_time=times[1]) as leader:
+                until(lambda: leader.wait(0.01) or not leader.problem)
+
+        times = [(4.9, 0.0), (5, 3600), (600, 0), (601, 0), (5, 3601)]
+        self.agree(times, lambda one: lead(ringdaemon.register(self.name), one), lambda one: lead(ringdaemon.FakeRing().register("a"), one))
 
 
 class Forks(WithDaemon):

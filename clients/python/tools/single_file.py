@@ -47,7 +47,7 @@ def standard_imports(modules: list[Module]) -> str:
         elif not one.level and one.module != "__future__" and names:
             parts.setdefault(str(one.module), set()).update(names)
     lines = [f"import {name}" for name in sorted(whole)]
-    lines += [f"from {source} import {', '.join(sorted(names))}" for source, names in sorted(parts.items())]
+    lines += [f"from {source} import {', '.join(sorted(names, key=lambda name: (not name.isupper(), name)))}" for source, names in sorted(parts.items())]
     return "\n".join(["from __future__ import annotations", "", *lines])
 
 

@@ -18,6 +18,7 @@ Standard library only, Python 3.8 or newer. docs/client-protocol.md describes th
 from __future__ import annotations
 
 import asyncio
+import atexit
 import concurrent.futures
 import contextlib
 import contextvars
@@ -25,6 +26,7 @@ import enum
 import functools
 import heapq
 import http.client
+import importlib
 import inspect
 import ipaddress
 import itertools
@@ -43,6 +45,7 @@ import sys
 import threading
 import time
 import traceback
+import unicodedata
 import urllib.parse
 import weakref
 from array import array
@@ -51,7 +54,7 @@ from collections import Counter
 from collections.abc import AsyncIterator, Awaitable, Callable, Generator, Iterable, Iterator, Mapping, MutableSequence, Sequence
 from operator import attrgetter
 from types import MappingProxyType
-from typing import Any, Coroutine, Generic, NamedTuple, Protocol, TypeVar, cast
+from typing import TYPE_CHECKING, Any, Coroutine, Generic, NamedTuple, Protocol, TypeVar, cast
 
 __all__ = [
     "CIRCLE",
@@ -85,10 +88,12 @@ __all__ = [
     "find_worker",
     "lead",
     "once",
+    "once_async",
     "register",
     "register_async",
     "remove_items",
     "set_items",
+    "to_thread",
     "token",
     "work",
 ]
@@ -97,6 +102,7 @@ __all__ = [
 # ---- The exceptions that programs catch, and the logger for all other problems.
 
 _logger = logging.getLogger("ringdaemon")
+_LONG_WAIT = 5  # seconds
 
 
 class NoOwnersError(Exception):
@@ -123,14 +129,30 @@ def _describe(error: BaseException) -> str:
     return f"{type(error).__name__}: {error}" if str(error) else type(error).__name__
 
 
+class _WaitLog:
+    """Says that something waits for a daemon: after a few seconds, and then once a minute."""
+
+    def __init__(self, subject: str):
+        self._subject = subject
+        self._began = time.monotonic()
+        self._due = self._began + _LONG_WAIT
+
+    def still_waiting(self, cause: object) -> None:
+        now = time.monotonic()
+        if now >= self._due:
+            self._due = now + 60
+            _logger.warning("%s has waited %d s for a daemon, and keeps trying: %s", self._subject, now - self._began, cause)
+
+
 # ---- Forks: tells a child from its parent, and starts threads that no child inherits.
 #
 # With gevent, threads are greenlets, and those survive a fork. So the library's greenlets, and all that these start, are never resumed
 # in a child. They aren't killed, because their `finally` blocks would act for the parent, for example on its database connection.
 
 _fork_mark = object()  # replaced before each fork
-_child_hooks: dict[weakref.WeakMethod[Callable[[], None]], None] = {}  # in the order of their registration
-_parent_hooks: dict[weakref.WeakMethod[Callable[[], None]], None] = {}
+_is_forking = False  # true while a child runs its hooks
+_child_hooks: weakref.WeakKeyDictionary[object, str] = weakref.WeakKeyDictionary()  # names of methods, in the order of registration
+_parent_hooks: weakref.WeakKeyDictionary[object, str] = weakref.WeakKeyDictionary()
 _own_greenlets: weakref.WeakSet[Any] = weakref.WeakSet()  # those of the library that may run in this process
 
 
@@ -154,24 +176,46 @@ class _Thread(Protocol):
         """Waits until it has ended."""
 
 
-def _after_forks(method: Callable[[], None], *, in_parent: bool = False) -> None:
+def _after_forks(method: Any, *, in_parent: bool = False) -> None:
     """Calls a method in the child, or else in the parent, after each fork, as long as its object lives. The method must not block."""
     hooks = _parent_hooks if in_parent else _child_hooks
-    hooks[weakref.WeakMethod(method, lambda dead: hooks.pop(dead, None))] = None
+    hooks[method.__self__] = method.__name__
 
 
-def _spawn(name: str, function: Callable[[], object]) -> _Thread:
-    """Starts a thread that doesn't keep the process alive."""
+def _spawn(name: str, function: Callable[[], object]) -> _Thread | None:
+    """Starts a thread that doesn't keep the process alive. Returns it if it can be joined."""
+    if _awaits_patch():
+        _start_after_patch(name, function)
+        return None
     if not _uses_gevent():
         thread = threading.Thread(target=function, name=name, daemon=True)
         thread.start()
         return thread
-    # Thread.start() would let other greenlets run, which must not happen during a fork.
     gevent = sys.modules["gevent"]
+    if not gevent.get_hub().loop.default:  # the caller is a real thread from before the patch, and its greenlets would end with it
+        sys.modules["gevent.monkey"].get_original("_thread", "start_new_thread")(function, ())
+        return None
     gevent.Greenlet.add_spawn_callback(_note_greenlet)
     greenlet: _Thread = gevent.Greenlet(function)
-    _keep_from_children(greenlet).start()
+    _keep_from_children(greenlet).start()  # unlike Thread.start(), it lets no other greenlet run, which must not happen during a fork
     return greenlet
+
+
+def _awaits_patch() -> bool:
+    """Whether this is a gevent worker of gunicorn during its fork. It patches next, which threads that run by then don't survive well."""
+    return _is_forking and "gunicorn.workers.ggevent" in sys.modules and not _uses_gevent() and "spawn_worker" in _gunicorn_functions()
+
+
+def _start_after_patch(name: str, function: Callable[[], object]) -> None:
+    events, process, started = importlib.import_module("gevent.events"), _Process(), False
+
+    def on_event(event: object) -> None:
+        nonlocal started
+        if isinstance(event, events.GeventDidPatchAllEvent) and process.is_current() and not started:
+            started = True
+            _spawn(name, function)
+
+    events.subscribers.append(on_event)
 
 
 def _uses_gevent() -> bool:
@@ -216,15 +260,19 @@ def _supervisor() -> str:
     runserver = "django" in sys.modules and sys.argv[1:2] == ["runserver"]
     if runserver and "--noreload" not in sys.argv and os.environ.get("RUN_MAIN") != "true":
         return "the reloader of Django's runserver"  # it never loads an edit
-    if _uses_gevent():
-        main = sys.modules["gevent"].getcurrent()
-        while main.parent is not None:
-            main = main.parent
-        stack = traceback.walk_stack(main.gr_frame or inspect.currentframe())
-        functions = [frame.f_code.co_name for frame, _ in stack if frame.f_globals.get("__name__", "").startswith("gunicorn.")]
-        if functions and not any(name.startswith("spawn_") for name in functions):
-            return "gunicorn's master with gevent"  # it may wait in a way that lets no greenlet run
+    functions = _gunicorn_functions() if _uses_gevent() else []
+    if functions and not any(name.startswith("spawn_") for name in functions):
+        return "gunicorn's master with gevent"  # it may wait in a way that lets no greenlet run
     return ""
+
+
+def _gunicorn_functions() -> list[str]:
+    """Those on the stack of the main greenlet. Needs gevent."""
+    main = sys.modules["gevent"].getcurrent()
+    while main.parent is not None:
+        main = main.parent
+    stack = traceback.walk_stack(main.gr_frame or inspect.currentframe())
+    return [frame.f_code.co_name for frame, _ in stack if frame.f_globals.get("__name__", "").startswith("gunicorn.")]
 
 
 def _before_fork() -> None:
@@ -232,16 +280,21 @@ def _before_fork() -> None:
     _fork_mark = object()
 
 
-def _run_hooks(hooks: dict[weakref.WeakMethod[Callable[[], None]], None]) -> None:
-    for reference in list(hooks):
-        method = reference()
-        if method:
-            method()
+def _run_hooks(hooks: weakref.WeakKeyDictionary[object, str]) -> None:
+    for reference in hooks.keyrefs():  # a copy, so other threads may add more
+        owner = reference()
+        if owner is not None:
+            getattr(owner, hooks[owner])()
 
 
 def _in_child() -> None:
+    global _is_forking
     _halt_greenlets()
-    _run_hooks(_child_hooks)
+    _is_forking = True
+    try:
+        _run_hooks(_child_hooks)
+    finally:
+        _is_forking = False
 
 
 if hasattr(os, "register_at_fork"):  # Windows has no fork
@@ -252,6 +305,15 @@ if hasattr(os, "register_at_fork"):  # Windows has no fork
 
 _T = TypeVar("_T")
 _library_loops: dict[int, asyncio.AbstractEventLoop] = {}  # by process, because a forked child lacks the loop's thread
+_never_awaited: set[str] = set()  # the methods of which that has been logged
+
+if TYPE_CHECKING:
+
+    class _BoolOrAwaitable(bool, Coroutine[Any, Any, bool]):  # type: ignore[misc]
+        """A bool in a thread, and awaited in a coroutine. A type checker can't tell which the caller is, so it is both."""
+
+else:
+    _BoolOrAwaitable = bool
 
 
 def _running_loop() -> asyncio.AbstractEventLoop | None:
@@ -294,28 +356,53 @@ async def _in_thread(function: Callable[[], _T]) -> _T:
     return await asyncio.wrap_future(_start_thread(function))
 
 
+async def to_thread(function: Callable[..., _T], /, *arguments: object, **keywords: object) -> _T:
+    """Like asyncio.to_thread, but a cancellation takes effect only when the function has returned. So an item or term lasts that long."""
+    running = asyncio.wrap_future(_start_thread(lambda: function(*arguments, **keywords)))
+    try:
+        await asyncio.wait([running])
+    except asyncio.CancelledError:
+        while not running.done():
+            with contextlib.suppress(asyncio.CancelledError):
+                await asyncio.wait([running])
+        if running.exception():
+            _logger.error("A function in to_thread() has failed after its caller was cancelled", exc_info=running.exception())
+        raise
+    return running.result()
+
+
 class _MustAwait(Coroutine[Any, Any, _T]):
     """The result of a call that blocks in a thread but is awaited in a coroutine. Without the await, it would count as true."""
 
     def __init__(self, method: str, coroutine: Coroutine[Any, Any, _T]):
         self._method = method
         self._coroutine = coroutine
+        self._used = False
+
+    def __del__(self) -> None:
+        if not self._used and self._method not in _never_awaited:
+            _never_awaited.add(self._method)
+            _logger.error("A call of %s() has done nothing. In a coroutine, write `await %s(...)`", self._method, self._method)
+
+    def _use(self) -> Coroutine[Any, Any, _T]:
+        self._used = True
+        return self._coroutine
 
     def __bool__(self) -> bool:
         self.close()
         raise TypeError(f"in a coroutine, write `await {self._method}(...)`")
 
     def __await__(self) -> Generator[Any, None, _T]:
-        return self._coroutine.__await__()
+        return self._use().__await__()
 
     def send(self, value: Any) -> Any:
-        return self._coroutine.send(value)
+        return self._use().send(value)
 
     def throw(self, *error: Any) -> Any:
-        return self._coroutine.throw(*error)
+        return self._use().throw(*error)
 
     def close(self) -> None:
-        self._coroutine.close()
+        self._use().close()
 
 
 # ---- Calls a program's functions, which may be plain or async.
@@ -328,15 +415,15 @@ class _Function:
         self.declared_async = _is_async(function)
         self.uses_loop = self.declared_async  # also true once a plain function has returned an awaitable
         self.context = contextvars.copy_context()
-        self._loop = loop
+        self.given_loop = loop
         self._process = _Process()
 
     def loop(self) -> asyncio.AbstractEventLoop:
-        usable = self._loop and not self._loop.is_closed() and self._process.is_current()
-        return self._loop if self._loop and usable else _library_loop()
+        usable = self.given_loop and not self.given_loop.is_closed() and self._process.is_current()
+        return self.given_loop if self.given_loop and usable else _library_loop()
 
     def has_lost_its_loop(self) -> bool:
-        return self.uses_loop and self._loop is not None and self._loop.is_closed()
+        return self.uses_loop and self.given_loop is not None and self.given_loop.is_closed()
 
     def is_calling(self) -> bool:
         """Whether the current thread or task works for a call of this function."""
@@ -458,6 +545,8 @@ class _Call:
         except GeneratorExit:  # the loop is closed
             raise
         except BaseException as error:  # noqa: BLE001 - also sys.exit(), which would stop the loop
+            if self.loop is not self.function.given_loop and isinstance(error, RuntimeError) and re.search("different (event )?loop", str(error)):
+                _logger.error("An async function has run on the library's event loop, and needs another: use once_async() or Leader() on that one")
             return None, error
 
     def _cancel_task(self) -> None:
@@ -555,6 +644,58 @@ def _check_job(name: str, function: object, every: float) -> None:
         raise ValueError(f"every must be a number of seconds from 1 to 366 days, such as 3600, not {every!r}")
 
 
+# ---- What daemons refuse, so that the stand-ins refuse it too. Each function returns the reason, or an empty text.
+
+def _announce_stand_in(kind: str, effect: str) -> None:
+    _logger.warning("%s is a stand-in for tests, and asks no daemon: each instance of this program %s", kind, effect)
+
+
+def _is_printable(text: str) -> bool:
+    return not any(unicodedata.category(one) in ("Cc", "Cf", "Cs", "Zl", "Zp") for one in text)
+
+
+def _size(text: str) -> int:
+    return len(text.encode(errors="replace"))
+
+
+def _job_refusal(name: str) -> str:
+    if not re.fullmatch(r"[A-Za-z0-9_][A-Za-z0-9._@:-]{0,127}", name):
+        return "a name has 1 to 128 letters, digits and . _ @ : -, and begins with a letter, digit or underscore"
+    return ""
+
+
+def _item_refusal(name: str, data: str) -> str:
+    if name in (".", "..") or _size(name) > 200 or not _is_printable(name) or name.strip() != name:
+        return 'an item has 1 to 200 bytes of printable characters, no space at either end, and isn\'t "." or ".."'
+    if _size(data) > 1024 or "\0" in data:
+        return "an item's data has up to 1,024 bytes, and no null character"
+    return ""
+
+
+def _ring_refusal(name: str) -> str:
+    """Also for elections."""
+    if not re.fullmatch(r"[A-Za-z0-9]([A-Za-z0-9._-]{0,126}[A-Za-z0-9])?", name):
+        return "a name has 1 to 128 letters, digits, dots, dashes and underscores, and begins and ends with a letter or digit"
+    return ""
+
+
+def _instance_refusal(id: str, address: str | None, zone: str | None, labels: Mapping[str, str]) -> str:
+    if id in (".", "..") or not id.strip() or not all(len(text) <= 256 and _is_printable(text) for text in (id, zone or "")):
+        return 'an ID or zone has up to 256 printable characters, and an ID isn\'t blank, "." or ".."'
+    if address and re.fullmatch(r".*\S\s+\S.*|(0\.0\.0\.0|\[[0:]+])(:\d+)?|[0:]*:[0:]*", address):
+        return "the address must be the name or IP address at which other hosts reach the process"
+    if not all(re.fullmatch(r"[A-Za-z0-9._/-]{1,64}", name) and _is_printable(value) for name, value in labels.items()):
+        return "a label's name has 1 to 64 letters, digits, dots, slashes, dashes and underscores, and its value is printable"
+    if sum(_size(name + value) for name, value in labels.items()) > 1024:
+        return "the labels can have 1,024 bytes in total"
+    return ""
+
+
+def _candidate_refusal(fields: Mapping[str, Any]) -> str:
+    lease, stop_time = (int(fields[name][: -len("ms")]) / 1000 for name in ("lease", "stopTime"))
+    return "" if 5 <= lease <= 600 and stop_time <= 3600 else "lease must be from 5 to 600 seconds, and stop_time at most 3600"
+
+
 # ---- Finds a daemon: its URL, token and certificates.
 
 _DEFAULT_URL = "http://127.0.0.1:7980"
@@ -593,7 +734,7 @@ class _Daemon:
         if self._given_token and not re.fullmatch("[ -~]+", self._given_token):
             raise ValueError("the token must be one line of ASCII text")
         self.token = self.read_token()
-        self.tls = self._tls_context()
+        self._tls = self._tls_context()
         self.upgraded = False  # whether the daemon has asked for https, although the URL says http
 
     def read_token(self) -> str:
@@ -610,6 +751,11 @@ class _Daemon:
         if not re.fullmatch(b"[!-~]+", text):
             raise ValueError(f"{file} must contain one line with a token")
         return text.decode()
+
+    def tls(self) -> ssl.SSLContext:
+        if not isinstance(self._tls, ssl.SSLContext):  # gevent has patched since; this context's sockets would block all greenlets
+            self._tls = self._tls_context()
+        return self._tls
 
     def _tls_context(self) -> ssl.SSLContext:
         ca_file = self._ca_file or self._usual_ca_file
@@ -743,7 +889,7 @@ class _Connection:
         self._socket = socket.create_connection((daemon.host, daemon.port), timeout)
         self._socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         if secured:
-            self._socket = daemon.tls.wrap_socket(self._socket, server_hostname=daemon.host, do_handshake_on_connect=False)
+            self._socket = daemon.tls().wrap_socket(self._socket, server_hostname=daemon.host, do_handshake_on_connect=False)
         if self.aborted:
             raise ConnectionAbortedError("the client is closed")
         if isinstance(self._socket, ssl.SSLSocket):
@@ -773,8 +919,10 @@ class _Connection:
         self.aborted = True
         current = self._socket
         if current:
+            # SSLSocket's method would disturb the thread that reads. gevent may have replaced socket.socket since this one was made.
+            plain: Any = next(kind for kind in type(current).__mro__ if kind.__name__ == "socket")
             with contextlib.suppress(OSError):  # it is closed already
-                socket.socket.shutdown(current, socket.SHUT_RDWR)  # SSLSocket's method would disturb the thread that reads
+                plain.shutdown(current, socket.SHUT_RDWR)
 
     def _after_fork(self) -> None:
         """Closes only the child's copy of the socket, so that the daemon still notices when the parent dies."""
@@ -859,6 +1007,7 @@ class _TaskState(enum.Enum):
     RUNNING = enum.auto()  # no time limit
     STOPPING = enum.auto()  # the call has been told to stop; it is stuck after the stop time
     STUCK = enum.auto()  # the call has outlasted the stop time; no time limit
+    LINGERING = enum.auto()  # the call has ended, but may have left a thread behind; the item is released after the stop time
     FINISHED = enum.auto()  # the work has ended for good, or never began; the item is released
 
 
@@ -938,7 +1087,7 @@ class _WorkerRules:
         while self._next_timer() <= now:
             name = heapq.heappop(self._timers)[1]
             task = self._tasks[name]
-            if task.state is _TaskState.FINISHED:
+            if task.state in (_TaskState.FINISHED, _TaskState.LINGERING):
                 del self._tasks[name]
                 self._released[name], self.has_news = (task.epoch, task.given_up), True
             elif task.state is _TaskState.STOPPING:
@@ -991,13 +1140,15 @@ class _WorkerRules:
         lease_end = self.lease_end if self._has_lease() and not self._ended else math.inf
         return min(lease_end, math.inf if self._given_up else self._give_up_at, self._next_timer())
 
-    def returned(self, name: str, failure: str, now: float) -> None:
-        """The call for an item has ended. The failure is empty if it didn't raise."""
+    def returned(self, name: str, failure: str, now: float, lingers: bool = False) -> None:
+        """The call for an item has ended. The failure is empty if it didn't raise. One that lingers keeps the item for the stop time."""
         if name in self._orphans:
             self._orphans.remove(name)
             return
         task = self._tasks[name]
-        if task.state is not _TaskState.RUNNING:
+        if task.state is _TaskState.STOPPING and lingers:
+            task.state = _TaskState.LINGERING
+        elif task.state is not _TaskState.RUNNING:
             self._enter(name, _TaskState.FINISHED, now)
         elif failure and task.failures + 1 < self._attempts and now - task.started < _EARLY_FAILURE:
             task.failures += 1
@@ -1039,7 +1190,7 @@ class _WorkerRules:
             fields["failed"] = failed
         if self.leaving or not self._available:
             fields["max"] = 0
-        stopping = any(task.state is _TaskState.STOPPING for task in self._tasks.values())
+        stopping = any(task.state in (_TaskState.STOPPING, _TaskState.LINGERING) for task in self._tasks.values())
         waits = not (self.has_news or stopping or len(self._released) > _MAX_RELEASED)
         self.has_news, self._ask_at = False, now + 0.2
         return _PoolRequest(now, waits, fields)
@@ -1195,7 +1346,7 @@ def once(
     url: str | None = None,
     token: str = "",
     ca_file: str | None = None,
-) -> Any:
+) -> _BoolOrAwaitable:
     """Calls function() unless a process has done so in this period. Returns True if this one has called it. In a coroutine, await it.
 
     Call it in every process, from your scheduler. every is the period in seconds, from 1 s to 366 days. The job's history shows the
@@ -1209,11 +1360,24 @@ def once(
     return _run_turn(_HttpTurn(_Daemon(url, token, ca_file), name, every, timeout).take, function)
 
 
-def _run_turn(take: Callable[[_Call], bool], function: Callable[[], object]) -> Any:
+async def once_async(
+    name: str,
+    function: Callable[[], object],
+    every: float,
+    *,
+    timeout: float | None = None,
+    url: str | None = None,
+    token: str = "",
+    ca_file: str | None = None,
+) -> bool:
+    """once() as a coroutine function, for a scheduler that runs only those on its event loop."""
+    return await once(name, function, every, timeout=timeout, url=url, token=token, ca_file=ca_file)
+
+
+def _run_turn(take: Callable[[_Call], bool], function: Callable[[], object]) -> _BoolOrAwaitable:
     """take() blocks, and runs the call if it gets the turn. For a coroutine it gets a thread, so a blocked loop delays no renewal."""
-    if _running_loop():
-        return _MustAwait("once", _await_turn(take, function))
-    return take(_Call(_Function(function, None)))
+    result = _MustAwait("once", _await_turn(take, function)) if _running_loop() else take(_Call(_Function(function, None)))
+    return cast(_BoolOrAwaitable, result)
 
 
 async def _await_turn(take: Callable[[_Call], bool], function: Callable[[], object]) -> bool:
@@ -1260,7 +1424,7 @@ class _HttpTurn:
         return True
 
     def _begin(self, call: _Call) -> bool:
-        asked = time.monotonic()
+        asked, log = time.monotonic(), _WaitLog(f"Job {self._name}")
         while not call.cancelled:
             try:
                 self._post("begin", every=self._every, polling="true", wait="5s", waited=f"{round((time.monotonic() - asked) * 1000)}ms")
@@ -1275,6 +1439,7 @@ class _HttpTurn:
                     raise JobError(f"can't run job {self._name}: {error}{advice}") from None
                 if time.monotonic() - asked >= self._timeout:
                     raise JobError(f"can't run job {self._name}, because no leader has decided within {self._timeout:g} s: {error}") from None
+                log.still_waiting(error)
             time.sleep(_JOB_RETRY_PAUSE)
         return False
 
@@ -1325,10 +1490,11 @@ class FakeJobs:
     """
 
     def __init__(self) -> None:
+        _announce_stand_in("FakeJobs", "leads, and runs every job")
         self.now = 0.0  # seconds
         self.runs: list[FakeRun] = []
         self._lock = threading.Lock()
-        self._next_turns: dict[str, float] = {}
+        self._turns: dict[str, float] = {}  # when the latest run of each job began
         self._running: set[str] = set()
 
     def advance(self, seconds: float) -> None:
@@ -1347,17 +1513,33 @@ class FakeJobs:
         url: str | None = None,
         token: str = "",
         ca_file: str | None = None,
-    ) -> Any:
+    ) -> _BoolOrAwaitable:
         """Like ringdaemon.once. The options for the daemon are ignored."""
         _check_job(name, function, every)
         return _run_turn(lambda call: self._take(name, every, call), function)
 
+    async def once_async(
+        self,
+        name: str,
+        function: Callable[[], object],
+        every: float,
+        *,
+        timeout: float | None = None,
+        url: str | None = None,
+        token: str = "",
+        ca_file: str | None = None,
+    ) -> bool:
+        """Like ringdaemon.once_async."""
+        return await self.once(name, function, every)
+
     def _take(self, name: str, every: float, call: _Call) -> bool:
+        if refusal := _job_refusal(name):
+            raise JobError(f"can't run job {name}: {refusal}")
         with self._lock:
-            if name in self._running or self.now < self._next_turns.get(name, 0):
+            if name in self._running or self.now < self._turns.get(name, -math.inf) + every * 5 / 6:
                 return False
             run = FakeRun(name, self.now, None)
-            self._next_turns[name] = self.now + every * 5 / 6
+            self._turns[name] = self.now
             self._running.add(name)
         try:
             call.run()
@@ -1403,14 +1585,14 @@ class Item:
             self._stop.event.set()
         return not self._stop.event.is_set()
 
-    def wait(self, seconds: float) -> Any:
+    def wait(self, seconds: float) -> _BoolOrAwaitable:
         """Sleeps, but only while the item is held. Returns held(). In an async function, await it."""
         loop = _running_loop()
         if loop and self._stop.is_task_of(loop):
-            return _MustAwait("wait", self._sleep(seconds))
+            return cast(_BoolOrAwaitable, _MustAwait("wait", self._sleep(seconds)))
         if self.held():
             self._stop.event.wait(min(seconds, threading.TIMEOUT_MAX))
-        return self.held()
+        return cast(_BoolOrAwaitable, self.held())
 
     async def _sleep(self, seconds: float) -> bool:
         # It always suspends, so that a loop which ignores the result can still be cancelled.
@@ -1463,6 +1645,7 @@ class _Grant(Generic[_ItemType]):
         self.item: _ItemType = kind(name, epoch, lease_end, data, _stop=stop)
         self.call = stop.call = _Call(function, self.item)
         self.stop = stop.send
+        self.began = _lease_clock()
 
 
 # ---- A pool and an election without daemons, for unit tests.
@@ -1513,6 +1696,7 @@ class FakePool:
     """
 
     def __init__(self, function: Callable[[Item], object]):
+        _announce_stand_in("FakePool", "leads, and holds every item that it grants")
         self._grants = _FakeGrants(function)
 
     def __enter__(self) -> FakePool:  # noqa: PYI034 - typing.Self needs Python 3.11
@@ -1530,6 +1714,9 @@ class FakePool:
     def grant(self, name: str, data: str = "") -> Item:
         """Starts the function for an item. Each grant has a higher epoch."""
         _check_name("name", name)
+        _checked_list({name: data})
+        if refusal := _item_refusal(name, data):
+            raise PoolError(f"can't grant {_masked(name)!r}: {refusal}")
         if name in self._grants.granted:
             raise ValueError(f"{_masked(name)!r} is granted already: revoke it first")
         return self._grants.start(Item, name, data)
@@ -1575,6 +1762,9 @@ class FakeElection:
 
     def __init__(self, function: Callable[[Term], object], name: str = "test"):
         _check_name("name", name)
+        if refusal := _ring_refusal(name):
+            raise PoolError(f"can't take part in election {name}: {refusal}")
+        _announce_stand_in("FakeElection", "leads")
         self._name = name
         self._grants = _FakeGrants(function)
 
@@ -1655,10 +1845,11 @@ class _FakeRingElection:
 class _FakeCandidate:
     """Answers the requests of a real Leader. Its lease never ends."""
 
-    def __init__(self, election: _FakeRingElection, id: str, may_lead: Callable[[], bool]):
+    def __init__(self, election: _FakeRingElection, id: str, may_lead: Callable[[], bool], refusal: str):
         self.id = id
-        self.may_lead = may_lead
+        self.may_lead: Callable[[], bool] = lambda: not refusal and may_lead()
         self.seen = 0
+        self._refusal = refusal
         self._election = election
         self._aborted = threading.Event()  # abort() can't take the ring's lock, because its caller has the Leader's
         with election.changed:
@@ -1669,6 +1860,8 @@ class _FakeCandidate:
         self._aborted.clear()
 
     def ask(self, request: _PoolRequest, proof: object) -> _PoolAnswer:
+        if self._refusal:
+            raise _RequestError(self._refusal, 400)
         election = self._election
         with election.changed:
             self.seen = request.fields["seen"]
@@ -2328,9 +2521,12 @@ class _Follower:
     def _follow(self) -> None:
         pause, process = 0.1, _Process()
         longest_pause = 0.3 if self.incarnation else 2.0
+        log = _WaitLog(f"The client of ring {self.name}")
         while not self.closed and process.is_current():
             if any(self._follow_one(daemon) for daemon in self._daemons):
-                pause = 0.1
+                pause, log = 0.1, _WaitLog(f"The client of ring {self.name}")
+            elif not self.closed:
+                log.still_waiting(self._view_problem)
             with self.changed:
                 self.changed.wait_for(lambda: self.closed, pause * random.uniform(0.5, 1.5))
             pause = min(longest_pause, pause * 2)
@@ -2737,16 +2933,192 @@ class _Sharing:
         self._watch()
 
 
+# ---- Leaves a pool, an election or a ring when the process is told to stop.
+
+_STOP_SIGNALS = (signal.SIGTERM, signal.SIGINT)
+
+
+def _in_main_thread() -> bool:
+    """Only that thread can handle signals."""
+    return threading.current_thread() is threading.main_thread()
+
+
+@contextlib.contextmanager
+def _noting_signals() -> Iterator[Callable[[], bool]]:
+    """Catches the first SIGTERM or Ctrl-C, and gives a function that says whether it has come.
+
+    Ask it several times a second: a signal that another thread gets doesn't wake the main thread, which runs the handler.
+    """
+    handlers: dict[int, Any] = {number: signal.getsignal(number) for number in _STOP_SIGNALS if _in_main_thread()}
+    process, signalled = _Process(), False
+
+    def restore_handlers() -> None:
+        for number, handler in handlers.items():
+            signal.signal(number, signal.SIG_DFL if handler is None else handler)
+
+    def on_signal(number: int, frame: object) -> None:
+        nonlocal signalled
+        signalled = True
+        restore_handlers()  # a second signal acts as usual
+        if not process.is_current():  # a forked child has inherited this handler
+            signal.raise_signal(number)
+
+    try:
+        for number in handlers:
+            signal.signal(number, on_signal)
+        yield lambda: signalled
+    finally:
+        restore_handlers()
+
+
+class _SignalDelay:
+    """Keeps SIGTERM and Ctrl-C from their present handlers until a function has run in a thread. Create it in the main thread."""
+
+    def __init__(self, first: Callable[[], None], numbers: Sequence[int] = _STOP_SIGNALS):
+        self._first = first
+        self._process = _Process()
+        self._passing = False  # whether signals go to the earlier handlers
+        self._arrived: set[int] = set()
+        self._wake: queue.SimpleQueue[int] = queue.SimpleQueue()  # unlike a lock, it is safe in a signal handler
+        self._earlier: dict[int, Any] = {number: signal.signal(number, self._on_signal) for number in numbers}
+        _spawn("ringdaemon-signals", self._run)
+
+    def close(self) -> None:
+        """Later signals aren't delayed."""
+        self._passing = True
+        self._wake.put(0)
+        for number in self._earlier:
+            if _in_main_thread() and signal.getsignal(number) == self._on_signal:
+                self._restore(number)
+
+    def _on_signal(self, number: int, frame: object) -> None:
+        earlier = self._earlier[number]
+        if earlier == signal.SIG_IGN:
+            return
+        # A second Ctrl-C comes from an impatient user. A second SIGTERM doesn't: systemd and a server's master may each send one.
+        impatient = number == signal.SIGINT and number in self._arrived
+        if not (self._passing or impatient or not self._process.is_current()):
+            self._arrived.add(number)
+            self._wake.put(number)
+        elif callable(earlier):
+            earlier(number, frame)
+        else:
+            self._restore(number)
+            signal.raise_signal(number)
+
+    def _restore(self, number: int) -> None:
+        signal.signal(number, self._earlier[number] or signal.SIG_DFL)
+
+    def _run(self) -> None:
+        number = self._wake.get()
+        if not number:
+            return
+        try:
+            self._first()
+        finally:
+            self._passing = True
+            if os.name == "posix":  # this also wakes the main thread; with gevent, that has no ID that pthread_kill knows
+                os.kill(self._process.id, number)
+            else:
+                signal.raise_signal(number)
+
+
+def _delay_fatal_sigterm(first: Callable[[], None], present: _SignalDelay | None) -> _SignalDelay | None:
+    """Delays SIGTERM if it would end the process without running its exit hooks. Returns the delay that is in place then."""
+    handler = signal.getsignal(signal.SIGTERM)
+    # uvicorn's handler stops the server, and then raises the signal again with its default action.
+    if handler != signal.SIG_DFL and not str(getattr(handler, "__module__", "")).startswith("uvicorn."):
+        return present
+    try:
+        delay = _SignalDelay(first, [signal.SIGTERM])
+    except ValueError:  # it isn't the main thread, or one of that thread's greenlets
+        return present
+    if present:
+        present.close()
+    return delay
+
+
+# ---- Exits: when the process ends, its workers and candidates leave, and their tasks get their stop time.
+
+class _Leaver(Protocol):
+    def begin_leaving(self) -> None:
+        """Tells all tasks to stop."""
+
+    def await_exit(self, began: float) -> None:
+        """Waits until it has left, or the stop time since then is over. It starts no thread, which an exit may forbid."""
+
+
+class _Exits:
+    """What runs in this process, and the hooks for the ways in which that can end in order. Any thread may use it."""
+
+    def __init__(self) -> None:
+        self._running: set[_Leaver] = set()
+        self._sigterm: _SignalDelay | None = None
+        self._hooked = False
+        atexit.register(self._leave)
+        _after_forks(self._after_fork)
+
+    def add(self, leaver: _Leaver) -> None:
+        self._running.add(leaver)
+        self._sigterm = _delay_fatal_sigterm(self._leave, self._sigterm)
+        if not self._hooked:
+            self._hooked = True
+            # The children of multiprocessing and of Celery's pool end with os._exit(), which skips atexit.
+            if _is_multiprocessing_child():
+                sys.modules["multiprocessing.util"].Finalize(None, self._leave_unless_threads_remain, exitpriority=0)
+            if "celery.signals" in sys.modules:
+                sys.modules["celery.signals"].worker_process_shutdown.connect(self._leave)
+
+    def remove(self, leaver: _Leaver) -> None:
+        self._running.discard(leaver)
+
+    def _leave(self, **_: object) -> None:
+        began, leavers = time.monotonic(), list(self._running)
+        for one in leavers:
+            one.begin_leaving()
+        for one in leavers:
+            one.await_exit(began)
+
+    def _leave_unless_threads_remain(self) -> None:
+        if all(one.daemon or one is threading.current_thread() for one in threading.enumerate()):
+            self._leave()
+
+    def _after_fork(self) -> None:
+        self._running, self._hooked = set(), False
+        if self._sigterm:
+            self._sigterm.close()
+            self._sigterm = None
+
+
+def _main_thread_has_ended() -> bool:
+    return not threading.main_thread().is_alive()
+
+
+def _ended_by_ctrl_c() -> bool:
+    return _main_thread_has_ended() and isinstance(getattr(sys, "last_value", None), KeyboardInterrupt)
+
+
+_exits = _Exits()
+
+
 # ---- Renews a worker's lease, and calls its function for each item. An election's candidate runs the same loop.
 
 _MAX_LOGGED_REFUSALS = 32  # distinct messages that a worker remembers
+_QUICK_RETURN = 10  # seconds; three such calls for an item in a row are logged, at most once in _QUICK_RETURN_PAUSE
+_QUICK_RETURN_PAUSE = 600
+_MAX_QUICK_ITEMS = 10_000  # for which those calls are counted; no pool has more
+_EXIT_PATIENCE = 2  # seconds beyond the stop time for which an exit waits
 
 
 class _Stopping(NamedTuple):
     """How a worker's items move when its work ends."""
 
-    time: float
+    given_time: float | None  # the program's stop time
     proof: str  # the mode of its _ProofConnection
+
+    @property
+    def time(self) -> float:
+        return 2.0 if self.given_time is None else self.given_time
 
 
 class _WorkerLoop:
@@ -2763,7 +3135,9 @@ class _WorkerLoop:
         self._name = name
         self._title = f"{self._kind} {name}"  # for messages
         self.function = function
+        self._on_gevent = _uses_gevent()
         self._link = link
+        self._stopping = stopping
         self._proof = _ProofConnection(stopping.proof)
         self.process = _Process()
         self._changed = threading.Condition()  # the lock of the fields below; notified after each event
@@ -2774,10 +3148,13 @@ class _WorkerLoop:
         self._accepted = False  # whether a request has ever succeeded
         self._refusals: set[str] = set()  # those that were logged since the last request that succeeded
         self._waiters = int(blocking)  # callers that get a refusal as an exception
+        self._quick_returns: dict[str, int] = {}  # in a row, by item
+        self._quick_returns_logged = -math.inf
         self._fatal = ""  # why the worker can't go on
         self.done = threading.Event()
 
     def start(self) -> None:
+        _exits.add(self)
         _spawn(f"{self._kind}-timer-{self._name}", self._keep_time)
         _spawn(f"{self._kind}-requests-{self._name}", self._keep_asking)
 
@@ -2801,6 +3178,12 @@ class _WorkerLoop:
         with self._changed:
             self._rules.leave()
             self._advance()
+
+    def await_exit(self, began: float) -> None:
+        if not self.done.wait(max(0.0, began + self._stopping.time + _EXIT_PATIENCE - time.monotonic())):
+            running = _some_names(list(self._calls))
+            cause = f"the work on {running} has outlasted stop_time, and is cut off" if running else "the daemon hasn't answered"
+            _logger.warning("%s exits without having left %s: %s", self.id, self._title, cause)
 
     def set_available(self, available: bool) -> None:
         """While it isn't available, it stays in the pool or election but gets nothing."""
@@ -2835,6 +3218,9 @@ class _WorkerLoop:
 
     def _advance(self) -> None:
         """Does what the rules say. The caller has the lock."""
+        if _uses_gevent() and not self._on_gevent:
+            self._on_gevent = True
+            _logger.error("gevent has patched the process after %s has joined %s, which can break imports and locks. Patch first", self.id, self._title)
         rules = self._rules
         incarnation = rules.incarnation
         overdue = []
@@ -2871,11 +3257,33 @@ class _WorkerLoop:
             return
         if error:
             self._log_failure(_masked(name), error)
+        lingers = grant.call.loop is not None and grant.call.cancelled and self._stopping.given_time is not None
+        quick = not error and grant.item.held() and _lease_clock() - grant.began < _QUICK_RETURN
         grant.stop()
         with self._changed:
             del self._calls[name]
-            self._rules.returned(name, _describe(error) if error else "", _lease_clock())
+            self._rules.returned(name, _describe(error) if error else "", _lease_clock(), lingers)
+            self._count_return(name, quick)
             self._changed.notify_all()
+
+    def _count_return(self, name: str, quick: bool) -> None:
+        count = self._quick_returns.pop(name, 0) + 1
+        if not quick:
+            return
+        if len(self._quick_returns) >= _MAX_QUICK_ITEMS:
+            self._quick_returns.clear()
+        self._quick_returns[name] = count
+        if count >= 3 and _lease_clock() >= self._quick_returns_logged + _QUICK_RETURN_PAUSE:
+            self._quick_returns_logged = _lease_clock()
+            self._warn_returning(_masked(name))
+
+    def _warn_returning(self, name: str) -> None:
+        _logger.warning(
+            "In %s, the function keeps returning at once for %s. That releases the item, so what it has started runs in several processes. "
+            "It must work or wait while item.held(), and stop what it has started before it returns",
+            self._title,
+            name,
+        )
 
     def _log_failure(self, name: str, error: BaseException) -> None:
         trace = "".join(traceback.format_exception(type(error), error, error.__traceback__))
@@ -2901,6 +3309,7 @@ class _WorkerLoop:
                 _logger.warning("%s couldn't leave %s, so its work moves when its lease ends: %s", self.id, self._title, error)
         finally:
             self._link.close()
+            _exits.remove(self)
             self.done.set()
 
     def _next_request(self) -> _PoolRequest | None:
@@ -3140,96 +3549,6 @@ class _Participant:
         self.join()
 
 
-# ---- Leaves a pool, an election or a ring when the process is told to stop.
-
-_STOP_SIGNALS = (signal.SIGTERM, signal.SIGINT)
-
-
-def _in_main_thread() -> bool:
-    """Only that thread can handle signals."""
-    return threading.current_thread() is threading.main_thread()
-
-
-@contextlib.contextmanager
-def _noting_signals() -> Iterator[Callable[[], bool]]:
-    """Catches the first SIGTERM or Ctrl-C, and gives a function that says whether it has come.
-
-    Ask it several times a second: a signal that another thread gets doesn't wake the main thread, which runs the handler.
-    """
-    handlers: dict[int, Any] = {number: signal.getsignal(number) for number in _STOP_SIGNALS if _in_main_thread()}
-    process, signalled = _Process(), False
-
-    def restore_handlers() -> None:
-        for number, handler in handlers.items():
-            signal.signal(number, signal.SIG_DFL if handler is None else handler)
-
-    def on_signal(number: int, frame: object) -> None:
-        nonlocal signalled
-        signalled = True
-        restore_handlers()  # a second signal acts as usual
-        if not process.is_current():  # a forked child has inherited this handler
-            signal.raise_signal(number)
-
-    try:
-        for number in handlers:
-            signal.signal(number, on_signal)
-        yield lambda: signalled
-    finally:
-        restore_handlers()
-
-
-class _SignalDelay:
-    """Keeps SIGTERM and Ctrl-C from their present handlers until a function has run in a thread. Create it in the main thread."""
-
-    def __init__(self, first: Callable[[], None]):
-        self._first = first
-        self._process = _Process()
-        self._passing = False  # whether signals go to the earlier handlers
-        self._arrived: set[int] = set()
-        self._wake: queue.SimpleQueue[int] = queue.SimpleQueue()  # unlike a lock, it is safe in a signal handler
-        self._earlier: dict[int, Any] = {number: signal.signal(number, self._on_signal) for number in _STOP_SIGNALS}
-        _spawn("ringdaemon-signals", self._run)
-
-    def close(self) -> None:
-        """Later signals aren't delayed."""
-        self._passing = True
-        self._wake.put(0)
-        for number in _STOP_SIGNALS:
-            if _in_main_thread() and signal.getsignal(number) == self._on_signal:
-                self._restore(number)
-
-    def _on_signal(self, number: int, frame: object) -> None:
-        earlier = self._earlier[number]
-        if earlier == signal.SIG_IGN:
-            return
-        # A second Ctrl-C comes from an impatient user. A second SIGTERM doesn't: systemd and a server's master may each send one.
-        impatient = number == signal.SIGINT and number in self._arrived
-        if not (self._passing or impatient or not self._process.is_current()):
-            self._arrived.add(number)
-            self._wake.put(number)
-        elif callable(earlier):
-            earlier(number, frame)
-        else:
-            self._restore(number)
-            signal.raise_signal(number)
-
-    def _restore(self, number: int) -> None:
-        signal.signal(number, self._earlier[number] or signal.SIG_DFL)
-
-    def _run(self) -> None:
-        number = self._wake.get()
-        if not number:
-            return
-        try:
-            self._first()
-        finally:
-            self._passing = True
-            if os.name == "posix":  # this also wakes the main thread; with gevent, that has no ID that pthread_kill knows
-                os.kill(self._process.id, number)
-            else:
-                signal.raise_signal(number)
-
-
 # ---- Works on the items of a pool.
 
 class Worker:
@@ -3237,6 +3556,8 @@ class Worker:
 
     Coroutines run on the loop in which it is created, or on the library's if there is none. If the daemon refuses the worker, as for
     a pool that doesn't exist yet, it logs that, stops its items, and tries again every second. While wait() is called, it ends instead.
+
+    It leaves when the process exits. docs/python-web.md says what happens after a fork.
     """
 
     def __init__(
@@ -3249,7 +3570,7 @@ class Worker:
         port: int | None = None,
         address: str | None = None,
         lease: float = 15.0,
-        stop_time: float = 2.0,
+        stop_time: float | None = None,
         url: str | None = None,
         token: str = "",
         ca_file: str | None = None,
@@ -3327,8 +3648,11 @@ class Worker:
 
 def _run_until_stopped(start: Callable[[], Worker]) -> None:
     with _noting_signals() as signalled, start() as worker, contextlib.suppress(PoolError):  # leave() raises it again
-        while not signalled() and not worker.wait(0.05):
-            pass
+        warned = False
+        while not signalled() and not _ended_by_ctrl_c() and not worker.wait(0.05):
+            if _main_thread_has_ended() and not _ended_by_ctrl_c() and not warned and not threading.current_thread().daemon:
+                warned = True
+                _logger.warning("The main thread has ended, and %s keeps the process alive. To end with the program, use Leader or Worker", worker.id)
 
 
 def _worker_ids(given: str | None) -> Callable[[], str]:
@@ -3369,7 +3693,7 @@ def work(
     port: int | None = None,
     address: str | None = None,
     lease: float = 15.0,
-    stop_time: float = 2.0,
+    stop_time: float | None = None,
     url: str | None = None,
     token: str = "",
     ca_file: str | None = None,
@@ -3387,7 +3711,8 @@ def work(
     max            the most items that it takes; by default any number
     port, address  where other processes reach this one; see find_worker
     lease          the seconds for which the work goes on without an answer of the leader
-    stop_time      the seconds that the function may take to return once held() is false; after that the item is stuck
+    stop_time      the seconds that the function may take to return once held() is false, by default 2; after that the item is stuck.
+                   If it is given, a cancelled task keeps its item for that time, because it may have left a thread behind
     quick_failover  the items move at once when this process and its forks have died; the work must not run in a subprocess
     url, token, ca_file  of this host's daemon; by default they are found as the commands find them
 
@@ -3478,6 +3803,13 @@ class _CandidateLoop(_WorkerLoop):
         rules = self._rules
         return _Grant(Term, self.function, self._name, epoch, lambda: rules.lease_end)
 
+    def _warn_returning(self, name: str) -> None:
+        _logger.warning(
+            "In %s, the function keeps returning at once. That ends its term, so what it has started runs in several processes. "
+            "It must work or wait while term.held(), and stop what it has started before it returns",
+            self._title,
+        )
+
     def _warn_overdue(self, name: str) -> None:
         if not isinstance(self.function.function, _KeepLead):
             _logger.warning("In %s, the function has outlasted stop_time, which delays the next leader. Check held() more often", self._title)
@@ -3513,7 +3845,7 @@ def _candidate(
 def _candidate_stopping(stop_time: float | None, quick_failover: bool | None) -> _Stopping:
     """Fills in a candidate's defaults. A given stop time suggests work that goes on outside this process."""
     by_default = "configured" if quick_failover is None and stop_time is None else ""
-    return _Stopping(2.0 if stop_time is None else stop_time, "always" if quick_failover else by_default)
+    return _Stopping(stop_time, "always" if quick_failover else by_default)
 
 
 def lead(
@@ -4318,6 +4650,9 @@ class FakeRing:
     def __init__(self, name: str = "test", replicas: int = 1, spread: str = "hosts"):
         _check_name("name", name)
         _check_placement(replicas, spread)
+        if refusal := _ring_refusal(name):
+            raise RegistrationError(f"can't register in ring {name}: {refusal}")
+        _announce_stand_in("FakeRing", "leads, and has a ring of its own")
         self._name = name
         self._replicas = replicas
         self._spread = spread
@@ -4438,6 +4773,8 @@ class FakeRing:
         _check_labels(labels)
         if state not in _STATES:
             raise ValueError(f"state must be JOINING, ACTIVE or LEAVING, not {state!r}")
+        if refusal := _instance_refusal(id, address, zone, labels or {}):
+            raise RegistrationError(f"can't register {id} in ring {self._name}: {refusal}")
         host = host or id
         return {
             "id": id,
@@ -4540,7 +4877,7 @@ class _FakeRegistrar:
 
     def candidate_link(self, id: str, fields: Mapping[str, Any], function: _Function) -> _PoolLink:
         self.leader_function = function
-        return _FakeCandidate(self._election, self._instance["id"], self._is_active)
+        return _FakeCandidate(self._election, self._instance["id"], self._is_active, _candidate_refusal(fields))
 
     def _is_active(self) -> bool:
         return self._end is not None and (self._instance["state"], self._instance["status"]) == ("ACTIVE", "healthy")
@@ -4664,7 +5001,7 @@ def register(
     }
     daemon_deadline = time.monotonic() + _daemon_wait(2 * ttl)
     id_deadline = time.monotonic() + 2 * ttl
-    number = 1
+    number, log = 1, _WaitLog(f"The registration in ring {ring}")
     while True:
         chosen = id or f"{socket.gethostname()}-{port or number}"
         registrar = _HttpRegistrar(daemon, ring, chosen, fields, shared)
@@ -4676,9 +5013,11 @@ def register(
             if numbered and number < _MAX_NUMBERED_IDS:
                 number += 1
             elif error.id_taken and not numbered and time.monotonic() < id_deadline:
+                log.still_waiting(error)
                 time.sleep(0.25)
             elif error.temporary and time.monotonic() < daemon_deadline:
                 id_deadline = time.monotonic() + 2 * ttl
+                log.still_waiting(error)
                 time.sleep(0.25)
             else:
                 advice = " (the daemon is too old for registrations: upgrade it)" if error.status in (404, 405) else ""

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The FastAPI service of docs/python-web.md under real uvicorn and gunicorn, in one ring. */
+/** The programs of docs/python-web.md under real servers. */
 @Tag("slow")
 class PythonWebIT {
   private static final Duration SOON = Duration.ofMinutes(2);
@@ -36,15 +36,14 @@ class PythonWebIT {
   private static final String INSTALL =
       """
       set -e
-      venv=${XDG_CACHE_HOME:-$HOME/.cache}/ring-daemon/fastapi-$(cksum <'%1$s' | cut -d ' ' -f 1)
+      venv=${XDG_CACHE_HOME:-$HOME/.cache}/ring-daemon/python-$(cksum <'%1$s' | cut -d ' ' -f 1)
       if [ ! -e "$venv/complete" ]; then
         python3 -m venv --clear "$venv"
         "$venv/bin/pip" install -q --disable-pip-version-check -r '%1$s'
         touch "$venv/complete"
       fi
       echo "$venv/bin" >bin
-      """
-          .formatted(EXAMPLES.resolve("fastapi-requirements.txt"));
+      """;
 
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -120,7 +119,7 @@ class PythonWebIT {
       cluster = daemons;
       programs = started;
       DaemonProcess node = cluster.node("ring-1");
-      assertThat(programs.run(node, INSTALL)).startsWith("0 ");
+      install(programs, node, EXAMPLES.resolve("fastapi-requirements.txt"));
       writeExampleThatRegistersAtImport(folder.resolve("at_import.py"));
       cluster.settled(cluster.nodes, SOON);
       Process otherTests =
@@ -167,6 +166,28 @@ class PythonWebIT {
           });
       assertThat(programs.result(otherTests)).startsWith("0 ").containsPattern("Ran [1-9]");
     }
+  }
+
+  @Test
+  void oneProcessLeadsUnderEachServer(@TempDir Path folder) throws Exception {
+    try (Cluster daemons = Cluster.of(1, folder);
+        Programs started = new Programs(daemons, folder)) {
+      DaemonProcess node = daemons.node("ring-1");
+      install(started, node, CLIENT.resolve("tests/requirements.txt"));
+      daemons.settled(daemons.nodes, SOON);
+
+      String tests =
+          "bin=$(cat bin); cd '%s' && exec \"$bin/python\" -B -m unittest tests.with_servers";
+      Process process = started.start(node, tests.formatted(CLIENT));
+      daemons.until(Duration.ofMinutes(10), "the tests end", () -> !process.isAlive());
+
+      assertThat(started.result(process)).startsWith("0 ").containsPattern("Ran [1-9]");
+    }
+  }
+
+  private static void install(Programs programs, DaemonProcess node, Path requirements)
+      throws IOException {
+    assertThat(programs.run(node, INSTALL.formatted(requirements))).startsWith("0 ");
   }
 
   private static void writeExampleThatRegistersAtImport(Path file) throws IOException {
