@@ -16,9 +16,11 @@ class _Lookups(Protocol):
     """A RingClient or its follower."""
 
     @property
-    def self_id(self) -> str: ...
+    def self_id(self) -> str:
+        """The own instance."""
 
-    def holders(self, key: str | bytes) -> tuple[Instance, ...]: ...
+    def holders(self, key: str | bytes) -> tuple[Instance, ...]:
+        """By the latest view."""
 
 
 class Handover:

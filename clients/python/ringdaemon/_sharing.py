@@ -9,7 +9,7 @@ from collections.abc import Callable
 from typing import NamedTuple
 
 from ._errors import _logger
-from ._forks import _after_forks, _Process, _spawn
+from ._forks import _after_forks, _Process, _spawn, _supervisor
 from ._loops import _running_loop
 
 
@@ -34,6 +34,7 @@ class _Sharing:
       requests must keep the instance alive. When one of them serves, the master withdraws, and they take over its candidacy.
     - The children of a process that serves are helpers. They don't join, and are no candidates.
     - Any process that hasn't joined, or has withdrawn, joins when it begins to serve.
+    - A process that is known to be only a supervisor never serves.
     """
 
     def __init__(self, shared: _Shared):
@@ -50,7 +51,7 @@ class _Sharing:
 
     def serve(self) -> None:
         """Comes before each question of the program."""
-        if self._serves:
+        if self._serves or _supervisor():
             return
         with self._lock:
             if self._serves:

@@ -91,7 +91,7 @@ ROWS = [
     gunicorn("no task", "sync", RECYCLED, IMPORTS + NO_TASK),
     gunicorn("patched, no task", "gevent", PATCHED_RECYCLED, IMPORTS + NO_TASK),
     gunicorn("shared", "gevent", RECYCLED, IMPORTS + SHARED),
-    gunicorn("patched, shared", "gevent", "--preload", PATCH + IMPORTS + SHARED),
+    gunicorn("patched, shared", "gevent", "--preload", PATCH + IMPORTS + SHARED + 'me.is_mine("key")\n'),
     Row("uvicorn", "-m uvicorn --workers 2 --port $PORT app:asgi", IMPORTS + TASK),
     Row("gevent forks in a step", "app.py", PATCH + IMPORTS + FORKS_IN_A_STEP),
     Row("Celery: the recipe", CELERY_WORKER % "tasks"),

@@ -2657,9 +2657,11 @@ class _Lookups(Protocol):
     """A RingClient or its follower."""
 
     @property
-    def self_id(self) -> str: ...
+    def self_id(self) -> str:
+        """The own instance."""
 
-    def holders(self, key: str | bytes) -> tuple[Instance, ...]: ...
+    def holders(self, key: str | bytes) -> tuple[Instance, ...]:
+        """By the latest view."""
 
 
 class Handover:
@@ -2867,6 +2869,7 @@ class _Sharing:
       requests must keep the instance alive. When one of them serves, the master withdraws, and they take over its candidacy.
     - The children of a process that serves are helpers. They don't join, and are no candidates.
     - Any process that hasn't joined, or has withdrawn, joins when it begins to serve.
+    - A process that is known to be only a supervisor never serves.
     """
 
     def __init__(self, shared: _Shared):
@@ -2883,7 +2886,7 @@ class _Sharing:
 
     def serve(self) -> None:
         """Comes before each question of the program."""
-        if self._serves:
+        if self._serves or _supervisor():
             return
         with self._lock:
             if self._serves:
