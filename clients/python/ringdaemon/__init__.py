@@ -13,7 +13,6 @@ FakeRing, FakePool, FakeElection and FakeJobs replace the daemons in unit tests.
 Standard library only, Python 3.8 or newer. docs/client-protocol.md describes the protocol and the rules.
 """
 
-from ._client import RingClient
 from ._errors import JobError, NoOwnersError, NotOwnerError, PoolError, RegistrationError
 from ._fake_jobs import FakeJobs, FakeRun
 from ._fake_pool import FakeElection, FakePool
@@ -21,11 +20,13 @@ from ._fake_ring import FakeRing
 from ._handover import Handover
 from ._item import Item, Term
 from ._leader import Elected, Leader, find_leader, lead
-from ._once import once
+from ._loops import to_thread
+from ._once import once, once_async
 from ._pools import Assignment, add_items, find_worker, remove_items, set_items
 from ._register import register, register_async
 from ._registration import Registration
-from ._ring import OPERATIONS, Instance, Move, Owners, Ring, _Registered
+from ._ring import OPERATIONS, Instance, Move, Owners, Ring, _Registered, _View
+from ._ring_client import RingClient
 from ._tokens import CIRCLE, Ranges, token
 from ._worker import Worker, work
 
@@ -61,15 +62,17 @@ __all__ = [
     "find_worker",
     "lead",
     "once",
+    "once_async",
     "register",
     "register_async",
     "remove_items",
     "set_items",
+    "to_thread",
     "token",
     "work",
 ]
 
 # Pickles and tracebacks name a class with its module. That is "ringdaemon", as in the single file and in earlier releases.
-for _exported in (_Registered, *map(globals().get, __all__)):
+for _exported in (_Registered, _View, *map(globals().get, __all__)):
     if isinstance(_exported, type):
         _exported.__module__ = __name__

@@ -8,11 +8,13 @@ import contextlib
 import contextvars
 import functools
 import inspect
-import os
+import re
 import threading
 from collections.abc import Awaitable, Callable
 from typing import Any
 
+from ._errors import _logger
+from ._forks import _Process, _spawn
 from ._loops import _library_loop, _running_loop
 
 
@@ -24,15 +26,15 @@ class _Function:
         self.declared_async = _is_async(function)
         self.uses_loop = self.declared_async  # also true once a plain function has returned an awaitable
         self.context = contextvars.copy_context()
-        self._loop = loop
-        self._process = os.getpid()
+        self.given_loop = loop
+        self._process = _Process()
 
     def loop(self) -> asyncio.AbstractEventLoop:
-        usable = self._loop and not self._loop.is_closed() and os.getpid() == self._process
-        return self._loop if self._loop and usable else _library_loop()
+        usable = self.given_loop and not self.given_loop.is_closed() and self._process.is_current()
+        return self.given_loop if self.given_loop and usable else _library_loop()
 
     def has_lost_its_loop(self) -> bool:
-        return self.uses_loop and self._loop is not None and self._loop.is_closed()
+        return self.uses_loop and self.given_loop is not None and self.given_loop.is_closed()
 
     def is_calling(self) -> bool:
         """Whether the current thread or task works for a call of this function."""
@@ -66,7 +68,7 @@ class _Call:
             self.begin()
             return
         try:
-            threading.Thread(target=self.begin, name=thread_name, daemon=True).start()
+            _spawn(thread_name, self.begin)
         except RuntimeError as error:
             self._end(None, RuntimeError(f"can't start a thread, so use `async def` or set max: {error}"))
 
@@ -90,11 +92,11 @@ class _Call:
         if self.function.declared_async:
             self._schedule(self.function.loop(), None)
             return
-        process, before = os.getpid(), _current_call.set(self)
+        process, before = _Process(), _current_call.set(self)
         try:
             result = self.function.function(*self._arguments)
         except BaseException as error:  # also sys.exit(), which would end only this thread
-            if os.getpid() != process:
+            if not process.is_current():
                 raise
             self._end(None, error)
             return
@@ -154,6 +156,8 @@ class _Call:
         except GeneratorExit:  # the loop is closed
             raise
         except BaseException as error:  # noqa: BLE001 - also sys.exit(), which would stop the loop
+            if self.loop is not self.function.given_loop and isinstance(error, RuntimeError) and re.search("different (event )?loop", str(error)):
+                _logger.error("An async function has run on the library's event loop, and needs another: use once_async() or Leader() on that one")
             return None, error
 
     def _cancel_task(self) -> None:

@@ -12,15 +12,14 @@ from typing import Any
 
 from ._calls import _Function
 from ._checks import _check_labels, _check_listener, _check_name, _check_number, _check_placement
-from ._client import RingClient
 from ._connection import _RequestError
 from ._daemon import _Daemon, _daemon_wait
-from ._errors import RegistrationError
-from ._handover import Handover
+from ._errors import RegistrationError, _WaitLog
+from ._follower import _Follower
+from ._handover import Handover, _Listener
 from ._loops import _running_loop, _start_thread
 from ._registrar import _HttpRegistrar
 from ._registration import Registration, _request_timeout
-from ._sharing import _Sharing
 
 _MAX_NUMBERED_IDS = 256
 _FIRST_HANDOVER_DELAY = 1.0  # seconds in which the peers learn of a newcomer, and begin to send it their writes
@@ -88,7 +87,7 @@ def register(
     }
     daemon_deadline = time.monotonic() + _daemon_wait(2 * ttl)
     id_deadline = time.monotonic() + 2 * ttl
-    number = 1
+    number, log = 1, _WaitLog(f"The registration in ring {ring}")
     while True:
         chosen = id or f"{socket.gethostname()}-{port or number}"
         registrar = _HttpRegistrar(daemon, ring, chosen, fields, shared)
@@ -100,23 +99,21 @@ def register(
             if numbered and number < _MAX_NUMBERED_IDS:
                 number += 1
             elif error.id_taken and not numbered and time.monotonic() < id_deadline:
+                log.still_waiting(error)
                 time.sleep(0.25)
             elif error.temporary and time.monotonic() < daemon_deadline:
                 id_deadline = time.monotonic() + 2 * ttl
+                log.still_waiting(error)
                 time.sleep(0.25)
             else:
                 advice = " (the daemon is too old for registrations: upgrade it)" if error.status in (404, 405) else ""
                 if error.status == 400 and error.problem.get("parameter") == "process":
                     advice = " (the daemon is too old for shared=True: upgrade it)"
                 raise RegistrationError(f"can't register {chosen} in ring {ring}: {error}{advice}") from None
-    client = RingClient.__new__(RingClient)
-    client._set_up(ring, [daemon], threading.Condition(), None)
-    registration = Registration(client, chosen, registrar.incarnation, registrar, first, ttl)
-    if shared:
-        registration._share(_Sharing(registration, lambda: _HttpRegistrar(daemon, ring, chosen, fields, shared)))
-    client._start(_Function(on_handover, _loop or _running_loop()) if on_handover else None, _FIRST_HANDOVER_DELAY)
-    registration._start_renewing(registrar)
-    return registration
+    client = _Follower(ring, [daemon], threading.Condition(), None)
+    listener = _Listener(client, _Function(on_handover, _loop or _running_loop()), _FIRST_HANDOVER_DELAY) if on_handover else None
+    for_fork = (lambda: _HttpRegistrar(daemon, ring, chosen, fields, shared)) if shared else None
+    return Registration(client, chosen, registrar.incarnation, registrar, first, ttl, listener, for_fork, _serves=_loop is not None)
 
 
 def register_async(ring: str, **options: Any) -> _Registering:
@@ -140,7 +137,6 @@ class _Registering:
         except asyncio.CancelledError:
             registering.add_done_callback(_leave_unwanted)
             raise
-        self._me._take_part()
         return self._me
 
     async def __aexit__(self, *exception: object) -> None:

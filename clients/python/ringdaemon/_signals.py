@@ -7,8 +7,10 @@ import os
 import queue
 import signal
 import threading
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from typing import Any
+
+from ._forks import _Process, _spawn
 
 _STOP_SIGNALS = (signal.SIGTERM, signal.SIGINT)
 
@@ -25,7 +27,7 @@ def _noting_signals() -> Iterator[Callable[[], bool]]:
     Ask it several times a second: a signal that another thread gets doesn't wake the main thread, which runs the handler.
     """
     handlers: dict[int, Any] = {number: signal.getsignal(number) for number in _STOP_SIGNALS if _in_main_thread()}
-    process, signalled = os.getpid(), False
+    process, signalled = _Process(), False
 
     def restore_handlers() -> None:
         for number, handler in handlers.items():
@@ -35,7 +37,7 @@ def _noting_signals() -> Iterator[Callable[[], bool]]:
         nonlocal signalled
         signalled = True
         restore_handlers()  # a second signal acts as usual
-        if os.getpid() != process:  # a forked child has inherited this handler
+        if not process.is_current():  # a forked child has inherited this handler
             signal.raise_signal(number)
 
     try:
@@ -49,20 +51,20 @@ def _noting_signals() -> Iterator[Callable[[], bool]]:
 class _SignalDelay:
     """Keeps SIGTERM and Ctrl-C from their present handlers until a function has run in a thread. Create it in the main thread."""
 
-    def __init__(self, first: Callable[[], None]):
+    def __init__(self, first: Callable[[], None], numbers: Sequence[int] = _STOP_SIGNALS):
         self._first = first
-        self._process = os.getpid()
+        self._process = _Process()
         self._passing = False  # whether signals go to the earlier handlers
         self._arrived: set[int] = set()
         self._wake: queue.SimpleQueue[int] = queue.SimpleQueue()  # unlike a lock, it is safe in a signal handler
-        self._earlier: dict[int, Any] = {number: signal.signal(number, self._on_signal) for number in _STOP_SIGNALS}
-        threading.Thread(target=self._run, name="ringdaemon-signals", daemon=True).start()
+        self._earlier: dict[int, Any] = {number: signal.signal(number, self._on_signal) for number in numbers}
+        _spawn("ringdaemon-signals", self._run)
 
     def close(self) -> None:
         """Later signals aren't delayed."""
         self._passing = True
         self._wake.put(0)
-        for number in _STOP_SIGNALS:
+        for number in self._earlier:
             if _in_main_thread() and signal.getsignal(number) == self._on_signal:
                 self._restore(number)
 
@@ -72,7 +74,7 @@ class _SignalDelay:
             return
         # A second Ctrl-C comes from an impatient user. A second SIGTERM doesn't: systemd and a server's master may each send one.
         impatient = number == signal.SIGINT and number in self._arrived
-        if not (self._passing or impatient or os.getpid() != self._process):
+        if not (self._passing or impatient or not self._process.is_current()):
             self._arrived.add(number)
             self._wake.put(number)
         elif callable(earlier):
@@ -92,7 +94,22 @@ class _SignalDelay:
             self._first()
         finally:
             self._passing = True
-            if hasattr(signal, "pthread_kill"):  # this also wakes the main thread
-                signal.pthread_kill(threading.main_thread().ident or 0, number)
+            if os.name == "posix":  # this also wakes the main thread; with gevent, that has no ID that pthread_kill knows
+                os.kill(self._process.id, number)
             else:
                 signal.raise_signal(number)
+
+
+def _delay_fatal_sigterm(first: Callable[[], None], present: _SignalDelay | None) -> _SignalDelay | None:
+    """Delays SIGTERM if it would end the process without running its exit hooks. Returns the delay that is in place then."""
+    handler = signal.getsignal(signal.SIGTERM)
+    # uvicorn's handler stops the server, and then raises the signal again with its default action.
+    if handler != signal.SIG_DFL and not str(getattr(handler, "__module__", "")).startswith("uvicorn."):
+        return present
+    try:
+        delay = _SignalDelay(first, [signal.SIGTERM])
+    except ValueError:  # it isn't the main thread, or one of that thread's greenlets
+        return present
+    if present:
+        present.close()
+    return delay

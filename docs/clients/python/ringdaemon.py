@@ -18,6 +18,7 @@ Standard library only, Python 3.8 or newer. docs/client-protocol.md describes th
 from __future__ import annotations
 
 import asyncio
+import atexit
 import concurrent.futures
 import contextlib
 import contextvars
@@ -25,6 +26,7 @@ import enum
 import functools
 import heapq
 import http.client
+import importlib
 import inspect
 import ipaddress
 import itertools
@@ -43,6 +45,7 @@ import sys
 import threading
 import time
 import traceback
+import unicodedata
 import urllib.parse
 import weakref
 from array import array
@@ -51,7 +54,7 @@ from collections import Counter
 from collections.abc import AsyncIterator, Awaitable, Callable, Generator, Iterable, Iterator, Mapping, MutableSequence, Sequence
 from operator import attrgetter
 from types import MappingProxyType
-from typing import Any, Coroutine, NamedTuple, Protocol, TypeVar, cast
+from typing import TYPE_CHECKING, Any, Coroutine, Generic, NamedTuple, Protocol, TypeVar, cast
 
 __all__ = [
     "CIRCLE",
@@ -85,19 +88,232 @@ __all__ = [
     "find_worker",
     "lead",
     "once",
+    "once_async",
     "register",
     "register_async",
     "remove_items",
     "set_items",
+    "to_thread",
     "token",
     "work",
 ]
+
+
+# ---- The exceptions that programs catch, and the logger for all other problems.
+
+_logger = logging.getLogger("ringdaemon")
+_LONG_WAIT = 5  # seconds
+
+
+class NoOwnersError(Exception):
+    """The ring is empty or not known yet, or too few owners of the key are healthy."""
+
+
+class NotOwnerError(Exception):
+    """Raise it in a function of route() or route_all() if the instance has refused the key and done nothing. The call is repeated."""
+
+
+class RegistrationError(Exception):
+    """The daemon has refused a registration or can't be reached, or the registration has ended."""
+
+
+class PoolError(Exception):
+    """The daemon has refused a worker, a candidate, a lookup or a change of items, or one of the last two can't reach it."""
+
+
+class JobError(Exception):
+    """once() can't tell whether to run its function: the daemon has refused the request, or no leader has decided in time."""
+
+
+def _describe(error: BaseException) -> str:
+    return f"{type(error).__name__}: {error}" if str(error) else type(error).__name__
+
+
+class _WaitLog:
+    """Says that something waits for a daemon: after a few seconds, and then once a minute."""
+
+    def __init__(self, subject: str):
+        self._subject = subject
+        self._began = time.monotonic()
+        self._due = self._began + _LONG_WAIT
+
+    def still_waiting(self, cause: object) -> None:
+        now = time.monotonic()
+        if now >= self._due:
+            self._due = now + 60
+            _logger.warning("%s has waited %d s for a daemon, and keeps trying: %s", self._subject, now - self._began, cause)
+
+
+# ---- Forks: tells a child from its parent, and starts threads that no child inherits.
+#
+# With gevent, threads are greenlets, and those survive a fork. So the library's greenlets, and all that these start, are never resumed
+# in a child. They aren't killed, because their `finally` blocks would act for the parent, for example on its database connection.
+
+_fork_mark = object()  # replaced before each fork
+_is_forking = False  # true while a child runs its hooks
+_child_hooks: weakref.WeakKeyDictionary[object, str] = weakref.WeakKeyDictionary()  # names of methods, in the order of registration
+_parent_hooks: weakref.WeakKeyDictionary[object, str] = weakref.WeakKeyDictionary()
+_own_greenlets: weakref.WeakSet[Any] = weakref.WeakSet()  # those of the library that may run in this process
+
+
+class _Process:
+    """The process in which this object was made."""
+
+    def __init__(self) -> None:
+        self.id = os.getpid()
+        self._fork_mark = _fork_mark
+
+    def is_current(self) -> bool:
+        return os.getpid() == self.id
+
+    def has_forked(self) -> bool:
+        """Whether there has been a fork since this object was made."""
+        return self._fork_mark is not _fork_mark
+
+
+class _Thread(Protocol):
+    def join(self, timeout: float) -> None:
+        """Waits until it has ended."""
+
+
+def _after_forks(method: Any, *, in_parent: bool = False) -> None:
+    """Calls a method in the child, or else in the parent, after each fork, as long as its object lives. The method must not block."""
+    hooks = _parent_hooks if in_parent else _child_hooks
+    hooks[method.__self__] = method.__name__
+
+
+def _spawn(name: str, function: Callable[[], object]) -> _Thread | None:
+    """Starts a thread that doesn't keep the process alive. Returns it if it can be joined."""
+    if _awaits_patch():
+        _start_after_patch(name, function)
+        return None
+    if not _uses_gevent():
+        thread = threading.Thread(target=function, name=name, daemon=True)
+        thread.start()
+        return thread
+    gevent = sys.modules["gevent"]
+    if not gevent.get_hub().loop.default:  # the caller is a real thread from before the patch, and its greenlets would end with it
+        sys.modules["gevent.monkey"].get_original("_thread", "start_new_thread")(function, ())
+        return None
+    gevent.Greenlet.add_spawn_callback(_note_greenlet)
+    greenlet: _Thread = gevent.Greenlet(function)
+    _keep_from_children(greenlet).start()  # unlike Thread.start(), it lets no other greenlet run, which must not happen during a fork
+    return greenlet
+
+
+def _awaits_patch() -> bool:
+    """Whether this is a gevent worker of gunicorn during its fork. It patches next, which threads that run by then don't survive well."""
+    return _is_forking and "gunicorn.workers.ggevent" in sys.modules and not _uses_gevent() and "spawn_worker" in _gunicorn_functions()
+
+
+def _start_after_patch(name: str, function: Callable[[], object]) -> None:
+    events, process, started = importlib.import_module("gevent.events"), _Process(), False
+
+    def on_event(event: object) -> None:
+        nonlocal started
+        if isinstance(event, events.GeventDidPatchAllEvent) and process.is_current() and not started:
+            started = True
+            _spawn(name, function)
+
+    events.subscribers.append(on_event)
+
+
+def _uses_gevent() -> bool:
+    monkey = sys.modules.get("gevent.monkey")
+    return bool(monkey and monkey.is_module_patched("threading"))
+
+
+def _note_greenlet(greenlet: Any) -> None:
+    if sys.modules["gevent"].getcurrent() in _own_greenlets and greenlet not in _own_greenlets:
+        _keep_from_children(greenlet)
+
+
+def _keep_from_children(greenlet: Any) -> Any:
+    """gevent resumes a greenlet only through these two methods."""
+
+    def resume(method: Callable[..., object], *arguments: object) -> object:
+        return method(*arguments) if greenlet in _own_greenlets else None
+
+    greenlet.switch, greenlet.throw = functools.partial(resume, greenlet.switch), functools.partial(resume, greenlet.throw)
+    _own_greenlets.add(greenlet)
+    return greenlet
+
+
+def _halt_greenlets() -> None:
+    for greenlet in list(_own_greenlets):
+        if greenlet is not sys.modules["gevent"].getcurrent():
+            _own_greenlets.remove(greenlet)
+            # If it waits for a socket, gevent would try to resume it without a pause, as long as that is ready.
+            awaited = greenlet.gr_frame.f_locals.get("self") if greenlet.gr_frame else None
+            for name in "_read_event", "_write_event":
+                if getattr(awaited, name, None):
+                    getattr(awaited, name).stop()
+
+
+def _is_multiprocessing_child() -> bool:
+    multiprocessing = sys.modules.get("multiprocessing")
+    return bool(multiprocessing and multiprocessing.parent_process())
+
+
+def _supervisor() -> str:
+    """Names this process if it loads the program only to start others, and can't run its tasks. Otherwise empty."""
+    runserver = "django" in sys.modules and sys.argv[1:2] == ["runserver"]
+    if runserver and "--noreload" not in sys.argv and os.environ.get("RUN_MAIN") != "true":
+        return "the reloader of Django's runserver"  # it never loads an edit
+    functions = _gunicorn_functions() if _uses_gevent() else []
+    if functions and not any(name.startswith("spawn_") for name in functions):
+        return "gunicorn's master with gevent"  # it may wait in a way that lets no greenlet run
+    return ""
+
+
+def _gunicorn_functions() -> list[str]:
+    """Those on the stack of the main greenlet. Needs gevent."""
+    main = sys.modules["gevent"].getcurrent()
+    while main.parent is not None:
+        main = main.parent
+    stack = traceback.walk_stack(main.gr_frame or inspect.currentframe())
+    return [frame.f_code.co_name for frame, _ in stack if frame.f_globals.get("__name__", "").startswith("gunicorn.")]
+
+
+def _before_fork() -> None:
+    global _fork_mark
+    _fork_mark = object()
+
+
+def _run_hooks(hooks: weakref.WeakKeyDictionary[object, str]) -> None:
+    for reference in hooks.keyrefs():  # a copy, so other threads may add more
+        owner = reference()
+        if owner is not None:
+            getattr(owner, hooks[owner])()
+
+
+def _in_child() -> None:
+    global _is_forking
+    _halt_greenlets()
+    _is_forking = True
+    try:
+        _run_hooks(_child_hooks)
+    finally:
+        _is_forking = False
+
+
+if hasattr(os, "register_at_fork"):  # Windows has no fork
+    os.register_at_fork(before=_before_fork, after_in_parent=lambda: _run_hooks(_parent_hooks), after_in_child=_in_child)
 
 
 # ---- Event loops: the caller's, the library's own, and waiting without blocking one.
 
 _T = TypeVar("_T")
 _library_loops: dict[int, asyncio.AbstractEventLoop] = {}  # by process, because a forked child lacks the loop's thread
+_never_awaited: set[str] = set()  # the methods of which that has been logged
+
+if TYPE_CHECKING:
+
+    class _BoolOrAwaitable(bool, Coroutine[Any, Any, bool]):  # type: ignore[misc]
+        """A bool in a thread, and awaited in a coroutine. A type checker can't tell which the caller is, so it is both."""
+
+else:
+    _BoolOrAwaitable = bool
 
 
 def _running_loop() -> asyncio.AbstractEventLoop | None:
@@ -109,11 +325,11 @@ def _running_loop() -> asyncio.AbstractEventLoop | None:
 
 def _library_loop() -> asyncio.AbstractEventLoop:
     """Runs the coroutines of callers that have no loop. Its thread starts with the first of them."""
-    process = os.getpid()
+    process = _Process().id
     if process not in _library_loops:
         new = asyncio.new_event_loop()
         if _library_loops.setdefault(process, new) is new:
-            threading.Thread(target=new.run_forever, name="ringdaemon-loop", daemon=True).start()
+            _spawn("ringdaemon-loop", new.run_forever)
         else:
             new.close()
     return _library_loops[process]
@@ -130,7 +346,8 @@ def _start_thread(function: Callable[[], _T]) -> concurrent.futures.Future[_T]:
         except BaseException as error:  # noqa: BLE001 - the future raises it
             future.set_exception(error)
 
-    threading.Thread(target=contextvars.copy_context().run, args=(run,), name="ringdaemon-wait", daemon=True).start()
+    context = contextvars.copy_context()
+    _spawn("ringdaemon-wait", lambda: context.run(run))
     return future
 
 
@@ -139,28 +356,53 @@ async def _in_thread(function: Callable[[], _T]) -> _T:
     return await asyncio.wrap_future(_start_thread(function))
 
 
+async def to_thread(function: Callable[..., _T], /, *arguments: object, **keywords: object) -> _T:
+    """Like asyncio.to_thread, but a cancellation takes effect only when the function has returned. So an item or term lasts that long."""
+    running = asyncio.wrap_future(_start_thread(lambda: function(*arguments, **keywords)))
+    try:
+        await asyncio.wait([running])
+    except asyncio.CancelledError:
+        while not running.done():
+            with contextlib.suppress(asyncio.CancelledError):
+                await asyncio.wait([running])
+        if running.exception():
+            _logger.error("A function in to_thread() has failed after its caller was cancelled", exc_info=running.exception())
+        raise
+    return running.result()
+
+
 class _MustAwait(Coroutine[Any, Any, _T]):
     """The result of a call that blocks in a thread but is awaited in a coroutine. Without the await, it would count as true."""
 
     def __init__(self, method: str, coroutine: Coroutine[Any, Any, _T]):
         self._method = method
         self._coroutine = coroutine
+        self._used = False
+
+    def __del__(self) -> None:
+        if not self._used and self._method not in _never_awaited:
+            _never_awaited.add(self._method)
+            _logger.error("A call of %s() has done nothing. In a coroutine, write `await %s(...)`", self._method, self._method)
+
+    def _use(self) -> Coroutine[Any, Any, _T]:
+        self._used = True
+        return self._coroutine
 
     def __bool__(self) -> bool:
         self.close()
         raise TypeError(f"in a coroutine, write `await {self._method}(...)`")
 
     def __await__(self) -> Generator[Any, None, _T]:
-        return self._coroutine.__await__()
+        return self._use().__await__()
 
     def send(self, value: Any) -> Any:
-        return self._coroutine.send(value)
+        return self._use().send(value)
 
     def throw(self, *error: Any) -> Any:
-        return self._coroutine.throw(*error)
+        return self._use().throw(*error)
 
     def close(self) -> None:
-        self._coroutine.close()
+        self._use().close()
 
 
 # ---- Calls a program's functions, which may be plain or async.
@@ -173,15 +415,15 @@ class _Function:
         self.declared_async = _is_async(function)
         self.uses_loop = self.declared_async  # also true once a plain function has returned an awaitable
         self.context = contextvars.copy_context()
-        self._loop = loop
-        self._process = os.getpid()
+        self.given_loop = loop
+        self._process = _Process()
 
     def loop(self) -> asyncio.AbstractEventLoop:
-        usable = self._loop and not self._loop.is_closed() and os.getpid() == self._process
-        return self._loop if self._loop and usable else _library_loop()
+        usable = self.given_loop and not self.given_loop.is_closed() and self._process.is_current()
+        return self.given_loop if self.given_loop and usable else _library_loop()
 
     def has_lost_its_loop(self) -> bool:
-        return self.uses_loop and self._loop is not None and self._loop.is_closed()
+        return self.uses_loop and self.given_loop is not None and self.given_loop.is_closed()
 
     def is_calling(self) -> bool:
         """Whether the current thread or task works for a call of this function."""
@@ -215,7 +457,7 @@ class _Call:
             self.begin()
             return
         try:
-            threading.Thread(target=self.begin, name=thread_name, daemon=True).start()
+            _spawn(thread_name, self.begin)
         except RuntimeError as error:
             self._end(None, RuntimeError(f"can't start a thread, so use `async def` or set max: {error}"))
 
@@ -239,11 +481,11 @@ class _Call:
         if self.function.declared_async:
             self._schedule(self.function.loop(), None)
             return
-        process, before = os.getpid(), _current_call.set(self)
+        process, before = _Process(), _current_call.set(self)
         try:
             result = self.function.function(*self._arguments)
         except BaseException as error:  # also sys.exit(), which would end only this thread
-            if os.getpid() != process:
+            if not process.is_current():
                 raise
             self._end(None, error)
             return
@@ -303,6 +545,8 @@ class _Call:
         except GeneratorExit:  # the loop is closed
             raise
         except BaseException as error:  # noqa: BLE001 - also sys.exit(), which would stop the loop
+            if self.loop is not self.function.given_loop and isinstance(error, RuntimeError) and re.search("different (event )?loop", str(error)):
+                _logger.error("An async function has run on the library's event loop, and needs another: use once_async() or Leader() on that one")
             return None, error
 
     def _cancel_task(self) -> None:
@@ -400,6 +644,58 @@ def _check_job(name: str, function: object, every: float) -> None:
         raise ValueError(f"every must be a number of seconds from 1 to 366 days, such as 3600, not {every!r}")
 
 
+# ---- What daemons refuse, so that the stand-ins refuse it too. Each function returns the reason, or an empty text.
+
+def _announce_stand_in(kind: str, effect: str) -> None:
+    _logger.warning("%s is a stand-in for tests, and asks no daemon: each instance of this program %s", kind, effect)
+
+
+def _is_printable(text: str) -> bool:
+    return not any(unicodedata.category(one) in ("Cc", "Cf", "Cs", "Zl", "Zp") for one in text)
+
+
+def _size(text: str) -> int:
+    return len(text.encode(errors="replace"))
+
+
+def _job_refusal(name: str) -> str:
+    if not re.fullmatch(r"[A-Za-z0-9_][A-Za-z0-9._@:-]{0,127}", name):
+        return "a name has 1 to 128 letters, digits and . _ @ : -, and begins with a letter, digit or underscore"
+    return ""
+
+
+def _item_refusal(name: str, data: str) -> str:
+    if name in (".", "..") or _size(name) > 200 or not _is_printable(name) or name.strip() != name:
+        return 'an item has 1 to 200 bytes of printable characters, no space at either end, and isn\'t "." or ".."'
+    if _size(data) > 1024 or "\0" in data:
+        return "an item's data has up to 1,024 bytes, and no null character"
+    return ""
+
+
+def _ring_refusal(name: str) -> str:
+    """Also for elections."""
+    if not re.fullmatch(r"[A-Za-z0-9]([A-Za-z0-9._-]{0,126}[A-Za-z0-9])?", name):
+        return "a name has 1 to 128 letters, digits, dots, dashes and underscores, and begins and ends with a letter or digit"
+    return ""
+
+
+def _instance_refusal(id: str, address: str | None, zone: str | None, labels: Mapping[str, str]) -> str:
+    if id in (".", "..") or not id.strip() or not all(len(text) <= 256 and _is_printable(text) for text in (id, zone or "")):
+        return 'an ID or zone has up to 256 printable characters, and an ID isn\'t blank, "." or ".."'
+    if address and re.fullmatch(r".*\S\s+\S.*|(0\.0\.0\.0|\[[0:]+])(:\d+)?|[0:]*:[0:]*", address):
+        return "the address must be the name or IP address at which other hosts reach the process"
+    if not all(re.fullmatch(r"[A-Za-z0-9._/-]{1,64}", name) and _is_printable(value) for name, value in labels.items()):
+        return "a label's name has 1 to 64 letters, digits, dots, slashes, dashes and underscores, and its value is printable"
+    if sum(_size(name + value) for name, value in labels.items()) > 1024:
+        return "the labels can have 1,024 bytes in total"
+    return ""
+
+
+def _candidate_refusal(fields: Mapping[str, Any]) -> str:
+    lease, stop_time = (int(fields[name][: -len("ms")]) / 1000 for name in ("lease", "stopTime"))
+    return "" if 5 <= lease <= 600 and stop_time <= 3600 else "lease must be from 5 to 600 seconds, and stop_time at most 3600"
+
+
 # ---- Finds a daemon: its URL, token and certificates.
 
 _DEFAULT_URL = "http://127.0.0.1:7980"
@@ -438,7 +734,7 @@ class _Daemon:
         if self._given_token and not re.fullmatch("[ -~]+", self._given_token):
             raise ValueError("the token must be one line of ASCII text")
         self.token = self.read_token()
-        self.tls = self._tls_context()
+        self._tls = self._tls_context()
         self.upgraded = False  # whether the daemon has asked for https, although the URL says http
 
     def read_token(self) -> str:
@@ -455,6 +751,11 @@ class _Daemon:
         if not re.fullmatch(b"[!-~]+", text):
             raise ValueError(f"{file} must contain one line with a token")
         return text.decode()
+
+    def tls(self) -> ssl.SSLContext:
+        if not isinstance(self._tls, ssl.SSLContext):  # gevent has patched since; this context's sockets would block all greenlets
+            self._tls = self._tls_context()
+        return self._tls
 
     def _tls_context(self) -> ssl.SSLContext:
         ca_file = self._ca_file or self._usual_ca_file
@@ -513,35 +814,6 @@ def _naming(file: str) -> Iterator[None]:
         raise type(error)(error.errno, f"can't use {file}: {error.strerror}") from None
 
 
-# ---- The exceptions that programs catch, and the logger for all other problems.
-
-_logger = logging.getLogger("ringdaemon")
-
-
-class NoOwnersError(Exception):
-    """The ring is empty or not known yet, or too few owners of the key are healthy."""
-
-
-class NotOwnerError(Exception):
-    """Raise it in a function of route() or route_all() if the instance has refused the key and done nothing. The call is repeated."""
-
-
-class RegistrationError(Exception):
-    """The daemon has refused a registration or can't be reached, or the registration has ended."""
-
-
-class PoolError(Exception):
-    """The daemon has refused a worker, a candidate, a lookup or a change of items, or one of the last two can't reach it."""
-
-
-class JobError(Exception):
-    """once() can't tell whether to run its function: the daemon has refused the request, or no leader has decided in time."""
-
-
-def _describe(error: BaseException) -> str:
-    return f"{type(error).__name__}: {error}" if str(error) else type(error).__name__
-
-
 # ---- HTTP requests to a daemon.
 
 class _RequestError(Exception):
@@ -564,8 +836,8 @@ class _Connection:
         self._http = http.client.HTTPConnection(daemon.host, daemon.port)
         self._socket: socket.socket | None = None  # http.client forgets it while it reads a response without a length
         self._response: http.client.HTTPResponse | None = None
-        self._aborted = False
-        _connections.add(self)
+        self.aborted = False
+        _after_forks(self._after_fork)
 
     def request(
         self, method: str, path: str, timeout: float, body: bytes | None = None, accept: str = "application/json"
@@ -617,8 +889,8 @@ class _Connection:
         self._socket = socket.create_connection((daemon.host, daemon.port), timeout)
         self._socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         if secured:
-            self._socket = daemon.tls.wrap_socket(self._socket, server_hostname=daemon.host, do_handshake_on_connect=False)
-        if self._aborted:
+            self._socket = daemon.tls().wrap_socket(self._socket, server_hostname=daemon.host, do_handshake_on_connect=False)
+        if self.aborted:
             raise ConnectionAbortedError("the client is closed")
         if isinstance(self._socket, ssl.SSLSocket):
             self._socket.do_handshake()
@@ -644,11 +916,13 @@ class _Connection:
 
     def abort(self) -> None:
         """Ends the current request at once, and refuses later ones."""
-        self._aborted = True
+        self.aborted = True
         current = self._socket
         if current:
+            # SSLSocket's method would disturb the thread that reads. gevent may have replaced socket.socket since this one was made.
+            plain: Any = next(kind for kind in type(current).__mro__ if kind.__name__ == "socket")
             with contextlib.suppress(OSError):  # it is closed already
-                socket.socket.shutdown(current, socket.SHUT_RDWR)  # SSLSocket's method would disturb the thread that reads
+                plain.shutdown(current, socket.SHUT_RDWR)
 
     def _after_fork(self) -> None:
         """Closes only the child's copy of the socket, so that the daemon still notices when the parent dies."""
@@ -662,7 +936,953 @@ def _ring_path(ring: str) -> str:
     return "/api/v1/rings/" + urllib.parse.quote(ring, safe="")
 
 
-_connections: weakref.WeakSet[_Connection] = weakref.WeakSet()
+# ---- Lets the daemon notice that this process has ended, so that its work moves at once (docs/pool-protocol.md).
+
+class _ProofConnection:
+    """A worker's connection to its daemon's Unix socket. The mode is "always", "configured", or empty for none. One thread uses it.
+
+    Once its key is known, it is closed only when no work runs, or after the daemon has closed its side. So it is kept as a bare
+    descriptor, which neither the garbage collector nor the interpreter's exit closes. Forks inherit it, and keep it open.
+    """
+
+    def __init__(self, mode: str):
+        self.mode = mode if sys.platform == "linux" else ""
+        self.key = ""  # empty without a connection
+        self._descriptor = -1
+        self._process = _Process()
+
+    def offered(self, path: str) -> None:
+        """Connects to the socket that an answer has named. If that fails, as on another host, the lease decides."""
+        # The offer may come from another daemon, so an open connection stays.
+        if not self.mode or not re.fullmatch(r"/(.*/)?ring-daemon-[\w-]+\.sock", path) or self._is_open_at_daemon():
+            return
+        self._discard()
+        with contextlib.suppress(OSError, ValueError), socket.socket(socket.AF_UNIX) as opened:
+            if self._process.has_forked():  # that fork lacks this socket, and may still work when this process has died
+                self.mode = ""
+                return
+            opened.settimeout(0.5)
+            opened.connect(path)
+            key = opened.recv(64).decode()
+            if re.fullmatch("[0-9a-f]{32}", key):
+                self.key, self._descriptor = key, opened.detach()
+
+    def _copy(self) -> socket.socket:
+        copy = socket.socket(fileno=os.dup(self._descriptor))
+        copy.setblocking(False)
+        return copy
+
+    def _is_open_at_daemon(self) -> bool:
+        if not self.key:
+            return False
+        with contextlib.suppress(OSError), self._copy() as copy:  # an open one has nothing to read, which raises
+            return copy.recv(1) != b""
+        return True
+
+    def close(self) -> None:
+        """Must be called only once no work runs. The byte tells the daemon that this is no crash."""
+        if self.key:
+            with contextlib.suppress(OSError), self._copy() as copy:  # the daemon may have closed its side
+                copy.send(b"\0", socket.MSG_NOSIGNAL)
+        self._discard()
+
+    def _discard(self) -> None:
+        if self.key:
+            self.key = ""
+            with contextlib.suppress(OSError):  # the program has closed all descriptors
+                os.close(self._descriptor)
+
+
+# ---- The rules of a pool's worker, without threads, clocks or requests.
+
+_MAX_RELEASED = 256  # items in one request of a worker
+_EARLY_FAILURE = 10  # seconds; work that fails after this long isn't tried again
+_LEAVE_PATIENCE = 10  # seconds beyond the stop time for which a worker that leaves waits for its calls
+
+
+class _TaskState(enum.Enum):
+    """The states of a task, and what happens when their time is up."""
+
+    WAITING = enum.auto()  # the call is started, for the first time or after a failure
+    RUNNING = enum.auto()  # no time limit
+    STOPPING = enum.auto()  # the call has been told to stop; it is stuck after the stop time
+    STUCK = enum.auto()  # the call has outlasted the stop time; no time limit
+    LINGERING = enum.auto()  # the call has ended, but may have left a thread behind; the item is released after the stop time
+    FINISHED = enum.auto()  # the work has ended for good, or never began; the item is released
+
+
+class _Task:
+    """An item that this incarnation has got and not yet released."""
+
+    def __init__(self, epoch: int, now: float):
+        self.epoch = epoch
+        self.state = _TaskState.WAITING
+        self.until = math.inf  # when the state's time is up
+        self.started = now  # the latest call
+        self.failures = 0
+        self.given_up = ""  # why another worker should try the item; empty if it needn't
+
+
+class _PoolRequest(NamedTuple):
+    sent: float
+    waits: bool  # whether the daemon may delay its answer
+    fields: dict[str, Any]
+
+
+class _PoolAnswer(NamedTuple):
+    version: int
+    lease: float  # from before the request was sent
+    hold: Mapping[str, int]
+    release: Mapping[str, int]
+    data: Mapping[str, str] = {}
+
+
+class _WorkerRules:
+    """The loop of docs/pool-protocol.md, without threads, sockets or a clock. After each event, advance() says what to do.
+
+    The end of one call or timer never causes a pass over all items, because there may be 10,000.
+    """
+
+    def __init__(self, random_name: str, stop_time: float, attempts: int):
+        self.incarnation = random_name
+        self.lease_end = -math.inf  # until the incarnation's first answer
+        self.data: Mapping[str, str] = {}  # of the items that are to be held
+        self.leaving = False
+        self.has_news = False  # the daemon should hear something at once, so a request that is waiting there is ended
+        self._random_name = random_name
+        self._stop_time = stop_time
+        self._attempts = attempts  # of an item whose call fails
+        self._available = True  # otherwise it asks for no items
+        self._restarts = 0
+        self._previous: str | None = None
+        self._ended = False  # the incarnation is over, and its work is stopping
+        self._seen = 0
+        self._hold: Mapping[str, int] = {}
+        self._hold_changed = False  # since the last advance()
+        self._stopped_all = False  # ended or leaving, as of the last advance()
+        self._tasks: dict[str, _Task] = {}
+        self._timers: list[tuple[float, str]] = []  # a heap of the tasks' time limits, and of limits that no longer apply
+        self._stuck: set[str] = set()  # the tasks in that state
+        self._released: dict[str, tuple[int, str]] = {}  # the epoch, and the reason if it was given up
+        self._orphans: set[str] = set()  # items of earlier incarnations whose call hasn't returned
+        self._give_up_at = math.inf  # set by the first advance() after leave()
+        self._given_up = False  # it has waited long enough for its calls, and renews no more
+        self._ask_at = -math.inf  # unless there is news
+        self._retry_at = -math.inf  # even if there is news
+
+    def advance(self, now: float) -> list[tuple[str, str, int]]:
+        """Returns actions, each with item and epoch: "start", "stop", or "overdue" if a call has outlasted the stop time."""
+        self._check_lease(now)
+        actions = []
+        if self._hold_changed or self._stopped_all != (self._ended or self.leaving):
+            self._hold_changed, self._stopped_all = False, self._ended or self.leaving
+            for name, task in self._tasks.items():
+                if not self._stopped_all and self._hold.get(name) == task.epoch:
+                    continue
+                if task.state in (_TaskState.WAITING, _TaskState.FINISHED):
+                    self._enter(name, _TaskState.FINISHED, now)
+                elif task.state is _TaskState.RUNNING:
+                    self._enter(name, _TaskState.STOPPING, now + self._stop_time)
+                    actions.append(("stop", name, task.epoch))
+        while self._next_timer() <= now:
+            name = heapq.heappop(self._timers)[1]
+            task = self._tasks[name]
+            if task.state in (_TaskState.FINISHED, _TaskState.LINGERING):
+                del self._tasks[name]
+                self._released[name], self.has_news = (task.epoch, task.given_up), True
+            elif task.state is _TaskState.STOPPING:
+                self._enter(name, _TaskState.STUCK)
+                actions.append(("overdue", name, task.epoch))
+            elif name in self._orphans:
+                self._give_up(name, "an earlier call for this item hasn't returned", now + 1)
+            else:
+                task.started = now
+                self._enter(name, _TaskState.RUNNING)
+                actions.append(("start", name, task.epoch))
+        if self.leaving:
+            self._give_up_at = min(self._give_up_at, now + self._stop_time + _LEAVE_PATIENCE)
+            self._given_up = now >= self._give_up_at
+        elif self._ended and len(self._stuck) == len(self._tasks):
+            self._begin_incarnation()
+        return actions
+
+    def _enter(self, name: str, state: _TaskState, until: float = math.inf) -> None:
+        task = self._tasks[name]
+        task.state, task.until = state, until
+        if state is _TaskState.STUCK:
+            self._stuck.add(name)
+        else:
+            self._stuck.discard(name)
+        if until < math.inf:
+            heapq.heappush(self._timers, (until, name))
+
+    def _give_up(self, name: str, reason: str, release_at: float) -> None:
+        self._tasks[name].given_up = _masked(reason)[:100]
+        self._enter(name, _TaskState.FINISHED, release_at)
+
+    def _next_timer(self) -> float:
+        while self._timers:
+            until, name = self._timers[0]
+            if name in self._tasks and self._tasks[name].until == until:
+                return until
+            heapq.heappop(self._timers)
+        return math.inf
+
+    def _begin_incarnation(self) -> None:
+        self._stuck.clear()
+        self._orphans.update(self._tasks)
+        self._restarts += 1
+        self._previous, self.incarnation = self.incarnation, f"{self._random_name}-{self._restarts}"
+        self._ended, self.lease_end, self._seen, self._hold, self._tasks, self._released = False, -math.inf, 0, {}, {}, {}
+
+    def advance_at(self) -> float:
+        """When advance() has something to do, unless an event comes first."""
+        lease_end = self.lease_end if self._has_lease() and not self._ended else math.inf
+        return min(lease_end, math.inf if self._given_up else self._give_up_at, self._next_timer())
+
+    def returned(self, name: str, failure: str, now: float, lingers: bool = False) -> None:
+        """The call for an item has ended. The failure is empty if it didn't raise. One that lingers keeps the item for the stop time."""
+        if name in self._orphans:
+            self._orphans.remove(name)
+            return
+        task = self._tasks[name]
+        if task.state is _TaskState.STOPPING and lingers:
+            task.state = _TaskState.LINGERING
+        elif task.state is not _TaskState.RUNNING:
+            self._enter(name, _TaskState.FINISHED, now)
+        elif failure and task.failures + 1 < self._attempts and now - task.started < _EARLY_FAILURE:
+            task.failures += 1
+            self._enter(name, _TaskState.WAITING, now + task.failures)
+        elif failure:
+            self._give_up(name, failure, now if self._attempts > 1 else task.started + 1)
+        else:
+            self._enter(name, _TaskState.FINISHED, task.started + 1)  # a function that returns at once mustn't keep the leader busy
+
+    def leave(self) -> None:
+        self.has_news |= not self.leaving
+        self.leaving = True
+
+    def set_available(self, available: bool) -> None:
+        self.has_news |= available != self._available
+        self._available = available
+
+    def has_left(self) -> bool:
+        """Whether only the DELETE remains."""
+        return self.leaving and not self._tasks and not self._orphans
+
+    def is_over(self) -> bool:
+        """Whether the worker has left, or waits no longer for its calls. In the second case it must not send the DELETE."""
+        return self.has_left() or self._given_up
+
+    def request_at(self) -> float:
+        return math.inf if self._ended or self._given_up else max(self._retry_at, -math.inf if self.has_news else self._ask_at)
+
+    def request(self, now: float) -> _PoolRequest:
+        """The next request. Read the time before it is sent."""
+        released = list(itertools.islice(self._released.items(), _MAX_RELEASED))
+        fields: dict[str, Any] = {"incarnation": self.incarnation, "seen": self._seen}
+        if self._previous and not self._orphans:  # it frees all items of that incarnation at once
+            fields["previous"] = self._previous
+        if released:
+            fields["released"] = {name: epoch for name, (epoch, _) in released}
+        failed = {name: reason for name, (_, reason) in released if reason}
+        if failed:
+            fields["failed"] = failed
+        if self.leaving or not self._available:
+            fields["max"] = 0
+        stopping = any(task.state in (_TaskState.STOPPING, _TaskState.LINGERING) for task in self._tasks.values())
+        waits = not (self.has_news or stopping or len(self._released) > _MAX_RELEASED)
+        self.has_news, self._ask_at = False, now + 0.2
+        return _PoolRequest(now, waits, fields)
+
+    def answered(self, request: _PoolRequest, answer: _PoolAnswer, now: float) -> None:
+        version, lease, hold, release, data = answer
+        self._check_lease(now)
+        if self._ended or request.fields["incarnation"] != self.incarnation or version < self._seen or request.sent + lease <= now:
+            return
+        if version > self._seen:
+            self._ask_at = now  # the leader waits for the version to be repeated
+        self._seen, self._hold, self.lease_end = version, hold, max(self.lease_end, request.sent + lease)
+        self.data, self._hold_changed = data, True
+        self._released = {name: one for name, one in self._released.items() if one[0] in (hold.get(name), release.get(name))}
+        for name, epoch in {**release, **hold}.items():
+            if name not in self._tasks and name not in self._released:
+                self._tasks[name] = _Task(epoch, now)
+                self._enter(name, _TaskState.WAITING, now)  # advance() starts it, or releases it if it isn't to be held
+
+    def failed(self, request: _PoolRequest, worker_ended: bool, now: float) -> None:
+        self._ended |= worker_ended and request.fields["incarnation"] == self.incarnation
+        self._retry_at = now + 0.25
+
+    def refused(self, now: float) -> None:
+        """The daemon doesn't accept the worker at present. Its work stops as after a 410."""
+        self._ended |= self._has_lease()  # without a lease it keeps its incarnation, and so its `previous`
+        self._retry_at = now + 1
+
+    def _has_lease(self) -> bool:
+        return self.lease_end > -math.inf
+
+    def _check_lease(self, now: float) -> None:
+        self._ended |= self._has_lease() and now >= self.lease_end
+
+
+# ---- The requests of a pool's worker, and of an election's candidate.
+
+_MAX_POOL_ANSWER = 16 << 20  # bytes
+_POOL_TIMEOUT = 8  # seconds; without a leader, a daemon answers after about 4
+_LIST_TIMEOUT = 60  # seconds; the voters store a list of up to 4 MiB before the daemon answers
+
+
+class _PoolLink(Protocol):
+    """Where a worker asks for items: at a daemon, or in a FakeRing. Failures are raised as _RequestError."""
+
+    def prepare(self) -> None:
+        """Comes before each ask(). From then on, abort() ends that request."""
+
+    def ask(self, request: _PoolRequest, proof: _ProofConnection) -> _PoolAnswer:
+        """Renews the lease."""
+
+    def abort(self) -> None:
+        """Ends the request that is under way. Any thread may call it."""
+
+    def delete(self, incarnation: str) -> None:
+        """Tells the leader that all work has ended."""
+
+    def close(self) -> None:
+        """No request follows."""
+
+
+class _HttpPoolLink:
+    """The requests about one worker. kind is "pools" or "elections". With new_pool, it first creates the pool if there is none."""
+
+    def __init__(self, daemon: _Daemon, kind: str, name: str, id: str, fields: Mapping[str, Any], new_pool: Mapping[str, Any] | None = None):
+        self._daemon = daemon
+        self._kind = kind
+        self._pool_path = _api_path(kind, name)
+        self._path = _api_path(kind, name, "workers" if kind == "pools" else "candidates", id)
+        self._fields = {field: value for field, value in fields.items() if value is not None}
+        self._new_pool = new_pool  # None once it exists, so that a pool which an operator deletes stays deleted
+        self._connection = _Connection(daemon)
+        self._known = _PoolAnswer(0, 0, {}, {})  # the last answer that listed the items
+        self._digest = ""  # of that answer; empty if the daemon is older
+
+    def prepare(self) -> None:
+        if self._connection.aborted:
+            self._connection.close()
+            self._connection = _Connection(self._daemon)
+
+    def ask(self, request: _PoolRequest, proof: _ProofConnection) -> _PoolAnswer:
+        query = {"wait": "3s" if request.waits else "0s", "known": self._digest, "proof": proof.mode, "proofKey": proof.key}
+        path = self._path + "?" + urllib.parse.urlencode({name: value for name, value in query.items() if value})
+        try:
+            if self._new_pool:
+                self._post(self._pool_path, self._new_pool, _LIST_TIMEOUT)
+                self._new_pool = None
+            text = self._post(path, {**self._fields, **request.fields}, _POOL_TIMEOUT)
+        except _RequestError as error:
+            if error.status == 403:  # the connection does this only after a 401
+                with contextlib.suppress(OSError, ValueError):  # the 403 is reported
+                    self._daemon.token = self._daemon.read_token()
+            raise _explained(error, "items=" if self._new_pool else self._kind) from None
+        with self._connection.failing_as_request():
+            answer = json.loads(text)
+            version, lease = int(answer["version"]), answer["leaseMillis"] / 1000
+            proof.offered(answer.get("proofSocket") or "")
+            if not answer.get("unchanged"):
+                hold, release, data = (dict(answer.get(name) or {}) for name in ("hold", "release", "data"))
+                self._known, self._digest = _PoolAnswer(version, lease, hold, release, data), answer.get("digest") or ""
+            elif not self._digest:
+                raise ValueError("the answer lacks the items")
+        return self._known._replace(version=version, lease=lease)
+
+    def _post(self, path: str, body: Mapping[str, Any], timeout: float) -> bytes:
+        response = self._connection.request("POST", path, timeout, _json_body(body))
+        with self._connection.failing_as_request():
+            text = response.read(_MAX_POOL_ANSWER)
+        if not response.isclosed():  # the rest of the answer would be in the way of the next one
+            self._connection.close()
+        return text
+
+    def abort(self) -> None:
+        self._connection.abort()
+
+    def delete(self, incarnation: str) -> None:
+        with contextlib.closing(_Connection(self._daemon)) as connection:
+            connection.request("DELETE", f"{self._path}?incarnation={incarnation}", _POOL_TIMEOUT)
+
+    def close(self) -> None:
+        self._connection.close()
+
+
+def _json_body(fields: Mapping[str, object]) -> bytes:
+    """In UTF-8, because escapes would make a list up to three times as large. Only a lone surrogate is escaped."""
+    return json.dumps(fields, ensure_ascii=False).encode(errors="backslashreplace")
+
+
+def _api_path(*segments: str) -> str:
+    return "/api/v1/" + "/".join(urllib.parse.quote(one, safe="") for one in segments)
+
+
+def _explained(error: _RequestError, feature: str) -> _RequestError:
+    """Adds the next step if the daemon doesn't know the route."""
+    if error.status in (404, 405) and error.problem_type not in ("/problems/unknown-pool", "/problems/unknown-item", "/problems/unknown-election"):
+        return _RequestError(f"{error} (the daemon is too old for {feature}: upgrade it)", error.status, error.problem)
+    return error
+
+
+# ---- Runs a function in one process of the cluster for each period, as a turn of a cron job.
+
+_JOB_TIMEOUT = 10  # seconds for a request, of which a daemon waits up to 5 for a leader
+_JOB_RETRY_PAUSE = 0.5
+_END_PATIENCE = 60  # seconds for which the end of a run is reported again
+
+
+def once(
+    name: str,
+    function: Callable[[], object],
+    every: float,
+    *,
+    timeout: float | None = None,
+    url: str | None = None,
+    token: str = "",
+    ca_file: str | None = None,
+) -> _BoolOrAwaitable:
+    """Calls function() unless a process has done so in this period. Returns True if this one has called it. In a coroutine, await it.
+
+    Call it in every process, from your scheduler. every is the period in seconds, from 1 s to 366 days. The job's history shows the
+    run. If the function raises, the run is recorded as failed, and the exception is passed on; the period has had its turn.
+
+    Raises JobError if the daemon refuses the request, or if no leader has decided within the timeout: by default RING_DAEMON_WAIT, or 60 s.
+    """
+    _check_job(name, function, every)
+    timeout = _daemon_wait(60) if timeout is None else timeout
+    _check_seconds("timeout", timeout)
+    return _run_turn(_HttpTurn(_Daemon(url, token, ca_file), name, every, timeout).take, function)
+
+
+async def once_async(
+    name: str,
+    function: Callable[[], object],
+    every: float,
+    *,
+    timeout: float | None = None,
+    url: str | None = None,
+    token: str = "",
+    ca_file: str | None = None,
+) -> bool:
+    """once() as a coroutine function, for a scheduler that runs only those on its event loop."""
+    return await once(name, function, every, timeout=timeout, url=url, token=token, ca_file=ca_file)
+
+
+def _run_turn(take: Callable[[_Call], bool], function: Callable[[], object]) -> _BoolOrAwaitable:
+    """take() blocks, and runs the call if it gets the turn. For a coroutine it gets a thread, so a blocked loop delays no renewal."""
+    result = _MustAwait("once", _await_turn(take, function)) if _running_loop() else take(_Call(_Function(function, None)))
+    return cast(_BoolOrAwaitable, result)
+
+
+async def _await_turn(take: Callable[[_Call], bool], function: Callable[[], object]) -> bool:
+    call = _Call(_Function(function, _running_loop()))
+    taking = asyncio.wrap_future(_start_thread(lambda: take(call)))
+    try:
+        return await asyncio.shield(taking)
+    except asyncio.CancelledError:
+        call.cancel()
+        taking.add_done_callback(lambda _: taking.cancelled() or taking.exception())  # the job's history has the exception
+        if call.begun:
+            await asyncio.wait([taking])
+        raise
+
+
+class _HttpTurn:
+    """The requests of one call of once()."""
+
+    def __init__(self, daemon: _Daemon, name: str, every: float, timeout: float):
+        self._daemon = daemon
+        self._name = name
+        self._every = f"{round(every * 1000)}ms"
+        self._timeout = timeout
+        self._holder = os.urandom(12).hex()
+
+    def take(self, call: _Call) -> bool:
+        if not self._begin(call):
+            return False
+        ended, process = threading.Event(), _Process()
+        outcome = {"exit_code": "0"}
+        try:
+            _spawn("job-renewal-" + self._name, lambda: self._renew(ended))
+            if call.cancelled:
+                raise asyncio.CancelledError
+            call.run()
+        except BaseException as error:
+            stderr = traceback.format_exc().encode(errors="replace")[-2048:].decode(errors="ignore")
+            outcome = {"exit_code": "1", "reason": " ".join(_describe(error).split())[:120], "stderr": stderr}
+            raise
+        finally:
+            if process.is_current():  # the end of a forked child isn't that of the run
+                ended.set()
+                self._end(call, outcome)
+        return True
+
+    def _begin(self, call: _Call) -> bool:
+        asked, log = time.monotonic(), _WaitLog(f"Job {self._name}")
+        while not call.cancelled:
+            try:
+                self._post("begin", every=self._every, polling="true", wait="5s", waited=f"{round((time.monotonic() - asked) * 1000)}ms")
+                return True
+            except _RequestError as error:
+                if error.problem_type == "/problems/job-refused":
+                    if error.problem.get("skipped"):
+                        _logger.warning("Job %s is skipped: %s", self._name, error.problem["detail"])
+                    return False
+                if not error.temporary and error.problem_type != "/problems/job-waiting":
+                    advice = " (the daemon is too old for jobs, or has them turned off)" if error.status in (404, 405) else ""
+                    raise JobError(f"can't run job {self._name}: {error}{advice}") from None
+                if time.monotonic() - asked >= self._timeout:
+                    raise JobError(f"can't run job {self._name}, because no leader has decided within {self._timeout:g} s: {error}") from None
+                log.still_waiting(error)
+            time.sleep(_JOB_RETRY_PAUSE)
+        return False
+
+    def _renew(self, ended: threading.Event) -> None:
+        logged = False
+        while not ended.wait(1):
+            try:
+                self._post("renew", every=self._every)
+            except _RequestError as error:
+                if not logged and not ended.is_set():
+                    logged = True
+                    _logger.warning("Job %s goes on, but its run isn't renewed: %s", self._name, error)
+
+    def _end(self, call: _Call, outcome: dict[str, str]) -> None:
+        deadline = time.monotonic() + _END_PATIENCE
+        while True:
+            try:
+                self._post("end", **outcome)
+                return
+            except _RequestError as error:
+                if not error.temporary or call.cancelled or time.monotonic() >= deadline:
+                    _logger.error("Job %s has ended, but that couldn't be recorded: %s", self._name, error)
+                    return
+            time.sleep(_JOB_RETRY_PAUSE)
+
+    def _post(self, verb: str, **query: str) -> None:
+        text = urllib.parse.urlencode({"holder": self._holder, **query}, errors="replace", quote_via=urllib.parse.quote)
+        with contextlib.closing(_Connection(self._daemon)) as connection:
+            connection.request("POST", f"{_api_path('jobs', self._name, verb)}?{text}", _JOB_TIMEOUT)
+
+
+# ---- Jobs without daemons, for unit tests.
+
+class FakeRun(NamedTuple):
+    """A run of FakeJobs that has ended."""
+
+    name: str
+    began: float  # on the fake clock
+    error: BaseException | None  # what the function has raised
+
+
+class FakeJobs:
+    """Replaces once() in unit tests. The test advances the clock. As with daemons, a turn lasts five sixths of the period.
+
+        jobs = FakeJobs()
+        assert jobs.once("report", send, every=3600) and not jobs.once("report", send, every=3600)
+        jobs.advance(3600)
+    """
+
+    def __init__(self) -> None:
+        _announce_stand_in("FakeJobs", "leads, and runs every job")
+        self.now = 0.0  # seconds
+        self.runs: list[FakeRun] = []
+        self._lock = threading.Lock()
+        self._turns: dict[str, float] = {}  # when the latest run of each job began
+        self._running: set[str] = set()
+
+    def advance(self, seconds: float) -> None:
+        """Moves the clock forward."""
+        _check_seconds("seconds", seconds)
+        with self._lock:
+            self.now += seconds
+
+    def once(
+        self,
+        name: str,
+        function: Callable[[], object],
+        every: float,
+        *,
+        timeout: float | None = None,
+        url: str | None = None,
+        token: str = "",
+        ca_file: str | None = None,
+    ) -> _BoolOrAwaitable:
+        """Like ringdaemon.once. The options for the daemon are ignored."""
+        _check_job(name, function, every)
+        return _run_turn(lambda call: self._take(name, every, call), function)
+
+    async def once_async(
+        self,
+        name: str,
+        function: Callable[[], object],
+        every: float,
+        *,
+        timeout: float | None = None,
+        url: str | None = None,
+        token: str = "",
+        ca_file: str | None = None,
+    ) -> bool:
+        """Like ringdaemon.once_async."""
+        return await self.once(name, function, every)
+
+    def _take(self, name: str, every: float, call: _Call) -> bool:
+        if refusal := _job_refusal(name):
+            raise JobError(f"can't run job {name}: {refusal}")
+        with self._lock:
+            if name in self._running or self.now < self._turns.get(name, -math.inf) + every * 5 / 6:
+                return False
+            run = FakeRun(name, self.now, None)
+            self._turns[name] = self.now
+            self._running.add(name)
+        try:
+            call.run()
+        except BaseException as error:
+            run = run._replace(error=error)
+            raise
+        finally:
+            with self._lock:
+                self._running.remove(name)
+                self.runs.append(run)
+        return True
+
+
+# ---- What a worker's or a leader's function gets: the permission to work, while a lease lasts.
+
+_ItemType = TypeVar("_ItemType", bound="Item")
+
+
+def _lease_clock() -> float:
+    """Seconds on a monotonic clock. On Linux it goes on while the host is suspended, as the leader's clock does."""
+    return time.clock_gettime(time.CLOCK_BOOTTIME) if sys.platform == "linux" else time.monotonic()
+
+
+class Item:
+    """An item of a pool, as one call of the worker's function gets it. Any thread may use it."""
+
+    def __init__(self, name: str, epoch: int, lease_end: Callable[[], float], data: str = "", *, _stop: _StopRequest | None = None):
+        self.name = name
+        self.epoch = epoch  # higher with each grant; give it to your storage, so that it can refuse a former worker
+        self.data = data  # from the pool's list, or empty; a row of a table is a JSON object; changed data comes with a new grant
+        self._lease_end = lease_end
+        self._stop = _stop or _StopRequest()
+        self._process = _Process()
+
+    def __repr__(self) -> str:
+        return f"{type(self).__name__}({_masked(self.name)!r}, epoch={self.epoch})"
+
+    def held(self) -> bool:
+        """Whether the work may go on. Once it is false, it stays false. It is false in a forked child."""
+        if not self._process.is_current():
+            return False
+        if _lease_clock() >= self._lease_end():  # after a freeze, the worker's threads may not have run yet
+            self._stop.event.set()
+        return not self._stop.event.is_set()
+
+    def wait(self, seconds: float) -> _BoolOrAwaitable:
+        """Sleeps, but only while the item is held. Returns held(). In an async function, await it."""
+        loop = _running_loop()
+        if loop and self._stop.is_task_of(loop):
+            return cast(_BoolOrAwaitable, _MustAwait("wait", self._sleep(seconds)))
+        if self.held():
+            self._stop.event.wait(min(seconds, threading.TIMEOUT_MAX))
+        return cast(_BoolOrAwaitable, self.held())
+
+    async def _sleep(self, seconds: float) -> bool:
+        # It always suspends, so that a loop which ignores the result can still be cancelled.
+        await self._stop.sleep(min(seconds, threading.TIMEOUT_MAX) if self.held() else 0)
+        return self.held()
+
+
+class Term(Item):
+    """The time for which a process leads, as the leader's function gets it. Its name is that of the election."""
+
+
+class _StopRequest:
+    """Tells the work on an item to stop, be it a thread or a task."""
+
+    def __init__(self) -> None:
+        self.event = threading.Event()
+        self.call: _Call | None = None  # that works on the item
+        self._sleepers: set[asyncio.Future[None]] = set()  # one for each coroutine in sleep(); only the call's loop uses them
+
+    def is_task_of(self, loop: asyncio.AbstractEventLoop) -> bool:
+        return self.call is not None and self.call.loop is loop
+
+    async def sleep(self, seconds: float) -> None:
+        woken = asyncio.get_running_loop().create_future()
+        self._sleepers.add(woken)
+        try:
+            await asyncio.wait([woken], timeout=seconds)
+        finally:
+            self._sleepers.discard(woken)
+
+    def send(self) -> None:
+        """Makes held() false, and cancels the call if it is a coroutine."""
+        self.event.set()
+        if self.call:
+            self.call.cancel()
+            if self.call.loop:
+                with contextlib.suppress(RuntimeError):  # the loop is closed
+                    self.call.loop.call_soon_threadsafe(self._wake_sleepers)
+
+    def _wake_sleepers(self) -> None:
+        while self._sleepers:
+            self._sleepers.pop().set_result(None)
+
+
+class _Grant(Generic[_ItemType]):
+    """An item or term, and the call that works on it."""
+
+    def __init__(self, kind: type[_ItemType], function: _Function, name: str, epoch: int, lease_end: Callable[[], float], data: str = ""):
+        stop = _StopRequest()
+        self.item: _ItemType = kind(name, epoch, lease_end, data, _stop=stop)
+        self.call = stop.call = _Call(function, self.item)
+        self.stop = stop.send
+        self.began = _lease_clock()
+
+
+# ---- A pool and an election without daemons, for unit tests.
+
+class _FakeGrants:
+    """The calls of a function for the items that a test has granted, by name."""
+
+    def __init__(self, function: Callable[..., object]):
+        _check_function("function", function)
+        self.granted: dict[str, _Grant[Any]] = {}
+        self._epochs = itertools.count(1)
+        self._function = function
+
+    def start(self, kind: type[_ItemType], name: str, data: str = "") -> _ItemType:
+        grant = _Grant(kind, _Function(self._function, _running_loop()), name, next(self._epochs), lambda: math.inf, data)
+        grant.call.always_begins = True  # so that a test which revokes at once sees the same each time
+        grant.call.ended.add_done_callback(lambda _: grant.stop())
+        self.granted[name] = grant
+        grant.call.start("pool-fake-" + _masked(name))
+        return grant.item
+
+    def wait(self, name: str, timeout: float, method: str) -> None:
+        call, deadline = self.granted[name].call, time.monotonic() + timeout
+        while not call.wait(0):
+            call.function.check_may_block(method)
+            if not call.wait(min(0.05, timeout)) and time.monotonic() >= deadline:
+                raise TimeoutError(f"the work on {_masked(name)} still runs after {timeout:g} s: it must return once held() is false")
+        del self.granted[name]
+        error = call.failure()
+        if error:
+            raise error
+
+    def close(self) -> None:
+        with contextlib.ExitStack() as waits:
+            for name, grant in list(self.granted.items()):
+                grant.stop()
+                waits.callback(self.wait, name, 60.0, "close")
+
+
+class FakePool:
+    """Runs a worker's function in unit tests, without a daemon. The test decides which items it holds. Nothing is tried again.
+
+        with FakePool(record) as pool:
+            pool.grant("door")     # record runs in a thread, or as a task
+            pool.revoke("door")    # waits until it has returned, and raises what it has raised
+
+    In a coroutine, use `async with` and the methods that end in _async.
+    """
+
+    def __init__(self, function: Callable[[Item], object]):
+        _announce_stand_in("FakePool", "leads, and holds every item that it grants")
+        self._grants = _FakeGrants(function)
+
+    def __enter__(self) -> FakePool:  # noqa: PYI034 - typing.Self needs Python 3.11
+        return self
+
+    def __exit__(self, *exception: object) -> None:
+        self.close()
+
+    async def __aenter__(self) -> FakePool:  # noqa: PYI034
+        return self
+
+    async def __aexit__(self, *exception: object) -> None:
+        await self.close_async()
+
+    def grant(self, name: str, data: str = "") -> Item:
+        """Starts the function for an item. Each grant has a higher epoch."""
+        _check_name("name", name)
+        _checked_list({name: data})
+        if refusal := _item_refusal(name, data):
+            raise PoolError(f"can't grant {_masked(name)!r}: {refusal}")
+        if name in self._grants.granted:
+            raise ValueError(f"{_masked(name)!r} is granted already: revoke it first")
+        return self._grants.start(Item, name, data)
+
+    def revoke(self, name: str, timeout: float = 60.0) -> None:
+        """Makes held() false, cancels a task, and then does what wait() does."""
+        self._find(name).stop()
+        self._grants.wait(name, timeout, "revoke")
+
+    def wait(self, name: str, timeout: float = 60.0) -> None:
+        """Waits until the function has returned, and raises what it has raised. Raises TimeoutError if it still runs."""
+        self._find(name)
+        self._grants.wait(name, timeout, "wait")
+
+    def close(self) -> None:
+        """Revokes all items."""
+        self._grants.close()
+
+    async def revoke_async(self, name: str, timeout: float = 60.0) -> None:
+        await _in_thread(lambda: self.revoke(name, timeout))
+
+    async def wait_async(self, name: str, timeout: float = 60.0) -> None:
+        await _in_thread(lambda: self.wait(name, timeout))
+
+    async def close_async(self) -> None:
+        await _in_thread(self.close)
+
+    def _find(self, name: str) -> _Grant[Item]:
+        if name not in self._grants.granted:
+            raise ValueError(f"{_masked(name)!r} isn't granted: call grant() first")
+        return self._grants.granted[name]
+
+
+class FakeElection:
+    """Runs a leader's function in unit tests, without a daemon. The test decides when it leads.
+
+        with FakeElection(bill) as election:
+            election.elect()       # bill runs in a thread, or as a task
+            election.depose()      # waits until it has returned, and raises what it has raised
+
+    In a coroutine, use `async with` and the methods that end in _async.
+    """
+
+    def __init__(self, function: Callable[[Term], object], name: str = "test"):
+        _check_name("name", name)
+        if refusal := _ring_refusal(name):
+            raise PoolError(f"can't take part in election {name}: {refusal}")
+        _announce_stand_in("FakeElection", "leads")
+        self._name = name
+        self._grants = _FakeGrants(function)
+
+    def __enter__(self) -> FakeElection:  # noqa: PYI034 - typing.Self needs Python 3.11
+        return self
+
+    def __exit__(self, *exception: object) -> None:
+        self.close()
+
+    async def __aenter__(self) -> FakeElection:  # noqa: PYI034
+        return self
+
+    async def __aexit__(self, *exception: object) -> None:
+        await self.close_async()
+
+    def elect(self) -> Term:
+        """Starts the function. Each term has a higher epoch."""
+        if self._grants.granted:
+            raise ValueError("it is elected already: call depose() first")
+        return self._grants.start(Term, self._name)
+
+    def depose(self, timeout: float = 60.0) -> None:
+        """Ends the term, waits until the function has returned, and raises what it has raised. Raises TimeoutError if it still runs."""
+        if not self._grants.granted:
+            raise ValueError("it isn't elected: call elect() first")
+        self._grants.granted[self._name].stop()
+        self._grants.wait(self._name, timeout, "depose")
+
+    def close(self) -> None:
+        """Ends the term, if there is one."""
+        self._grants.close()
+
+    async def depose_async(self, timeout: float = 60.0) -> None:
+        await _in_thread(lambda: self.depose(timeout))
+
+    async def close_async(self) -> None:
+        await _in_thread(self.close)
+
+
+# ---- The election of a FakeRing's leader.
+
+class _FakeRingElection:
+    """Gives the lead to the first candidate that may have it, and to the next only after a release. The ring's lock guards it."""
+
+    def __init__(self, changed: threading.Condition):
+        self.changed = changed
+        self.candidates: list[_FakeCandidate] = []
+        self.leader: _FakeCandidate | None = None
+        self.recalled = False
+        self.epoch = 0
+        self.version = 1
+
+    def decide(self) -> None:
+        if not self.leader:
+            self.leader = next((one for one in self.candidates if one.may_lead()), None)
+            if self.leader:
+                self.recalled, self.epoch, self.version = False, self.epoch + 1, self.version + 1
+        elif not self.recalled and not self.leader.may_lead():
+            self.recalled, self.version = True, self.version + 1
+        self.changed.notify_all()
+
+    def release(self, candidate: _FakeCandidate, stays: bool) -> None:
+        """A candidate that stays becomes the last choice."""
+        self.candidates.remove(candidate)
+        if stays:
+            self.candidates.append(candidate)
+        if self.leader is candidate:
+            self.leader, self.version = None, self.version + 1
+        self.decide()
+
+    def busy(self) -> list[str]:
+        """Why the lead is still moving."""
+        if not self.leader or (not self.recalled and self.leader.seen == self.version):
+            return []
+        return [f"{self.leader.id}: " + ("the leader's function is still running" if self.recalled else "its term hasn't begun")]
+
+
+class _FakeCandidate:
+    """Answers the requests of a real Leader. Its lease never ends."""
+
+    def __init__(self, election: _FakeRingElection, id: str, may_lead: Callable[[], bool], refusal: str):
+        self.id = id
+        self.may_lead: Callable[[], bool] = lambda: not refusal and may_lead()
+        self.seen = 0
+        self._refusal = refusal
+        self._election = election
+        self._aborted = threading.Event()  # abort() can't take the ring's lock, because its caller has the Leader's
+        with election.changed:
+            election.candidates.append(self)
+            election.decide()
+
+    def prepare(self) -> None:
+        self._aborted.clear()
+
+    def ask(self, request: _PoolRequest, proof: object) -> _PoolAnswer:
+        if self._refusal:
+            raise _RequestError(self._refusal, 400)
+        election = self._election
+        with election.changed:
+            self.seen = request.fields["seen"]
+            if election.leader is self and request.fields.get("released") == {"leader": election.epoch}:
+                election.release(self, stays=True)
+            election.changed.notify_all()
+        while request.waits and election.version == self.seen and not self._aborted.wait(0.01):
+            pass
+        with election.changed:
+            granted = {"leader": election.epoch} if election.leader is self else {}
+            return _PoolAnswer(election.version, math.inf, *(({}, granted) if election.recalled else (granted, {})))
+
+    def abort(self) -> None:
+        self._aborted.set()
+
+    def delete(self, incarnation: str) -> None:
+        pass
+
+    def close(self) -> None:
+        with self._election.changed:
+            self._election.release(self, stays=False)
 
 
 # ---- The circle of tokens: the hashes of keys, and sets of ranges.
@@ -798,7 +2018,18 @@ class _Registered(Instance):
     _incarnation: str
     _host: str
     _labels: dict[str, str]
-    _reason: str  # why it isn't healthy
+    _reason: str
+
+    def describe(self, registration: Mapping[str, Any], reason: str) -> _Registered:
+        """Sets the attributes. The constructor can't, because pickle calls it with the five fields."""
+        self._incarnation, self._host, self._labels = registration["incarnation"], registration["host"], registration.get("labels") or {}
+        self._reason = reason
+        return self
+
+    @property
+    def reason(self) -> str:
+        """Why it isn't healthy."""
+        return self._reason
 
     def __repr__(self) -> str:
         return repr(Instance(*self))
@@ -808,12 +2039,7 @@ def _instance(data: Mapping[str, Any]) -> Instance:
     """Reads an instance of the daemon's stream."""
     plain = Instance(data["id"], data["address"], data["zone"] or "", data["state"], data["status"] in ("healthy", "suspect"))
     registration = data.get("registration")
-    if not registration:
-        return plain
-    one = _Registered(*plain)
-    one._incarnation, one._host, one._labels = registration["incarnation"], registration["host"], registration.get("labels") or {}
-    one._reason = data.get("reason") or data["status"]
-    return one
+    return _Registered(*plain).describe(registration, data.get("reason") or data["status"]) if registration else plain
 
 
 class Owners(NamedTuple):
@@ -1023,25 +2249,37 @@ class Ring:
         except NoOwnersError:
             return None
 
-    def _without(self, id: str) -> Ring:
+
+class _View(Ring):
+    """A ring as a daemon has sent it, with what the library needs to follow its changes."""
+
+    @property
+    def serving(self) -> set[str]:
+        return self._serving
+
+    @property
+    def tokens_by_id(self) -> Mapping[str, Sequence[int]]:
+        return self._tokens_by_id
+
+    def without(self, id: str) -> Ring:
         """The view in which that instance is LEAVING."""
         if id not in self.instances:
             return self
         instances = {**self.instances, id: Instance(*self.instances[id])._replace(state="LEAVING")}
         return Ring(instances, self._tokens, self._ids, self.replicas, self.zone_aware, self.key_hash, _tokens_by_id=self._tokens_by_id)
 
-    def _has_owners(self) -> bool:
+    def has_owners(self) -> bool:
         return bool(self._serving)
 
-    def _has_quorums(self) -> bool:
+    def has_quorums(self) -> bool:
         """Counts instead of looking up all keys, so it can deny what lookups would still achieve."""
         zones = [self.instances[id].zone if self.zone_aware else "" for id in self._serving]
         serving = zones.count("") + len(set(zones) - {""})
         return serving > self.replicas // 2 and len(self._tokens_by_id) - len(self._serving) <= (self.replicas - 1) // 2
 
-    def _places_keys_like(self, other: Ring) -> bool:
+    def places_keys_like(self, other: _View) -> bool:
         """Whether a hand-over listener can ignore the differences, such as addresses."""
-        of_ring = attrgetter("_tokens_by_id", "replicas", "zone_aware", "key_hash")
+        of_ring = attrgetter("tokens_by_id", "replicas", "zone_aware", "key_hash")
         of_instance = attrgetter("incarnation", "state", "healthy", "zone")
         return (
             of_ring(self) == of_ring(other)
@@ -1049,7 +2287,7 @@ class Ring:
             and all(one is other.instances[id] or of_instance(one) == of_instance(other.instances[id]) for id, one in self.instances.items())
         )
 
-    def _circle_for(self, tokens_by_id: Mapping[str, Sequence[int]]) -> tuple[Sequence[int], Sequence[str]]:
+    def circle_for(self, tokens_by_id: Mapping[str, Sequence[int]]) -> tuple[Sequence[int], Sequence[str]]:
         """The ascending tokens of a later view, and their IDs. Loops over the tokens that differ, and copies the rest in slices."""
         # A list is faster to search while it is small. An array is much faster to copy, and takes a tenth of the memory.
         tokens: MutableSequence[int] = [] if sum(map(len, tokens_by_id.values())) < 20_000 else array("I")
@@ -1095,89 +2333,6 @@ def _by_id(tokens: Iterable[int], ids: Iterable[str]) -> dict[str, list[int]]:
     return result
 
 
-# ---- Calls a program's listener when the keys that it holds change.
-
-class Handover:
-    """A change of the ring, as the listener on_handover gets it.
-
-    The listener fetches the gained ranges from the peers, sends lost keys to their holders, and deletes those that are still lost.
-    If it raises, it is called again with the latest view, and gains everything since the last call that it finished.
-    """
-
-    def __init__(self, client: RingClient, ring: Ring, gained: Ranges):
-        self.ring = ring  # the view of this change
-        self.gained = gained  # what this instance holds in that view, and didn't in the last one that the listener finished
-        self.peers = tuple(one for one in ring.instances.values() if one.healthy and one.id != client.self_id)
-        self._client = client
-
-    def lost(self, key: str | bytes) -> bool:
-        """Whether this instance doesn't hold the key, by the latest view. Ask again just before you delete."""
-        return not any(map(self._client._is_self, self.holders(key)))
-
-    def holders(self, key: str | bytes) -> tuple[Instance, ...]:
-        """The instances that store the key, by the latest view."""
-        return self._client.holders(key)
-
-
-class _Listener:
-    """Calls on_handover in a thread of its own, until it has finished the client's latest view. The client's lock guards all fields."""
-
-    def __init__(self, client: RingClient, on_handover: _Function, delay: float):
-        self.function = on_handover
-        self.finished = Ring({}, [], [], 1, False)  # the view of the last call that returned
-        self.failure = ""  # of the last call
-        self.stopped = False
-        self.thread = threading.Thread(target=self._run, args=(delay,), name="ring-handover-" + client._name, daemon=True)
-        self._client = client
-        self._finished_changes = 0  # the client's number of changes at that view
-
-    def is_due(self) -> bool:
-        return not self.stopped and self._finished_changes != self._client._changes and self._client._knows_self()
-
-    def progress(self) -> str:
-        """What renewals tell the daemon, which waits for "done" when its host is drained."""
-        client = self._client
-        with client._changed:
-            own = client._self_in(self.finished)
-            # A listener keeps the keys that have no holder, so it is only done if another instance serves.
-            if self._finished_changes == client._changes and own and not own.healthy and self.finished._has_owners():
-                return "done"
-            return "failing" if self.failure else "pending"
-
-    def _run(self, delay: float) -> None:
-        client = self._client
-        held = Ranges()  # in the finished view
-        while True:
-            with client._changed:
-                client._changed.wait_for(lambda: self.stopped, delay)
-                client._changed.wait_for(lambda: self.stopped or self.is_due())
-                if self.stopped:
-                    return
-                view, changes, id = client._sent, client._changes, client.self_id
-            holds = view.ranges(id)
-            call = _Call(self.function, Handover(client, view, holds - held if view.key_hash == self.finished.key_hash else holds))
-            call.begin()
-            while not call.wait(0.1):
-                if self.stopped:
-                    call.cancel()
-            if call.cancelled:
-                return
-            error = call.failure()
-            if not error:
-                failure, delay = "", 0
-            else:
-                failure, delay = "the hand-over listener has failed: " + _describe(error), min(2, delay * 2) if self.failure else 0.1
-                if failure != self.failure:
-                    # Peers that refuse or are away are usual during a deploy, so those errors get no traceback.
-                    usual = isinstance(error, (OSError, NotOwnerError))
-                    _logger.warning("Ring %s: %s. It will be called again", client._name, failure, exc_info=None if usual else error)
-            with client._changed:
-                self.failure = failure
-                if not failure:
-                    self.finished, self._finished_changes, held = view, changes, holds
-                client._report(client._view_problem)
-
-
 # ---- The rule that keeps an older view in use while daemons restart.
 
 _MAX_KEPT = 30  # seconds with a connection for which an older ring stays in use
@@ -1186,7 +2341,7 @@ _MAX_KEPT = 30  # seconds with a connection for which an older ring stays in use
 class _Usable:
     """A usable view, and when the daemon last confirmed it."""
 
-    def __init__(self, ring: Ring, confirmed: float):
+    def __init__(self, ring: _View, confirmed: float):
         self.ring = ring
         self.confirmed = confirmed
         self.needed = False  # whether a lookup for a quorum had to use it
@@ -1195,14 +2350,14 @@ class _Usable:
 class _Keeper:
     """Keeps the last usable view while daemons stop and start: docs/clients.md, "While daemons restart"."""
 
-    def __init__(self, is_usable: Callable[[Ring], bool]):
+    def __init__(self, is_usable: Callable[[_View], bool]):
         self._is_usable = is_usable
         self._last: _Usable | None = None  # None before the first, and once it is given up
         self._keeping = False  # a later view than the last usable one has arrived
         self._kept = 0.0  # seconds with a connection since that view
         self._heard = 0.0
 
-    def update(self, view: Ring, failing: set[str], first: bool, now: float) -> _Usable | None:
+    def update(self, view: _View, failing: set[str], first: bool, now: float) -> _Usable | None:
         """Takes the daemon's view, which may be the first of a connection. Returns the older view that is kept."""
         if self._is_usable(view):
             self._last, self._keeping, self._kept = _Usable(view, now), False, 0.0
@@ -1210,7 +2365,7 @@ class _Keeper:
             if self._keeping and not first:
                 self._kept += now - self._heard
             # After a start, checks fail until their first result.
-            self._keeping = self._keeping or first or not failing & self._last.ring._serving
+            self._keeping = self._keeping or first or not failing & self._last.ring.serving
             if not self._keeping or self._kept >= _MAX_KEPT:
                 self._last = None
         self._heard = now
@@ -1224,103 +2379,63 @@ _NO_OWNERS = "no instance can serve; using the last usable ring"
 _NO_QUORUM = "too few instances for a quorum; using the last usable ring"
 
 
-class RingClient:
-    """Follows a ring in a thread of its own. While daemons restart or can't be reached, lookups continue with the last usable view.
+class _Follower:
+    """Has a client's views of a ring, and keeps them up to date. RingClient describes the lookups."""
 
-    In a forked child it follows the ring again, but on_handover runs only in the parent.
-    """
-
-    def __init__(
-        self,
-        ring: str = "default",
-        urls: Sequence[str] = (),
-        token: str = "",
-        ca_file: str | None = None,
-        on_change: Callable[[Ring, Ring], object] | None = None,
-        on_handover: Callable[[Handover], object] | None = None,
-    ):
-        """The first of urls is the daemon of this host; others are used while it can't be reached.
-
-        Without urls, token or ca_file it finds them as the commands do. on_change gets the view before and after each change, and
-        delays the next one. on_handover has a thread of its own, and works for the instance of this host's daemon.
-        If they are async, they run on the loop in which the client is created, or on the library's if there is none.
-        """
-        _check_listener("on_handover", on_handover)
-        daemons = [_Daemon(url, token, ca_file) for url in ([urls] if isinstance(urls, str) else urls or [""])]
-        self._set_up(ring, daemons, threading.Condition(), on_change)
-        self._start(_Function(on_handover, _running_loop()) if on_handover else None, 0)
-
-    def _set_up(
-        self, ring: str, daemons: Sequence[_Daemon], changed: threading.Condition, on_change: Callable[[Ring, Ring], object] | None
-    ) -> None:
+    def __init__(self, ring: str, daemons: Sequence[_Daemon], changed: threading.Condition, on_change: Callable[[Ring, Ring], object] | None):
         """Has no daemons if a FakeRing provides the views."""
         _check_listener("on_change", on_change)
-        self.ring = Ring({}, [], [], 1, False)
+        self.ring = _View({}, [], [], 1, False)
         self.self_id = ""  # the instance of the first daemon, so of this host; or that of the registration
         self.leader: tuple[str, int] | None = None  # id and epoch
         self.problem = "no daemon has answered yet"  # or why lookups use an older view, or the listener fails; otherwise empty
-        self._name = ring
+        self.name = ring
         self._daemons = daemons
-        self._on_change = _Function(on_change, _running_loop()) if on_change else None
+        self.on_change = _Function(on_change, _running_loop()) if on_change else None
         self._announcement: _Call | None = None  # the latest call of on_change
-        self._changed = changed  # the lock for changes of all fields; notified after each
-        self._sent = self.ring  # the daemon's view
+        self.changed = changed  # the lock for changes of all fields; notified after each
+        self.sent = self.ring  # the daemon's view
         self._has_view = False
         self._first_has_answered = False
-        self._changes = 0  # how often the daemon's view has changed in a way that matters for a hand-over
+        self.changes = 0  # how often the daemon's view has changed in a way that matters for a hand-over
         self._failing: set[str] = set()  # its ACTIVE instances whose check fails
-        self._owners_keeper = _Keeper(Ring._has_owners)
-        self._quorums_keeper = _Keeper(Ring._has_quorums)
+        self._owners_keeper = _Keeper(_View.has_owners)
+        self._quorums_keeper = _Keeper(_View.has_quorums)
         self._for_quorums: _Usable | None = None
         self._view_problem = self.problem
         self._confirmed = time.monotonic()  # the view in use, which may be a kept one
         self._restart_grace = 0.0
         self._fresh_until = -math.inf  # until then, the daemon's view is young enough for is_mine and holds
-        self._incarnation = ""  # of the registration that this client belongs to, if any
-        self._valid_until = math.inf  # of that registration
-        self._before_asking: Callable[[], None] | None = None  # set if that registration is shared
-        self._forked = False
-        self._closed = False
-        self._listener: _Listener | None = None
-        self._follower: threading.Thread | None = None
+        self.incarnation = ""  # of the registration that this client belongs to, if any
+        self._is_confirmed: Callable[[], bool] = lambda: True  # asks that registration
+        self._listener_failure = ""
+        self.closed = False
+        self._thread: _Thread | None = None
         self._stream: _Connection | None = None
+        _after_forks(self._after_fork)
 
-    def _start(self, on_handover: _Function | None, delay: float) -> None:
-        if on_handover:
-            self._listener = _Listener(self, on_handover, delay)
-            self._listener.thread.start()
-        _clients.add(self)
+    def start(self) -> None:
         if self._daemons:
-            self._follower = threading.Thread(target=self._follow, name="ring-client-" + self._name, daemon=True)
-            self._follower.start()
+            self._thread = _spawn("ring-client-" + self.name, self._follow)
+
+    def represent(self, id: str, incarnation: str, is_confirmed: Callable[[], bool]) -> None:
+        """Makes a registration the own instance, instead of the daemon's."""
+        self.self_id, self.incarnation, self._is_confirmed = id, incarnation, is_confirmed
 
     def wait(self, seconds: float) -> None:
-        """Waits until an instance serves, so that lookups work. Raises TimeoutError only if no view has arrived in that time."""
-        with self._changed:
-            self._changed.wait_for(lambda: self.ring._has_owners() or self._closed, seconds)
+        with self.changed:
+            self.changed.wait_for(lambda: self.ring.has_owners() or self.closed, seconds)
             if not self._has_view:
-                raise TimeoutError(f"ring {self._name} isn't known: {self.problem}")
+                raise TimeoutError(f"ring {self.name} isn't known: {self.problem}")
 
-    async def wait_async(self, seconds: float) -> None:
-        """Like wait(), without blocking the event loop."""
-        await _in_thread(lambda: self.wait(seconds))
-
-    def owner(self, key: str | bytes) -> Instance:
-        """The instance that handles the key now."""
-        return self.ring.owner(key)
-
-    def owners(self, key: str | bytes, operation: str = "live", *, count: int | None = None) -> Owners:
-        """The instances that handle the key now, or those to ask for another operation. count is as in Ring.owners.
-
-        Unlike a lookup in self.ring, this one uses an older view if the key has no quorum while daemons restart.
-        """
+    def owners(self, key: str | bytes, operation: str, count: int | None) -> Owners:
         ring = self.ring
         try:
             return ring.owners_of(ring.token_of(key), operation) if count is None else ring.owners(key, operation, count=count)
         except NoOwnersError:
             if operation == "live":
                 raise
-        with self._changed:
+        with self.changed:
             try:
                 return self.ring.owners(key, operation)  # it may have changed since
             except NoOwnersError:
@@ -1332,99 +2447,99 @@ class RingClient:
         return older.ring.owners(key, operation)
 
     def holders(self, key: str | bytes) -> tuple[Instance, ...]:
-        """The instances that store the key, by the daemon's latest view. Write to all of them. May be empty."""
-        return self._sent.holders(key)
+        return self.sent.holders(key)
 
     def is_mine(self, key: str | bytes) -> bool:
-        """Whether the own instance handles the key. False once the daemon has been silent for its restart_grace and 10 s."""
         current = self._is_current()
         try:
-            return self._is_self(self._sent.owner(key)) and current
+            return self._is_self(self.sent.owner(key)) and current
         except NoOwnersError:
             return False
 
     def holds(self, key: str | bytes) -> bool:
-        """Whether the own instance is among the holders of the key. Turns false like is_mine."""
         current = self._is_current()
-        return any(map(self._is_self, self._sent.holders(key))) and current
+        return any(map(self._is_self, self.sent.holders(key))) and current
 
     def age(self) -> float:
-        """How many seconds ago the daemon confirmed the view; at most 10 while there is no problem."""
         if not self._daemons:
             return 0.0
         older = self._for_quorums
         return time.monotonic() - (older.confirmed if older and older.needed else self._confirmed)
 
     def close(self) -> None:
-        """Stops following. Lookups continue with the last view, but is_mine and holds are false."""
-        with self._changed:
-            self._closed, self._fresh_until = True, -math.inf
-            if self._listener:
-                self._listener.stopped = True
+        with self.changed:
+            self.closed, self._fresh_until = True, -math.inf
             if self._stream:
                 self._stream.abort()
             self._report("the client is closed")
 
+    def join(self, timeout: float) -> None:
+        """Waits for the thread to end after close()."""
+        if self._thread:
+            self._thread.join(timeout)
+
     def _is_current(self) -> bool:
         """Call it before reading the view, so that an old view is never judged by the age of a newer one."""
-        self._check_not_forked()
-        if self._before_asking:
-            self._before_asking()
-        now = time.monotonic()
-        return now < self._fresh_until and now < self._valid_until
-
-    def _check_not_forked(self) -> None:
-        if self._forked and self._incarnation:
-            raise RegistrationError(f"{self.self_id} is the registration of the parent process: call register() after the fork, or with shared=True")
+        return self._is_confirmed() and time.monotonic() < self._fresh_until
 
     def _is_self(self, instance: Instance) -> bool:
-        return instance.id == self.self_id and self._incarnation in ("", instance.incarnation)
+        return instance.id == self.self_id and self.incarnation in ("", instance.incarnation)
 
-    def _self_in(self, view: Ring) -> Instance | None:
+    def self_in(self, view: Ring) -> Instance | None:
         instance = view.instances.get(self.self_id)
         return instance if instance and self._is_self(instance) else None
 
-    def _knows_self(self) -> bool:
+    def knows_self(self) -> bool:
         """Whether a listener can rely on the daemon's view. Otherwise it would take all keys for lost."""
-        return self._self_in(self._sent) is not None if self._incarnation else self._first_has_answered
+        return self.self_in(self.sent) is not None if self.incarnation else self._first_has_answered
+
+    def report_listener(self, failure: str) -> None:
+        """Takes the result of the listener's latest call. The caller has the lock."""
+        self._listener_failure = failure
+        self._report(self._view_problem)
+
+    def is_announcing(self) -> bool:
+        """Whether an async on_change hasn't finished."""
+        return bool(self._announcement and self._announcement.function.uses_loop and not self._announcement.wait(0))
 
     def _report(self, view_problem: str) -> None:
         """Updates problem, and wakes all that wait for a change. The caller has the lock."""
         self._view_problem = view_problem
-        self.problem = view_problem or (self._listener.failure if self._listener else "")
-        self._changed.notify_all()
+        self.problem = view_problem or self._listener_failure
+        self.changed.notify_all()
 
     def _after_fork(self) -> None:
         """A child has only the thread that forked, and locks may be held by threads that it doesn't have."""
-        self._changed = threading.Condition()
-        self._forked, self._stream, self._announcement = True, None, None
-        if self._listener:
-            self._listener.stopped, self._listener = True, None
-        if self._follower is threading.current_thread():
-            self._on_change = None  # it would fork again in each child, without end
-        if not self._closed:
+        self.changed = threading.Condition()
+        self._stream, self._announcement, self._listener_failure = None, None, ""
+        if self.on_change and self.on_change.is_calling():
+            self.on_change = None  # it would fork again in each child, without end
+        if not self.closed:
             self.problem = self._view_problem
-            self._start(None, 0)
+            self.start()
 
     def _follow(self) -> None:
-        pause = 0.1
-        longest_pause = 0.3 if self._incarnation else 2.0
-        while not self._closed and self._follower is threading.current_thread():
+        pause, process = 0.1, _Process()
+        longest_pause = 0.3 if self.incarnation else 2.0
+        log = _WaitLog(f"The client of ring {self.name}")
+        while not self.closed and process.is_current():
             if any(self._follow_one(daemon) for daemon in self._daemons):
-                pause = 0.1
-            with self._changed:
-                self._changed.wait_for(lambda: self._closed, pause * random.uniform(0.5, 1.5))
+                pause, log = 0.1, _WaitLog(f"The client of ring {self.name}")
+            elif not self.closed:
+                log.still_waiting(self._view_problem)
+            with self.changed:
+                self.changed.wait_for(lambda: self.closed, pause * random.uniform(0.5, 1.5))
             pause = min(longest_pause, pause * 2)
 
     def _follow_one(self, daemon: _Daemon) -> bool:
         """Follows a daemon until the connection ends; returns whether it has sent the ring."""
-        with self._changed:
-            if self._closed:
+        with self.changed:
+            if self.closed:
                 return False
             stream = self._stream = _Connection(daemon)
         first, answered, event = daemon is self._daemons[0], False, ""
         try:
-            path = f"{_ring_path(self._name)}?tokens=true&{_KNOWN_HASHES}"
+            path = f"{_ring_path(self.name)}?tokens=true&{_KNOWN_HASHES}"
             response = stream.request("GET", path, 2.5 * _MAX_SILENCE, accept="text/event-stream")
             tried = time.monotonic()
             with stream.failing_as_request():
@@ -1437,20 +2552,20 @@ class RingClient:
                     if line.startswith(b"event: "):
                         event = line[7:].decode().strip()
                     elif line.startswith(b"data: ") and event in ("ring", "change"):
-                        self._receive(event, json.loads(line[6:]), first)
+                        self.receive(event, json.loads(line[6:]), first)
                         answered = True
-                        self._announce(before)
+                        self.announce(before)
                     elif line.startswith(b":") and answered:
                         self._choose_view(False)  # confirms the view, or ends the time for which an older one is kept
                         if self.ring is not before:
-                            self._announce(before)
+                            self.announce(before)
             problem = f"{daemon.url}: the daemon has closed the connection"
         except _RequestError as error:
             problem = str(error)
         finally:
             stream.close()
-        with self._changed:
-            if not self._closed:
+        with self.changed:
+            if not self.closed:
                 self._report(problem)
         return answered
 
@@ -1458,20 +2573,20 @@ class RingClient:
         """Asks for the stream, because a daemon that is starting refuses only that."""
         try:
             with contextlib.closing(_Connection(self._daemons[0])) as connection:
-                connection.request("GET", f"{_ring_path(self._name)}?{_KNOWN_HASHES}", 2, accept="text/event-stream")
+                connection.request("GET", f"{_ring_path(self.name)}?{_KNOWN_HASHES}", 2, accept="text/event-stream")
         except _RequestError:
             return False
         return True
 
-    def _receive(self, event: str, data: Mapping[str, Any], first: bool) -> None:
+    def receive(self, event: str, data: Mapping[str, Any], first: bool) -> None:
         """Takes an event of the stream. first is whether it comes from the daemon of this host."""
-        before = self._sent
+        before = self.sent
         whole = event == "ring"
         key_hash = data.get("keyHash", "fnv1a") if whole else before.key_hash  # older daemons don't name it
         if key_hash not in _KEY_HASHES:
             raise ValueError(f"the ring has key_hash {key_hash}, which this client doesn't know: upgrade it")
         instances = {} if whole else dict(before.instances)
-        tokens_by_id = {} if whole else dict(before._tokens_by_id)
+        tokens_by_id = {} if whole else dict(before.tokens_by_id)
         failing = set() if whole else set(self._failing)
         for gone in () if whole else data["removed"]:
             del instances[gone]
@@ -1487,959 +2602,165 @@ class RingClient:
                 tokens_by_id[id] = array("I", one["tokens"])
             elif "tokens" in one:  # otherwise they are the same as before
                 tokens_by_id.pop(id, None)
-        tokens, ids = before._circle_for(tokens_by_id)
+        tokens, ids = before.circle_for(tokens_by_id)
         replicas = data["replicationFactor"] if whole else before.replicas
         zone_aware = data["zoneAware"] if whole else before.zone_aware
-        view = Ring(instances, tokens, ids, replicas, zone_aware, key_hash, _tokens_by_id=tokens_by_id)
-        self_id = data["selfId"] if whole and first and not self._incarnation else self.self_id
+        view = _View(instances, tokens, ids, replicas, zone_aware, key_hash, _tokens_by_id=tokens_by_id)
+        self_id = data["selfId"] if whole and first and not self.incarnation else self.self_id
         leader = (data["leaderId"], data["epoch"]) if data["leaderId"] else None
-        with self._changed:
-            if self._closed:
+        with self.changed:
+            if self.closed:
                 return
-            if not self._has_view or self_id != self.self_id or not view._places_keys_like(before):
-                self._changes += 1
+            if not self._has_view or self_id != self.self_id or not view.places_keys_like(before):
+                self.changes += 1
             if whole:
                 self._restart_grace = data.get("restartGraceMillis", 5000) / 1000  # older daemons don't name it
-            self._sent, self._failing, self.self_id, self.leader = view, failing, self_id, leader
+            self.sent, self._failing, self.self_id, self.leader = view, failing, self_id, leader
             self._has_view = True
             self._first_has_answered |= first
             self._choose_view(whole)
 
     def _choose_view(self, first_of_connection: bool) -> None:
-        with self._changed:
-            if self._closed:
+        with self.changed:
+            if self.closed:
                 return
             now = time.monotonic()
-            kept = self._owners_keeper.update(self._sent, self._failing, first_of_connection, now)
-            older = self._quorums_keeper.update(self._sent, self._failing, first_of_connection, now)
-            self.ring, self._confirmed = (kept.ring, kept.confirmed) if kept else (self._sent, now)
+            kept = self._owners_keeper.update(self.sent, self._failing, first_of_connection, now)
+            older = self._quorums_keeper.update(self.sent, self._failing, first_of_connection, now)
+            self.ring, self._confirmed = (kept.ring, kept.confirmed) if kept else (self.sent, now)
             self._for_quorums = older = older if older and older.ring.key_hash == self.ring.key_hash else None
             self._fresh_until = now + self._restart_grace + _MAX_SILENCE
             self._report(_NO_OWNERS if kept else _NO_QUORUM if older and older.needed else "")
 
-    def _announce(self, before: Ring) -> None:
-        if not self._on_change or self._closed:
+    def announce(self, before: Ring) -> None:
+        if not self.on_change or self.closed:
             return
-        call = _Call(self._on_change, before, self.ring)
+        call = _Call(self.on_change, before, self.ring)
         call.ended.add_done_callback(lambda _: self._log_failure(call.failure()))
         previous, self._announcement = self._announcement, call
-        if previous and self._on_change.uses_loop:
+        if previous and self.on_change.uses_loop:
             previous.ended.add_done_callback(lambda _: call.begin())
         else:
             call.begin()
         while not _running_loop() and not call.wait(0.1):  # a test that changes a FakeRing in a coroutine can't wait here
-            if self._closed:
+            if self.closed:
                 call.cancel()
 
     def _log_failure(self, error: BaseException | None) -> None:
         if error:
-            _logger.error("on_change of ring %s has failed", self._name, exc_info=error)
+            _logger.error("on_change of ring %s has failed", self.name, exc_info=error)
 
 
-_clients: weakref.WeakSet[RingClient] = weakref.WeakSet()
+# ---- Calls a program's listener when the keys that it holds change.
+
+class _Lookups(Protocol):
+    """A RingClient or its follower."""
+
+    @property
+    def self_id(self) -> str:
+        """The own instance."""
+
+    def holders(self, key: str | bytes) -> tuple[Instance, ...]:
+        """By the latest view."""
 
 
-def _after_fork() -> None:
-    for connection in list(_connections):
-        connection._after_fork()
-    for client in list(_clients):
-        client._after_fork()
+class Handover:
+    """A change of the ring, as the listener on_handover gets it.
 
-
-if hasattr(os, "register_at_fork"):  # Windows has no fork
-    os.register_at_fork(after_in_child=_after_fork)
-
-
-# ---- Lets the daemon notice that this process has ended, so that its work moves at once (docs/pool-protocol.md).
-
-_fork_mark = object()  # replaced before each fork
-
-
-class _ProofConnection:
-    """A worker's connection to its daemon's Unix socket. The mode is "always", "configured", or empty for none. One thread uses it.
-
-    Once its key is known, it is closed only when no work runs, or after the daemon has closed its side. So it is kept as a bare
-    descriptor, which neither the garbage collector nor the interpreter's exit closes. Forks inherit it, and keep it open.
+    The listener fetches the gained ranges from the peers, sends lost keys to their holders, and deletes those that are still lost.
+    If it raises, it is called again with the latest view, and gains everything since the last call that it finished.
     """
 
-    def __init__(self, mode: str):
-        self.mode = mode if sys.platform == "linux" else ""
-        self.key = ""  # empty without a connection
-        self._descriptor = -1
-        self._fork_mark = _fork_mark
-
-    def offered(self, path: str) -> None:
-        """Connects to the socket that an answer has named. If that fails, as on another host, the lease decides."""
-        # The offer may come from another daemon, so an open connection stays.
-        if not self.mode or not re.fullmatch(r"/(.*/)?ring-daemon-[\w-]+\.sock", path) or self._is_open_at_daemon():
-            return
-        self._discard()
-        with contextlib.suppress(OSError, ValueError), socket.socket(socket.AF_UNIX) as opened:
-            if self._fork_mark is not _fork_mark:  # that fork lacks this socket, and may still work when this process has died
-                self.mode = ""
-                return
-            opened.settimeout(0.5)
-            opened.connect(path)
-            key = opened.recv(64).decode()
-            if re.fullmatch("[0-9a-f]{32}", key):
-                self.key, self._descriptor = key, opened.detach()
-
-    def _copy(self) -> socket.socket:
-        copy = socket.socket(fileno=os.dup(self._descriptor))
-        copy.setblocking(False)
-        return copy
-
-    def _is_open_at_daemon(self) -> bool:
-        if not self.key:
-            return False
-        with contextlib.suppress(OSError), self._copy() as copy:  # an open one has nothing to read, which raises
-            return copy.recv(1) != b""
-        return True
-
-    def close(self) -> None:
-        """Must be called only once no work runs. The byte tells the daemon that this is no crash."""
-        if self.key:
-            with contextlib.suppress(OSError), self._copy() as copy:  # the daemon may have closed its side
-                copy.send(b"\0", socket.MSG_NOSIGNAL)
-        self._discard()
-
-    def _discard(self) -> None:
-        if self.key:
-            self.key = ""
-            with contextlib.suppress(OSError):  # the program has closed all descriptors
-                os.close(self._descriptor)
-
-
-def _note_fork() -> None:
-    global _fork_mark
-    _fork_mark = object()
-
-
-if hasattr(os, "register_at_fork"):  # Windows has no fork
-    os.register_at_fork(before=_note_fork)
-
-
-# ---- The rules of a pool's worker, without threads, clocks or requests.
-
-_MAX_RELEASED = 256  # items in one request of a worker
-_EARLY_FAILURE = 10  # seconds; work that fails after this long isn't tried again
-_LEAVE_PATIENCE = 10  # seconds beyond the stop time for which a worker that leaves waits for its calls
-
-
-class _TaskState(enum.Enum):
-    """The states of a task, and what happens when their time is up."""
-
-    WAITING = enum.auto()  # the call is started, for the first time or after a failure
-    RUNNING = enum.auto()  # no time limit
-    STOPPING = enum.auto()  # the call has been told to stop; it is stuck after the stop time
-    STUCK = enum.auto()  # the call has outlasted the stop time; no time limit
-    FINISHED = enum.auto()  # the work has ended for good, or never began; the item is released
-
-
-class _Task:
-    """An item that this incarnation has got and not yet released."""
-
-    def __init__(self, epoch: int, now: float):
-        self.epoch = epoch
-        self.state = _TaskState.WAITING
-        self.until = math.inf  # when the state's time is up
-        self.started = now  # the latest call
-        self.failures = 0
-        self.given_up = ""  # why another worker should try the item; empty if it needn't
-
-
-class _PoolRequest(NamedTuple):
-    sent: float
-    waits: bool  # whether the daemon may delay its answer
-    fields: dict[str, Any]
-
-
-class _PoolAnswer(NamedTuple):
-    version: int
-    lease: float  # from before the request was sent
-    hold: Mapping[str, int]
-    release: Mapping[str, int]
-    data: Mapping[str, str] = {}
-
-
-class _WorkerRules:
-    """The loop of docs/pool-protocol.md, without threads, sockets or a clock. After each event, advance() says what to do.
-
-    The end of one call or timer never causes a pass over all items, because there may be 10,000.
-    """
-
-    def __init__(self, random_name: str, stop_time: float, attempts: int):
-        self.incarnation = random_name
-        self.lease_end = -math.inf  # until the incarnation's first answer
-        self.data: Mapping[str, str] = {}  # of the items that are to be held
-        self.leaving = False
-        self.has_news = False  # the daemon should hear something at once, so a request that is waiting there is ended
-        self._random_name = random_name
-        self._stop_time = stop_time
-        self._attempts = attempts  # of an item whose call fails
-        self._available = True  # otherwise it asks for no items
-        self._restarts = 0
-        self._previous: str | None = None
-        self._ended = False  # the incarnation is over, and its work is stopping
-        self._seen = 0
-        self._hold: Mapping[str, int] = {}
-        self._hold_changed = False  # since the last advance()
-        self._stopped_all = False  # ended or leaving, as of the last advance()
-        self._tasks: dict[str, _Task] = {}
-        self._timers: list[tuple[float, str]] = []  # a heap of the tasks' time limits, and of limits that no longer apply
-        self._stuck: set[str] = set()  # the tasks in that state
-        self._released: dict[str, tuple[int, str]] = {}  # the epoch, and the reason if it was given up
-        self._orphans: set[str] = set()  # items of earlier incarnations whose call hasn't returned
-        self._give_up_at = math.inf  # set by the first advance() after leave()
-        self._given_up = False  # it has waited long enough for its calls, and renews no more
-        self._ask_at = -math.inf  # unless there is news
-        self._retry_at = -math.inf  # even if there is news
-
-    def advance(self, now: float) -> list[tuple[str, str, int]]:
-        """Returns actions, each with item and epoch: "start", "stop", or "overdue" if a call has outlasted the stop time."""
-        self._check_lease(now)
-        actions = []
-        if self._hold_changed or self._stopped_all != (self._ended or self.leaving):
-            self._hold_changed, self._stopped_all = False, self._ended or self.leaving
-            for name, task in self._tasks.items():
-                if not self._stopped_all and self._hold.get(name) == task.epoch:
-                    continue
-                if task.state in (_TaskState.WAITING, _TaskState.FINISHED):
-                    self._enter(name, _TaskState.FINISHED, now)
-                elif task.state is _TaskState.RUNNING:
-                    self._enter(name, _TaskState.STOPPING, now + self._stop_time)
-                    actions.append(("stop", name, task.epoch))
-        while self._next_timer() <= now:
-            name = heapq.heappop(self._timers)[1]
-            task = self._tasks[name]
-            if task.state is _TaskState.FINISHED:
-                del self._tasks[name]
-                self._released[name], self.has_news = (task.epoch, task.given_up), True
-            elif task.state is _TaskState.STOPPING:
-                self._enter(name, _TaskState.STUCK)
-                actions.append(("overdue", name, task.epoch))
-            elif name in self._orphans:
-                self._give_up(name, "an earlier call for this item hasn't returned", now + 1)
-            else:
-                task.started = now
-                self._enter(name, _TaskState.RUNNING)
-                actions.append(("start", name, task.epoch))
-        if self.leaving:
-            self._give_up_at = min(self._give_up_at, now + self._stop_time + _LEAVE_PATIENCE)
-            self._given_up = now >= self._give_up_at
-        elif self._ended and len(self._stuck) == len(self._tasks):
-            self._begin_incarnation()
-        return actions
-
-    def _enter(self, name: str, state: _TaskState, until: float = math.inf) -> None:
-        task = self._tasks[name]
-        task.state, task.until = state, until
-        if state is _TaskState.STUCK:
-            self._stuck.add(name)
-        else:
-            self._stuck.discard(name)
-        if until < math.inf:
-            heapq.heappush(self._timers, (until, name))
-
-    def _give_up(self, name: str, reason: str, release_at: float) -> None:
-        self._tasks[name].given_up = _masked(reason)[:100]
-        self._enter(name, _TaskState.FINISHED, release_at)
-
-    def _next_timer(self) -> float:
-        while self._timers:
-            until, name = self._timers[0]
-            if name in self._tasks and self._tasks[name].until == until:
-                return until
-            heapq.heappop(self._timers)
-        return math.inf
-
-    def _begin_incarnation(self) -> None:
-        self._stuck.clear()
-        self._orphans.update(self._tasks)
-        self._restarts += 1
-        self._previous, self.incarnation = self.incarnation, f"{self._random_name}-{self._restarts}"
-        self._ended, self.lease_end, self._seen, self._hold, self._tasks, self._released = False, -math.inf, 0, {}, {}, {}
-
-    def advance_at(self) -> float:
-        """When advance() has something to do, unless an event comes first."""
-        lease_end = self.lease_end if self._has_lease() and not self._ended else math.inf
-        return min(lease_end, math.inf if self._given_up else self._give_up_at, self._next_timer())
-
-    def returned(self, name: str, failure: str, now: float) -> None:
-        """The call for an item has ended. The failure is empty if it didn't raise."""
-        if name in self._orphans:
-            self._orphans.remove(name)
-            return
-        task = self._tasks[name]
-        if task.state is not _TaskState.RUNNING:
-            self._enter(name, _TaskState.FINISHED, now)
-        elif failure and task.failures + 1 < self._attempts and now - task.started < _EARLY_FAILURE:
-            task.failures += 1
-            self._enter(name, _TaskState.WAITING, now + task.failures)
-        elif failure:
-            self._give_up(name, failure, now if self._attempts > 1 else task.started + 1)
-        else:
-            self._enter(name, _TaskState.FINISHED, task.started + 1)  # a function that returns at once mustn't keep the leader busy
-
-    def leave(self) -> None:
-        self.has_news |= not self.leaving
-        self.leaving = True
-
-    def set_available(self, available: bool) -> None:
-        self.has_news |= available != self._available
-        self._available = available
-
-    def has_left(self) -> bool:
-        """Whether only the DELETE remains."""
-        return self.leaving and not self._tasks and not self._orphans
-
-    def is_over(self) -> bool:
-        """Whether the worker has left, or waits no longer for its calls. In the second case it must not send the DELETE."""
-        return self.has_left() or self._given_up
-
-    def request_at(self) -> float:
-        return math.inf if self._ended or self._given_up else max(self._retry_at, -math.inf if self.has_news else self._ask_at)
-
-    def request(self, now: float) -> _PoolRequest:
-        """The next request. Read the time before it is sent."""
-        released = list(itertools.islice(self._released.items(), _MAX_RELEASED))
-        fields: dict[str, Any] = {"incarnation": self.incarnation, "seen": self._seen}
-        if self._previous and not self._orphans:  # it frees all items of that incarnation at once
-            fields["previous"] = self._previous
-        if released:
-            fields["released"] = {name: epoch for name, (epoch, _) in released}
-        failed = {name: reason for name, (_, reason) in released if reason}
-        if failed:
-            fields["failed"] = failed
-        if self.leaving or not self._available:
-            fields["max"] = 0
-        stopping = any(task.state is _TaskState.STOPPING for task in self._tasks.values())
-        waits = not (self.has_news or stopping or len(self._released) > _MAX_RELEASED)
-        self.has_news, self._ask_at = False, now + 0.2
-        return _PoolRequest(now, waits, fields)
-
-    def answered(self, request: _PoolRequest, answer: _PoolAnswer, now: float) -> None:
-        version, lease, hold, release, data = answer
-        self._check_lease(now)
-        if self._ended or request.fields["incarnation"] != self.incarnation or version < self._seen or request.sent + lease <= now:
-            return
-        if version > self._seen:
-            self._ask_at = now  # the leader waits for the version to be repeated
-        self._seen, self._hold, self.lease_end = version, hold, max(self.lease_end, request.sent + lease)
-        self.data, self._hold_changed = data, True
-        self._released = {name: one for name, one in self._released.items() if one[0] in (hold.get(name), release.get(name))}
-        for name, epoch in {**release, **hold}.items():
-            if name not in self._tasks and name not in self._released:
-                self._tasks[name] = _Task(epoch, now)
-                self._enter(name, _TaskState.WAITING, now)  # advance() starts it, or releases it if it isn't to be held
-
-    def failed(self, request: _PoolRequest, worker_ended: bool, now: float) -> None:
-        self._ended |= worker_ended and request.fields["incarnation"] == self.incarnation
-        self._retry_at = now + 0.25
-
-    def refused(self, now: float) -> None:
-        """The daemon doesn't accept the worker at present. Its work stops as after a 410."""
-        self._ended |= self._has_lease()  # without a lease it keeps its incarnation, and so its `previous`
-        self._retry_at = now + 1
-
-    def _has_lease(self) -> bool:
-        return self.lease_end > -math.inf
-
-    def _check_lease(self, now: float) -> None:
-        self._ended |= self._has_lease() and now >= self.lease_end
-
-
-# ---- The requests of a pool's worker, and of an election's candidate.
-
-_MAX_POOL_ANSWER = 16 << 20  # bytes
-_POOL_TIMEOUT = 8  # seconds; without a leader, a daemon answers after about 4
-_LIST_TIMEOUT = 60  # seconds; the voters store a list of up to 4 MiB before the daemon answers
-
-
-class _PoolLink(Protocol):
-    """Where a worker asks for items: at a daemon, or in a FakeRing. Failures are raised as _RequestError."""
-
-    def prepare(self) -> None:
-        """Comes before each ask(). From then on, abort() ends that request."""
-
-    def ask(self, request: _PoolRequest, proof: _ProofConnection) -> _PoolAnswer:
-        """Renews the lease."""
-
-    def abort(self) -> None:
-        """Ends the request that is under way. Any thread may call it."""
-
-    def delete(self, incarnation: str) -> None:
-        """Tells the leader that all work has ended."""
-
-    def close(self) -> None:
-        """No request follows."""
-
-
-class _HttpPoolLink:
-    """The requests about one worker. kind is "pools" or "elections". With new_pool, it first creates the pool if there is none."""
-
-    def __init__(self, daemon: _Daemon, kind: str, name: str, id: str, fields: Mapping[str, Any], new_pool: Mapping[str, Any] | None = None):
-        self._daemon = daemon
-        self._kind = kind
-        self._pool_path = _api_path(kind, name)
-        self._path = _api_path(kind, name, "workers" if kind == "pools" else "candidates", id)
-        self._fields = {field: value for field, value in fields.items() if value is not None}
-        self._new_pool = new_pool  # None once it exists, so that a pool which an operator deletes stays deleted
-        self._connection = _Connection(daemon)
-        self._known = _PoolAnswer(0, 0, {}, {})  # the last answer that listed the items
-        self._digest = ""  # of that answer; empty if the daemon is older
-
-    def prepare(self) -> None:
-        if self._connection._aborted:
-            self._connection.close()
-            self._connection = _Connection(self._daemon)
-
-    def ask(self, request: _PoolRequest, proof: _ProofConnection) -> _PoolAnswer:
-        query = {"wait": "3s" if request.waits else "0s", "known": self._digest, "proof": proof.mode, "proofKey": proof.key}
-        path = self._path + "?" + urllib.parse.urlencode({name: value for name, value in query.items() if value})
-        try:
-            if self._new_pool:
-                self._post(self._pool_path, self._new_pool, _LIST_TIMEOUT)
-                self._new_pool = None
-            text = self._post(path, {**self._fields, **request.fields}, _POOL_TIMEOUT)
-        except _RequestError as error:
-            if error.status == 403:  # the connection does this only after a 401
-                with contextlib.suppress(OSError, ValueError):  # the 403 is reported
-                    self._daemon.token = self._daemon.read_token()
-            raise _explained(error, "items=" if self._new_pool else self._kind) from None
-        with self._connection.failing_as_request():
-            answer = json.loads(text)
-            version, lease = int(answer["version"]), answer["leaseMillis"] / 1000
-            proof.offered(answer.get("proofSocket") or "")
-            if not answer.get("unchanged"):
-                hold, release, data = (dict(answer.get(name) or {}) for name in ("hold", "release", "data"))
-                self._known, self._digest = _PoolAnswer(version, lease, hold, release, data), answer.get("digest") or ""
-            elif not self._digest:
-                raise ValueError("the answer lacks the items")
-        return self._known._replace(version=version, lease=lease)
-
-    def _post(self, path: str, body: Mapping[str, Any], timeout: float) -> bytes:
-        response = self._connection.request("POST", path, timeout, _json_body(body))
-        with self._connection.failing_as_request():
-            text = response.read(_MAX_POOL_ANSWER)
-        if not response.isclosed():  # the rest of the answer would be in the way of the next one
-            self._connection.close()
-        return text
-
-    def abort(self) -> None:
-        self._connection.abort()
-
-    def delete(self, incarnation: str) -> None:
-        with contextlib.closing(_Connection(self._daemon)) as connection:
-            connection.request("DELETE", f"{self._path}?incarnation={incarnation}", _POOL_TIMEOUT)
-
-    def close(self) -> None:
-        self._connection.close()
-
-
-def _json_body(fields: Mapping[str, object]) -> bytes:
-    """In UTF-8, because escapes would make a list up to three times as large. Only a lone surrogate is escaped."""
-    return json.dumps(fields, ensure_ascii=False).encode(errors="backslashreplace")
-
-
-def _api_path(*segments: str) -> str:
-    return "/api/v1/" + "/".join(urllib.parse.quote(one, safe="") for one in segments)
-
-
-def _explained(error: _RequestError, feature: str) -> _RequestError:
-    """Adds the next step if the daemon doesn't know the route."""
-    if error.status in (404, 405) and error.problem_type not in ("/problems/unknown-pool", "/problems/unknown-item", "/problems/unknown-election"):
-        return _RequestError(f"{error} (the daemon is too old for {feature}: upgrade it)", error.status, error.problem)
-    return error
-
-
-# ---- Runs a function in one process of the cluster for each period, as a turn of a cron job.
-
-_JOB_TIMEOUT = 10  # seconds for a request, of which a daemon waits up to 5 for a leader
-_JOB_RETRY_PAUSE = 0.5
-_END_PATIENCE = 60  # seconds for which the end of a run is reported again
-
-
-def once(
-    name: str,
-    function: Callable[[], object],
-    every: float,
-    *,
-    timeout: float | None = None,
-    url: str | None = None,
-    token: str = "",
-    ca_file: str | None = None,
-) -> Any:
-    """Calls function() unless a process has done so in this period. Returns True if this one has called it. In a coroutine, await it.
-
-    Call it in every process, from your scheduler. every is the period in seconds, from 1 s to 366 days. The job's history shows the
-    run. If the function raises, the run is recorded as failed, and the exception is passed on; the period has had its turn.
-
-    Raises JobError if the daemon refuses the request, or if no leader has decided within the timeout: by default RING_DAEMON_WAIT, or 60 s.
-    """
-    _check_job(name, function, every)
-    timeout = _daemon_wait(60) if timeout is None else timeout
-    _check_seconds("timeout", timeout)
-    return _run_turn(_HttpTurn(_Daemon(url, token, ca_file), name, every, timeout).take, function)
-
-
-def _run_turn(take: Callable[[_Call], bool], function: Callable[[], object]) -> Any:
-    """take() blocks, and runs the call if it gets the turn. For a coroutine it gets a thread, so a blocked loop delays no renewal."""
-    if _running_loop():
-        return _MustAwait("once", _await_turn(take, function))
-    return take(_Call(_Function(function, None)))
-
-
-async def _await_turn(take: Callable[[_Call], bool], function: Callable[[], object]) -> bool:
-    call = _Call(_Function(function, _running_loop()))
-    taking = asyncio.wrap_future(_start_thread(lambda: take(call)))
-    try:
-        return await asyncio.shield(taking)
-    except asyncio.CancelledError:
-        call.cancel()
-        taking.add_done_callback(lambda _: taking.cancelled() or taking.exception())  # the job's history has the exception
-        if call.begun:
-            await asyncio.wait([taking])
-        raise
-
-
-class _HttpTurn:
-    """The requests of one call of once()."""
-
-    def __init__(self, daemon: _Daemon, name: str, every: float, timeout: float):
-        self._daemon = daemon
-        self._name = name
-        self._every = f"{round(every * 1000)}ms"
-        self._timeout = timeout
-        self._holder = os.urandom(12).hex()
-
-    def take(self, call: _Call) -> bool:
-        if not self._begin(call):
-            return False
-        ended = threading.Event()
-        outcome = {"exit_code": "0"}
-        try:
-            threading.Thread(target=self._renew, args=(ended,), name="job-renewal-" + self._name, daemon=True).start()
-            if call.cancelled:
-                raise asyncio.CancelledError
-            call.run()
-        except BaseException as error:
-            stderr = traceback.format_exc().encode(errors="replace")[-2048:].decode(errors="ignore")
-            outcome = {"exit_code": "1", "reason": " ".join(_describe(error).split())[:120], "stderr": stderr}
-            raise
-        finally:
-            ended.set()
-            self._end(call, outcome)
-        return True
-
-    def _begin(self, call: _Call) -> bool:
-        asked = time.monotonic()
-        while not call.cancelled:
-            try:
-                self._post("begin", every=self._every, polling="true", wait="5s", waited=f"{round((time.monotonic() - asked) * 1000)}ms")
-                return True
-            except _RequestError as error:
-                if error.problem_type == "/problems/job-refused":
-                    if error.problem.get("skipped"):
-                        _logger.warning("Job %s is skipped: %s", self._name, error.problem["detail"])
-                    return False
-                if not error.temporary and error.problem_type != "/problems/job-waiting":
-                    advice = " (the daemon is too old for jobs, or has them turned off)" if error.status in (404, 405) else ""
-                    raise JobError(f"can't run job {self._name}: {error}{advice}") from None
-                if time.monotonic() - asked >= self._timeout:
-                    raise JobError(f"can't run job {self._name}, because no leader has decided within {self._timeout:g} s: {error}") from None
-            time.sleep(_JOB_RETRY_PAUSE)
-        return False
-
-    def _renew(self, ended: threading.Event) -> None:
-        logged = False
-        while not ended.wait(1):
-            try:
-                self._post("renew", every=self._every)
-            except _RequestError as error:
-                if not logged and not ended.is_set():
-                    logged = True
-                    _logger.warning("Job %s goes on, but its run isn't renewed: %s", self._name, error)
-
-    def _end(self, call: _Call, outcome: dict[str, str]) -> None:
-        deadline = time.monotonic() + _END_PATIENCE
+    def __init__(self, client: _Lookups, ring: Ring, gained: Ranges, *, _incarnation: str = ""):
+        self.ring = ring  # the view of this change
+        self.gained = gained  # what this instance holds in that view, and didn't in the last one that the listener finished
+        self.peers = tuple(one for one in ring.instances.values() if one.healthy and one.id != client.self_id)
+        self._client = client
+        self._incarnation = _incarnation
+
+    def lost(self, key: str | bytes) -> bool:
+        """Whether this instance doesn't hold the key, by the latest view. Ask again just before you delete."""
+        return not any(one.id == self._client.self_id and self._incarnation in ("", one.incarnation) for one in self.holders(key))
+
+    def holders(self, key: str | bytes) -> tuple[Instance, ...]:
+        """The instances that store the key, by the latest view."""
+        return self._client.holders(key)
+
+
+class _Listener:
+    """Calls on_handover in a thread of its own, until it has finished the client's latest view. The client's lock guards all fields."""
+
+    def __init__(self, client: _Follower, on_handover: _Function, delay: float):
+        self.function = on_handover
+        self.finished = _View({}, [], [], 1, False)  # the view of the last call that returned
+        self.failure = ""  # of the last call
+        self._stopped = False
+        self._first_delay = delay
+        self._thread: _Thread | None = None
+        self._process = _Process()
+        self._client = client
+        self._finished_changes = 0  # the client's number of changes at that view
+
+    def start(self) -> None:
+        self._thread = _spawn("ring-handover-" + self._client.name, lambda: self._run(self._first_delay))
+
+    def stop(self) -> None:
+        self._stopped = True
+
+    @property
+    def stopped(self) -> bool:
+        return self._stopped or self._client.closed or not self._process.is_current()
+
+    def join(self, timeout: float) -> None:
+        if self._thread:
+            self._thread.join(timeout)
+
+    def is_due(self) -> bool:
+        return not self.stopped and self._finished_changes != self._client.changes and self._client.knows_self()
+
+    def progress(self) -> str:
+        """What renewals tell the daemon, which waits for "done" when its host is drained."""
+        client = self._client
+        with client.changed:
+            own = client.self_in(self.finished)
+            # A listener keeps the keys that have no holder, so it is only done if another instance serves.
+            if self._finished_changes == client.changes and own and not own.healthy and self.finished.has_owners():
+                return "done"
+            return "failing" if self.failure else "pending"
+
+    def _run(self, delay: float) -> None:
+        client = self._client
+        held = Ranges()  # in the finished view
         while True:
-            try:
-                self._post("end", **outcome)
-                return
-            except _RequestError as error:
-                if not error.temporary or call.cancelled or time.monotonic() >= deadline:
-                    _logger.error("Job %s has ended, but that couldn't be recorded: %s", self._name, error)
+            with client.changed:
+                client.changed.wait_for(lambda: self.stopped, delay)
+                client.changed.wait_for(lambda: self.stopped or self.is_due())
+                if self.stopped:
                     return
-            time.sleep(_JOB_RETRY_PAUSE)
-
-    def _post(self, verb: str, **query: str) -> None:
-        text = urllib.parse.urlencode({"holder": self._holder, **query}, errors="replace", quote_via=urllib.parse.quote)
-        with contextlib.closing(_Connection(self._daemon)) as connection:
-            connection.request("POST", f"{_api_path('jobs', self._name, verb)}?{text}", _JOB_TIMEOUT)
-
-
-# ---- Jobs without daemons, for unit tests.
-
-class FakeRun(NamedTuple):
-    """A run of FakeJobs that has ended."""
-
-    name: str
-    began: float  # on the fake clock
-    error: BaseException | None  # what the function has raised
-
-
-class FakeJobs:
-    """Replaces once() in unit tests. The test advances the clock. As with daemons, a turn lasts five sixths of the period.
-
-        jobs = FakeJobs()
-        assert jobs.once("report", send, every=3600) and not jobs.once("report", send, every=3600)
-        jobs.advance(3600)
-    """
-
-    def __init__(self) -> None:
-        self.now = 0.0  # seconds
-        self.runs: list[FakeRun] = []
-        self._lock = threading.Lock()
-        self._next_turns: dict[str, float] = {}
-        self._running: set[str] = set()
-
-    def advance(self, seconds: float) -> None:
-        """Moves the clock forward."""
-        _check_seconds("seconds", seconds)
-        with self._lock:
-            self.now += seconds
-
-    def once(
-        self,
-        name: str,
-        function: Callable[[], object],
-        every: float,
-        *,
-        timeout: float | None = None,
-        url: str | None = None,
-        token: str = "",
-        ca_file: str | None = None,
-    ) -> Any:
-        """Like ringdaemon.once. The options for the daemon are ignored."""
-        _check_job(name, function, every)
-        return _run_turn(lambda call: self._take(name, every, call), function)
-
-    def _take(self, name: str, every: float, call: _Call) -> bool:
-        with self._lock:
-            if name in self._running or self.now < self._next_turns.get(name, 0):
-                return False
-            run = FakeRun(name, self.now, None)
-            self._next_turns[name] = self.now + every * 5 / 6
-            self._running.add(name)
-        try:
-            call.run()
-        except BaseException as error:
-            run = run._replace(error=error)
-            raise
-        finally:
-            with self._lock:
-                self._running.remove(name)
-                self.runs.append(run)
-        return True
-
-
-# ---- What a worker's or a leader's function gets: the permission to work, while a lease lasts.
-
-def _lease_clock() -> float:
-    """Seconds on a monotonic clock. On Linux it goes on while the host is suspended, as the leader's clock does."""
-    return time.clock_gettime(time.CLOCK_BOOTTIME) if sys.platform == "linux" else time.monotonic()
-
-
-class Item:
-    """An item of a pool, as one call of the worker's function gets it. Any thread may use it."""
-
-    def __init__(self, name: str, epoch: int, lease_end: Callable[[], float], data: str = ""):
-        self.name = name
-        self.epoch = epoch  # higher with each grant; give it to your storage, so that it can refuse a former worker
-        self.data = data  # from the pool's list, or empty; a row of a table is a JSON object; changed data comes with a new grant
-        self._lease_end = lease_end
-        self._stopped = threading.Event()
-        self._process = os.getpid()
-        self._call: _Call | None = None  # that works on it
-        self._sleepers: set[asyncio.Future[None]] = set()  # one for each coroutine in wait(); only the call's loop uses them
-
-    def __repr__(self) -> str:
-        return f"{type(self).__name__}({_masked(self.name)!r}, epoch={self.epoch})"
-
-    def held(self) -> bool:
-        """Whether the work may go on. Once it is false, it stays false. It is false in a forked child."""
-        if os.getpid() != self._process:
-            return False
-        if _lease_clock() >= self._lease_end():  # after a freeze, the worker's threads may not have run yet
-            self._stopped.set()
-        return not self._stopped.is_set()
-
-    def wait(self, seconds: float) -> Any:
-        """Sleeps, but only while the item is held. Returns held(). In an async function, await it."""
-        loop = _running_loop()
-        if loop and self._call and self._call.loop is loop:
-            return _MustAwait("wait", self._sleep(loop, seconds))
-        if self.held():
-            self._stopped.wait(min(seconds, threading.TIMEOUT_MAX))
-        return self.held()
-
-    async def _sleep(self, loop: asyncio.AbstractEventLoop, seconds: float) -> bool:
-        woken = loop.create_future()
-        self._sleepers.add(woken)
-        try:
-            # It always suspends, so that a loop which ignores the result can still be cancelled.
-            await asyncio.wait([woken], timeout=min(seconds, threading.TIMEOUT_MAX) if self.held() else 0)
-        finally:
-            self._sleepers.discard(woken)
-        return self.held()
-
-    def _stop(self) -> None:
-        """Makes held() false, and cancels the call if it is a coroutine."""
-        self._stopped.set()
-        if self._call:
-            self._call.cancel()
-            if self._call.loop:
-                with contextlib.suppress(RuntimeError):  # the loop is closed
-                    self._call.loop.call_soon_threadsafe(self._wake_sleepers)
-
-    def _wake_sleepers(self) -> None:
-        while self._sleepers:
-            self._sleepers.pop().set_result(None)
-
-
-class Term(Item):
-    """The time for which a process leads, as the leader's function gets it. Its name is that of the election."""
-
-
-# ---- A pool and an election without daemons, for unit tests.
-
-class _FakeGrants:
-    """The calls of a function for the items that a test has granted, by name."""
-
-    def __init__(self, function: Callable[..., object]):
-        _check_function("function", function)
-        self.epochs = itertools.count(1)
-        self.calls: dict[str, tuple[Item, _Call]] = {}
-        self._function = function
-
-    def start(self, item: Item) -> None:
-        call = item._call = _Call(_Function(self._function, _running_loop()), item)
-        call.always_begins = True  # so that a test which revokes at once sees the same each time
-        call.ended.add_done_callback(lambda _: item._stop())
-        self.calls[item.name] = item, call
-        call.start("pool-fake-" + _masked(item.name))
-
-    def wait(self, name: str, timeout: float, method: str) -> None:
-        call, deadline = self.calls[name][1], time.monotonic() + timeout
-        while not call.wait(0):
-            call.function.check_may_block(method)
-            if not call.wait(min(0.05, timeout)) and time.monotonic() >= deadline:
-                raise TimeoutError(f"the work on {_masked(name)} still runs after {timeout:g} s: it must return once held() is false")
-        del self.calls[name]
-        error = call.failure()
-        if error:
-            raise error
-
-    def close(self) -> None:
-        with contextlib.ExitStack() as waits:
-            for name, (item, _) in list(self.calls.items()):
-                item._stop()
-                waits.callback(self.wait, name, 60.0, "close")
-
-
-class FakePool:
-    """Runs a worker's function in unit tests, without a daemon. The test decides which items it holds. Nothing is tried again.
-
-        with FakePool(record) as pool:
-            pool.grant("door")     # record runs in a thread, or as a task
-            pool.revoke("door")    # waits until it has returned, and raises what it has raised
-
-    In a coroutine, use `async with` and the methods that end in _async.
-    """
-
-    def __init__(self, function: Callable[[Item], object]):
-        self._grants = _FakeGrants(function)
-
-    def __enter__(self) -> FakePool:  # noqa: PYI034 - typing.Self needs Python 3.11
-        return self
-
-    def __exit__(self, *exception: object) -> None:
-        self.close()
-
-    async def __aenter__(self) -> FakePool:  # noqa: PYI034
-        return self
-
-    async def __aexit__(self, *exception: object) -> None:
-        await self.close_async()
-
-    def grant(self, name: str, data: str = "") -> Item:
-        """Starts the function for an item. Each grant has a higher epoch."""
-        _check_name("name", name)
-        if name in self._grants.calls:
-            raise ValueError(f"{_masked(name)!r} is granted already: revoke it first")
-        item = Item(name, next(self._grants.epochs), lambda: math.inf, data)
-        self._grants.start(item)
-        return item
-
-    def revoke(self, name: str, timeout: float = 60.0) -> None:
-        """Makes held() false, cancels a task, and then does what wait() does."""
-        self._find(name)._stop()
-        self._grants.wait(name, timeout, "revoke")
-
-    def wait(self, name: str, timeout: float = 60.0) -> None:
-        """Waits until the function has returned, and raises what it has raised. Raises TimeoutError if it still runs."""
-        self._find(name)
-        self._grants.wait(name, timeout, "wait")
-
-    def close(self) -> None:
-        """Revokes all items."""
-        self._grants.close()
-
-    async def revoke_async(self, name: str, timeout: float = 60.0) -> None:
-        await _in_thread(lambda: self.revoke(name, timeout))
-
-    async def wait_async(self, name: str, timeout: float = 60.0) -> None:
-        await _in_thread(lambda: self.wait(name, timeout))
-
-    async def close_async(self) -> None:
-        await _in_thread(self.close)
-
-    def _find(self, name: str) -> Item:
-        if name not in self._grants.calls:
-            raise ValueError(f"{_masked(name)!r} isn't granted: call grant() first")
-        return self._grants.calls[name][0]
-
-
-class FakeElection:
-    """Runs a leader's function in unit tests, without a daemon. The test decides when it leads.
-
-        with FakeElection(bill) as election:
-            election.elect()       # bill runs in a thread, or as a task
-            election.depose()      # waits until it has returned, and raises what it has raised
-
-    In a coroutine, use `async with` and the methods that end in _async.
-    """
-
-    def __init__(self, function: Callable[[Term], object], name: str = "test"):
-        _check_name("name", name)
-        self._name = name
-        self._grants = _FakeGrants(function)
-
-    def __enter__(self) -> FakeElection:  # noqa: PYI034 - typing.Self needs Python 3.11
-        return self
-
-    def __exit__(self, *exception: object) -> None:
-        self.close()
-
-    async def __aenter__(self) -> FakeElection:  # noqa: PYI034
-        return self
-
-    async def __aexit__(self, *exception: object) -> None:
-        await self.close_async()
-
-    def elect(self) -> Term:
-        """Starts the function. Each term has a higher epoch."""
-        if self._grants.calls:
-            raise ValueError("it is elected already: call depose() first")
-        term = Term(self._name, next(self._grants.epochs), lambda: math.inf)
-        self._grants.start(term)
-        return term
-
-    def depose(self, timeout: float = 60.0) -> None:
-        """Ends the term, waits until the function has returned, and raises what it has raised. Raises TimeoutError if it still runs."""
-        if not self._grants.calls:
-            raise ValueError("it isn't elected: call elect() first")
-        self._grants.calls[self._name][0]._stop()
-        self._grants.wait(self._name, timeout, "depose")
-
-    def close(self) -> None:
-        """Ends the term, if there is one."""
-        self._grants.close()
-
-    async def depose_async(self, timeout: float = 60.0) -> None:
-        await _in_thread(lambda: self.depose(timeout))
-
-    async def close_async(self) -> None:
-        await _in_thread(self.close)
-
-
-# ---- The election of a FakeRing's leader.
-
-class _FakeRingElection:
-    """Gives the lead to the first candidate that may have it, and to the next only after a release. The ring's lock guards it."""
-
-    def __init__(self, changed: threading.Condition):
-        self.changed = changed
-        self.candidates: list[_FakeCandidate] = []
-        self.leader: _FakeCandidate | None = None
-        self.recalled = False
-        self.epoch = 0
-        self.version = 1
-
-    def decide(self) -> None:
-        if not self.leader:
-            self.leader = next((one for one in self.candidates if one.may_lead()), None)
-            if self.leader:
-                self.recalled, self.epoch, self.version = False, self.epoch + 1, self.version + 1
-        elif not self.recalled and not self.leader.may_lead():
-            self.recalled, self.version = True, self.version + 1
-        self.changed.notify_all()
-
-    def release(self, candidate: _FakeCandidate, stays: bool) -> None:
-        """A candidate that stays becomes the last choice."""
-        self.candidates.remove(candidate)
-        if stays:
-            self.candidates.append(candidate)
-        if self.leader is candidate:
-            self.leader, self.version = None, self.version + 1
-        self.decide()
-
-    def busy(self) -> list[str]:
-        """Why the lead is still moving."""
-        if not self.leader or (not self.recalled and self.leader.seen == self.version):
-            return []
-        return [f"{self.leader.id}: " + ("the leader's function is still running" if self.recalled else "its term hasn't begun")]
-
-
-class _FakeCandidate:
-    """Answers the requests of a real Leader. Its lease never ends."""
-
-    def __init__(self, election: _FakeRingElection, id: str, may_lead: Callable[[], bool]):
-        self.id = id
-        self.may_lead = may_lead
-        self.seen = 0
-        self._election = election
-        self._aborted = threading.Event()  # abort() can't take the ring's lock, because its caller has the Leader's
-        with election.changed:
-            election.candidates.append(self)
-            election.decide()
-
-    def prepare(self) -> None:
-        self._aborted.clear()
-
-    def ask(self, request: _PoolRequest, proof: object) -> _PoolAnswer:
-        election = self._election
-        with election.changed:
-            self.seen = request.fields["seen"]
-            if election.leader is self and request.fields.get("released") == {"leader": election.epoch}:
-                election.release(self, stays=True)
-            election.changed.notify_all()
-        while request.waits and election.version == self.seen and not self._aborted.wait(0.01):
-            pass
-        with election.changed:
-            granted = {"leader": election.epoch} if election.leader is self else {}
-            return _PoolAnswer(election.version, math.inf, *(({}, granted) if election.recalled else (granted, {})))
-
-    def abort(self) -> None:
-        self._aborted.set()
-
-    def delete(self, incarnation: str) -> None:
-        pass
-
-    def close(self) -> None:
-        with self._election.changed:
-            self._election.release(self, stays=False)
+                view, changes, id = client.sent, client.changes, client.self_id
+            holds = view.ranges(id)
+            gained = holds - held if view.key_hash == self.finished.key_hash else holds
+            call = _Call(self.function, Handover(client, view, gained, _incarnation=client.incarnation))
+            call.begin()
+            while not call.wait(0.1):
+                if self.stopped:
+                    call.cancel()
+            if call.cancelled:
+                return
+            error = call.failure()
+            if not error:
+                failure, delay = "", 0
+            else:
+                failure, delay = "the hand-over listener has failed: " + _describe(error), min(2, delay * 2) if self.failure else 0.1
+                if failure != self.failure:
+                    # Peers that refuse or are away are usual during a deploy, so those errors get no traceback.
+                    usual = isinstance(error, (OSError, NotOwnerError))
+                    _logger.warning("Ring %s: %s. It will be called again", client.name, failure, exc_info=None if usual else error)
+            with client.changed:
+                self.failure = failure
+                if not failure:
+                    self.finished, self._finished_changes, held = view, changes, holds
+                client.report_listener(failure)
 
 
 # ---- The requests that create, renew and remove a registration.
@@ -2460,6 +2781,9 @@ class _Confirmation(NamedTuple):
 class _Registrar(Protocol):
     """Where one process is registered: at a daemon, or in a FakeRing. Failures are raised as _RequestError."""
 
+    def keep(self, start_renewing: Callable[[_HttpRegistrar], None], end: Callable[[str], object]) -> None:
+        """Comes first. A daemon needs renewals, and answers them if the registration is lost. A FakeRing calls end() instead."""
+
     def put(self, state: str, registered_at: str, timeout: float) -> _Confirmation:
         """Sends the registration, and is answered at once."""
 
@@ -2469,7 +2793,7 @@ class _Registrar(Protocol):
     def stop_renewing(self) -> None:
         """Ends the renewal that is waiting."""
 
-    def candidate_link(self, id: str, fields: Mapping[str, Any]) -> _PoolLink:
+    def candidate_link(self, id: str, fields: Mapping[str, Any], function: _Function) -> _PoolLink:
         """For a candidate of this instance in the election of its ring's leader."""
 
 
@@ -2485,6 +2809,9 @@ class _HttpRegistrar:
         self._path = f"{_ring_path(ring)}/registrations/{urllib.parse.quote(id, safe='')}"
         self._fields = fields
         self.renewals = _Connection(daemon)
+
+    def keep(self, start_renewing: Callable[[_HttpRegistrar], None], end: Callable[[str], object]) -> None:
+        start_renewing(self)
 
     def put(self, state: str, registered_at: str, timeout: float) -> _Confirmation:
         with contextlib.closing(_Connection(self._daemon)) as connection:
@@ -2515,8 +2842,98 @@ class _HttpRegistrar:
     def stop_renewing(self) -> None:
         self.renewals.abort()
 
-    def candidate_link(self, id: str, fields: Mapping[str, Any]) -> _PoolLink:
+    def candidate_link(self, id: str, fields: Mapping[str, Any], function: _Function) -> _PoolLink:
         return _HttpPoolLink(self._daemon, "elections", self._ring, id, {**fields, "instance": self._id})
+
+
+# ---- Passes a shared registration, or a candidate without a function, on to forked children, such as the workers of a web server.
+
+class _Shared(NamedTuple):
+    """The steps of what is passed on. _Sharing decides when they are taken."""
+
+    title: str
+    is_over: Callable[[], bool]
+    serve: Callable[[bool], None]  # this process begins to serve; the argument says whether it is a fork
+    take_over: Callable[[], None]  # another child of the master serves
+    withdraw: Callable[[], None]
+    forked: Callable[[bool], None]  # this process is a new child; the argument says whether its parent may be a master
+
+
+class _Sharing:
+    """Decides which processes of a family renew a shared registration, or are a candidate without a function.
+
+    A fork doesn't tell a server's worker from a helper of multiprocessing, so use decides. A process *serves* once it has asked
+    is_mine, held or the like.
+
+    - A process that forks before it serves may be a master. Its children join the instance at once, because a worker that waits for
+      requests must keep the instance alive. When one of them serves, the master withdraws, and they take over its candidacy.
+    - The children of a process that serves are helpers. They don't join, and are no candidates.
+    - Any process that hasn't joined, or has withdrawn, joins when it begins to serve.
+    - A process that is known to be only a supervisor never serves.
+    """
+
+    def __init__(self, shared: _Shared):
+        self._shared = shared
+        self._lock = threading.RLock()  # held while this process joins or withdraws
+        self._serves = False
+        self._may_be_master = True
+        self._child_serves = mmap.mmap(-1, 1)  # memory that forks share; a descendant sets it to 1
+        self._masters: list[mmap.mmap] = []  # the same flag of each ancestor that may be a master
+        self._watching = False
+        self._process = _Process()
+        _after_forks(self._after_fork)
+        _after_forks(self._watch, in_parent=True)
+
+    def serve(self) -> None:
+        """Comes before each question of the program."""
+        if self._serves or _supervisor():
+            return
+        with self._lock:
+            if self._serves:
+                return
+            self._may_be_master = False
+            self._shared.serve(not self._process.is_current())
+            self._serves = True
+            self.release_masters()
+
+    def take_part(self, joined: bool) -> None:
+        """Comes before ready() and lead().
+
+        A master that preloads the program calls these too, and must still withdraw later. So they count as serving only where no
+        master calls them: in a forked child, on an event loop, or after a withdrawal.
+        """
+        if not self._process.is_current() or not joined or _running_loop():
+            self.serve()
+
+    def release_masters(self) -> None:
+        """Makes them withdraw. A worker also calls it when it leaves, because it may never have served."""
+        for flag in self._masters:
+            flag[0] = 1
+
+    def _watch(self) -> None:
+        if self._may_be_master and not self._watching and not self._shared.is_over():
+            self._watching = True
+            _spawn("ring-sharing", self._follow_family)
+
+    def _follow_family(self) -> None:
+        while True:
+            with self._lock:
+                if self._serves or self._shared.is_over():
+                    return
+                if self._child_serves[0]:
+                    _logger.info("The children of process %d take over %s", _Process().id, self._shared.title)
+                    self._shared.withdraw()
+                    return
+                if any(flag[0] for flag in self._masters):
+                    self._shared.take_over()
+            time.sleep(0.05)
+
+    def _after_fork(self) -> None:
+        self._lock, self._serves, self._watching = threading.RLock(), False, False
+        self._masters = [*self._masters, self._child_serves] if self._may_be_master else []
+        self._child_serves = mmap.mmap(-1, 1)
+        self._shared.forked(self._may_be_master)
+        self._watch()
 
 
 # ---- Leaves a pool, an election or a ring when the process is told to stop.
@@ -2536,7 +2953,7 @@ def _noting_signals() -> Iterator[Callable[[], bool]]:
     Ask it several times a second: a signal that another thread gets doesn't wake the main thread, which runs the handler.
     """
     handlers: dict[int, Any] = {number: signal.getsignal(number) for number in _STOP_SIGNALS if _in_main_thread()}
-    process, signalled = os.getpid(), False
+    process, signalled = _Process(), False
 
     def restore_handlers() -> None:
         for number, handler in handlers.items():
@@ -2546,7 +2963,7 @@ def _noting_signals() -> Iterator[Callable[[], bool]]:
         nonlocal signalled
         signalled = True
         restore_handlers()  # a second signal acts as usual
-        if os.getpid() != process:  # a forked child has inherited this handler
+        if not process.is_current():  # a forked child has inherited this handler
             signal.raise_signal(number)
 
     try:
@@ -2560,20 +2977,20 @@ def _noting_signals() -> Iterator[Callable[[], bool]]:
 class _SignalDelay:
     """Keeps SIGTERM and Ctrl-C from their present handlers until a function has run in a thread. Create it in the main thread."""
 
-    def __init__(self, first: Callable[[], None]):
+    def __init__(self, first: Callable[[], None], numbers: Sequence[int] = _STOP_SIGNALS):
         self._first = first
-        self._process = os.getpid()
+        self._process = _Process()
         self._passing = False  # whether signals go to the earlier handlers
         self._arrived: set[int] = set()
         self._wake: queue.SimpleQueue[int] = queue.SimpleQueue()  # unlike a lock, it is safe in a signal handler
-        self._earlier: dict[int, Any] = {number: signal.signal(number, self._on_signal) for number in _STOP_SIGNALS}
-        threading.Thread(target=self._run, name="ringdaemon-signals", daemon=True).start()
+        self._earlier: dict[int, Any] = {number: signal.signal(number, self._on_signal) for number in numbers}
+        _spawn("ringdaemon-signals", self._run)
 
     def close(self) -> None:
         """Later signals aren't delayed."""
         self._passing = True
         self._wake.put(0)
-        for number in _STOP_SIGNALS:
+        for number in self._earlier:
             if _in_main_thread() and signal.getsignal(number) == self._on_signal:
                 self._restore(number)
 
@@ -2583,7 +3000,7 @@ class _SignalDelay:
             return
         # A second Ctrl-C comes from an impatient user. A second SIGTERM doesn't: systemd and a server's master may each send one.
         impatient = number == signal.SIGINT and number in self._arrived
-        if not (self._passing or impatient or os.getpid() != self._process):
+        if not (self._passing or impatient or not self._process.is_current()):
             self._arrived.add(number)
             self._wake.put(number)
         elif callable(earlier):
@@ -2603,127 +3020,149 @@ class _SignalDelay:
             self._first()
         finally:
             self._passing = True
-            if hasattr(signal, "pthread_kill"):  # this also wakes the main thread
-                signal.pthread_kill(threading.main_thread().ident or 0, number)
+            if os.name == "posix":  # this also wakes the main thread; with gevent, that has no ID that pthread_kill knows
+                os.kill(self._process.id, number)
             else:
                 signal.raise_signal(number)
 
 
-# ---- Works on the items of a pool. An election's candidate runs the same loop.
+def _delay_fatal_sigterm(first: Callable[[], None], present: _SignalDelay | None) -> _SignalDelay | None:
+    """Delays SIGTERM if it would end the process without running its exit hooks. Returns the delay that is in place then."""
+    handler = signal.getsignal(signal.SIGTERM)
+    # uvicorn's handler stops the server, and then raises the signal again with its default action.
+    if handler != signal.SIG_DFL and not str(getattr(handler, "__module__", "")).startswith("uvicorn."):
+        return present
+    try:
+        delay = _SignalDelay(first, [signal.SIGTERM])
+    except ValueError:  # it isn't the main thread, or one of that thread's greenlets
+        return present
+    if present:
+        present.close()
+    return delay
+
+
+# ---- Exits: when the process ends, its workers and candidates leave, and their tasks get their stop time.
+
+class _Leaver(Protocol):
+    def begin_leaving(self) -> None:
+        """Tells all tasks to stop."""
+
+    def await_exit(self, began: float) -> None:
+        """Waits until it has left, or the stop time since then is over. It starts no thread, which an exit may forbid."""
+
+
+class _Exits:
+    """What runs in this process, and the hooks for the ways in which that can end in order. Any thread may use it."""
+
+    def __init__(self) -> None:
+        self._running: set[_Leaver] = set()
+        self._sigterm: _SignalDelay | None = None
+        self._hooked = False
+        atexit.register(self._leave)
+        _after_forks(self._after_fork)
+
+    def add(self, leaver: _Leaver) -> None:
+        self._running.add(leaver)
+        self._sigterm = _delay_fatal_sigterm(self._leave, self._sigterm)
+        if not self._hooked:
+            self._hooked = True
+            # The children of multiprocessing and of Celery's pool end with os._exit(), which skips atexit.
+            if _is_multiprocessing_child():
+                sys.modules["multiprocessing.util"].Finalize(None, self._leave_unless_threads_remain, exitpriority=0)
+            if "celery.signals" in sys.modules:
+                sys.modules["celery.signals"].worker_process_shutdown.connect(self._leave)
+
+    def remove(self, leaver: _Leaver) -> None:
+        self._running.discard(leaver)
+
+    def _leave(self, **_: object) -> None:
+        began, leavers = time.monotonic(), list(self._running)
+        for one in leavers:
+            one.begin_leaving()
+        for one in leavers:
+            one.await_exit(began)
+
+    def _leave_unless_threads_remain(self) -> None:
+        if all(one.daemon or one is threading.current_thread() for one in threading.enumerate()):
+            self._leave()
+
+    def _after_fork(self) -> None:
+        self._running, self._hooked = set(), False
+        if self._sigterm:
+            self._sigterm.close()
+            self._sigterm = None
+
+
+def _main_thread_has_ended() -> bool:
+    return not threading.main_thread().is_alive()
+
+
+def _ended_by_ctrl_c() -> bool:
+    return _main_thread_has_ended() and isinstance(getattr(sys, "last_value", None), KeyboardInterrupt)
+
+
+_exits = _Exits()
+
+
+# ---- Renews a worker's lease, and calls its function for each item. An election's candidate runs the same loop.
 
 _MAX_LOGGED_REFUSALS = 32  # distinct messages that a worker remembers
+_QUICK_RETURN = 10  # seconds; three such calls for an item in a row are logged, at most once in _QUICK_RETURN_PAUSE
+_QUICK_RETURN_PAUSE = 600
+_MAX_QUICK_ITEMS = 10_000  # for which those calls are counted; no pool has more
+_EXIT_PATIENCE = 2  # seconds beyond the stop time for which an exit waits
 
 
-class Worker:
-    """This process as a worker of a pool, in the background. It takes the arguments of work(); `with` and `async with` leave at the end.
+class _Stopping(NamedTuple):
+    """How a worker's items move when its work ends."""
 
-    Coroutines run on the loop in which it is created, or on the library's if there is none. If the daemon refuses the worker, as for
-    a pool that doesn't exist yet, it logs that, stops its items, and tries again every second. While wait() is called, it ends instead.
-    """
+    given_time: float | None  # the program's stop time
+    proof: str  # the mode of its _ProofConnection
+
+    @property
+    def time(self) -> float:
+        return 2.0 if self.given_time is None else self.given_time
+
+
+class _WorkerLoop:
+    """The threads of a worker in one process: one sends the requests, and one stops the items in time."""
 
     _kind = "pool"
     _verb = "work"
     _attempts = 3  # for an item whose function raises
 
-    def __init__(
-        self,
-        pool: str,
-        function: Callable[[Item], object],
-        *,
-        id: str | None = None,
-        max: int | None = None,
-        port: int | None = None,
-        address: str | None = None,
-        lease: float = 15.0,
-        stop_time: float = 2.0,
-        url: str | None = None,
-        token: str = "",
-        ca_file: str | None = None,
-        items: Iterable[str] | Mapping[str, str] | int | None = None,
-        quick_failover: bool = False,
-        _blocking: bool = False,
-    ):
-        self.id = _worker_id(id)
-        _check_name("pool", pool)
-        _check_function("function", function)
-        if max is not None:
-            _check_number("max", max, 2**31 - 1)
-        fields = {"max": max, **_worker_fields(port, address, lease, stop_time)}
-        link = _HttpPoolLink(_Daemon(url, token, ca_file), "pools", pool, self.id, fields, _new_pool(items))
-        self._set_up(pool, _Function(function, None if _blocking else _running_loop()), link, stop_time, "always" if quick_failover else "", _blocking)
-        self._start()
-
-    def _set_up(self, name: str, function: _Function, link: _PoolLink, stop_time: float, proof: str, blocking: bool) -> None:
+    def __init__(self, name: str, id: str, function: _Function, link: _PoolLink, stopping: _Stopping, blocking: bool):
+        self.id = id
         self.problem = "no daemon has answered yet"  # or why the last request has failed; otherwise empty
+        self.latest: Item | None = None  # that it has been granted
         self._name = name
         self._title = f"{self._kind} {name}"  # for messages
-        self._function = function
+        self.function = function
+        self._on_gevent = _uses_gevent()
         self._link = link
-        self._proof = _ProofConnection(proof)
-        self._process = os.getpid()
+        self._stopping = stopping
+        self._proof = _ProofConnection(stopping.proof)
+        self.process = _Process()
         self._changed = threading.Condition()  # the lock of the fields below; notified after each event
-        self._rules = _WorkerRules(os.urandom(12).hex(), stop_time, self._attempts)
-        self._calls: dict[str, tuple[Item, _Call]] = {}
+        self._rules = _WorkerRules(os.urandom(12).hex(), stopping.time, self._attempts)
+        self._calls: dict[str, _Grant[Any]] = {}
         self._request: _PoolRequest | None = None  # the one that is under way
         self._failures = 0  # of requests, in a row
         self._accepted = False  # whether a request has ever succeeded
         self._refusals: set[str] = set()  # those that were logged since the last request that succeeded
         self._waiters = int(blocking)  # callers that get a refusal as an exception
+        self._quick_returns: dict[str, int] = {}  # in a row, by item
+        self._quick_returns_logged = -math.inf
         self._fatal = ""  # why the worker can't go on
-        self._done = threading.Event()
+        self.done = threading.Event()
 
-    def _start(self) -> None:
-        threading.Thread(target=self._keep_time, name=f"{self._kind}-timer-{self._name}", daemon=True).start()
-        threading.Thread(target=self._keep_asking, name=f"{self._kind}-requests-{self._name}", daemon=True).start()
-
-    def __enter__(self) -> Worker:  # noqa: PYI034 - typing.Self needs Python 3.11
-        return self
-
-    def __exit__(self, *exception: object) -> None:
-        if os.getpid() == self._process:
-            self.leave()
-
-    async def __aenter__(self) -> Worker:  # noqa: PYI034
-        return self
-
-    async def __aexit__(self, *exception: object) -> None:
-        if os.getpid() == self._process:
-            await self.leave_async()
-
-    def leave(self) -> None:
-        """Stops all items, releases each when its call has returned, and leaves. Raises PoolError if a refusal has ended the worker.
-
-        If a call still runs 10 s after stop_time, the worker stops renewing its lease, and leave() returns.
-        If the worker's own function calls it, it doesn't wait.
-        """
-        self._begin_leaving()
-        if not self._function.is_calling():
-            self._wait("leave", None)
-
-    async def leave_async(self) -> None:
-        """Like leave(), without blocking the event loop."""
-        self._begin_leaving()
-        if not self._function.is_calling():
-            await self._wait_async(None)
-
-    def wait(self, timeout: float | None = None) -> bool:
-        """Waits until the worker has left, and returns whether it has. A refusal meanwhile ends the worker, and raises PoolError."""
-        with self._waiting():
-            return self._wait("wait", timeout)
-
-    async def wait_async(self, timeout: float | None = None) -> bool:
-        """Like wait(), without blocking the event loop."""
-        with self._waiting():
-            return await self._wait_async(timeout)
-
-    def _run_until(self, signalled: Callable[[], bool]) -> None:
-        with self:
-            while not signalled() and not self._done.wait(0.05):
-                pass
+    def start(self) -> None:
+        _exits.add(self)
+        _spawn(f"{self._kind}-timer-{self._name}", self._keep_time)
+        _spawn(f"{self._kind}-requests-{self._name}", self._keep_asking)
 
     @contextlib.contextmanager
-    def _waiting(self) -> Iterator[None]:
-        self._check_not_forked()
+    def waiting(self) -> Iterator[None]:
         with self._changed:
             self._waiters += 1
         try:
@@ -2732,44 +3171,40 @@ class Worker:
             with self._changed:
                 self._waiters -= 1
 
-    def _wait(self, method: str, timeout: float | None) -> bool:
-        for step in self._steps(timeout):
-            self._function.check_may_block(method)
-            self._done.wait(step)
-        return self._has_left()
-
-    async def _wait_async(self, timeout: float | None) -> bool:
-        for step in self._steps(timeout):
-            await asyncio.sleep(step)
-        return self._has_left()
-
-    def _steps(self, timeout: float | None) -> Iterator[float]:
-        """Short pauses, until the worker is done or the time is up."""
-        deadline = time.monotonic() + (math.inf if timeout is None else timeout)
-        while not self._done.is_set() and (left := deadline - time.monotonic()) > 0:
-            yield min(0.05, left)
-
-    def _has_left(self) -> bool:
-        done = self._done.is_set()
+    def has_left(self) -> bool:
+        done = self.done.is_set()
         if done and self._fatal:
             raise PoolError(f"{self.id} can't {self._verb} in {self._title}: {self._fatal}")
         return done
 
-    def _begin_leaving(self) -> None:
-        self._check_not_forked()
+    def begin_leaving(self) -> None:
         with self._changed:
             self._rules.leave()
             self._advance()
 
-    def _check_not_forked(self) -> None:
-        if os.getpid() != self._process:
-            raise PoolError(f"{self.id} belongs to the parent process: join {self._title} after the fork")
+    def await_exit(self, began: float) -> None:
+        if not self.done.wait(max(0.0, began + self._stopping.time + _EXIT_PATIENCE - time.monotonic())):
+            running = _some_names(list(self._calls))
+            cause = f"the work on {running} has outlasted stop_time, and is cut off" if running else "the daemon hasn't answered"
+            _logger.warning("%s exits without having left %s: %s", self.id, self._title, cause)
+
+    def set_available(self, available: bool) -> None:
+        """While it isn't available, it stays in the pool or election but gets nothing."""
+        with self._changed:
+            self._rules.set_available(available)
+            self._advance()
+
+    def is_leaving(self) -> bool:
+        return self._rules.leaving
+
+    def is_refused(self) -> bool:
+        return bool(self._refusals)
 
     def _keep_time(self) -> None:
         """Stops the items in time, however long a request takes."""
         with self._changed:
             while True:
-                if self._function.has_lost_its_loop():
+                if self.function.has_lost_its_loop():
                     self._end_without_loop()
                 self._advance()
                 if self._rules.is_over():
@@ -2781,19 +3216,22 @@ class Worker:
             self.problem = self._fatal = "its event loop is closed: use `async with`, or leave before the loop ends"
             _logger.error("%s leaves %s, because %s", self.id, self._title, self._fatal)
             self._rules.leave()
-        for _, call in list(self._calls.values()):
-            call.end_if_loop_is_closed()
+        for grant in list(self._calls.values()):
+            grant.call.end_if_loop_is_closed()
 
     def _advance(self) -> None:
         """Does what the rules say. The caller has the lock."""
+        if _uses_gevent() and not self._on_gevent:
+            self._on_gevent = True
+            _logger.error("gevent has patched the process after %s has joined %s, which can break imports and locks. Patch first", self.id, self._title)
         rules = self._rules
         incarnation = rules.incarnation
         overdue = []
         for action, name, epoch in rules.advance(_lease_clock()):
             if action == "start":
-                self._call(name, self._new_item(name, epoch))
+                self._call(name, self._new_grant(name, epoch))
             elif action == "stop":
-                self._calls[name][0]._stop()
+                self._calls[name].stop()
             else:
                 overdue.append(name)
         if overdue:
@@ -2805,30 +3243,50 @@ class Worker:
             self._link.abort()
         self._changed.notify_all()
 
-    def _new_item(self, name: str, epoch: int) -> Item:
+    def _new_grant(self, name: str, epoch: int) -> _Grant[Any]:
         rules = self._rules
-        return Item(name, epoch, lambda: rules.lease_end, rules.data.get(name, ""))
+        return _Grant(Item, self.function, name, epoch, lambda: rules.lease_end, rules.data.get(name, ""))
 
     def _warn_overdue(self, name: str) -> None:
         _logger.warning("In %s, the work on %s has outlasted stop_time, which delays its move. Check held() more often", self._title, name)
 
-    def _call(self, name: str, item: Item) -> None:
-        call = item._call = _Call(self._function, item)
-        self._calls[name] = item, call
-        call.ended.add_done_callback(lambda _: self._note_end(name, item, call.failure()))
-        call.start(f"{self._kind}-{self._name}-{_masked(name)}")
+    def _call(self, name: str, grant: _Grant[Any]) -> None:
+        self._calls[name], self.latest = grant, grant.item
+        grant.call.ended.add_done_callback(lambda _: self._note_end(name, grant, grant.call.failure()))
+        grant.call.start(f"{self._kind}-{self._name}-{_masked(name)}")
 
-    def _note_end(self, name: str, item: Item, error: BaseException | None) -> None:
-        if os.getpid() != self._process:
+    def _note_end(self, name: str, grant: _Grant[Any], error: BaseException | None) -> None:
+        if not self.process.is_current():
             return
         if error:
             self._log_failure(_masked(name), error)
-        item._stop()
+        lingers = grant.call.loop is not None and grant.call.cancelled and self._stopping.given_time is not None
+        quick = not error and grant.item.held() and _lease_clock() - grant.began < _QUICK_RETURN
+        grant.stop()
         with self._changed:
-            if name in self._calls and self._calls[name][0] is item:  # otherwise it has outlasted a candidate that was started again
-                del self._calls[name]
-                self._rules.returned(name, _describe(error) if error else "", _lease_clock())
-                self._changed.notify_all()
+            del self._calls[name]
+            self._rules.returned(name, _describe(error) if error else "", _lease_clock(), lingers)
+            self._count_return(name, quick)
+            self._changed.notify_all()
+
+    def _count_return(self, name: str, quick: bool) -> None:
+        count = self._quick_returns.pop(name, 0) + 1
+        if not quick:
+            return
+        if len(self._quick_returns) >= _MAX_QUICK_ITEMS:
+            self._quick_returns.clear()
+        self._quick_returns[name] = count
+        if count >= 3 and _lease_clock() >= self._quick_returns_logged + _QUICK_RETURN_PAUSE:
+            self._quick_returns_logged = _lease_clock()
+            self._warn_returning(_masked(name))
+
+    def _warn_returning(self, name: str) -> None:
+        _logger.warning(
+            "In %s, the function keeps returning at once for %s. That releases the item, so what it has started runs in several processes. "
+            "It must work or wait while item.held(), and stop what it has started before it returns",
+            self._title,
+            name,
+        )
 
     def _log_failure(self, name: str, error: BaseException) -> None:
         trace = "".join(traceback.format_exception(type(error), error, error.__traceback__))
@@ -2854,7 +3312,8 @@ class Worker:
                 _logger.warning("%s couldn't leave %s, so its work moves when its lease ends: %s", self.id, self._title, error)
         finally:
             self._link.close()
-            self._done.set()
+            _exits.remove(self)
+            self.done.set()
 
     def _next_request(self) -> _PoolRequest | None:
         """Waits until a request is due. Returns None once the worker is over."""
@@ -2919,10 +3378,293 @@ def _some_names(items: list[str]) -> str:
     return ", ".join(map(_masked, items[:5])) + (f" and {len(items) - 5} more" if len(items) > 5 else "")
 
 
-def _worker_id(given: str | None) -> str:
-    id = f"{socket.gethostname()}-{os.getpid()}" if given is None else given
-    _check_name("id", id)
-    return id
+# ---- Decides in which processes of a family a worker or candidate runs.
+
+class _Participant:
+    """A program's worker or candidate. Each process in which it runs has a loop of its own, with its own ID and lease.
+
+    - A function runs in the process that has given it. A forked child is *barred*: it doesn't join, and learns why when it asks.
+    - With gevent, a child joins anew as soon as its greenlets run, because those of a parent that only supervises may never run.
+      The children of multiprocessing and of the function itself are helpers, and are barred.
+    - A candidate without a function runs where the program asks it, and that of a shared registration where that serves. See _Sharing.
+    - The candidate of any other registration stays in its process.
+    - A process that is known to be only a supervisor doesn't join.
+    """
+
+    def __init__(self, title: str, new_id: Callable[[], str], new_loop: Callable[[str], _WorkerLoop], has_function: bool):
+        self.id = new_id()  # in the latest process that has joined
+        self._title = title
+        self._new_id = new_id
+        self._new_loop = new_loop
+        self._has_function = has_function
+        self._latest: _WorkerLoop | None = None  # may be that of an ancestor; None after a withdrawal
+        self._available = True
+        self._leaving = False
+        self._stays = False  # whether all children are barred
+        self._before_asking: Callable[[], None] | None = None  # set if a _Sharing decides where it runs
+        self._barred = False
+        self._explained = False  # whether this process has logged that it is barred
+        self._absence = "this process hasn't joined yet"
+        _after_forks(self._after_fork)
+
+    def start_alone(self) -> None:
+        """For one that belongs to no registration."""
+        if not self._has_function:
+            steps = _Shared(self._title, self.is_leaving, lambda _: self.join(), lambda: None, self.withdraw, self.bar_helper)
+            self._before_asking = _Sharing(steps).serve
+        self.join()
+
+    def start_for_instance(self, serve: Callable[[], None] | None) -> None:
+        """For a registration's candidate. serve is that of the registration's _Sharing, if it has one."""
+        self._before_asking, self._stays = serve, not serve
+        if self._stays and _supervisor():
+            raise PoolError(f"this process is {_supervisor()}, and can't lead {self._title}: call register() in its children, or with shared=True")
+        self.join()
+
+    @property
+    def loop(self) -> _WorkerLoop | None:
+        """That of this process."""
+        latest = self._latest
+        return latest if latest and latest.process.is_current() else None
+
+    @property
+    def problem(self) -> str:
+        loop = self.loop
+        return loop.problem if loop else self._refusal() if self._barred else self._absence
+
+    def join(self) -> None:
+        """Starts a loop in this process, unless there is one or it must have none."""
+        if self.loop or self._barred or self.is_leaving():
+            return
+        supervisor = _supervisor()
+        if supervisor:
+            self._absence = f"this process is {supervisor}, so only its children join {self._title}"
+            _logger.info("Process %d is %s, so only its children join %s", _Process().id, supervisor, self._title)
+            return
+        self.id = self._new_id()
+        loop = self._latest = self._new_loop(self.id)
+        loop.set_available(self._available)
+        loop.start()
+        if self._leaving:  # another thread has just begun to leave, and may have missed this loop
+            loop.begin_leaving()
+
+    def ask(self) -> _WorkerLoop | None:
+        """Returns the loop for a program's question. Asking may make this process join."""
+        if self._before_asking:
+            self._before_asking()
+        if self._barred and not self._explained:
+            self._explained = True
+            _logger.warning("Process %d never leads: %s", _Process().id, self._refusal())
+        return self.loop
+
+    def withdraw(self) -> None:
+        """Leaves until the next join(). Waits for that, because the next loop has the same ID."""
+        loop = self.loop
+        self._leaving = self.is_leaving()
+        self._latest, self._absence = None, f"the children of this process have taken over in {self._title}"
+        if loop:
+            loop.begin_leaving()
+            loop.done.wait()
+
+    def bar_helper(self, of_master: bool) -> None:
+        """Comes after each fork, if a _Sharing decides."""
+        self._barred |= not of_master
+
+    def set_available(self, available: bool) -> None:
+        self._available = available
+        loop = self.loop
+        if loop:
+            loop.set_available(available)
+
+    def is_leaving(self) -> bool:
+        latest = self._latest
+        return self._leaving or (latest is not None and latest.is_leaving())
+
+    def is_calling(self) -> bool:
+        """Whether the current thread or task works for the program's function."""
+        latest = self._latest
+        return latest is not None and latest.function.is_calling()
+
+    def is_barred(self) -> bool:
+        return self._barred
+
+    def check_not_barred(self) -> None:
+        if self._barred:
+            raise PoolError(self._refusal())
+
+    def check_may_block(self, method: str) -> None:
+        loop = self.loop
+        if loop and not loop.done.is_set():
+            loop.function.check_may_block(method)
+
+    def begin_leaving(self) -> None:
+        self._leaving = True
+        loop = self.loop
+        if loop:
+            loop.begin_leaving()
+
+    @contextlib.contextmanager
+    def taking_refusals(self) -> Iterator[None]:
+        """Meanwhile a refusal ends the loop, so that wait() raises it."""
+        self.check_not_barred()
+        loop = self.loop or self.ask()
+        with loop.waiting() if loop else contextlib.nullcontext():
+            yield
+
+    def wait(self, method: str, timeout: float | None) -> bool:
+        """Returns whether it has left. Raises PoolError if a refusal has ended it."""
+        for step in self._steps(timeout):
+            self.check_may_block(method)
+            loop = self.loop
+            if loop:
+                loop.done.wait(step)
+            else:
+                time.sleep(step)
+        return self._has_left()
+
+    async def wait_async(self, timeout: float | None) -> bool:
+        for step in self._steps(timeout):
+            await asyncio.sleep(step)
+        return self._has_left()
+
+    def _steps(self, timeout: float | None) -> Iterator[float]:
+        """Short pauses, until it has left or the time is up."""
+        deadline = time.monotonic() + (math.inf if timeout is None else timeout)
+        while not self._has_left() and (left := deadline - time.monotonic()) > 0:
+            yield min(0.05, left)
+
+    def _has_left(self) -> bool:
+        loop = self.loop
+        return loop.has_left() if loop else self.is_leaving()
+
+    def _refusal(self) -> str:
+        return f"{self.id} belongs to the parent process: join {self._title} after the fork"
+
+    def _after_fork(self) -> None:
+        self._explained, self._absence = False, "this process hasn't joined yet"
+        joins = self._has_function and _uses_gevent() and not self.is_calling()
+        self._barred |= self._stays or not (joins or self._before_asking)
+        if joins and not self._barred:
+            _spawn("ringdaemon-join", self._join_unless_helper)
+
+    def _join_unless_helper(self) -> None:
+        self._barred |= _is_multiprocessing_child()  # which isn't known yet during the fork
+        self.join()
+
+
+# ---- Works on the items of a pool.
+
+class Worker:
+    """This process as a worker of a pool, in the background. It takes the arguments of work(); `with` and `async with` leave at the end.
+
+    Coroutines run on the loop in which it is created, or on the library's if there is none. If the daemon refuses the worker, as for
+    a pool that doesn't exist yet, it logs that, stops its items, and tries again every second. While wait() is called, it ends instead.
+
+    It leaves when the process exits. docs/python-web.md says what happens after a fork.
+    """
+
+    def __init__(
+        self,
+        pool: str,
+        function: Callable[[Item], object],
+        *,
+        id: str | None = None,
+        max: int | None = None,
+        port: int | None = None,
+        address: str | None = None,
+        lease: float = 15.0,
+        stop_time: float | None = None,
+        url: str | None = None,
+        token: str = "",
+        ca_file: str | None = None,
+        items: Iterable[str] | Mapping[str, str] | int | None = None,
+        quick_failover: bool = False,
+        _blocking: bool = False,
+    ):
+        new_id = _worker_ids(id)
+        _check_name("pool", pool)
+        _check_function("function", function)
+        if max is not None:
+            _check_number("max", max, 2**31 - 1)
+        stopping = _Stopping(stop_time, "always" if quick_failover else "")
+        fields = {"max": max, **_worker_fields(port, address, lease, stopping.time)}
+        daemon, new_pool = _Daemon(url, token, ca_file), _new_pool(items)
+
+        def new_loop(id: str) -> _WorkerLoop:
+            link = _HttpPoolLink(daemon, "pools", pool, id, fields, new_pool)
+            return _WorkerLoop(pool, id, _Function(function, None if _blocking else _running_loop()), link, stopping, _blocking)
+
+        self._participant = _Participant(f"pool {pool}", new_id, new_loop, has_function=True)
+        self._participant.start_alone()
+
+    @property
+    def id(self) -> str:
+        return self._participant.id
+
+    @property
+    def problem(self) -> str:
+        """Why the last request has failed, or why this process takes no part; otherwise empty."""
+        return self._participant.problem
+
+    def __enter__(self) -> Worker:  # noqa: PYI034 - typing.Self needs Python 3.11
+        return self
+
+    def __exit__(self, *exception: object) -> None:
+        if not self._participant.is_barred():
+            self.leave()
+
+    async def __aenter__(self) -> Worker:  # noqa: PYI034
+        return self
+
+    async def __aexit__(self, *exception: object) -> None:
+        if not self._participant.is_barred():
+            await self.leave_async()
+
+    def leave(self) -> None:
+        """Stops all items, releases each when its call has returned, and leaves. Raises PoolError if a refusal has ended the worker.
+
+        If a call still runs 10 s after stop_time, the worker stops renewing its lease, and leave() returns.
+        If the worker's own function calls it, it doesn't wait.
+        """
+        self._participant.check_not_barred()
+        self._participant.begin_leaving()
+        if not self._participant.is_calling():
+            self._participant.wait("leave", None)
+
+    async def leave_async(self) -> None:
+        """Like leave(), without blocking the event loop."""
+        self._participant.check_not_barred()
+        self._participant.begin_leaving()
+        if not self._participant.is_calling():
+            await self._participant.wait_async(None)
+
+    def wait(self, timeout: float | None = None) -> bool:
+        """Waits until the worker has left, and returns whether it has. A refusal meanwhile ends the worker, and raises PoolError."""
+        with self._participant.taking_refusals():
+            return self._participant.wait("wait", timeout)
+
+    async def wait_async(self, timeout: float | None = None) -> bool:
+        """Like wait(), without blocking the event loop."""
+        with self._participant.taking_refusals():
+            return await self._participant.wait_async(timeout)
+
+
+def _run_until_stopped(start: Callable[[], Worker]) -> None:
+    with _noting_signals() as signalled, start() as worker, contextlib.suppress(PoolError):  # leave() raises it again
+        warned = False
+        while not signalled() and not _ended_by_ctrl_c() and not worker.wait(0.05):
+            if _main_thread_has_ended() and not _ended_by_ctrl_c() and not warned and not threading.current_thread().daemon:
+                warned = True
+                _logger.warning("The main thread has ended, and %s keeps the process alive. To end with the program, use Leader or Worker", worker.id)
+
+
+def _worker_ids(given: str | None) -> Callable[[], str]:
+    """Returns a function that gives the current process's ID. A fork can't have the same as its parent."""
+    if given is None:
+        return lambda: f"{socket.gethostname()}-{_Process().id}"
+    _check_name("id", given)
+    first = _Process()
+    return lambda: given if first.is_current() else f"{given[:100]}-{_Process().id}"
 
 
 def _worker_fields(port: int | None, address: str | None, lease: float, stop_time: float) -> dict[str, Any]:
@@ -2954,7 +3696,7 @@ def work(
     port: int | None = None,
     address: str | None = None,
     lease: float = 15.0,
-    stop_time: float = 2.0,
+    stop_time: float | None = None,
     url: str | None = None,
     token: str = "",
     ca_file: str | None = None,
@@ -2972,15 +3714,16 @@ def work(
     max            the most items that it takes; by default any number
     port, address  where other processes reach this one; see find_worker
     lease          the seconds for which the work goes on without an answer of the leader
-    stop_time      the seconds that the function may take to return once held() is false; after that the item is stuck
+    stop_time      the seconds that the function may take to return once held() is false, by default 2; after that the item is stuck.
+                   If it is given, a cancelled task keeps its item for that time, because it may have left a thread behind
     quick_failover  the items move at once when this process and its forks have died; the work must not run in a subprocess
     url, token, ca_file  of this host's daemon; by default they are found as the commands find them
 
     It keeps trying while the daemon is away, and raises PoolError if the daemon refuses the worker.
     """
     _check_may_run_blocking(function, "Worker")
-    with _noting_signals() as signalled:
-        Worker(
+    _run_until_stopped(
+        lambda: Worker(
             pool,
             function,
             id=id,
@@ -2995,7 +3738,8 @@ def work(
             ca_file=ca_file,
             items=items,
             _blocking=True,
-        )._run_until(signalled)
+        )
+    )
 
 
 # ---- Elects one process as the leader, and finds it. An election is a pool with one item.
@@ -3006,10 +3750,6 @@ class Leader(Worker):
     Without a function, ask held() before each step of the leader's work. The process then keeps the lead for stop_time after
     held() has turned false, so that the last step can end.
     """
-
-    _kind = "election"
-    _verb = "take part"
-    _attempts = 1
 
     def __init__(
         self,
@@ -3026,26 +3766,18 @@ class Leader(Worker):
         token: str = "",
         ca_file: str | None = None,
         _blocking: bool = False,
+        _participant: _Participant | None = None,
     ):
+        if _participant:  # of a registration
+            self._participant = _participant
+            return
         _check_name("election", election)
-        id = _worker_id(id)
-        stop_time, proof = _stop_time_and_proof(stop_time, quick_failover)
-        link = _HttpPoolLink(_Daemon(url, token, ca_file), "elections", election, id, _worker_fields(port, address, lease, stop_time))
-        self._set_up_candidate(election, function, id, link, stop_time, proof, _blocking)
-        self._start()
-
-    def _set_up_candidate(
-        self, election: str, function: Callable[[Term], object] | None, id: str, link: _PoolLink, stop_time: float, proof: str, blocking: bool
-    ) -> None:
-        if function is not None:
-            _check_function("function", function)
-        self.id = id
-        self._has_function = function is not None
-        self._stop_time = stop_time
-        self._term: Term | None = None  # the latest
-        self._before_asking: Callable[[], None] | None = None  # set for the candidate of a shared registration
-        called = _Function(self._keep_lead if function is None else function, None if blocking else _running_loop())
-        self._set_up(election, called, link, stop_time, proof, blocking)
+        new_id = _worker_ids(id)
+        stopping = _candidate_stopping(stop_time, quick_failover)
+        daemon, fields = _Daemon(url, token, ca_file), _worker_fields(port, address, lease, stopping.time)
+        _check_listener("function", function)
+        self._participant = _candidate(election, function, new_id, lambda id, _: _HttpPoolLink(daemon, "elections", election, id, fields), stopping, _blocking)
+        self._participant.start_alone()
 
     def __enter__(self) -> Leader:  # noqa: PYI034 - typing.Self needs Python 3.11
         return self
@@ -3055,41 +3787,68 @@ class Leader(Worker):
 
     def held(self) -> bool:
         """Whether this process leads now."""
-        if self._before_asking:
-            self._before_asking()
-        term = self._term
-        return term is not None and term.held()
+        loop = self._participant.ask()
+        return loop is not None and loop.latest is not None and loop.latest.held()
 
     @property
     def epoch(self) -> int:
         """That of this candidate's latest term, or 0 before its first. Give it to your storage, so that it can refuse a former leader."""
-        return self._term.epoch if self._term else 0
+        loop = self._participant.loop
+        return loop.latest.epoch if loop and loop.latest else 0
 
-    def _keep_lead(self, term: Term) -> None:
+
+class _CandidateLoop(_WorkerLoop):
+    _kind = "election"
+    _verb = "take part"
+    _attempts = 1
+
+    def _new_grant(self, name: str, epoch: int) -> _Grant[Any]:
+        rules = self._rules
+        return _Grant(Term, self.function, self._name, epoch, lambda: rules.lease_end)
+
+    def _warn_returning(self, name: str) -> None:
+        _logger.warning(
+            "In %s, the function keeps returning at once. That ends its term, so what it has started runs in several processes. "
+            "It must work or wait while term.held(), and stop what it has started before it returns",
+            self._title,
+        )
+
+    def _warn_overdue(self, name: str) -> None:
+        if not isinstance(self.function.function, _KeepLead):
+            _logger.warning("In %s, the function has outlasted stop_time, which delays the next leader. Check held() more often", self._title)
+
+
+class _KeepLead:
+    """The function of a candidate that has none."""
+
+    def __init__(self, stop_time: float):
+        self._stop_time = stop_time
+
+    def __call__(self, term: Term) -> None:
         while term.wait(math.inf):
             pass
         time.sleep(self._stop_time)
 
-    def _new_item(self, name: str, epoch: int) -> Item:
-        rules = self._rules
-        self._term = Term(self._name, epoch, lambda: rules.lease_end)
-        return self._term
 
-    def _warn_overdue(self, name: str) -> None:
-        if self._has_function:
-            _logger.warning("In %s, the function has outlasted stop_time, which delays the next leader. Check held() more often", self._title)
+def _candidate(
+    election: str,
+    function: Callable[[Term], object] | None,
+    new_id: Callable[[], str],
+    new_link: Callable[[str, _Function], _PoolLink],
+    stopping: _Stopping,
+    blocking: bool,
+) -> _Participant:
+    def new_loop(id: str) -> _WorkerLoop:
+        called = _Function(_KeepLead(stopping.time) if function is None else function, None if blocking else _running_loop())
+        return _CandidateLoop(election, id, called, new_link(id, called), stopping, blocking)
 
-    def _set_available(self, available: bool) -> None:
-        """While it isn't available, it stays in the election but doesn't get the lead."""
-        with self._changed:
-            self._rules.set_available(available)
-            self._advance()
+    return _Participant(f"election {election}", new_id, new_loop, has_function=function is not None)
 
 
-def _stop_time_and_proof(stop_time: float | None, quick_failover: bool | None) -> tuple[float, str]:
+def _candidate_stopping(stop_time: float | None, quick_failover: bool | None) -> _Stopping:
     """Fills in a candidate's defaults. A given stop time suggests work that goes on outside this process."""
     by_default = "configured" if quick_failover is None and stop_time is None else ""
-    return 2.0 if stop_time is None else stop_time, "always" if quick_failover else by_default
+    return _Stopping(stop_time, "always" if quick_failover else by_default)
 
 
 def lead(
@@ -3116,8 +3875,8 @@ def lead(
     """
     _check_function("function", function)
     _check_may_run_blocking(function, "Leader")
-    with _noting_signals() as signalled:
-        Leader(
+    _run_until_stopped(
+        lambda: Leader(
             election,
             function,
             id=id,
@@ -3130,7 +3889,8 @@ def lead(
             token=token,
             ca_file=ca_file,
             _blocking=True,
-        )._run_until(signalled)
+        )
+    )
 
 
 class Elected(NamedTuple):
@@ -3157,6 +3917,101 @@ def find_leader(election: str, *, url: str | None = None, token: str = "", ca_fi
         raise PoolError(f"can't find the leader of election {election}: {_explained(error, 'elections')}") from None
 
 
+# ---- Looks up the owners of keys in the latest view of a ring.
+
+class RingClient:
+    """Follows a ring in a thread of its own. While daemons restart or can't be reached, lookups continue with the last usable view.
+
+    In a forked child it follows the ring again, but on_handover runs only in the parent.
+    """
+
+    def __init__(
+        self,
+        ring: str = "default",
+        urls: Sequence[str] = (),
+        token: str = "",
+        ca_file: str | None = None,
+        on_change: Callable[[Ring, Ring], object] | None = None,
+        on_handover: Callable[[Handover], object] | None = None,
+        *,
+        _follower: _Follower | None = None,
+    ):
+        """The first of urls is the daemon of this host; others are used while it can't be reached.
+
+        Without urls, token or ca_file it finds them as the commands do. on_change gets the view before and after each change, and
+        delays the next one. on_handover has a thread of its own, and works for the instance of this host's daemon.
+        If they are async, they run on the loop in which the client is created, or on the library's if there is none.
+        """
+        if _follower:  # of a registration or a FakeRing
+            self._follower = _follower
+            return
+        _check_listener("on_handover", on_handover)
+        daemons = [_Daemon(url, token, ca_file) for url in ([urls] if isinstance(urls, str) else urls or [""])]
+        self._follower = _Follower(ring, daemons, threading.Condition(), on_change)
+        if on_handover:
+            _Listener(self._follower, _Function(on_handover, _running_loop()), 0).start()
+        self._follower.start()
+
+    @property
+    def ring(self) -> Ring:
+        """The view that lookups use."""
+        return self._follower.ring
+
+    @property
+    def self_id(self) -> str:
+        """The instance of the first daemon, so of this host; or that of the registration."""
+        return self._follower.self_id
+
+    @property
+    def leader(self) -> tuple[str, int] | None:
+        """The leader's ID and epoch."""
+        return self._follower.leader
+
+    @property
+    def problem(self) -> str:
+        """Why there is no view, lookups use an older one, or the listener fails; otherwise empty."""
+        return self._follower.problem
+
+    def wait(self, seconds: float) -> None:
+        """Waits until an instance serves, so that lookups work. Raises TimeoutError only if no view has arrived in that time."""
+        self._follower.wait(seconds)
+
+    async def wait_async(self, seconds: float) -> None:
+        """Like wait(), without blocking the event loop."""
+        await _in_thread(lambda: self.wait(seconds))
+
+    def owner(self, key: str | bytes) -> Instance:
+        """The instance that handles the key now."""
+        return self._follower.ring.owner(key)
+
+    def owners(self, key: str | bytes, operation: str = "live", *, count: int | None = None) -> Owners:
+        """The instances that handle the key now, or those to ask for another operation. count is as in Ring.owners.
+
+        Unlike a lookup in self.ring, this one uses an older view if the key has no quorum while daemons restart.
+        """
+        return self._follower.owners(key, operation, count)
+
+    def holders(self, key: str | bytes) -> tuple[Instance, ...]:
+        """The instances that store the key, by the daemon's latest view. Write to all of them. May be empty."""
+        return self._follower.holders(key)
+
+    def is_mine(self, key: str | bytes) -> bool:
+        """Whether the own instance handles the key. False once the daemon has been silent for its restart_grace and 10 s."""
+        return self._follower.is_mine(key)
+
+    def holds(self, key: str | bytes) -> bool:
+        """Whether the own instance is among the holders of the key. Turns false like is_mine."""
+        return self._follower.holds(key)
+
+    def age(self) -> float:
+        """How many seconds ago the daemon confirmed the view; at most 10 while there is no problem."""
+        return self._follower.age()
+
+    def close(self) -> None:
+        """Stops following. Lookups continue with the last view, but is_mine and holds are false."""
+        self._follower.close()
+
+
 # ---- Takes a call to the owner or the holders of a key, and repeats it while the ring changes.
 
 _ROUTE_PAUSE = 0.1  # seconds before the next attempt, unless a newer view arrives
@@ -3165,18 +4020,25 @@ _NOT_CONNECTED = {"ConnectError", "ConnectTimeout", "PoolTimeout", "NewConnectio
 _BROKEN_CONNECTION = {"TransportError", "ProtocolError", "ReadTimeoutError", "ClientConnectionError", "ClientPayloadError"}
 
 
+class _Caller(NamedTuple):
+    """What a route needs of its registration."""
+
+    client: _Follower
+    problem: Callable[[], str]
+    stands_for: Callable[[Instance], bool]  # whether calls for that instance belong in this process
+
+
 class _Route:
     """One call of route() or route_all(). The rules are a coroutine; without a running loop, it blocks and never suspends."""
 
     def __init__(
-        self, me: Registration, key: str | bytes, local: Callable[[], object], remote: Callable[[Instance], object], timeout: float, idempotent: bool
+        self, me: _Caller, key: str | bytes, local: Callable[[], object], remote: Callable[[Instance], object], timeout: float, idempotent: bool
     ):
         _check_function("local", local)
         _check_function("remote", remote)
         _check_seconds("timeout", timeout)
-        me.ring._is_current()  # fails in a forked child, unless the registration is shared
         self._me = me
-        self._client = me.ring
+        self._client = me.client
         self._key = key
         self._local = local
         self._remote = remote
@@ -3200,7 +4062,7 @@ class _Route:
         client = self._client
         deadline = time.monotonic() + self._timeout
         while True:
-            view = client._sent
+            view = client.sent
             for instance in self._targets(to_all):
                 if not self._has_accepted(instance):
                     await self._try(instance, client.holds if to_all else client.is_mine)
@@ -3212,11 +4074,11 @@ class _Route:
             if time.monotonic() >= deadline:
                 cause = _describe(self._last_error) if self._last_error else "its holders keep changing"
                 raise TimeoutError(
-                    f"can't route {self._key!r} in ring {client._name} within {self._timeout:g} s; last instance: {self._last_instance}; cause: {cause}"
+                    f"can't route {self._key!r} in ring {client.name} within {self._timeout:g} s; last instance: {self._last_instance}; cause: {cause}"
                 ) from self._last_error
             pause_end = min(deadline, time.monotonic() + _ROUTE_PAUSE)
             await self._sleep(0)  # lets other tasks run, however fast the views change
-            while client._sent is view and time.monotonic() < pause_end:
+            while client.sent is view and time.monotonic() < pause_end:
                 await self._sleep(0.01)
 
     def _has_accepted(self, instance: Instance) -> bool:
@@ -3225,22 +4087,22 @@ class _Route:
     def _targets(self, to_all: bool) -> tuple[Instance, ...]:
         client = self._client
         # After leave() the view no longer changes, but requests that were under way still need an answer.
-        view = client._sent._without(client.self_id) if client._closed else client._sent
+        view = client.sent.without(client.self_id) if client.closed else client.sent
         try:
             instances = view.holders(self._key) if to_all else (view.owner(self._key),)
             if not instances:
                 raise NoOwnersError("no instance holds the key")
         except NoOwnersError as error:
-            self._last_error = NoOwnersError("; ".join(filter(None, [str(error), self._me.problem])))
+            self._last_error = NoOwnersError("; ".join(filter(None, [str(error), self._me.problem()])))
             return ()
         return instances
 
     async def _try(self, instance: Instance, is_here: Callable[[str | bytes], bool]) -> None:
         """Notes the result, or a failure after which the call may be repeated. Raises any other failure."""
-        remote = not self._me._stands_for(instance)
+        remote = not self._me.stands_for(instance)
         try:
             if not remote and not is_here(self._key):
-                raise NotOwnerError(self._me.problem or "this process doesn't have the key at present")
+                raise NotOwnerError(self._me.problem() or "this process doesn't have the key at present")
             result = await (self._call(self._remote, instance) if remote else self._call(self._local))
             self._accepted[instance.id, instance.incarnation] = result
         except Exception as error:
@@ -3291,111 +4153,9 @@ def _is_io_error(error: BaseException) -> bool:
     return isinstance(error, (OSError, EOFError, http.client.HTTPException, asyncio.TimeoutError)) or _has_class(error, _BROKEN_CONNECTION)
 
 
-# ---- Passes a shared registration on to forked children, such as the workers of a web server.
-
-_JOIN_PATIENCE = 2.0  # seconds for which a process's first question waits for the daemon
-
-
-class _Sharing:
-    """Decides which processes of a family renew a shared registration.
-
-    A fork doesn't tell a server's worker from a helper of multiprocessing, so use decides. A process *serves* once it has asked
-    is_mine or the like.
-
-    - A process that forks before it serves may be a master. Its children join the instance at once, because a worker that waits for
-      requests must keep the instance alive. When one of them serves, the master withdraws, and they take over its candidacy.
-    - The children of a process that serves are helpers. They don't join, and are no candidates.
-    - Any process that hasn't joined, or has withdrawn, joins when it begins to serve.
-    """
-
-    def __init__(self, me: Registration, new_registrar: Callable[[], _HttpRegistrar]):
-        self._me = me
-        self._new_registrar = new_registrar
-        self._lock = threading.RLock()  # held while this process joins or withdraws
-        self._serves = False
-        self._may_be_master = True
-        self._child_serves = mmap.mmap(-1, 1)  # memory that forks share; a descendant sets it to 1
-        self._masters: list[mmap.mmap] = []  # the same flag of each ancestor that may be a master
-        self._watching = False
-        self._process = os.getpid()
-        _sharings.add(self)
-
-    def serve(self) -> None:
-        """Comes before each question about keys."""
-        if self._serves:
-            return
-        with self._lock:
-            if self._serves:
-                return
-            self._may_be_master = False
-            newcomer = os.getpid() != self._process
-            if not self._me._joined:
-                self._me._join(self._new_registrar())
-                newcomer = True
-            if newcomer and not _running_loop():
-                self._me._await_confirmation(_JOIN_PATIENCE)
-            self._serves = True
-            self.release_masters()
-            self._me._resume_candidacy()
-
-    def take_part(self) -> None:
-        """Comes before ready() and lead(). A master calls these too, so they only count as serving after a fork or on an event loop."""
-        if os.getpid() != self._process or not self._me._joined or _running_loop():
-            self.serve()
-
-    def release_masters(self) -> None:
-        """Makes them withdraw. A worker also calls it when it leaves, because it may never have served."""
-        for flag in self._masters:
-            flag[0] = 1
-
-    def _watch(self) -> None:
-        if self._may_be_master and not self._watching and not self._me._ended:
-            self._watching = True
-            threading.Thread(target=self._follow_family, name="ring-sharing-" + self._me.ring._name, daemon=True).start()
-
-    def _follow_family(self) -> None:
-        me = self._me
-        while True:
-            with self._lock:
-                if self._serves or me._ended or me._leaver:
-                    return
-                if self._child_serves[0]:
-                    _logger.info("The children of process %d now keep %s in ring %s", os.getpid(), me.id, me.ring._name)
-                    me._withdraw()
-                    return
-                if any(flag[0] for flag in self._masters):
-                    me._resume_candidacy()
-            time.sleep(0.05)
-
-    def _after_fork(self) -> None:
-        self._lock, self._serves, self._watching = threading.RLock(), False, False
-        self._masters = [*self._masters, self._child_serves] if self._may_be_master else []
-        self._child_serves = mmap.mmap(-1, 1)
-        self._me._after_fork(keeps_candidacy=self._may_be_master)
-        if self._may_be_master:
-            self._me._join(self._new_registrar())
-            self._watch()
-
-
-_sharings: weakref.WeakSet[_Sharing] = weakref.WeakSet()
-
-
-def _watch_children() -> None:
-    for sharing in list(_sharings):
-        sharing._watch()
-
-
-def _share_with_child() -> None:
-    for sharing in list(_sharings):
-        sharing._after_fork()
-
-
-if hasattr(os, "register_at_fork"):  # after the hook of the clients, which replaces their locks
-    os.register_at_fork(after_in_parent=_watch_children, after_in_child=_share_with_child)
-
-
 # ---- Makes this process an instance of a ring, until it leaves.
 
+_JOIN_PATIENCE = 2.0  # seconds for which a process's first question waits for the daemon
 _UNCONFIRMED = _Confirmation("JOINING", "", -math.inf, -math.inf)
 
 
@@ -3411,69 +4171,91 @@ class Registration:
     In a forked child, lookups work, but the other methods raise RegistrationError, unless the registration is shared.
     """
 
-    def __init__(self, client: RingClient, id: str, incarnation: str, registrar: _Registrar, first: _Confirmation, ttl: float):
+    def __init__(
+        self,
+        client: _Follower,
+        id: str,
+        incarnation: str,
+        registrar: _Registrar,
+        first: _Confirmation,
+        ttl: float,
+        _listener: _Listener | None = None,
+        _new_registrar: Callable[[], _HttpRegistrar] | None = None,
+        _serves: bool = False,
+    ):
+        """Starts the client, the listener and the renewals. A shared registration gets a _new_registrar for each process that joins."""
         self.id = id
         self.incarnation = incarnation
-        self.ring = client  # for lookups; its lock guards the fields below
+        self.ring = RingClient(_follower=client)  # for lookups
+        self._client = client  # its lock guards the fields below
+        self._listener = _listener
+        self._process = _Process()
         self._registrar = registrar
         self._ttl = ttl
         self._state = "JOINING"  # what renewals say
         self._confirmation = first  # the answer to the request that was sent last
+        self._valid_until = first.valid_until
         self._failure = ""  # of the last request
         self._ended = ""  # why it isn't renewed any more
         self._was_ready = False
         self._leaver: threading.Thread | None = None  # the thread that has called leave() first
         self._has_left = False
-        self._renewer: threading.Thread | None = None
-        self._sharing: _Sharing | None = None
+        self._renewer: _Thread | None = None
+        self._sharing = self._share(_new_registrar) if _new_registrar else None
         self._joined = True  # false while a shared registration is left to other processes
-        self._candidate: Leader | None = None  # of this process
-        self._start_candidate: Callable[[], None] | None = None  # set while that candidate is to be started, here or after a fork
-        client.self_id, client._incarnation, client._valid_until = id, incarnation, first.valid_until
+        self._candidate: _Participant | None = None
+        self._caller = _Caller(client, lambda: self.problem, self._stands_for)
+        client.represent(id, incarnation, self._is_confirmed)
+        client.start()
+        if _listener:
+            _listener.start()
+        registrar.keep(self._start_renewing, self._end)
+        if _serves and self._sharing:
+            self._sharing.serve()
 
     def __enter__(self) -> Registration:  # noqa: PYI034 - typing.Self needs Python 3.11
         return self
 
     def __exit__(self, *exception: object) -> None:
-        if not self.ring._forked:
+        if self._process.is_current():
             self.leave()
 
     async def __aenter__(self) -> Registration:  # noqa: PYI034
         return self
 
     async def __aexit__(self, *exception: object) -> None:
-        if not self.ring._forked:
+        if self._process.is_current():
             await self.leave_async()
 
     @property
     def problem(self) -> str:
         """What is wrong with the registration, the view, the listener or the candidate; otherwise empty."""
-        client = self.ring
-        if client._forked or not (self._joined or self._ended):
+        client = self._client
+        if not self._process.is_current() or not (self._joined or self._ended):
             return client.problem
-        own = client._self_in(client._sent)
+        own = client.self_in(client.sent)
         if self._ended or self._failure:
             return self._ended or self._failure
-        if time.monotonic() >= client._valid_until:
+        if time.monotonic() >= self._valid_until:
             return "the daemon's confirmation of the registration has run out"
         if isinstance(own, _Registered) and not own.healthy:
-            return "; ".join(filter(None, [f"{self.id} isn't healthy: {own._reason}", client.problem]))
+            return "; ".join(filter(None, [f"{self.id} isn't healthy: {own.reason}", client.problem]))
         if not own:
             return client.problem or f"the daemon's view doesn't show {self.id}"
-        candidate = self._candidate
-        return client.problem or (f"it can't be the ring's leader: {candidate.problem}" if candidate and candidate._refusals else "")
+        loop = self._candidate.loop if self._candidate else None
+        return client.problem or (f"it can't be the ring's leader: {loop.problem}" if loop and loop.is_refused() else "")
 
     def is_mine(self, key: str | bytes) -> bool:
         """Whether this process handles the key. False while the daemon doesn't confirm the registration, or the view is too old."""
-        return self.ring.is_mine(key)
+        return self._client.is_mine(key)
 
     def holds(self, key: str | bytes) -> bool:
         """Whether this process is among the holders of the key. Refuse to store other keys. Turns false like is_mine."""
-        return self.ring.holds(key)
+        return self._client.holds(key)
 
     def holders(self, key: str | bytes) -> tuple[Instance, ...]:
         """The instances that store the key. Write to all of them. May be empty."""
-        return self.ring.holders(key)
+        return self._client.holders(key)
 
     def route(self, key: str | bytes, local: Callable[[], _T], remote: Callable[[Instance], _T], timeout: float = 10.0, idempotent: bool = False) -> _T:
         """Returns local() if this process handles the key, and otherwise remote(owner). In a coroutine, await it.
@@ -3482,13 +4264,15 @@ class Registration:
         raises TimeoutError with the cause; it never interrupts a function. Any other exception is passed on, because the call may
         have been executed. If the call is idempotent, it also tries again after I/O errors.
         """
-        return cast(_T, _Route(self, key, local, remote, timeout, idempotent).run(to_all=False))
+        self._note_question()
+        return cast(_T, _Route(self._caller, key, local, remote, timeout, idempotent).run(to_all=False))
 
     def route_all(
         self, key: str | bytes, local: Callable[[], object], remote: Callable[[Instance], object], timeout: float = 10.0, idempotent: bool = False
     ) -> Any:
         """Like route(), but ends when every holder of the key has accepted the call once, and has no result. In a coroutine, await it."""
-        return _Route(self, key, local, remote, timeout, idempotent).run(to_all=True)
+        self._note_question()
+        return _Route(self._caller, key, local, remote, timeout, idempotent).run(to_all=True)
 
     def lead(
         self, function: Callable[[Term], object] | None = None, *, lease: float = 15.0, stop_time: float | None = None, quick_failover: bool | None = None
@@ -3497,28 +4281,27 @@ class Registration:
 
         leave() ends the candidacy first. Each process of a shared registration is a candidate of its own.
         """
-        self.ring._check_not_forked()
+        self._check_not_forked()
         _check_listener("function", function)
-        seconds, proof = _stop_time_and_proof(stop_time, quick_failover)
-        fields = _worker_fields(None, None, lease, seconds)
+        stopping = _candidate_stopping(stop_time, quick_failover)
+        fields = _worker_fields(None, None, lease, stopping.time)
         self._take_part()
-        candidate = Leader.__new__(Leader)
 
-        def start() -> None:
-            chosen = f"{re.sub('[^!-~]', '_', self.id)[:100]}-{os.getpid()}"  # a restarted process needn't wait for the last one's lease
-            candidate._set_up_candidate(self.ring._name, function, chosen, self._registrar.candidate_link(chosen, fields), seconds, proof, False)
-            candidate._before_asking = self.ring._before_asking
-            candidate._set_available(self._state == "ACTIVE")
-            candidate._start()
-            self._candidate = candidate
+        def new_id() -> str:
+            return f"{re.sub('[^!-~]', '_', self.id)[:100]}-{_Process().id}"  # a restarted process needn't wait for the last one's lease
 
-        with self.ring._changed:
+        def new_link(id: str, called: _Function) -> _PoolLink:
+            return self._registrar.candidate_link(id, fields, called)
+
+        with self._client.changed:
             self._check_not_leaving()
-            if self._candidate and not self._candidate._rules.leaving:
-                raise RegistrationError(f"{self.id} is a candidate in ring {self.ring._name} already: call lead() once")
-            start()
-            self._start_candidate = start
-        return candidate
+            if self._candidate and not (self._candidate.is_leaving() or self._candidate.is_barred()):
+                raise RegistrationError(f"{self.id} is a candidate in ring {self._client.name} already: call lead() once")
+            candidate = _candidate(self._client.name, function, new_id, new_link, stopping, blocking=False)
+            candidate.set_available(self._state == "ACTIVE")
+            candidate.start_for_instance(self._sharing.serve if self._sharing else None)
+            self._candidate = candidate
+        return Leader(self._client.name, _participant=candidate)
 
     @contextlib.asynccontextmanager
     async def serving(self, pause: float = 1.0, timeout: float = 60.0) -> AsyncIterator[Registration]:
@@ -3536,7 +4319,7 @@ class Registration:
 
         The earlier handler gets the signal after the pause, in which the peers learn of the change. Lookups and route() go on.
         """
-        self.ring._check_not_forked()
+        self._check_not_forked()
         _check_seconds("pause", pause)
         _SignalDelay(lambda: self._leave_before_stop(pause, timeout))
 
@@ -3560,26 +4343,26 @@ class Registration:
         """Waits until the listener has fetched this process's keys, and then becomes ACTIVE. Raises TimeoutError with the cause."""
         self._check_caller("ready")
         self._take_part()
-        client, listener = self.ring, self.ring._listener
+        client, listener = self._client, self._listener
         deadline = time.monotonic() + timeout
 
         def is_healthy(view: Ring) -> bool:
-            own = client._self_in(view)
+            own = client.self_in(view)
             return own is not None and own.healthy
 
         def wait_for(condition: Callable[[], bool]) -> None:
-            with client._changed:
+            with client.changed:
                 met = self._wait_for("ready", lambda: self._ended or self._leaver or condition(), deadline)
                 self._check_not_leaving()
                 if not met:
-                    raise TimeoutError(f"{self.id} isn't ready in ring {client._name} after {timeout:g} s: {self._cause('ACTIVE')}")
+                    raise TimeoutError(f"{self.id} isn't ready in ring {client.name} after {timeout:g} s: {self._cause('ACTIVE')}")
 
         while self._state == "JOINING":
-            wait_for(lambda: is_healthy(client._sent) and (not listener or is_healthy(listener.finished)))
+            wait_for(lambda: is_healthy(client.sent) and (not listener or is_healthy(listener.finished)))
             if not self._send(lambda: self._registrar.put("ACTIVE", self._confirmation.registered_at, _request_timeout(deadline))):
                 time.sleep(random.uniform(0.1, 0.3))
             wait_for(lambda: self._state != "JOINING" or time.monotonic() < deadline)
-        wait_for(lambda: self._was_ready or self._shows(client._sent, "ACTIVE"))
+        wait_for(lambda: self._was_ready or self._shows(client.sent, "ACTIVE"))
         self._was_ready = True
 
     def leave(self, timeout: float = 60.0) -> None:
@@ -3588,28 +4371,28 @@ class Registration:
         After the timeout it removes the registration all the same, and then raises TimeoutError with the cause.
         """
         self._check_caller("leave")
-        if self._candidate and not self._candidate._done.is_set() and not self._candidate._function.is_calling():
-            self._candidate._function.check_may_block("leave")
+        if self._candidate and not self._candidate.is_calling():
+            self._candidate.check_may_block("leave")
         self._leave(timeout, keep_following=False)
 
     def _leave(self, timeout: float, keep_following: bool) -> None:
-        client, listener = self.ring, self.ring._listener
+        client, listener = self._client, self._listener
         deadline = time.monotonic() + timeout
-        with client._changed:
+        with client.changed:
             if self._leaver:  # it is this thread if a signal handler has interrupted leave()
                 if not self._wait_for("leave", lambda: self._has_left or self._leaver is threading.current_thread(), deadline):
-                    raise TimeoutError(f"{self.id} is still leaving ring {client._name} after {timeout:g} s: {self._cause('LEAVING')}")
+                    raise TimeoutError(f"{self.id} is still leaving ring {client.name} after {timeout:g} s: {self._cause('LEAVING')}")
                 if self._has_left and not keep_following:
                     client.close()
                 return
             self._leaver = threading.current_thread()
-            client._changed.notify_all()
+            client.changed.notify_all()
         problems = []
         try:
             if self._sharing:
                 self._sharing.release_masters()
             self._end_candidacy(deadline)
-            with client._changed:
+            with client.changed:
                 self._state = "LEAVING"
             if self._joined and not self._ended:  # if this request fails, the renewals send the state
                 self._send(lambda: self._registrar.put("LEAVING", self._confirmation.registered_at, _request_timeout(deadline)))
@@ -3620,50 +4403,63 @@ class Registration:
         if not_removed:
             problems.append(f"couldn't remove its registration, which will expire: {not_removed}")
         if problems:
-            raise TimeoutError(f"{self.id} has left ring {client._name}, but " + "; and ".join(problems))
+            raise TimeoutError(f"{self.id} has left ring {client.name}, but " + "; and ".join(problems))
 
     def _end_candidacy(self, deadline: float) -> None:
         candidate = self._candidate
         if candidate:
-            candidate._begin_leaving()
-            if not candidate._function.is_calling():
+            candidate.begin_leaving()
+            if not candidate.is_calling():
                 with contextlib.suppress(PoolError):  # a refusal, which it has logged
-                    candidate._wait("leave", deadline - time.monotonic())
+                    candidate.wait("leave", deadline - time.monotonic())
 
     def _wait_for(self, method: str, condition: Callable[[], object], deadline: float) -> bool:
         """Waits in short steps, because a plain listener may turn out to need the event loop that this thread runs."""
-        client = self.ring
-        with client._changed:
-            while not client._changed.wait_for(condition, min(0.1, deadline - time.monotonic())):
-                if client._listener:
-                    client._listener.function.check_may_block(method)
+        client = self._client
+        with client.changed:
+            while not client.changed.wait_for(condition, min(0.1, deadline - time.monotonic())):
+                if self._listener:
+                    self._listener.function.check_may_block(method)
                 if time.monotonic() >= deadline:
                     return False
         return True
 
     def _check_caller(self, method: str) -> None:
-        self.ring._check_not_forked()
-        listener = self.ring._listener
+        self._check_not_forked()
+        listener = self._listener
         if listener and not listener.stopped:
             if listener.function.is_calling():
                 raise RuntimeError(f"{method}() waits for the hand-over listener, so the listener can't call it")
             listener.function.check_may_block(method)
 
+    def _check_not_forked(self) -> None:
+        if not self._process.is_current():
+            raise RegistrationError(f"{self.id} is the registration of the parent process: call register() after the fork, or with shared=True")
+
+    def _note_question(self) -> None:
+        self._check_not_forked()
+        if self._sharing:
+            self._sharing.serve()
+
+    def _is_confirmed(self) -> bool:
+        self._note_question()
+        return time.monotonic() < self._valid_until
+
     def _check_not_leaving(self) -> None:
         if self._ended or self._leaver:
-            raise RegistrationError(self._ended or f"{self.id} is leaving ring {self.ring._name}")
+            raise RegistrationError(self._ended or f"{self.id} is leaving ring {self._client.name}")
 
     def _stands_for(self, instance: Instance) -> bool:
         """Whether calls for that instance belong in this process. Once it has left, a successor or a sharing process may serve its ID."""
         return instance.id == self.id and not (self._ended and (self._sharing or instance.incarnation != self.incarnation))
 
     def _shows(self, view: Ring, state: str) -> bool:
-        own = self.ring._self_in(view)
+        own = self._client.self_in(view)
         return own is not None and own.state == state
 
     def _cause(self, state: str) -> str:
         """Why the way to that state takes so long."""
-        listener, problem = self.ring._listener, self.problem
+        listener, problem = self._listener, self.problem
         if listener and listener.failure not in problem:
             return f"{problem}; {listener.failure}"
         busy = listener and listener.is_due()
@@ -3671,17 +4467,17 @@ class Registration:
 
     def _remove(self, deadline: float, keep_following: bool) -> str:
         """Stops the threads and removes the registration. Returns why that has failed."""
-        client = self.ring
+        client = self._client
         try:
-            registered = self._end(f"{self.id} has left ring {client._name}") and self._joined
+            registered = self._end(f"{self.id} has left ring {client.name}") and self._joined
             if not keep_following:
                 client.close()
             return self._delete(deadline) if registered else ""
         finally:
-            with client._changed:
+            with client.changed:
                 self._has_left = True
-                client._changed.notify_all()
-            for thread in self._renewer, None if keep_following else client._follower, client._listener.thread if client._listener else None:
+                client.changed.notify_all()
+            for thread in self._renewer, None if keep_following else client, self._listener:
                 if thread:
                     thread.join(1)  # a listener that hangs can't be stopped
 
@@ -3701,27 +4497,27 @@ class Registration:
 
     def _end(self, reason: str) -> bool:
         """Stops the renewals, the listener and the candidate. Returns False if that was done before."""
-        client = self.ring
-        with client._changed:
+        client = self._client
+        with client.changed:
             if self._ended:
                 return False
-            self._ended, client._valid_until = reason, -math.inf
-            if client._listener:
-                client._listener.stopped = True
+            self._ended, self._valid_until = reason, -math.inf
+            if self._listener:
+                self._listener.stop()
             if self._candidate:
-                self._candidate._begin_leaving()
-            client._changed.notify_all()
+                self._candidate.begin_leaving()
+            client.changed.notify_all()
         if self._joined:
             self._registrar.stop_renewing()
         return True
 
     def _lose(self, why: str) -> None:
-        if self._end(f"the registration of {self.id} in ring {self.ring._name} is lost, so register again: {why}"):
-            _logger.error("The registration of %s in ring %s is lost: %s", self.id, self.ring._name, why)
+        if self._end(f"the registration of {self.id} in ring {self._client.name} is lost, so register again: {why}"):
+            _logger.error("The registration of %s in ring %s is lost: %s", self.id, self._client.name, why)
 
     def _send(self, request: Callable[[], _Confirmation]) -> bool:
         """Makes a request and notes its result. Returns whether it has succeeded."""
-        client, registrar = self.ring, self._registrar
+        client, registrar = self._client, self._registrar
         try:
             answer = request()
         except _RequestError as error:
@@ -3729,30 +4525,30 @@ class Registration:
                 return False
             if error.id_taken:
                 self._lose(str(error))
-            with client._changed:
+            with client.changed:
                 self._failure = f"the registration isn't confirmed: {error}"
-                client._changed.notify_all()
+                client.changed.notify_all()
             return False
-        with client._changed:
+        with client.changed:
             self._failure = ""
             self._state = max(self._state, answer.state, key=_STATES.index)
             if answer.sent >= self._confirmation.sent and self._renews(registrar):
-                self._confirmation, client._valid_until = answer, answer.valid_until
-                self.incarnation = client._incarnation = answer.incarnation or self.incarnation
+                self._confirmation, self._valid_until = answer, answer.valid_until
+                self.incarnation = answer.incarnation or self.incarnation
+                client.represent(self.id, self.incarnation, self._is_confirmed)
             if self._candidate:
-                self._candidate._set_available(self._state == "ACTIVE")
-            client._changed.notify_all()
+                self._candidate.set_available(self._state == "ACTIVE")
+            client.changed.notify_all()
         return True
 
     def _renews(self, registrar: _Registrar) -> bool:
         return registrar is self._registrar and self._joined and not self._ended
 
     def _handover_progress(self) -> str:
-        return self.ring._listener.progress() if self.ring._listener else "none"
+        return self._listener.progress() if self._listener else "none"
 
     def _start_renewing(self, registrar: _HttpRegistrar) -> None:
-        self._renewer = threading.Thread(target=self._renew, args=(registrar,), name="ring-renewal-" + self.ring._name, daemon=True)
-        self._renewer.start()
+        self._renewer = _spawn("ring-renewal-" + self._client.name, lambda: self._renew(registrar))
 
     def _renew(self, registrar: _HttpRegistrar) -> None:
         failures = 0  # in a row
@@ -3761,29 +4557,43 @@ class Registration:
                 began = time.monotonic()
                 if self._send(lambda: registrar.renew(self._state, self._confirmation.registered_at, self._handover_progress())):
                     if failures > 1:
-                        _logger.info("The registration of %s in ring %s is confirmed again", self.id, self.ring._name)
+                        _logger.info("The registration of %s in ring %s is confirmed again", self.id, self._client.name)
                     failures, pause = 0, began + 0.1 - time.monotonic()
                 else:
                     # The first failure may be only a closed connection, and the daemon allows a second to replace that.
                     failures += 1
                     pause = 0 if failures == 1 else random.uniform(0.1, min(0.5, 0.1 * failures))
                     if failures == 2 and self._renews(registrar):
-                        _logger.warning("%s keeps trying to renew its registration in ring %s: %s", self.id, self.ring._name, self._failure)
-                with self.ring._changed:
-                    self.ring._changed.wait_for(lambda: not self._renews(registrar), pause)
+                        _logger.warning("%s keeps trying to renew its registration in ring %s: %s", self.id, self._client.name, self._failure)
+                with self._client.changed:
+                    self._client.changed.wait_for(lambda: not self._renews(registrar), pause)
 
     # The steps of a shared registration. _Sharing decides when they are taken.
 
-    def _share(self, sharing: _Sharing) -> None:
-        self._sharing, self.ring._before_asking = sharing, sharing.serve
+    def _share(self, new_registrar: Callable[[], _HttpRegistrar]) -> _Sharing:
+        def serve(is_fork: bool) -> None:
+            newcomer = is_fork or not self._joined
+            if not self._joined:
+                self._join(new_registrar())
+            if newcomer and not _running_loop():
+                self._await_confirmation(_JOIN_PATIENCE)
+            self._resume_candidacy()
+
+        def forked(of_master: bool) -> None:
+            self._after_fork(of_master)
+            if of_master:
+                self._join(new_registrar())
+
+        title = f"{self.id} in ring {self._client.name}"
+        return _Sharing(_Shared(title, lambda: bool(self._ended or self._leaver), serve, self._resume_candidacy, self._withdraw, forked))
 
     def _take_part(self) -> None:
         if self._sharing:
-            self._sharing.take_part()
+            self._sharing.take_part(self._joined)
 
     def _join(self, registrar: _HttpRegistrar) -> None:
         """Begins to renew the registration as a new process of the instance, in the state that it has reached."""
-        with self.ring._changed:
+        with self._client.changed:
             if not self._ended and not self._leaver:
                 self._registrar, self._joined, self._confirmation, self._failure, self._was_ready = registrar, True, _UNCONFIRMED, "", False
                 self._start_renewing(registrar)
@@ -3792,42 +4602,34 @@ class Registration:
         def is_decided() -> bool:
             return bool(self._ended or self._failure) or (self._confirmation is not _UNCONFIRMED and self._is_shown())
 
-        with self.ring._changed:
-            self.ring._changed.wait_for(is_decided, timeout)
+        with self._client.changed:
+            self._client.changed.wait_for(is_decided, timeout)
 
     def _is_shown(self) -> bool:
-        return self._shows(self.ring._sent, "ACTIVE") or self._shows(self.ring._sent, self._state)
+        return self._shows(self._client.sent, "ACTIVE") or self._shows(self._client.sent, self._state)
 
     def _withdraw(self) -> None:
         """Leaves the instance and the candidacy to other processes."""
-        with self.ring._changed:
-            self._joined, self.ring._valid_until = False, -math.inf
-            candidate = self._suspend_candidacy(resumes=True)
-            if candidate:
-                candidate._begin_leaving()
+        if self._candidate:
+            self._candidate.withdraw()
+        with self._client.changed:
+            self._joined, self._valid_until = False, -math.inf
         self._registrar.stop_renewing()
         not_removed = self._delete(math.inf)
         if not_removed:
-            _logger.warning("Process %d stays a part of %s in ring %s until its ttl ends: %s", os.getpid(), self.id, self.ring._name, not_removed)
-        if candidate:
-            candidate._done.wait()  # before it can be started again
+            _logger.warning("Process %d stays a part of %s in ring %s until its ttl ends: %s", self._process.id, self.id, self._client.name, not_removed)
 
-    def _after_fork(self, keeps_candidacy: bool) -> None:
-        self.ring._forked, self.ring._valid_until, self._joined, self._renewer = False, -math.inf, False, None
-        self._suspend_candidacy(keeps_candidacy)
+    def _after_fork(self, of_master: bool) -> None:
+        self._process, self._valid_until, self._joined, self._renewer = _Process(), -math.inf, False, None
+        if self._candidate:
+            self._candidate.bar_helper(of_master)
         if self._leaver:  # that thread doesn't exist here
-            self._ended, self._has_left = f"{self.id} has left ring {self.ring._name}", True
-
-    def _suspend_candidacy(self, resumes: bool) -> Leader | None:
-        candidate, self._candidate = self._candidate, None
-        if not resumes or (candidate and candidate._rules.leaving):
-            self._start_candidate = None
-        return candidate
+            self._ended, self._has_left = f"{self.id} has left ring {self._client.name}", True
 
     def _resume_candidacy(self) -> None:
-        with self.ring._changed:
-            if self._start_candidate and not (self._candidate or self._ended or self._leaver):
-                self._start_candidate()
+        with self._client.changed:
+            if self._candidate and not (self._ended or self._leaver):
+                self._candidate.join()
 
 
 # ---- A ring without daemons, for unit tests.
@@ -3851,13 +4653,17 @@ class FakeRing:
     def __init__(self, name: str = "test", replicas: int = 1, spread: str = "hosts"):
         _check_name("name", name)
         _check_placement(replicas, spread)
+        if refusal := _ring_refusal(name):
+            raise RegistrationError(f"can't register in ring {name}: {refusal}")
+        _announce_stand_in("FakeRing", "leads, and has a ring of its own")
         self._name = name
         self._replicas = replicas
         self._spread = spread
         self._changed = threading.Condition()  # also the lock of all clients, so that they get each change at once
         self._instances: dict[str, dict[str, Any]] = {}  # as in a daemon's stream, but with all tokens that they claim
-        self._registrations: dict[str, Registration] = {}
-        self._clients: list[RingClient] = []
+        self._registrars: dict[str, _FakeRegistrar] = {}
+        self._clients: list[_Follower] = []
+        self._listeners: dict[_Follower, _Listener] = {}
         self._election = _FakeRingElection(self._changed)
 
     def __enter__(self) -> FakeRing:  # noqa: PYI034 - typing.Self needs Python 3.11
@@ -3910,27 +4716,29 @@ class FakeRing:
                 raise RegistrationError(f"can't register {id} in ring {self._name}: a healthy instance has this ID")
             self._replace(id, instance)
             client = self._new_client(None)
-            incarnation, first = instance["registration"]["incarnation"], _Confirmation("JOINING", "", 0, math.inf)
-            registration = self._registrations[id] = Registration(client, id, incarnation, _FakeRegistrar(self, instance), first, 0)
-            client._start(_Function(on_handover, _running_loop()) if on_handover else None, 0)
-        return registration
+            listener = None
+            if on_handover:
+                listener = self._listeners[client] = _Listener(client, _Function(on_handover, _running_loop()), 0)
+            registrar = self._registrars[id] = _FakeRegistrar(instance, self._election, self._change, lambda: self._replace(id, None))
+            first = _Confirmation("JOINING", "", 0, math.inf)
+            return Registration(client, id, instance["registration"]["incarnation"], registrar, first, 0, listener)
 
     def client(self, on_change: Callable[[Ring, Ring], object] | None = None) -> RingClient:
         """A client that follows this ring. on_change runs in the thread that changes the ring."""
         with self._changed:
             client = self._new_client(on_change)
             before = client.ring
-            client._receive("ring", self._event(), True)
-        client._announce(before)
-        return client
+            client.receive("ring", self._event(), True)
+        client.announce(before)
+        return RingClient(_follower=client)
 
     def settle(self, timeout: float = 60.0) -> None:
         """Waits until all listeners have finished the latest view, and the lead has moved. Raises TimeoutError with the cause."""
 
         def busy() -> list[str]:
-            due = (one for one in self._clients if one._listener and one._listener.is_due())
+            due = (one for one, listener in self._listeners.items() if listener.is_due())
             causes = [f"{one.self_id}: {one.problem or 'the hand-over listener is still running'}" for one in due]
-            announcing = any(one._announcement and one._announcement.function.uses_loop and not one._announcement.wait(0) for one in self._clients)
+            announcing = any(one.is_announcing() for one in self._clients)
             return causes + ["on_change is still running"] * announcing + self._election.busy()
 
         deadline = time.monotonic() + timeout
@@ -3948,15 +4756,15 @@ class FakeRing:
 
     def _functions(self) -> Iterator[_Function]:
         """Those that settle() waits for."""
-        yield from (one._listener.function for one in self._clients if one._listener)
-        yield from (one._on_change for one in self._clients if one._on_change)
-        yield from (one._candidate._function for one in self._registrations.values() if one._candidate)
+        yield from (one.function for one in self._listeners.values())
+        yield from (one.on_change for one in self._clients if one.on_change)
+        yield from (one.leader_function for one in self._registrars.values() if one.leader_function)
 
     def close(self) -> None:
         """Stops the listeners and the leader, and closes all clients, without a hand-over."""
         with self._changed:
-            for registration in self._registrations.values():
-                registration._end(f"the fake ring {self._name} is closed")
+            for registrar in self._registrars.values():
+                registrar.end(f"the fake ring {self._name} is closed")
             for client in self._clients:
                 client.close()
 
@@ -3968,6 +4776,8 @@ class FakeRing:
         _check_labels(labels)
         if state not in _STATES:
             raise ValueError(f"state must be JOINING, ACTIVE or LEAVING, not {state!r}")
+        if refusal := _instance_refusal(id, address, zone, labels or {}):
+            raise RegistrationError(f"can't register {id} in ring {self._name}: {refusal}")
         host = host or id
         return {
             "id": id,
@@ -3979,9 +4789,8 @@ class FakeRing:
             "registration": {"incarnation": os.urandom(12).hex(), "host": host, "labels": dict(labels or {})},
         }
 
-    def _new_client(self, on_change: Callable[[Ring, Ring], object] | None) -> RingClient:
-        client = RingClient.__new__(RingClient)
-        client._set_up(self._name, [], self._changed, on_change)
+    def _new_client(self, on_change: Callable[[Ring, Ring], object] | None) -> _Follower:
+        client = _Follower(self._name, [], self._changed, on_change)
         self._clients.append(client)
         return client
 
@@ -3991,9 +4800,9 @@ class FakeRing:
         return self._instances[id]
 
     def _replace(self, id: str, instance: dict[str, Any] | None) -> None:
-        registration = self._registrations.pop(id, None)
-        if registration:
-            registration._end(f"the registration of {id} in ring {self._name} is lost: the test has removed or replaced it")
+        registrar = self._registrars.pop(id, None)
+        if registrar:
+            registrar.end(f"the registration of {id} in ring {self._name} is lost: the test has removed or replaced it")
         self._instances.pop(id, None)
         if instance:
             self._instances[id] = instance
@@ -4004,13 +4813,14 @@ class FakeRing:
         with self._changed:
             yield
             self._election.decide()
-            self._clients = [client for client in self._clients if not client._closed]
+            self._clients = [client for client in self._clients if not client.closed]
+            self._listeners = {client: listener for client, listener in self._listeners.items() if not client.closed}
             views_before = [(client, client.ring) for client in self._clients]
             event = self._event()
             for client in self._clients:
-                client._receive("ring", event, True)
+                client.receive("ring", event, True)
         for client, before in views_before:
-            client._announce(before)
+            client.announce(before)
 
     def _event(self) -> dict[str, Any]:
         """The whole ring. A token that is claimed twice belongs to an instance that isn't LEAVING, then to the smaller ID."""
@@ -4033,29 +4843,47 @@ class FakeRing:
 class _FakeRegistrar:
     """One registration in a FakeRing. It never expires, so it needs no renewals."""
 
-    def __init__(self, ring: FakeRing, instance: dict[str, Any]):
-        self._ring = ring
+    def __init__(
+        self,
+        instance: dict[str, Any],
+        election: _FakeRingElection,
+        change: Callable[[], contextlib.AbstractContextManager[None]],
+        remove: Callable[[], None],
+    ):
+        self.leader_function: _Function | None = None
         self._instance = instance  # once the ring has dropped it, changes have no effect
+        self._election = election
+        self._change = change
+        self._remove = remove
+        self._end: Callable[[str], object] | None = None  # None once the registration has been told
+
+    def keep(self, start_renewing: Callable[[_HttpRegistrar], None], end: Callable[[str], object]) -> None:
+        self._end = end
+
+    def end(self, reason: str) -> None:
+        end, self._end = self._end, None
+        if end:
+            end(reason)
 
     def put(self, state: str, registered_at: str, timeout: float) -> _Confirmation:
-        with self._ring._change():
+        with self._change():
             state = self._instance["state"] = max(state, self._instance["state"], key=_STATES.index)
         return _Confirmation(state, "", 0, math.inf)
 
     def delete(self, timeout: float) -> None:
-        with self._ring._change():
-            if self._ring._instances.get(self._instance["id"]) is self._instance:
-                self._ring._replace(self._instance["id"], None)
+        with self._change():
+            if self._end:
+                self._remove()
 
     def stop_renewing(self) -> None:
         pass
 
-    def candidate_link(self, id: str, fields: Mapping[str, Any]) -> _PoolLink:
-        return _FakeCandidate(self._ring._election, self._instance["id"], self._is_active)
+    def candidate_link(self, id: str, fields: Mapping[str, Any], function: _Function) -> _PoolLink:
+        self.leader_function = function
+        return _FakeCandidate(self._election, self._instance["id"], self._is_active, _candidate_refusal(fields))
 
     def _is_active(self) -> bool:
-        instance = self._instance
-        return self._ring._instances.get(instance["id"]) is instance and (instance["state"], instance["status"]) == ("ACTIVE", "healthy")
+        return self._end is not None and (self._instance["state"], self._instance["status"]) == ("ACTIVE", "healthy")
 
 
 # ---- Finds the worker of an item, and changes the items of a pool.
@@ -4176,7 +5004,7 @@ def register(
     }
     daemon_deadline = time.monotonic() + _daemon_wait(2 * ttl)
     id_deadline = time.monotonic() + 2 * ttl
-    number = 1
+    number, log = 1, _WaitLog(f"The registration in ring {ring}")
     while True:
         chosen = id or f"{socket.gethostname()}-{port or number}"
         registrar = _HttpRegistrar(daemon, ring, chosen, fields, shared)
@@ -4188,23 +5016,21 @@ def register(
             if numbered and number < _MAX_NUMBERED_IDS:
                 number += 1
             elif error.id_taken and not numbered and time.monotonic() < id_deadline:
+                log.still_waiting(error)
                 time.sleep(0.25)
             elif error.temporary and time.monotonic() < daemon_deadline:
                 id_deadline = time.monotonic() + 2 * ttl
+                log.still_waiting(error)
                 time.sleep(0.25)
             else:
                 advice = " (the daemon is too old for registrations: upgrade it)" if error.status in (404, 405) else ""
                 if error.status == 400 and error.problem.get("parameter") == "process":
                     advice = " (the daemon is too old for shared=True: upgrade it)"
                 raise RegistrationError(f"can't register {chosen} in ring {ring}: {error}{advice}") from None
-    client = RingClient.__new__(RingClient)
-    client._set_up(ring, [daemon], threading.Condition(), None)
-    registration = Registration(client, chosen, registrar.incarnation, registrar, first, ttl)
-    if shared:
-        registration._share(_Sharing(registration, lambda: _HttpRegistrar(daemon, ring, chosen, fields, shared)))
-    client._start(_Function(on_handover, _loop or _running_loop()) if on_handover else None, _FIRST_HANDOVER_DELAY)
-    registration._start_renewing(registrar)
-    return registration
+    client = _Follower(ring, [daemon], threading.Condition(), None)
+    listener = _Listener(client, _Function(on_handover, _loop or _running_loop()), _FIRST_HANDOVER_DELAY) if on_handover else None
+    for_fork = (lambda: _HttpRegistrar(daemon, ring, chosen, fields, shared)) if shared else None
+    return Registration(client, chosen, registrar.incarnation, registrar, first, ttl, listener, for_fork, _serves=_loop is not None)
 
 
 def register_async(ring: str, **options: Any) -> _Registering:
@@ -4228,7 +5054,6 @@ class _Registering:
         except asyncio.CancelledError:
             registering.add_done_callback(_leave_unwanted)
             raise
-        self._me._take_part()
         return self._me
 
     async def __aexit__(self, *exception: object) -> None:
