@@ -183,7 +183,9 @@ final class PoolDraft {
               .formatted(holder.getNode(), holder.getId(), before.name()));
     }
     Optional<PoolResult> full =
-        kind == PoolKind.POOL ? noRoomForWorker(asking) : noRoomForCandidate(asking);
+        kind == PoolKind.POOL
+            ? noRoomForWorker(asking)
+            : room().forCandidate(workers.values(), bytesWith(asking));
     if (full.isPresent()) {
       return full.get();
     }
@@ -208,26 +210,11 @@ final class PoolDraft {
               "The pool %s has %d workers, which is the limit. Give each worker more items."
                   .formatted(before.name(), workers.size())));
     }
-    return lackOfRoom(bytesWith(asking), large);
+    return room().forWorker(workers.values(), bytesWith(asking), large);
   }
 
-  /** An election has enough candidates long before it is full, so a further one just waits. */
-  private Optional<PoolResult> noRoomForCandidate(PoolWorker asking) {
-    if (workers.size() < PoolLimits.MAX_WORKERS
-        && bytesWith(asking)
-            <= Math.min(table.roomFor(before.name(), kind, false), PoolLimits.MAX_POOL_BYTES)) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        workers.isEmpty()
-            ? result(
-                Decision.FULL,
-                "The cluster has no room for another election: the limit is %d, or 1 MiB. Use fewer names. An election is removed 10 minutes after its last candidate."
-                    .formatted(PoolLimits.MAX_ELECTIONS))
-            : result(
-                Decision.WAIT,
-                "The election %s is full, with %d candidates. This one joins when another leaves."
-                    .formatted(before.name(), workers.size())));
+  private Room room() {
+    return new Room(table, before.name());
   }
 
   private int bytesWith(PoolWorker asking) {
@@ -302,10 +289,7 @@ final class PoolDraft {
     Items next = ListEdits.apply(edit, items);
     ItemList list = next.listed();
     boolean nextIsLarge =
-        large
-            || !PoolLimits.fitsInline(list)
-            || lackOfRoom(PoolLimits.poolBytes(kept(next), false, workers.values()), false)
-                .isPresent();
+        large || !PoolLimits.fitsInline(list) || !room().fitsSmall(kept(next), workers.values());
     Optional<PoolResult> refusal = refusal(next, nextIsLarge, edit.getForce());
     if (refusal.isPresent()) {
       return refusal.get();
@@ -342,32 +326,7 @@ final class PoolDraft {
     }
     return PoolLimits.tooLong(next.listed().names().size(), next.listed().bytes())
         .map(why -> result(Decision.FULL, why))
-        .or(
-            () ->
-                lackOfRoom(
-                    PoolLimits.poolBytes(kept(next), nextIsLarge, workers.values()), nextIsLarge));
-  }
-
-  /** A pool may always keep the size that it has. */
-  private Optional<PoolResult> lackOfRoom(int bytes, boolean asLarge) {
-    if (asLarge == before.isLarge() && bytes <= before.bytes()) {
-      return Optional.empty();
-    }
-    if (!asLarge && bytes > PoolLimits.MAX_POOL_BYTES) {
-      return Optional.of(
-          result(
-              Decision.FULL,
-              "The pool %s would exceed 64 KiB. Use shorter IDs for its workers."
-                  .formatted(before.name())));
-    }
-    return bytes > table.roomFor(before.name(), kind, asLarge)
-        ? Optional.of(
-            result(
-                Decision.FULL,
-                asLarge
-                    ? "All pools together would have too many items: the limit is about 60,000. Remove a pool, or shorten a list."
-                    : "All small pools together would exceed 256 KiB. Remove a pool, or shorten a list."))
-        : Optional.empty();
+        .or(() -> nextIsLarge ? room().forLargeList(kept(items), kept(next)) : Optional.empty());
   }
 
   /** Without the unlisted items, unless one of them is held. */

@@ -40,23 +40,6 @@ public final class PoolTable extends EntryMap<PoolEntry, PoolTable> {
         .orElseGet(() -> new Pool(PoolRecord.newBuilder().setName(name).setRemoved(true).build()));
   }
 
-  /**
-   * How large the entry of {@code name} may become beside the others, if it is that of a large pool
-   * or not.
-   */
-  int roomFor(String name, PoolKind kind, boolean large) {
-    List<Pool> others =
-        pools().stream()
-            .filter(pool -> !pool.name().equals(name) && pool.isLarge() == large)
-            .toList();
-    int used = others.stream().mapToInt(Pool::bytes).sum();
-    return switch (kind) {
-      case POOL -> (large ? PoolLimits.MAX_LARGE_TABLE_BYTES : PoolLimits.MAX_TABLE_BYTES) - used;
-      case ELECTION ->
-          others.size() < PoolLimits.MAX_ELECTIONS ? PoolLimits.MAX_ELECTIONS_BYTES - used : 0;
-    };
-  }
-
   /** No pool has had a higher version or epoch, not even one whose tombstone is gone. */
   long highestVersion() {
     return entries().stream().mapToLong(entry -> entry.pool().version()).max().orElse(0);
