@@ -69,6 +69,9 @@ public interface Majority extends LeaderLock {
   /** Makes changes of the voters wait for this table. */
   default void attach(Table table) {}
 
+  /** Undoes {@link #attach}. */
+  default void detach(Table table) {}
+
   /** What this node, as the leader, needs from each table now. */
   default Optional<Transfer> transfer() {
     return Optional.empty();

@@ -67,6 +67,7 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
   private final SavedTable<V> saved;
   private final ExecutedTransactions executed = new ExecutedTransactions();
   private final KvStore.Watch watch;
+  private final VotedTable voted = new VotedTable();
   private @Nullable Term term; // while the protocol's term is settled
   private CompletableFuture<Void> settled =
       new CompletableFuture<>(); // completes when the term is settled, or ends
@@ -119,7 +120,7 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
     this.saved = new SavedTable<>(store, key, disk, context.voters().isPresent());
     courier.receive(topic, this::received);
     this.watch = store.watch(key, this::onValue);
-    context.voters().ifPresent(votes -> votes.attach(new VotedTable()));
+    context.voters().ifPresent(votes -> votes.attach(voted));
   }
 
   @Override
@@ -249,6 +250,7 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
     saved.stop();
     execute(protocol.stop());
     courier.stopReceiving(topic);
+    context.voters().ifPresent(votes -> votes.detach(voted));
   }
 
   private void received(NodeLife from, byte[] bytes) {

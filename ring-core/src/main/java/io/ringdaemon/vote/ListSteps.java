@@ -91,6 +91,10 @@ final class ListSteps {
     this.vote = vote;
   }
 
+  void detach(Majority.Table table) {
+    tables.remove(table);
+  }
+
   void attach(Majority.Table table) {
     tables.add(table);
   }

@@ -355,6 +355,11 @@ public final class Vote implements Majority {
   }
 
   @Override
+  public void detach(Table table) {
+    steps.detach(table);
+  }
+
+  @Override
   public Optional<Transfer> transfer() {
     return steps.transfer();
   }

@@ -165,6 +165,22 @@ class RingChangesTest {
   }
 
   @Test
+  void theVotersOfANewRingCanChangeAfterItsLeaderHasLeftItsPools() throws Exception {
+    List<Host> all = cluster(2);
+    Host first = all.get(0).start(DEFAULT);
+    Host second = all.get(1).start(DEFAULT);
+    first.createAll();
+    String cache = voted("cache", List.of(second));
+    first.start(cache.replace("{tokens_observe_period: 0s", "{register: false"), DEFAULT);
+    second.wipe().start(cache, DEFAULT).assertAllAreKnown();
+
+    String change = "{\"add\": %s}".formatted(addresses(List.of(first))).replace('\'', '"');
+    eventually(
+        () ->
+            assertThat(second.ask("POST", "/api/v1/rings/cache/voters", change)).contains("done"));
+  }
+
+  @Test
   void aRemovedRingIsRefusedUntilItsFilesAreDeleted() throws Exception {
     Host host = new Host().start(DEFAULT);
     host.createAll();
