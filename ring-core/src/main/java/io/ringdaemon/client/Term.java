@@ -37,6 +37,14 @@ public final class Term {
     }
   }
 
+  /**
+   * Ends the term early, to stop work on other threads: {@link #held} turns false, and {@link
+   * #await} returns. Another candidate leads when the task has returned.
+   */
+  public void end() {
+    lead.stop();
+  }
+
   @Override
   public String toString() {
     return "term " + epoch();
