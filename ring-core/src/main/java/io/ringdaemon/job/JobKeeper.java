@@ -212,7 +212,7 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
       return JobRules.result(
           Decision.FULL,
           job,
-          "There are 10,000 jobs already. Remove some with \"ring-daemon jobs NAME --remove\".");
+          "There are 10,000 jobs already. Remove those that no host asks for any more with \"ring-daemon jobs NAME --remove\".");
     }
     clocks.sign(begun.getJobBuilder().getRunsBuilder(0), self.name());
     if (request.getVerb() == Verb.FAIL) {

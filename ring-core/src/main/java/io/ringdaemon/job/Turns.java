@@ -95,7 +95,7 @@ final class Turns {
     if (job.getEvery() != request.getEvery()) {
       return skip(
           Cause.CONFLICT,
-          "A line with --every=%s didn't run, because %s has the same name. Give each its own name."
+          "A line with --every=%s didn't run, because %s has the same name. Give each its own name. If they do the same work, give them the same options instead."
               .formatted(
                   text(request.getEvery()),
                   job.getEvery() == 0 ? "a service" : "one with --every=" + text(job.getEvery())));
