@@ -15,7 +15,7 @@ final class ReleasedPythonClientTest {
   private static final Pattern DEFINITION =
       Pattern.compile(
           "^(?:class (?<class>\\w+)"
-              + "|(?<indent> *)def (?<function>\\w+)\\((?<parameters>.*?)\\)(?: -> [^\\n]+)?:$"
+              + "|(?<property> +@property\\n)?(?<indent> *)def (?<function>\\w+)\\((?<parameters>.*?)\\)(?: -> [^\\n]+)?:$"
               + "|(?<constant>[A-Z]+) = "
               + "|(?: {4}(?=\\w+: )| +self\\.(?=\\w+(?:: [^\\n]*)? = ))(?<field>\\w+))",
           Pattern.MULTILINE | Pattern.DOTALL);
@@ -39,6 +39,9 @@ final class ReleasedPythonClientTest {
       } else {
         type = found.group("indent").isEmpty() ? "" : type;
         addFunction(type + found.group("function"), found.group("parameters"), current);
+        if (found.group("property") != null) { // programs read it like a field
+          current.add(type + found.group("function"));
+        }
       }
     }
     current.removeIf(name -> name.matches("(.*\\.)?_[A-Za-z].*"));

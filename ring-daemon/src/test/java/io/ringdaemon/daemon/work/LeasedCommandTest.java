@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.work;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.Stalls;
 import io.ringdaemon.daemon.process.ProcessGroup;
 import io.ringdaemon.daemon.work.LeasedCommand.Grace;
 import io.ringdaemon.time.LeaseTimes;
@@ -33,22 +34,21 @@ class LeasedCommandTest {
   }
 
   private LeasedCommand start(List<String> command, Grace grace) throws IOException {
-    for (int attempt = 1; ; attempt++) {
-      out = Files.createTempFile(folder, "out", "");
-      Map<String, String> environment = Map.of("LEADER_EPOCH", "7", "OUT", out.toString());
-      try {
-        return LeasedCommand.start(
-            LeasedCommand.Kind.SERVICE,
-            command,
-            environment,
-            grace,
-            lease(Moment.now(), Duration.ofMinutes(1)));
-      } catch (LeasedCommand.NotStartedInTime busy) {
-        if (attempt == 5) { // every caller has to ask again on a busy host
-          throw busy;
-        }
-      }
-    }
+    return Stalls.callAgainIfStalled(
+        () -> {
+          out = Files.createTempFile(folder, "out", "");
+          Map<String, String> environment = Map.of("LEADER_EPOCH", "7", "OUT", out.toString());
+          try {
+            return LeasedCommand.start(
+                LeasedCommand.Kind.SERVICE,
+                command,
+                environment,
+                grace,
+                lease(Moment.now(), Duration.ofMinutes(1)));
+          } catch (LeasedCommand.NotStartedInTime busy) {
+            throw new AssertionError(busy);
+          }
+        });
   }
 
   private static Renewal.Granted lease(Moment asked, Duration left) {
@@ -110,13 +110,11 @@ class LeasedCommandTest {
 
   @Test
   void withoutRenewalItGetsKillBeforeItsLeaseIsOver() throws Exception {
-    for (int attempt = 1; !handlesTermBeforeKill(); attempt++) {
-      assertThat(attempt).as("attempts without TERM before KILL").isLessThan(5);
-    }
+    Stalls.repeatIfStalled(this::handlesTermBeforeKill);
   }
 
-  /** A busy host may leave the command no time between the two signals. */
-  private boolean handlesTermBeforeKill() throws Exception {
+  /** A stall may leave the command no time between the two signals. */
+  private void handlesTermBeforeKill() throws Exception {
     try (LeasedCommand command =
         start("trap 'echo TERM' TERM; echo; while :; do sleep 0.1; done")) {
       until("it runs", () -> out().contains("\n"));
@@ -124,10 +122,9 @@ class LeasedCommandTest {
       command.renewed(lease(asked, LeaseTimes.LOCAL));
       assertThat(command.process().waitFor(20, TimeUnit.SECONDS)).isTrue();
       assertThat(asked.age()).isGreaterThan(Duration.ofMillis(1700));
-      assertThat(out()).isIn("\nTERM\n", "\n");
+      assertThat(out()).isEqualTo("\nTERM\n");
       assertThat(command.process().exitValue()).isEqualTo(128 + 9);
       assertThat(command.lapsed()).isTrue();
-      return out().contains("TERM");
     }
   }
 
