@@ -17,6 +17,7 @@ import io.ringdaemon.daemon.local.LogSetup;
 import io.ringdaemon.daemon.local.NettyLoop;
 import io.ringdaemon.daemon.runtime.ApplicationRings;
 import io.ringdaemon.daemon.runtime.Gossip;
+import io.ringdaemon.daemon.runtime.LoneGossip;
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.PartitionRuntime;
 import io.ringdaemon.daemon.runtime.RingRuntime;
@@ -581,7 +582,14 @@ public final class Daemon implements Service {
 
   @Override
   public CompletionStage<WorkLease.Response> lease(String ring, String holder) {
-    return onLoop(() -> CompletableFuture.completedFuture(known(ring).leases().ask(holder)));
+    return onLoop(() -> CompletableFuture.completedFuture(lease(known(ring), holder)));
+  }
+
+  private WorkLease.Response lease(RingRuntime ring, String holder) {
+    return new LoneGossip(node, rings.values())
+        .refusal(ring.member())
+        .map(why -> new WorkLease.Response(false, 0, Duration.ofSeconds(1), why))
+        .orElseGet(() -> ring.leases().ask(holder));
   }
 
   @Override

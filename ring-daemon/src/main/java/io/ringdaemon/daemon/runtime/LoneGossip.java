@@ -98,7 +98,7 @@ public record LoneGossip(NodeContext node, Collection<RingRuntime> rings) implem
                         Finding.Level.WARNING,
                         "no seeds",
                         cause,
-                        "Each host would lead it alone, so its pools, elections, jobs and locks are refused.",
+                        "Each host would lead it alone, so its pools, elections, jobs, locks and \"lead\" are refused.",
                         ACTION))
             .toList();
     return problems.isEmpty()

@@ -234,6 +234,8 @@ class RingChangesTest {
           .contains(cause);
       eventually(
           () -> assertThat(second.ask("PUT", KEY, "second")).startsWith("500").contains(cause));
+      assertThat(second.ask("POST", "/api/v1/rings/default/leader/lease?holder=a", ""))
+          .contains(cause);
       assertThat(second.health()).contains(cause, "join_members");
 
       second.seeds = List.of(first);
