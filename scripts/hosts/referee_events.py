@@ -247,9 +247,10 @@ class Events:
         found = set()
         for work in works or ("scheduler", "lead", "billing", "web", *self._chance.sample(sorted(self._cluster.items), 2)):
             task = self._cluster.holder(work)
-            for host in [it for it in self._cluster.hosts if task and it.name == task.host]:
-                by_pid = {process.pid: name for name, process in host.processes.items()}
-                found.add((host, by_pid.get(task.pid) or {"scheduler": "service", "lead": "lead"}.get(work, "work")))
+            for host in self._cluster.hosts:
+                if task and task.host == host.name:
+                    applications = {process.pid: name for name, process in host.processes.items()}
+                    found.add((host, applications.get(task.pid) or {"scheduler": "service", "lead": "lead"}.get(work, "work")))
         return sorted(found, key=lambda it: (it[0].name, it[1]))
 
     def _rollout(self) -> Iterator[RefereeHost]:
