@@ -3,6 +3,7 @@ and a registered service, in Java, Python and Go. A seed draws faults and proced
 
 import argparse
 import random
+import subprocess
 import sys
 import time
 
@@ -36,7 +37,7 @@ def main() -> None:
             done.append(name)
             events.by_name[name]()
             cluster.recover()
-    except BrokenPromise as broken:
+    except (BrokenPromise, subprocess.TimeoutExpired) as broken:
         say(f"FAILED with seed {options.seed} after {' '.join(done) or 'the start'}:\n{broken}")
         print("The daemons say:", *(cluster.problems() or ["healthy"]), sep="\n  ")
         sys.exit(1)

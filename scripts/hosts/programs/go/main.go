@@ -112,8 +112,11 @@ func command(ctx context.Context, work string, numbers []string) error {
 	if len(numbers) > 1 {
 		return task(work, forASecond(), epoch, must(strconv.ParseInt(numbers[1], 10, 64)))
 	}
-	ignoresSigterm := os.Getpid()%2 == 0
-	return task(work, func() bool { return ignoresSigterm || ctx.Err() == nil }, epoch, 0)
+	// Every second command is too slow to stop, and needs SIGKILL when its lease ends.
+	stopping, stop := context.WithCancel(context.Background())
+	defer stop()
+	context.AfterFunc(ctx, func() { time.AfterFunc(time.Duration(os.Getpid()%2)*8*time.Second, stop) })
+	return task(work, func() bool { return stopping.Err() == nil }, epoch, 0)
 }
 
 func main() {
