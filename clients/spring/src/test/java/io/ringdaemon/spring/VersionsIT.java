@@ -197,7 +197,6 @@ final class VersionsIT {
   @ParameterizedTest
   @MethodSource("supported")
   void oneOfTwoServicesLeadsAndDoesTheWork(String boot) throws Exception {
-    Worker.of("feeds").daemon("http://127.0.0.1:" + daemon.httpPort).setItems(List.of("a", "b"));
     Service one = start(boot, true);
     Service two = start(boot, true);
     assertThat(one.awaitReady().output()).contains("(v" + boot + ")").doesNotContain("fake");
@@ -211,6 +210,8 @@ final class VersionsIT {
             it -> reports(it, true) && reports(it == one ? two : one, false));
     cluster.until(SOON, "it runs all tasks", () -> runsAllTasks(leader));
     Service other = leader == one ? two : one;
+    // Only now, because a daemon that has just started can't decide yet.
+    Worker.of("feeds").daemon("http://127.0.0.1:" + daemon.httpPort).setItems(List.of("a", "b"));
     cluster.until(
         SOON, "both import", () -> one.count("importing") > 0 && two.count("importing") > 0);
     for (String outcome : List.of("succeeded", "refused")) {
