@@ -3,6 +3,7 @@ package io.ringdaemon.daemon.process;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * A command and all it started, in a session and process group of its own, so that all of it can be
@@ -27,6 +29,16 @@ import java.util.concurrent.TimeUnit;
 public final class ProcessGroup {
   /** Runs its arguments in a session of their own. */
   public static final String SESSION = script(ProcessGroup.class, "session.sh");
+
+  private static final String KILL =
+      """
+      trap '' INT TERM HUP
+      read -r first others || exit
+      kill -s "$1" -- "$first"
+      sent=$?
+      [ -z "$others" ] || kill -s "$1" $others
+      exit $sent
+      """;
 
   private static final Duration STEP = Duration.ofMillis(20);
 
@@ -114,36 +126,44 @@ public final class ProcessGroup {
    */
   public boolean signal(String name) {
     // Found first, so that what the command starts in answer to the signal doesn't get it.
-    List<LivingProcess> members = members();
-    boolean reused = membership.numberReused();
-    List<String> strays =
-        members.stream()
-            .filter(it -> reused || !it.group().equals("" + process.pid()))
-            .filter(it -> name.equals("KILL") || !membership.isNested(it))
-            .map(LivingProcess::pid)
-            .toList();
-    boolean sent = !reused && send(name, List.of("-" + process.pid()));
-    if (!strays.isEmpty()) {
-      send(name, strays);
-    }
-    return sent;
+    return send(
+        name,
+        () -> {
+          List<LivingProcess> members = members();
+          boolean reused = membership.numberReused();
+          String group = Long.toString(process.pid());
+          List<String> targets = new ArrayList<>(List.of(reused ? "none" : "-" + group));
+          for (LivingProcess member : members) {
+            if ((reused || !member.group().equals(group))
+                && (name.equals("KILL") || !membership.isNested(member))) {
+              targets.add(member.pid());
+            }
+          }
+          return String.join(" ", targets);
+        });
   }
 
   /** Sends {@code HUP}, {@code USR1} … to the command alone, as long as it is there. */
   public void signalCommand(String name) {
     if (process.isAlive()) {
-      send(name, List.of("" + process.pid()));
+      send(name, () -> "" + process.pid());
     }
   }
 
-  private boolean send(String name, List<String> targets) {
+  /**
+   * Returns whether the first target has got the signal. The shell starts before the targets are
+   * looked for, because what {@code su} starts between search and signal may be lost.
+   */
+  private boolean send(String name, Supplier<String> targets) {
     try {
       Process kill =
-          new ProcessBuilder(
-                  "sh", "-c", "kill -s \"$1\" -- $2", "kill", name, String.join(" ", targets))
+          new ProcessBuilder("sh", "-c", KILL, "kill", name)
               .redirectErrorStream(true)
               .redirectOutput(ProcessBuilder.Redirect.DISCARD)
               .start();
+      try (OutputStream line = kill.getOutputStream()) {
+        line.write(targets.get().concat("\n").getBytes(StandardCharsets.US_ASCII));
+      }
       return kill.waitFor(1, TimeUnit.SECONDS) && kill.exitValue() == 0;
     } catch (IOException noProcess) {
       process.destroyForcibly(); // no further process can be made: at least the leader goes

@@ -94,7 +94,7 @@ done
 read_clock
 began=$now
 choose claim_term
-search /proc/[0-9]*
+search 4
 signal_found TERM
 
 while :; do

@@ -73,10 +73,10 @@ take() {
   esac
 } 2>/dev/null
 
-# Sets found to the commands' living processes among the folders of /proc given. Of those, nested have the tag of another command,
-# and strays are the others outside the group. It fails unless grep has reached this script's own file, which always matches.
-search() {
-  found='' nested='' strays='' parents=none more=1 files=''
+# Adds to found the commands' living processes among the folders of /proc given. It fails unless grep has reached this script's own
+# file, which always matches.
+search_among() {
+  more=1 files=''
   for each do
     files="$files $each/limits $each/stat"
   done
@@ -98,19 +98,21 @@ search() {
   done
 }
 
-# Whether no process is left. A process can start another one and end while it is searched for. So the search goes on with the
-# processes that are new, until all of these have lived long enough to be examined.
-none_left() {
-  pass=$((pass + 1)) round=0
-  while [ "$round" -lt 50 ]; do
+# Sets found to the commands' living processes. Of those, nested have the tag of another command, and strays are the others outside
+# the group. Processes start and end meanwhile, so the search goes on with the new ones, until all of these have lived long enough to
+# be examined and none is a command's. It fails if that isn't so after 50 rounds, or after $1 rounds that have found something.
+search() {
+  found='' nested='' strays='' parents=none pass=$((pass + 1)) round=0 finds=0
+  while [ "$round" -lt 50 ] && [ "$finds" -lt "$1" ]; do
     new=''
     for each in /proc/[0-9]*; do # a variable for each process, because looking through a list would take quadratic time
       [ "$each" != '/proc/[0-9]*' ] || return 1
       eval "[ \"\${seen${each#/proc/}:-}\" = $pass ] || new=\"\$new $each\" seen${each#/proc/}=$pass"
     done
     [ -n "$new" ] || return 0
-    search $new && [ -z "$found" ] || return 1
-    round=$((round + 1))
+    earlier=$found round=$((round + 1))
+    search_among $new || return 1
+    [ "$found" = "$earlier" ] || { finds=$((finds + 1)) && continue; }
     [ "$round" -gt 1 ] || continue
     for each in $new; do
       runs "${each#/proc/}" || continue 2
@@ -118,6 +120,10 @@ none_left() {
     return 0
   done
   return 1
+}
+
+none_left() {
+  search 1 && [ -z "$found" ]
 }
 
 # Sends TERM or KILL to what the last search has found outside the group. A nested command gets TERM from its own program.

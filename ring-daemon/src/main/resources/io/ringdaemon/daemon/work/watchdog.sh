@@ -27,7 +27,7 @@ signal_group() {
 signal() {
   [ "$1" = TERM ] || signal_group STOP
   read_notes "$folder"
-  search /proc/[0-9]*
+  search 4
   signal_group "$1"
   signal_found "$1"
 }
