@@ -149,7 +149,7 @@ final class Pieces {
   }
 
   private static long bytes(Pool piece) {
-    return piece.record().getSerializedSize() + OVERHEAD;
+    return (long) piece.record().getSerializedSize() + OVERHEAD;
   }
 
   /**

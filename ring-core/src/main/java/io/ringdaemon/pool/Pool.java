@@ -1,6 +1,7 @@
 package io.ringdaemon.pool;
 
 import com.google.protobuf.ByteString;
+import io.ringdaemon.kv.Hashes;
 import io.ringdaemon.proto.PoolFailure;
 import io.ringdaemon.proto.PoolRecord;
 import io.ringdaemon.proto.PoolWorker;
@@ -30,6 +31,7 @@ public final class Pool {
   private final PoolRecord record;
   private final Supplier<Items> items;
   private volatile @Nullable State state;
+  private volatile long hash; // 0 until it is needed
 
   /**
    * A pool's list, and the items that were taken off it. Those stay for as long as any of them is
@@ -135,6 +137,14 @@ public final class Pool {
     return new Items(
         ItemList.of(all.subList(0, record.getListed()), List.of()),
         ItemList.of(all.subList(record.getListed(), all.size()), List.of()));
+  }
+
+  /** Of the record. It is kept, because gossip asks for those of all entries in each exchange. */
+  long hash() {
+    if (hash == 0) {
+      hash = Hashes.fnv64(record.toByteArray());
+    }
+    return hash;
   }
 
   private State state() {

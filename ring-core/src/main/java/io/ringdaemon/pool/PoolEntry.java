@@ -80,7 +80,7 @@ public record PoolEntry(Pool pool) implements EntryMap.Entry<PoolEntry> {
 
   @Override
   public long hash() {
-    return Hashes.fnv64(record().toByteArray());
+    return pool.hash();
   }
 
   @Override
