@@ -15,7 +15,7 @@ public final class Watchers<V> {
   private final List<Consumer<V>> watchers = new ArrayList<>();
 
   public Watchers(Loop loop) {
-    this.failures = loop::execute;
+    this.failures = loop;
   }
 
   /**

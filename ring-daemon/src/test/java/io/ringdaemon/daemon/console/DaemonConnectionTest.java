@@ -133,7 +133,8 @@ class DaemonConnectionTest {
     DaemonClient client = serving(empty, empty);
     Stalls.repeatIfStalled(
         () -> {
-          assertThat(client.get("/x").ok() && client.get("/x").ok()).isTrue();
+          assertThat(client.get("/x").ok()).isTrue();
+          assertThat(client.get("/x").ok()).isTrue();
           assertThat(requests.stream().distinct().count()).isLessThan(requests.size());
         });
   }
