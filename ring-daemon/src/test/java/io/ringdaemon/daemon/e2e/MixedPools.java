@@ -92,12 +92,12 @@ final class MixedPools implements AutoCloseable {
     return started;
   }
 
-  /** Returns the epoch in which the test leads, or 0. */
+  /** Returns the epoch in which the test leads, or 0. A drain of its host would wait for it. */
   private long renewTerm() throws InterruptedException {
-    DaemonProcess one = cluster.node("one");
+    DaemonProcess node = cluster.node("three");
     String body = "{\"incarnation\": \"1\", \"seen\": %d, \"lease\": \"10m\"}".formatted(seen);
     String path = "/api/v1/elections/billing/candidates/test?wait=0s";
-    var response = one.ask(one.to(path).POST(BodyPublishers.ofString(body))).orElseThrow();
+    var response = node.ask(node.to(path).POST(BodyPublishers.ofString(body))).orElseThrow();
     JsonNode answer = DaemonProcess.JSON.readTree(response.body());
     seen = answer.path("version").asLong(seen);
     return answer.at("/hold/leader").asLong(0);
