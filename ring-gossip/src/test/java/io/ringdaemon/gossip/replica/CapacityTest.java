@@ -68,7 +68,8 @@ class CapacityTest {
     long index = NOW.toEpochMilli() * 1_000;
     var content = new LockedKey(ByteString.EMPTY, 0, "", 0, 1, 0);
     var keys =
-        IntStream.range(0, 25_000).mapToObj(i -> new LockEntry(LockEntry.key("k" + i), index, content));
+        IntStream.range(0, 25_000)
+            .mapToObj(i -> new LockEntry(LockEntry.key("k" + i), index, content));
     var update = new Update<>(locks, 0, LockTable.of(keys.toList()));
     replica.onMessage(PEER, new Updates(List.of(update)), new EventTime(NOW, 0));
     assertThat(replica.get(locks).entries()).hasSize(25_000);

@@ -1,0 +1,268 @@
+package io.ringdaemon.daemon.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringdaemon.Sample;
+import io.ringdaemon.daemon.harness.Cluster;
+import io.ringdaemon.daemon.harness.DaemonProcess;
+import io.ringdaemon.job.JobCodec;
+import io.ringdaemon.pool.PoolCodec;
+import java.io.IOException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Daemons with the default heap, whose tables are filled until they refuse more (docs/limits.md).
+ * Then a voter loses its disk, the leader dies and is replaced, and the last first voter dies.
+ */
+@Tag("slow")
+class FullTablesIT {
+  private static final Duration SOON = Duration.ofMinutes(3);
+  private static final HttpClient HTTP =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+  enum Table {
+    POOLS,
+    ELECTIONS,
+    JOBS,
+    LOCKS
+  }
+
+  @TempDir Path folder;
+  private final List<Integer> ports =
+      IntStream.range(0, 4).mapToObj(host -> DaemonProcess.freePort()).toList();
+  private final Random chance = new Random(1);
+
+  /** Paths that every daemon must be able to answer. */
+  private final List<String> stored = new ArrayList<>();
+
+  private Cluster cluster;
+
+  static List<Set<Table>> tables() {
+    List<Set<Table>> cases = new ArrayList<>();
+    EnumSet.allOf(Table.class).forEach(table -> cases.add(EnumSet.of(table)));
+    return Sample.of(cases, cases.size(), 0);
+  }
+
+  @ParameterizedTest
+  @MethodSource("tables")
+  void survivesTheLossOfADiskAndOfVoters(Set<Table> tables) throws Exception {
+    try (Cluster daemons = new Cluster(folder)) {
+      cluster = daemons;
+      for (int host = 0; host < 3; host++) {
+        start(host);
+      }
+      cluster.settled(cluster.nodes, SOON);
+      for (Table table : tables) {
+        fill(table, cluster.leader());
+      }
+      DaemonProcess leader = cluster.leader();
+      DaemonProcess wiped = cluster.others(leader).get(0);
+      DaemonProcess kept = cluster.others(leader).get(1);
+
+      wiped.kill();
+      Files.move(wiped.dataDir, folder.resolve("lost"));
+      wiped.start();
+      awaitEverything(wiped);
+      cluster.until(SOON, "the voter counts again", () -> hasCompleteFiles(wiped));
+
+      leader.kill();
+      DaemonProcess newcomer = start(3);
+      String change =
+          "{\"add\": [\"%s\"], \"remove\": [\"%s\"]}"
+              .formatted(address(newcomer.gossipPort), address(leader.gossipPort));
+      cluster.until(
+          SOON,
+          "the voter is replaced",
+          () ->
+              send(wiped, "POST", "/api/v1/rings/default/voters", change)
+                  .body()
+                  .contains("\"done\""));
+
+      kept.kill();
+      awaitEverything(wiped);
+      awaitEverything(newcomer);
+      for (Table table : tables) {
+        assertThat(remove(table, newcomer).statusCode()).as("%s", table).isBetween(200, 204);
+      }
+    }
+  }
+
+  private static String address(int port) {
+    return "127.0.0.1:" + port;
+  }
+
+  private DaemonProcess start(int host) throws IOException {
+    String voters =
+        ports.subList(0, 3).stream().map(FullTablesIT::address).collect(Collectors.joining(", "));
+    List<String> options = new ArrayList<>();
+    ports.subList(0, 3).forEach(port -> options.add("--join=" + address(port)));
+    options.add("--set=rings.default.leader_election.voters=[" + voters + "]");
+    options.add("--set=rings.default.leader_election.patience=4");
+    options.add("--set=locks.enabled=true");
+    return cluster.add("host-" + host, ports.get(host), options);
+  }
+
+  private void fill(Table table, DaemonProcess node) throws Exception {
+    switch (table) {
+      case POOLS -> {
+        for (int size : List.of(10_000, 1_000)) {
+          String path = "/api/v1/pools/site-" + size + "-";
+          int count =
+              untilRefused(
+                  1, i -> () -> decided(node, "PUT", path + i, list(size)), "Remove a pool");
+          IntStream.range(0, count)
+              .forEach(i -> stored.add(path + i + "/items/camera-" + (size - 1)));
+        }
+      }
+      case ELECTIONS -> {
+        String join = "{\"incarnation\": \"a\", \"seen\": 0, \"lease\": \"10m\"}";
+        String path = "/api/v1/elections/app-%d/candidates/%0128d";
+        int count =
+            untilRefused(20, i -> () -> decided(node, "POST", path.formatted(i, 0), join), "200");
+        assertThat(count).isEqualTo(200);
+        // With twelve more candidates each, they have almost 1 MiB.
+        all(
+                200,
+                0,
+                2_400,
+                i -> () -> decided(node, "POST", path.formatted(i % 200, 1 + i / 200), join))
+            .forEach(answer -> assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200));
+        stored.addAll(List.of("/api/v1/elections/app-0", "/api/v1/elections/app-199"));
+      }
+      case JOBS -> {
+        String path = "/api/v1/jobs/%0128d";
+        IntFunction<Callable<HttpResponse<String>>> begin =
+            i -> () -> decided(node, "POST", path.formatted(i) + "/begin?every=24h&now=true", "");
+        assertThat(untilRefused(200, begin, "10,000 jobs")).isEqualTo(10_000);
+        stored.addAll(List.of(path.formatted(0), path.formatted(9_999)));
+      }
+      case LOCKS -> {
+        int count =
+            untilRefused(
+                1, i -> () -> decided(node, "PUT", "/v1/kv/key-" + i, noise(512 << 10)), "no room");
+        IntStream.range(0, count).forEach(i -> stored.add("/v1/kv/key-" + i + "?stale&keys"));
+      }
+    }
+  }
+
+  /** A full table refuses no removal. */
+  private HttpResponse<String> remove(Table table, DaemonProcess node) {
+    String path =
+        switch (table) {
+          case POOLS -> "/api/v1/pools/site-10000-0";
+          case ELECTIONS -> "/api/v1/elections/app-0/candidates/%0128d?incarnation=a".formatted(0);
+          case JOBS -> "/api/v1/jobs/%0128d".formatted(0);
+          case LOCKS -> "/v1/kv/key-0";
+        };
+    return decided(node, "DELETE", path, "");
+  }
+
+  /** Six such lists of 10,000 items come close to the limits of both items and bytes. */
+  private String list(int size) {
+    return IntStream.range(0, size)
+        .mapToObj(i -> "{\"name\": \"camera-%d\", \"data\": \"%s\"}".formatted(i, noise(204)))
+        .collect(Collectors.joining(",", "{\"items\": [", "]}"));
+  }
+
+  /** A text that can't be compressed. */
+  private String noise(int length) {
+    byte[] bytes = new byte[length / 4 * 3];
+    chance.nextBytes(bytes);
+    return Base64.getEncoder().encodeToString(bytes);
+  }
+
+  /** Returns how many requests have succeeded. The limit must be a multiple of {@code atOnce}. */
+  private static int untilRefused(
+      int atOnce, IntFunction<Callable<HttpResponse<String>>> request, String limit)
+      throws Exception {
+    for (int count = 0; ; count += atOnce) {
+      for (HttpResponse<String> answer : all(atOnce, count, count + atOnce, request)) {
+        if (answer.statusCode() != 200) {
+          assertThat(answer.body()).contains(limit);
+          return count;
+        }
+      }
+    }
+  }
+
+  private static List<HttpResponse<String>> all(
+      int atOnce, int from, int to, IntFunction<Callable<HttpResponse<String>>> request)
+      throws Exception {
+    ExecutorService threads = Executors.newFixedThreadPool(atOnce);
+    try {
+      List<HttpResponse<String>> answers = new ArrayList<>();
+      for (Future<HttpResponse<String>> answer :
+          threads.invokeAll(IntStream.range(from, to).mapToObj(request).toList())) {
+        answers.add(answer.get());
+      }
+      return answers;
+    } finally {
+      threads.shutdownNow();
+    }
+  }
+
+  /** Asks again after 503, as clients do. */
+  private HttpResponse<String> decided(
+      DaemonProcess node, String method, String path, String body) {
+    return cluster.await(
+        SOON,
+        method + " " + path,
+        () -> send(node, method, path, body),
+        answer -> answer.statusCode() != 503);
+  }
+
+  private static HttpResponse<String> send(
+      DaemonProcess node, String method, String path, String body)
+      throws IOException, InterruptedException {
+    return HTTP.send(
+        node.to(path)
+            .timeout(SOON)
+            .header("Content-Type", "application/json")
+            .method(method, HttpRequest.BodyPublishers.ofString(body))
+            .build(),
+        HttpResponse.BodyHandlers.ofString());
+  }
+
+  private void awaitEverything(DaemonProcess node) {
+    for (String path : stored) {
+      cluster.until(SOON, node.name + " has " + path, () -> node.status(path) == 200);
+    }
+  }
+
+  private static boolean hasCompleteFiles(DaemonProcess node) throws IOException {
+    for (String table : List.of("jobs", "elections", "pools", "large-pools", "pool-pieces")) {
+      Path file = node.dataDir.resolve("default." + table);
+      if (!Files.exists(file)) {
+        return false;
+      }
+      byte[] bytes = Files.readAllBytes(file);
+      if (!(table.equals("jobs") ? JobCodec.decodeCopy(bytes) : PoolCodec.decodeCopy(bytes))
+          .complete()) {
+        return false;
+      }
+    }
+    return true;
+  }
+}
