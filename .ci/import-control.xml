@@ -394,7 +394,7 @@
       </file>
     </subpackage>
     <subpackage name="runtime">
-      <allow pkg="io.ringdaemon.daemon.(hooks|checks|config|disk|local|process)" regex="true"/>
+      <allow pkg="io.ringdaemon.daemon.(runtime|hooks|checks|config|disk|local|process)" regex="true"/>
       <file name="RingValue">
         <allow pkg="io.ringdaemon.(lock|job|pool)" regex="true"/>
       </file>
