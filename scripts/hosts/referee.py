@@ -8,8 +8,8 @@ import sys
 import time
 
 from network import begin
-from referee_cluster import BrokenPromise, Cluster
-from referee_events import Events, draw_items, say
+from referee_cluster import BrokenPromise, Cluster, say
+from referee_events import Events, draw_items
 
 
 def main() -> None:

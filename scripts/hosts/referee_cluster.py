@@ -1,6 +1,7 @@
 """The referee's cluster: three voters with all kinds of work, and what must be true of them once the faults have ended."""
 
 import json
+import re
 import threading
 import time
 from collections.abc import Callable
@@ -13,6 +14,9 @@ from referee_rules import Line, Rules, Work
 # For anything that must happen. It is far more than the product needs, because the machine may be busy.
 MAX_WAIT = 180
 BALLAST = "ballast"
+# The referee itself causes these for minutes, and they would excuse every rest: its ballast has no workers, a service that was lost
+# twice counts as failing, and frozen leaders step down.
+LASTING = re.compile(rf"{BALLAST}|^Jobs that are failing: scheduler\.$|^Leaders stepped down")
 WORKS = {
     "billing": Work(),  # an election
     "web": Work(),  # the leader of a registered service
@@ -25,6 +29,10 @@ WORKS = {
 }
 JOBS = ("scheduler", "backup", "report", "daily")
 Items = dict[str, str]  # the data of each item
+
+
+def say(text: str) -> None:
+    print(time.strftime("%T"), text)
 
 
 class BrokenPromise(Exception):
@@ -107,10 +115,14 @@ class Cluster:
 
     def wait_out(self, obstacle: Callable[[], str]) -> None:
         """Waits until obstacle() names nothing."""
-        deadline = time.monotonic() + MAX_WAIT
+        began, said = time.monotonic(), 0.0
         while found := obstacle():
-            if time.monotonic() > deadline:
+            waited = time.monotonic() - began
+            if waited > MAX_WAIT:
                 raise BrokenPromise(f"after {MAX_WAIT} s, {found}")
+            if waited > said + 45:
+                said = waited
+                say(f"  has waited {waited:.0f} s: {found[:200]}")
             self.pause(1)
         self.pause(0)
 
@@ -219,8 +231,7 @@ class Cluster:
 
 
 def problems_in(health: Any) -> list[str]:
-    """What "status" warns of, without two lasting warnings that would excuse every rest: the ballast has no workers, and a service that was
-    lost twice is failing for 10 minutes."""
+    """What "status" warns of, without the LASTING warnings."""
     parts = [health.get("node", {}), *health.get("rings", [])]
     warnings = [problem["what"] for part in parts for problem in part.get("problems", []) if problem["level"] in ("warning", "critical")]
-    return [it for it in warnings if BALLAST not in it and it != "Jobs that are failing: scheduler."]
+    return [it for it in warnings if not LASTING.search(it)]

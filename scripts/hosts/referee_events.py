@@ -11,16 +11,12 @@ from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 
 from network import PROGRAM, ROOT
-from referee_cluster import BALLAST, BrokenPromise, Cluster, Items
+from referee_cluster import BALLAST, BrokenPromise, Cluster, Items, say
 from referee_host import CROWD, PROGRAMS, RefereeHost
 
 MAX_POOL_ITEMS = 10_000
 MAX_ELECTIONS = 200
 MAX_JOBS = 10_000
-
-
-def say(text: str) -> None:
-    print(time.strftime("%T"), text)
 
 
 def draw_items(chance: random.Random) -> Items:
