@@ -123,19 +123,21 @@ public final class LockRules {
     if (!result.done()) {
       return new Outcome(table, result);
     }
-    if (edit.growth > 0 && memoryInUse(edit.table) > maxMemory) {
+    if (edit.growth > 0 && isFull(edit.table)) {
       String full = "no room for more locks: remove keys and sessions that nobody needs";
       return new Outcome(table, refused(new Failure(0, true, full)));
     }
     return new Outcome(edit.table, result);
   }
 
-  /** Tombstones have a limit of their own. If they counted, a removal wouldn't make room. */
-  private static long memoryInUse(LockTable table) {
-    return table.entries().stream()
-        .filter(it -> !it.isTombstone())
-        .mapToLong(LockEntry::memory)
-        .sum();
+  /**
+   * Tombstones may take as much memory again. If they counted like entries, a removal wouldn't make
+   * room.
+   */
+  private boolean isFull(LockTable table) {
+    long inUse =
+        table.entries().stream().filter(it -> !it.isTombstone()).mapToLong(LockEntry::memory).sum();
+    return inUse > maxMemory || table.memory() / 2 > maxMemory;
   }
 
   /**

@@ -137,7 +137,7 @@ class LockKeeperTest {
     long index = all.time.now().toEpochMilli() * 1_000;
     a.merge(
         LockTable.of(
-            IntStream.range(0, 2 * LeaderTable.MAX_TOMBSTONES)
+            IntStream.range(0, 4 * LeaderTable.MAX_TOMBSTONES)
                 .mapToObj(
                     i -> new LockEntry(LockEntry.key("k" + i), index, new LockEntry.Removed(0)))
                 .toList()));
