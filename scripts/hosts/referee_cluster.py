@@ -216,8 +216,12 @@ class Cluster:
                 unfinished = ""
                 logged: list[str] = []
                 while not self._stopped.wait(1):
-                    answers = {host.name: health for host in self.hosts if (health := host.request("GET", "/health", timeout=1)[1])}
-                    problems = [f"{name}: {problem}" for name, health in answers.items() for problem in problems_in(health)]
+                    answers = {host.name: host.request("GET", "/health", timeout=1) for host in self.hosts}
+                    problems = [
+                        f"{name}: {problem}"
+                        for name, (status, body) in answers.items()
+                        for problem in (problems_in(body) if status in (0, 200) else [body.get("detail", status)])
+                    ]
                     print(*(f"{time.strftime('%T')} {it}\n" for it in problems if it not in logged), sep="", end="", file=log)
                     logged = problems
                     with self._rules_lock:
@@ -225,7 +229,7 @@ class Cluster:
                         *lines, unfinished = (unfinished + journal.read()).split("\n")
                         for line in lines:
                             self.rules.read(Line.parse(line))
-                        self.rules.health(bool(answers) and not problems, now)
+                        self.rules.health(any(status for status, _ in answers.values()) and not problems, now)
         finally:
             self.rules.violations.append("the referee has stopped watching")
 
