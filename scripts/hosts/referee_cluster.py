@@ -168,7 +168,15 @@ class Cluster:
     def _resting(self, since: float) -> str:
         with self._rules_lock:
             resting = self.rules.resting(since)
+        resting = [it for it in resting if not self._is_blamed(it)]
         return "nobody works on " + ", ".join(resting) if resting else ""
+
+    def _is_blamed(self, item: str) -> bool:
+        """An item that has been at several crashes is paused, for up to an hour (docs/pools.md)."""
+        return item in self.items and "crash" in (self._running_host().get(f"/pools/cameras/items/{item}").get("reason") or "")
+
+    def _running_host(self) -> RefereeHost:
+        return next((host for host in self.hosts if host.processes["daemon"].poll() is None), self.hosts[0])
 
     def _exited(self) -> str:
         for host in self.hosts:
@@ -179,8 +187,9 @@ class Cluster:
 
     def _fault_of(self, host: RefereeHost) -> str:
         health = host.get("/health")
-        if not health or problems_in(health):
-            return f"{host.name} isn't healthy: {problems_in(health) or 'no answer'}"
+        problems = [it for it in problems_in(health) if not ("failing item" in it and any(map(self._is_blamed, self.items)))]
+        if not health or problems:
+            return f"{host.name} isn't healthy: {problems or 'no answer'}"
         fault = self._lost_list(host) or self._lost_run(host) or self._absent_program(host)
         return fault and f"on {host.name}, {fault}"
 
