@@ -9,7 +9,7 @@ from typing import Any
 
 from network import FOLDER
 from referee_host import PROGRAMS, RefereeHost, build_programs
-from referee_rules import Line, Rules, Work
+from referee_rules import STOP_TIME, Line, Rules, Work
 
 # For anything that must happen. It is far more than the product needs, because the machine may be busy.
 MAX_WAIT = 180
@@ -152,8 +152,8 @@ class Cluster:
         return next((host for host in self.hosts if latest and host.name == latest.host), self.hosts[0])
 
     def await_work(self) -> None:
-        """All work must go on, whatever is down."""
-        since = time.time()
+        """All work must go on, whatever is down. The last steps of tasks that are being stopped don't count."""
+        since = time.time() + STOP_TIME
         self.wait_out(lambda: self._resting(since))
 
     def recover(self) -> None:

@@ -13,6 +13,7 @@ from concurrent.futures import ThreadPoolExecutor
 from network import PROGRAM, ROOT
 from referee_cluster import BALLAST, BrokenPromise, Cluster, Items, say
 from referee_host import CROWD, PROGRAMS, RefereeHost
+from referee_rules import Work
 
 MAX_POOL_ITEMS = 10_000
 MAX_ELECTIONS = 200
@@ -72,6 +73,10 @@ class Events:
             self._power_off(host)
 
     def kill_holders(self) -> None:
+        """Only the leading host runs the command of "lead", so that program is started again at once, as systemd would."""
+        for host, program in self._holders("lead"):
+            host.stop(program)
+            host.boot()
         for host, program in self._holders():
             say(f"  kills {program} on {host.name}")
             host.stop(program)
@@ -80,6 +85,7 @@ class Events:
     def freeze_holders(self) -> None:
         for host, program in self._holders():
             self._freeze_program(host, program)
+        self._cluster.pause(Work().lease)  # the commands of a frozen program go on for that long
         self._cluster.await_work()
 
     def wipe(self) -> None:
@@ -239,9 +245,9 @@ class Events:
         return status < 300
 
     def _holders(self, *works: str) -> list[tuple[RefereeHost, str]]:
-        """The programs that hold these works; by default the service, the command of "lead", both elections and some items."""
+        """The programs that hold these works; by default the service, both elections and some items."""
         found = set()
-        for work in works or ("scheduler", "lead", "billing", "web", *self._chance.sample(sorted(self._cluster.items), 2)):
+        for work in works or ("scheduler", "billing", "web", *self._chance.sample(sorted(self._cluster.items), 2)):
             task = self._cluster.holder(work)
             for host in self._cluster.hosts:
                 if task and task.host == host.name:
