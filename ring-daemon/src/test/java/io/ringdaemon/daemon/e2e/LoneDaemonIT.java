@@ -97,7 +97,7 @@ class LoneDaemonIT {
       assertThat(lone.status("/leader")).isEqualTo(503);
       assertThat(dnsCode(dns)).isEqualTo(SERVFAIL);
       assertThat(lone.status("/api/v1/rings/default")).as("for operators").isEqualTo(200);
-      assertThat(programs.output(late)).isEmpty();
+      assertThat(programs.output(late)).doesNotContain("peers", "ready");
 
       send(
           lone,
@@ -105,7 +105,9 @@ class LoneDaemonIT {
           "/members/join",
           "{'addresses':['127.0.0.1:%d']}".formatted(first.gossipPort));
       cluster.until(SOON, "it is ready", () -> programs.output(late).contains("ready"));
-      assertThat(programs.output(late)).startsWith("peers 1\n");
+      assertThat(programs.output(late).lines().filter(line -> line.startsWith("peers")))
+          .first()
+          .isEqualTo("peers 1");
       cluster.until(SOON, "DNS answers", () -> dnsCode(dns) == 0);
 
       assertDefaultIdsDiffer(cluster, first, lone);

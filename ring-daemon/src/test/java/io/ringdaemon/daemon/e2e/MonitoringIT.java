@@ -118,13 +118,19 @@ class MonitoringIT {
 
   @Test
   void prometheusFindsAllThatRulesAndDashboardAskFor() throws Exception {
-    String[] features = {
-      "--set=rings.voted.leader_election.voters=[127.0.0.1:1, 127.0.0.1:2, 127.0.0.1:3]",
-      "--set=partition_rings.orders={ring: default}",
-      "--set=ha={enabled: true, listen_address: '127.0.0.1:0', forward_to: ['http://127.0.0.1:1/']}",
-      "--set=targets.node={ring: default, files: ['" + folder + "/*.json']}"
-    };
-    try (Cluster cluster = Cluster.of(2, folder, features)) {
+    List<Integer> ports = List.of(DaemonProcess.freePort(), DaemonProcess.freePort());
+    String seeds = "127.0.0.1:%d, 127.0.0.1:%d".formatted(ports.get(0), ports.get(1));
+    List<String> features =
+        List.of(
+            "--set=memberlist.join_members=[" + seeds + "]",
+            "--set=rings.voted.leader_election.voters=[" + seeds + ", 127.0.0.1:1]",
+            "--set=rings.voted.leader_election.patience=4",
+            "--set=partition_rings.orders={ring: default}",
+            "--set=ha={enabled: true, listen_address: '127.0.0.1:0', forward_to: ['http://127.0.0.1:1/']}",
+            "--set=targets.node={ring: default, files: ['" + folder + "/*.json']}");
+    try (Cluster cluster = new Cluster(folder)) {
+      cluster.add("ring-1", ports.get(0), features);
+      cluster.add("ring-2", ports.get(1), features);
       cluster.settled(cluster.nodes, START);
       DaemonProcess node = cluster.nodes.get(0);
       node.page("/ring");
