@@ -79,7 +79,7 @@ class UpgradeIT {
 
   private static final Map<String, Integer> ELECTION_COMMANDS =
       Map.of(
-          "leader billing", 0,
+          "leader cache", 0,
           "resign cache", 0,
           "resign nobody", 1,
           "pool streams", 0);
