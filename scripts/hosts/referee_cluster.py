@@ -11,7 +11,7 @@ from network import FOLDER
 from referee_host import PROGRAMS, RefereeHost, build_programs
 from referee_rules import STOP_TIME, Line, Rules, Work
 
-# For anything that must happen. It is far more than the product needs, because the machine may be busy.
+# In seconds, for anything that must happen. With full tables on a busy machine, recovery can take most of it.
 MAX_WAIT = 180
 BALLAST = "ballast"
 # The referee itself causes these for minutes, and they would excuse every rest: its ballast has no workers, a service that was lost
@@ -101,7 +101,7 @@ class Cluster:
             self.rules.expected |= {name: min(self.rules.expected[name], time.time()) for name in items}
 
     def run(self, host: RefereeHost, *words: str, typed: str = "") -> str:
-        """Repeats a refused command, as an operator does: in an election, the product refuses many."""
+        """Repeats a refused command, as an operator would. Most commands fail while there is no leader."""
         output = ""
 
         def refusal() -> str:
@@ -124,7 +124,7 @@ class Cluster:
                 said = waited
                 say(f"  has waited {waited:.0f} s: {found[:200]}")
             self.pause(1)
-        self.pause(0)
+        self.pause(0)  # raises the violations that were found meanwhile
 
     def pause(self, seconds: float) -> None:
         time.sleep(seconds)
