@@ -113,9 +113,12 @@ class Host:
 
     def boot(self) -> None:
         for name, command in self.commands.items():
-            if name not in self.processes or self.processes[name].poll() is not None:
+            if self.needs_start(name):
                 with open(self.folder / f"{name}.log", "ab") as log:
                     self.processes[name] = subprocess.Popen(command, cwd=self.folder, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+
+    def needs_start(self, name: str) -> bool:
+        return name not in self.processes or self.processes[name].poll() is not None
 
     def stop(self, name: str, how: int = signal.SIGKILL) -> None:
         self.processes[name].send_signal(how)

@@ -128,8 +128,8 @@ class Cluster:
 
     def pause(self, seconds: float) -> None:
         time.sleep(seconds)
-        if self.rules.violations:
-            raise BrokenPromise("\n".join(self.rules.violations))
+        if broken := [*self.rules.violations, *(it for host in self.hosts for it in host.own_exits())]:
+            raise BrokenPromise("\n".join(broken))
 
     def freeze(self, stop: Callable[[], set[int]]) -> None:
         """stop() freezes processes, and returns their IDs. repair() lets them continue."""
@@ -160,7 +160,7 @@ class Cluster:
         """Ends all faults. Then all work must go on, nothing may be lost, and all daemons must be healthy."""
         self.repair()
         since = time.time()
-        self.wait_out(lambda: self._exited() or self._resting(since) or next(filter(None, map(self._fault_of, self.hosts)), ""))
+        self.wait_out(lambda: self._resting(since) or next(filter(None, map(self._fault_of, self.hosts)), ""))
 
     def problems(self) -> list[str]:
         return [f"{host.name}: {problem}" for host in self.hosts for problem in problems_in(host.get("/health"))]
@@ -177,13 +177,6 @@ class Cluster:
 
     def _running_host(self) -> RefereeHost:
         return next((host for host in self.hosts if host.processes["daemon"].poll() is None), self.hosts[0])
-
-    def _exited(self) -> str:
-        for host in self.hosts:
-            for name in host.commands:
-                if (code := host.processes[name].poll()) is not None:
-                    raise BrokenPromise(f"{name} on {host.name} has exited with {code}")
-        return ""
 
     def _fault_of(self, host: RefereeHost) -> str:
         health = host.get("/health")

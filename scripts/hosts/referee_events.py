@@ -32,7 +32,6 @@ class Events:
     def __init__(self, cluster: Cluster, chance: random.Random) -> None:
         self._cluster = cluster
         self._chance = chance
-        self._rings_to_add = chance.sample(["cache", "jobs"], 2)
         self._pool_numbers = itertools.count()
         self._faults: list[Callable[[RefereeHost], None]] = [self._kill, self._freeze, self._cut, self._power_off]
         self.by_name: dict[str, Callable[[], None]] = {
@@ -121,7 +120,7 @@ class Events:
 
     def upgrade(self) -> None:
         """Takes the hosts back to the latest release, and upgrades them again."""
-        if len(self._rings_to_add) < 2:
+        if self._cluster.added_rings:
             say("  is left out: the latest release would move the pools to the added ring")
             return
         released = ROOT / "scripts/released"
@@ -178,9 +177,10 @@ class Events:
             old.power_off()
 
     def add_ring(self) -> None:
-        if not self._rings_to_add:
+        missing = [it for it in ("cache", "jobs") if it not in self._cluster.added_rings]
+        if not missing:
             return self.restart()
-        ring = self._rings_to_add.pop()
+        ring = self._chance.choice(missing)
         say(f"  adds the ring {ring}")
         self._cluster.added_rings.append(ring)
         for host in self._rollout():

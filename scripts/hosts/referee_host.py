@@ -47,6 +47,7 @@ class RefereeHost(Host):
         self.run("tc", "qdisc", "add", "dev", "eth0", "root", "tbf", "rate", "100mbit", "burst", "256k", "latency", "50ms")
         self.config = self.folder / "ring-daemon.yaml"
         self.launcher = PROGRAM
+        self._stopped: set[subprocess.Popen[bytes]] = set()  # by the referee
         # Only this thread enters the host's network, because "init" lets the daemon serve HTTP on loopback alone.
         self._inside = ThreadPoolExecutor(1, initializer=self._enter_network)
 
@@ -63,6 +64,26 @@ class RefereeHost(Host):
 
     def run_program(self, name: str, command: list[str]) -> None:
         self.start(name, *self._environment("worker"), "RING_DAEMON_WAIT=10m", *command)
+
+    def needs_start(self, name: str) -> bool:
+        """A process that has exited by itself isn't started again, so that own_exits() finds it."""
+        return name not in self.processes or self.processes[name] in self._stopped
+
+    def stop(self, name: str, how: int = signal.SIGKILL) -> None:
+        self._expect_exit(self.processes[name])
+        super().stop(name, how)
+
+    def power_off(self) -> None:
+        self._expect_exit(*self.processes.values())
+        super().power_off()
+
+    def _expect_exit(self, *processes: subprocess.Popen[bytes]) -> None:
+        self._stopped.update(it for it in processes if it.poll() is None)
+
+    def own_exits(self) -> list[str]:
+        """The programs that have exited although the referee didn't stop them."""
+        ended = {name: it.returncode for name, it in self.processes.items() if it not in self._stopped and it.poll() is not None}
+        return [f"{name} on {self.name} has exited with {code}" for name, code in ended.items()]
 
     def restart_daemon(self) -> None:
         """As "systemctl restart" does."""
