@@ -2,6 +2,8 @@ package io.ringdaemon.web;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * This node, its rings and its mesh at one moment. A request takes one snapshot and is answered
@@ -11,17 +13,41 @@ import java.util.Optional;
  * @param partitionRings in the order of the configuration
  * @param members this node first, then its peers by name, including those that are dead or have
  *     left
- * @param features those that have something to show
+ * @param summaries of the features that have something to show
  */
 public record Snapshot(
     NodeStatus node,
     List<RingStatus> rings,
     List<PartitionRingStatus> partitionRings,
     List<MemberStatus> members,
-    List<Feature.Summary> features) {
+    Summaries summaries) {
+
+  /**
+   * Made when they are first read. That means looking at every job and pool, and most requests
+   * don't need it.
+   */
+  public static final class Summaries {
+    private final Supplier<List<Feature.Summary>> source;
+    private @Nullable List<Feature.Summary> made;
+
+    public Summaries(Supplier<List<Feature.Summary>> source) {
+      this.source = source;
+    }
+
+    private synchronized List<Feature.Summary> get() {
+      if (made == null) {
+        made = source.get();
+      }
+      return made;
+    }
+  }
+
+  public List<Feature.Summary> features() {
+    return summaries.get();
+  }
 
   public List<Finding> featureProblems() {
-    return features.stream().flatMap(feature -> feature.problems().stream()).toList();
+    return features().stream().flatMap(feature -> feature.problems().stream()).toList();
   }
 
   public Optional<RingStatus> ring(String name) {

@@ -200,7 +200,8 @@ public final class FakeService implements Service {
         rings(),
         List.copyOf(partitionRings.values()),
         members,
-        features.stream().flatMap(feature -> feature.summary().stream()).toList());
+        new Snapshot.Summaries(
+            () -> features.stream().flatMap(feature -> feature.summary().stream()).toList()));
   }
 
   /** Puts a partition ring in, whose owners are instances of {@code instances}. */

@@ -355,10 +355,14 @@ public final class Daemon implements Service {
             .toList(),
         partitionRings.values().stream().map(PartitionRuntime::status).toList(),
         members(),
-        Stream.concat(
-                features.stream().flatMap(feature -> feature.summary().stream()),
-                configFindings().stream())
-            .toList());
+        new Snapshot.Summaries(this::summaries));
+  }
+
+  private List<Feature.Summary> summaries() {
+    return Stream.concat(
+            features.stream().flatMap(feature -> feature.summary().stream()),
+            configFindings().stream())
+        .toList();
   }
 
   private NodeStatus status() {
