@@ -13,7 +13,7 @@ import java.time.Duration;
  */
 final class Cursor {
   private static final long MIN_PAUSE = Duration.ofMillis(300).toNanos();
-  private static final long MAX_PAUSE = Duration.ofSeconds(2).toNanos();
+  private static final long MAX_PAUSE = Duration.ofSeconds(10).toNanos();
 
   private String from = "";
   private long begunAt; // the part that is under way

@@ -56,6 +56,9 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
   /** A connection takes 1 MiB, and all tables of a ring may be copied at the same time. */
   private static final int PART = 128 << 10;
 
+  /** A new leader asks for the first part several times a second, so a slow one gets it often. */
+  private static final int FIRST_PART = 4 << 10;
+
   private final Context context;
   private final World world;
   private final KvStore store;
@@ -401,7 +404,9 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
     }
   }
 
-  /** The next entries from this ID on. */
+  /**
+   * The next entries from this ID on. The first part may have none; the others have at least one.
+   */
   private Part part(V table, String from) {
     List<String> ids = new ArrayList<>();
     TableRange.Builder range = TableRange.newBuilder().setFrom(from);
@@ -409,7 +414,7 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
     for (EntryMap.Entry<?> entry : table.entries()) {
       if (entry.id().compareTo(from) >= 0) {
         bytes += entry.size();
-        if (bytes > PART && !ids.isEmpty()) {
+        if (from.isEmpty() ? bytes > FIRST_PART : bytes > PART && !ids.isEmpty()) {
           range.setNext(entry.id());
           break;
         }

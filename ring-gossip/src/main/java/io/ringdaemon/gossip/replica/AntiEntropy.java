@@ -100,8 +100,17 @@ final class AntiEntropy {
             List.of()));
   }
 
+  /**
+   * Whether the peer's last answer probably waits behind large messages. A further comparison would
+   * only bring the same stamps again.
+   */
+  boolean isBehind(NodeLife peer, long nanos) {
+    return requested.isBusy(nanos) && exchanges.awaitsAnswer(peer, nanos);
+  }
+
   List<Directive> onRoot(NodeLife from, Root root, EventTime at) {
-    if (root.hash() == slots.root()
+    if (isBehind(from, at.nanos())
+        || root.hash() == slots.root()
         || !limit.allows(from, 100L + 60L * slots.sums().size(), at.nanos())) {
       return List.of();
     }
@@ -172,6 +181,7 @@ final class AntiEntropy {
     List<String> differing = summary.keys().stream().map(KeySum::key).toList();
     long took = exchanges.onSummary(summary.exchange(), from, differing, nanos);
     if (took >= 0) {
+      requested.onAnswer(from, nanos - took);
       goneKnown.put(from, summary.goneHash());
       long before = roundTrips.getOrDefault(from, Duration.ofNanos(took)).toNanos();
       roundTrips.put(from, Duration.ofNanos(before + (took - before) / 4));
@@ -345,7 +355,7 @@ final class AntiEntropy {
 
   /** Requests entries from a peer, unless they were just requested from another one. */
   List<Directive> requestEntries(NodeLife from, String key, List<String> ids, long nanos) {
-    List<String> due = requested.toRequest(key, ids, nanos);
+    List<String> due = requested.toRequest(from, key, ids, nanos);
     List<Directive> todo = new ArrayList<>();
     for (int first = 0; first < due.size(); first += STAMPS_PER_MESSAGE) {
       todo.add(

@@ -51,6 +51,15 @@ final class Exchanges {
     return last;
   }
 
+  /** Whether the peer has yet to answer the latest exchange with it. */
+  boolean awaitsAnswer(NodeLife peer, long nanos) {
+    return open.values().stream()
+        .filter(exchange -> exchange.peer.equals(peer) && nanos - exchange.startedAt <= MAX_AGE)
+        .reduce((earlier, later) -> later)
+        .filter(exchange -> !exchange.answered)
+        .isPresent();
+  }
+
   /**
    * The peer sent the keys that differ. Returns the round trip, or -1 if there is no such exchange.
    */

@@ -216,6 +216,11 @@ public final class Replica {
     return todo;
   }
 
+  /** A message of many packets has arrived, of any kind. Others may be waiting behind it. */
+  public void onLargeMessage(long nanos) {
+    requested.onLargeMessage(nanos);
+  }
+
   private <V extends Mergeable<V>> void merge(
       NodeLife from, Update<V> update, EventTime at, List<Directive> todo) {
     Instant now = at.now();
@@ -350,6 +355,11 @@ public final class Replica {
   /** Exchanges state with a peer. An exchange that completes yields {@code Contacted}. */
   public List<Directive> exchange(NodeLife peer, long nanos) {
     return List.of(antiEntropy.summary(peer, nanos));
+  }
+
+  /** Whether this node is too busy to have read the peer's answer to the last exchange. */
+  public boolean isBehind(NodeLife peer, long nanos) {
+    return antiEntropy.isBehind(peer, nanos);
   }
 
   /** Drops expired tombstones, and corrects timestamps that are too far in the future. */

@@ -34,9 +34,6 @@ final class ExchangeMonitor {
   private static final int MAX_RETRIES = 2;
   private static final int MAX_PEERS = 8;
 
-  /** A message of this size takes more than one packet in any network. */
-  private static final int LARGE_MESSAGE = 10_000;
-
   private static final String CAUSE =
       "Unless a host is overloaded, large packets are lost on the way, or gossip is blocked in one"
           + " direction: compare the MTU of both hosts and of the path, and check firewalls";
@@ -112,8 +109,8 @@ final class ExchangeMonitor {
   }
 
   /** A large ring may take long on a slow network. */
-  void onMessage(NodeLife from, int bytes) {
-    if (bytes >= LARGE_MESSAGE && open.containsKey(from)) {
+  void onLargeMessage(NodeLife from) {
+    if (open.containsKey(from)) {
       onEnded(from);
       onStarted(from);
     }

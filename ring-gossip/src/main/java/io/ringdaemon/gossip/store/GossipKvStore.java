@@ -76,6 +76,9 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
   private static final int NEW_PEERS_PER_SECOND = 3;
   private static final int MAX_TOMBSTONES = 10_000;
 
+  /** A message of this size takes more than one packet in any network. */
+  private static final int LARGE_MESSAGE = 10_000;
+
   /** Watchers that take longer than this get at most a fifth of the loop's time. */
   private static final long SLOW_WATCHER = Duration.ofMillis(2).toNanos();
 
@@ -510,7 +513,10 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
       livenessChanged(from.name());
     }
     metrics.received(message.kind(), bytes.length);
-    monitor.onMessage(from, bytes.length);
+    if (bytes.length >= LARGE_MESSAGE) {
+      monitor.onLargeMessage(from);
+      replica.onLargeMessage(world.nanoTime());
+    }
     if (message instanceof Updates updates) {
       for (Message.RestartAge age : updates.restarts()) { // before the entries that need them
         if (restarts.add(age, world.nanoTime())) {
@@ -697,6 +703,7 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
     } else {
       routing
           .randomReachablePeer()
+          .filter(peer -> !replica.isBehind(peer, world.nanoTime()))
           .ifPresent(peer -> execute(replica.exchange(peer, world.nanoTime())));
     }
   }

@@ -3,8 +3,17 @@ package io.ringdaemon.gossip.sim;
 import static io.ringdaemon.gossip.sim.VotedCluster.MINUTE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.job.JobCodec;
+import io.ringdaemon.job.JobMember;
+import io.ringdaemon.job.JobTable;
+import io.ringdaemon.kv.Key;
+import io.ringdaemon.lifecycle.Phase;
+import io.ringdaemon.proto.Job;
+import io.ringdaemon.proto.JobList;
+import io.ringdaemon.proto.JobRun;
 import io.ringdaemon.proto.PoolResult.Decision;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -15,10 +24,16 @@ final class LargeTableStories {
       List.of(
           new Scenario("large-table-voter-replaced", 4, LargeTableStories::voterReplaced),
           new Scenario("large-table-disk-lost", 3, LargeTableStories::diskLost),
+          new Scenario("large-table-slow-voter", 3, LargeTableStories::slowVoter),
           new Scenario("large-table-blank-voter", 3, LargeTableStories::blankVoter));
 
   /** With their data, three times what a connection takes. */
   private static final int ITEMS = 3_000;
+
+  private static final int JOBS = 3_000;
+
+  /** Of the items and the jobs. Gossip brings them once, and the leader's snapshot may too. */
+  private static final int TABLE_BYTES = 3_200_000;
 
   private LargeTableStories() {}
 
@@ -84,6 +99,51 @@ final class LargeTableStories {
     }
     sim.node(voters.get(0)).kill();
     cluster.assertNothingIsLost();
+  }
+
+  /**
+   * A voter that has lost its disk reads slowly. Whatever is sent again because its answer is late
+   * makes it later still.
+   */
+  private static void slowVoter(Simulation sim, int count) {
+    VotedCluster cluster = filled(sim, count, ITEMS);
+    sim.mesh().conditions(Conditions.CALM);
+    addJobs(sim, cluster.node(0));
+    String slow = cluster.names.get(sim.chance().nextInt(count));
+    int speed = 150_000 + sim.chance().nextInt(100_000);
+    sim.tell("%s reads %d bytes per second".formatted(slow, speed));
+    Bottleneck reader = sim.mesh().readsSlowly(slow, speed);
+    wipe(sim, cluster, slow);
+    sim.runUntil(
+        MINUTE.multipliedBy(4),
+        slow + " has the tables, and is up",
+        () ->
+            sim.disk(slow).hasCompletePools()
+                && sim.node(slow).phase() instanceof Phase.Active
+                && sim.running().stream()
+                    .allMatch(it -> VotedCluster.vote(it).problems().isEmpty()));
+    assertThat(reader.bytes()).as("bytes sent to " + slow).isLessThan(3 * TABLE_BYTES);
+  }
+
+  private static void addJobs(Simulation sim, SimNode node) {
+    JobList.Builder list = JobList.newBuilder();
+    Instant now = node.clock();
+    for (int i = 0; i < JOBS; i++) {
+      JobRun.Builder run =
+          JobRun.newBuilder().setEpoch(1).setNode(node.name()).setState(JobRun.State.SUCCEEDED);
+      list.addJobs(
+          Job.newBuilder()
+              .setName("job-" + i)
+              .setIndex(now.toEpochMilli())
+              .setTimestamp(now.getEpochSecond())
+              .setTurn(now.toEpochMilli())
+              .setEvery(Duration.ofDays(1).toMillis())
+              .addRuns(run.setHolder(Long.toHexString(sim.chance().nextLong()))));
+    }
+    JobTable jobs = JobCodec.INSTANCE.decode(list.build().toByteArray());
+    Key<JobTable> key = JobMember.key(node.member());
+    node.loop().execute(() -> node.store().cas(key, held -> held.merge(jobs).value()));
+    sim.runFor(Duration.ofSeconds(20));
   }
 
   /** Gossip reaches a voter that has lost its disk, but the larger parts of a table don't. */

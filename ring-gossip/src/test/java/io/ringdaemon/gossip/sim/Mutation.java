@@ -423,6 +423,12 @@ record Mutation(String name, String source, String text, String replacement, Str
               "current.knowsRanges.put(from, false);",
               "large-table-disk-lost"),
           new Mutation(
+              "gossip: a slow node asks again for entries that it has yet to read",
+              GOSSIP + "replica/RequestedEntries.java",
+              "isBusy(nanos) && !overtaken ? MAX_WAIT : TIMEOUT",
+              "TIMEOUT",
+              "large-table-slow-voter"),
+          new Mutation(
               "elections: those that can't join get timers too",
               CORE + "pool/PoolWriter.java",
               "latest.incarnationOf(worker).isPresent()",

@@ -30,6 +30,7 @@ import java.util.SplittableRandom;
 public final class SimulatedMesh implements Network {
   private static final Duration ROUND = Duration.ofSeconds(1);
   private static final int DOUBTERS = 5;
+  private static final int SOCKET_BUFFERS = 12 << 20;
 
   final VirtualTime time;
   final SplittableRandom chance;
@@ -39,7 +40,8 @@ public final class SimulatedMesh implements Network {
   private Conditions conditions = Conditions.CALM;
   private int maxMessage = Integer.MAX_VALUE;
   private long bandwidth; // bytes per second; 0: unlimited
-  private final Map<List<NodeLife>, Long> busyUntil = new HashMap<>(); // by sender and receiver
+  private final Map<String, Bottleneck> slowReaders = new HashMap<>();
+  private final Map<List<NodeLife>, Bottleneck> connections = new HashMap<>();
   private boolean doubting;
   private long changedAt;
   private long cutSince = -1;
@@ -86,6 +88,15 @@ public final class SimulatedMesh implements Network {
    */
   void bandwidth(long bytesPerSecond) {
     bandwidth = bytesPerSecond;
+  }
+
+  /**
+   * From now on a node reads only so many bytes per second, from all connections together, as on a
+   * host that is short of CPU. The kernel's buffers keep several megabytes waiting for it.
+   */
+  Bottleneck readsSlowly(String name, long bytesPerSecond) {
+    slowReaders.put(name, new Bottleneck(time, bytesPerSecond, SOCKET_BUFFERS));
+    return slowReaders.get(name);
   }
 
   @Override
@@ -347,16 +358,16 @@ public final class SimulatedMesh implements Network {
     if (message.length > Math.min(maxMessage, Wire.MAX_FRAME) || conditions.loses(chance)) {
       return;
     }
-    long queued = 0;
-    if (bandwidth > 0) {
-      List<NodeLife> connection = List.of(from.id(), address);
-      queued = Math.max(0, busyUntil.getOrDefault(connection, time.nanoTime()) - time.nanoTime());
-      if (queued > sendingTime(Wire.MAX_FRAME)) {
-        return;
-      }
-      queued += sendingTime(message.length);
-      busyUntil.put(connection, time.nanoTime() + queued);
+    Bottleneck bottleneck = slowReaders.get(address.name());
+    if (bottleneck == null && bandwidth > 0) {
+      bottleneck =
+          connections.computeIfAbsent(
+              List.of(from.id(), address), any -> new Bottleneck(time, bandwidth, Wire.MAX_FRAME));
     }
+    if (bottleneck != null && bottleneck.isFull()) {
+      return;
+    }
+    long queued = bottleneck == null ? 0 : bottleneck.add(message.length);
     for (int copies = conditions.copies(chance); copies > 0; copies--) {
       time.after(
           conditions.delay(chance).plusNanos(queued),
@@ -366,10 +377,6 @@ public final class SimulatedMesh implements Network {
             }
           });
     }
-  }
-
-  private long sendingTime(int size) {
-    return size * ROUND.toNanos() / bandwidth;
   }
 
   /** Says goodbye to whoever is there; who misses it takes the node for dead in time. */
