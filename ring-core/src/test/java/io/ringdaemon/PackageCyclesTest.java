@@ -15,9 +15,12 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** No package of any module uses itself through other packages. */
+/** No package of any module uses itself through other packages, nor does any file of pools. */
 final class PackageCyclesTest {
   private static final Pattern COMMENT = Pattern.compile("(?ms)^\\s*/\\*.*?\\*/");
+  private static final Pattern COMMENT_OR_TEXT =
+      Pattern.compile("(?s)/\\*.*?\\*/|//[^\\n]*|\"(?:[^\"\\\\]|\\\\.)*+\"");
+  private static final Pattern CLASS_NAME = Pattern.compile("(?<![\\w.])[A-Z]\\w+");
   private static final Pattern PACKAGE = Pattern.compile("(?m)^package ([\\w.]+);");
   private static final Pattern FULL_NAME = Pattern.compile("\\b(io(?:\\.[a-z][a-z0-9]*)+)\\.[A-Z]");
 
@@ -40,6 +43,22 @@ final class PackageCyclesTest {
             "io.ringdaemon.web.api",
             "io.ringdaemon.daemon.cli");
     assertThat(cycle()).as("see the layers in docs/dev/architecture.md").isEmpty();
+  }
+
+  @Test
+  void noFilesOfPoolsNeedEachOther() throws IOException {
+    for (Path file : SourceFiles.ofAllModules()) {
+      if (file.getParent().endsWith("io/ringdaemon/pool")) {
+        String own = file.getFileName().toString().replace(".java", "");
+        String code = COMMENT_OR_TEXT.matcher(Files.readString(file)).replaceAll("");
+        Map<String, String> used = uses.computeIfAbsent(own, name -> new TreeMap<>());
+        CLASS_NAME.matcher(code).results().forEach(name -> used.put(name.group(), "pool"));
+        used.remove(own);
+      }
+    }
+
+    assertThat(uses.get("PoolWriter")).containsKey("PoolDraft");
+    assertThat(cycle()).isEmpty();
   }
 
   @Test

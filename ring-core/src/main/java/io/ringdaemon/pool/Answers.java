@@ -2,6 +2,7 @@ package io.ringdaemon.pool;
 
 import com.google.protobuf.ByteString;
 import io.ringdaemon.kv.Hashes;
+import io.ringdaemon.pool.internal.WorkerState;
 import io.ringdaemon.proto.PoolPositions;
 import io.ringdaemon.proto.PoolRecord;
 import io.ringdaemon.proto.PoolRenewal;
@@ -20,12 +21,13 @@ final class Answers {
   private Answers() {}
 
   /** {@code pool} must be a version that the voters have stored. */
-  static PoolResult of(PoolKind kind, Pool pool, PoolRenewal renewal) {
+  static PoolResult of(Policy policy, Pool pool, PoolRenewal renewal) {
     Optional<PoolWorker> worker = pool.incarnationOf(renewal.getWorker());
-    if (worker.isEmpty() || worker.get().getEvicted()) {
-      return pool.isRemoved() && kind == PoolKind.POOL
-          ? PoolDraft.noPool(pool.name())
-          : PoolDraft.ended();
+    if (worker.isEmpty() || WorkerState.of(worker.get()) == WorkerState.EVICTED) {
+      return policy
+          .refusalWhileMissing(pool.name())
+          .filter(any -> pool.isRemoved())
+          .orElse(Decisions.ENDED);
     }
     Map<String, Grant> grants = pool.grantsOf(worker.get().getId());
     PoolResult.Builder answer =
@@ -34,8 +36,7 @@ final class Answers {
             .setVersion(pool.version())
             .setLease(worker.get().getLease())
             .setDigest(digest(grants));
-    // A daemon needs to see the item of an election: see LocalLeads.
-    if (kind == PoolKind.POOL && answer.getDigest() == renewal.getKnown()) {
+    if (policy.omitsKnownItems() && answer.getDigest() == renewal.getKnown()) {
       answer.setUnchanged(true);
     } else if (pool.isLarge()) {
       answer.setPositions(positions(pool.record(), pool.workers().indexOf(worker.get()) + 1));
@@ -85,7 +86,7 @@ final class Answers {
   /**
    * Replaces the positions of an answer by names and data. Empty if they don't fit {@code items}.
    */
-  static Optional<PoolResult> named(PoolResult answer, Pool.Items items) {
+  static Optional<PoolResult> named(PoolResult answer, Items items) {
     PoolPositions positions = answer.getPositions();
     if (positions.getEpochsCount() != positions.getPositionsCount()
         || positions.getPositionsList().stream().anyMatch(it -> it < 0 || it >= items.size())) {

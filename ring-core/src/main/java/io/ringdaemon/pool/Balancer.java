@@ -1,6 +1,7 @@
 package io.ringdaemon.pool;
 
 import io.ringdaemon.kv.Hashes;
+import io.ringdaemon.pool.internal.WorkerState;
 import io.ringdaemon.proto.PoolWorker;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -23,9 +24,6 @@ import java.util.stream.Stream;
  * there are any, the counts are only levelled when the workers or the list change.
  */
 final class Balancer {
-  /** {@code grants}: from free items to the IDs of workers. */
-  record Moves(Map<String, String> grants, List<String> recalls) {}
-
   private record Kept(String item, long epoch, int suspicion) {}
 
   /** A responsive worker. */
@@ -51,7 +49,7 @@ final class Balancer {
     }
 
     private boolean isPaused() {
-      return worker.getPaused() != 0;
+      return WorkerState.of(worker) == WorkerState.PAUSED;
     }
 
     private boolean hasRoom() {
@@ -110,7 +108,7 @@ final class Balancer {
     if (grant.recalled()) {
       underWay += counts ? 1 : 0;
     } else if (!listed || (share != null && !share.hasRoom())) {
-      moves.recalls.add(item);
+      moves.recalls().add(item);
       underWay += counts ? 1 : 0;
     } else if (share != null && counts) {
       share.kept.add(new Kept(item, grant.epoch(), setbacks.of(item).suspicion()));
@@ -135,7 +133,7 @@ final class Balancer {
             .toList()) {
       Share share = poorest().orElseThrow();
       share.load++;
-      moves.grants.put(item, share.worker.getId());
+      moves.grants().put(item, share.worker.getId());
     }
   }
 
@@ -159,7 +157,7 @@ final class Balancer {
         .ifPresent(
             share -> {
               share.failing++;
-              moves.grants.put(item, share.worker.getId());
+              moves.grants().put(item, share.worker.getId());
             });
   }
 
@@ -182,7 +180,7 @@ final class Balancer {
       if (poor.isEmpty() || rich.isEmpty() || rich.get().load - poor.get().load < 2) {
         return;
       }
-      moves.recalls.add(rich.get().kept.remove().item);
+      moves.recalls().add(rich.get().kept.remove().item);
       rich.get().load--;
       poor.get().load++;
     }

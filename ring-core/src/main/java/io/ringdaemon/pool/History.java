@@ -35,8 +35,12 @@ public record History(
     return streak >= QUICK_ENDS && lasted < QUICK;
   }
 
+  Suspicion stage() {
+    return Suspicion.of(suspicion);
+  }
+
   boolean isOnProbation() {
-    return streak > 0 || suspicion > 0;
+    return streak > 0 || stage() != Suspicion.NONE;
   }
 
   /** How long its work must last for the item to have recovered: well beyond the last setback. */
@@ -65,6 +69,11 @@ public record History(
         pause,
         pausedAt,
         failedOn);
+  }
+
+  /** No longer suspected. How long it lasted is kept only if it also ends by itself. */
+  History cleared() {
+    return suspected(0, streak > 0 ? lasted : 0);
   }
 
   History paused(int seconds, long version, String worker) {

@@ -49,16 +49,13 @@ final class ItemList {
     }
   }
 
-  /** Joins pieces of a table. Empty if it lacks one. */
-  static Optional<ItemList> ofPieces(List<String> ids, PoolTable table) {
-    Map<String, String> items = new LinkedHashMap<>();
-    for (String id : ids) {
-      PoolRecord piece = table.pool(id).record();
-      if (piece.getRemoved()) {
-        return Optional.empty();
-      }
-      add(piece.getNamesList(), piece.getDataList(), items);
+  /** Joins pieces. Empty if one of them is removed. */
+  static Optional<ItemList> ofPieces(List<PoolRecord> pieces) {
+    if (pieces.stream().anyMatch(PoolRecord::getRemoved)) {
+      return Optional.empty();
     }
+    Map<String, String> items = new LinkedHashMap<>();
+    pieces.forEach(piece -> add(piece.getNamesList(), piece.getDataList(), items));
     return Optional.of(new ItemList(items));
   }
 

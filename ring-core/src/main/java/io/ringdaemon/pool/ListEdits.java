@@ -1,6 +1,5 @@
 package io.ringdaemon.pool;
 
-import io.ringdaemon.pool.Pool.Items;
 import io.ringdaemon.proto.PoolEdit;
 import java.util.List;
 

@@ -33,7 +33,7 @@ record OlderDaemons(Supplier<Ring> ring) {
     return older.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            PoolDraft.result(
+            Decisions.of(
                 PoolResult.Decision.REFUSED,
                 "These daemons run an older release without %s: %s. Upgrade all daemons first, or forget those that are gone."
                     .formatted(

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
@@ -66,6 +67,11 @@ final class Pieces {
         pool.record().getPiecesList().stream(), pool.record().getUnlistedPiecesList().stream());
   }
 
+  /** The list that these pieces of a table make. Empty if the table lacks one. */
+  static Optional<ItemList> join(List<String> ids, PoolTable table) {
+    return ItemList.ofPieces(ids.stream().map(id -> table.pool(id).record()).toList());
+  }
+
   /**
    * Completes when most voters have these pieces.
    *
@@ -81,7 +87,7 @@ final class Pieces {
                     .effect()
                     .orElseGet(
                         () ->
-                            PoolDraft.result(
+                            Decisions.of(
                                 Decision.WAIT, "The list isn't stored: " + result.why() + ".")));
   }
 
@@ -116,12 +122,12 @@ final class Pieces {
       }
       if (bytes > PoolLimits.MAX_PIECES_BYTES && !accepted) {
         return SharedTable.Outcome.unchanged(
-            PoolDraft.result(
+            Decisions.of(
                 Decision.WAIT, "The leader hasn't made room for the list yet. Send it again."),
             state);
       }
     }
-    return StoredTable.writing(entries, PoolDraft.result(Decision.DONE, ""), state);
+    return StoredTable.writing(entries, Decisions.DONE, state);
   }
 
   /** The pieces that may be removed now. Those of the latest uploads are last. */

@@ -2,6 +2,8 @@ package io.ringdaemon.pool;
 
 import com.google.protobuf.ByteString;
 import io.ringdaemon.kv.Hashes;
+import io.ringdaemon.pool.internal.WorkerState;
+import io.ringdaemon.pool.internal.elections.Succession;
 import io.ringdaemon.proto.PoolFailure;
 import io.ringdaemon.proto.PoolRecord;
 import io.ringdaemon.proto.PoolWorker;
@@ -32,30 +34,6 @@ public final class Pool {
   private final Supplier<Items> items;
   private volatile @Nullable State state;
   private volatile long hash; // 0 until it is needed
-
-  /**
-   * A pool's list, and the items that were taken off it. Those stay for as long as any of them is
-   * held. Free ones stay too, so that a shorter count remains a run of numbers, which takes no
-   * room.
-   */
-  record Items(ItemList listed, ItemList unlisted) {
-    static final Items NONE = new Items(ItemList.EMPTY, ItemList.EMPTY);
-
-    int size() {
-      return listed.names().size() + unlisted.names().size();
-    }
-
-    String at(int position) {
-      int count = listed.names().size();
-      return position < count
-          ? listed.names().get(position)
-          : unlisted.names().get(position - count);
-    }
-
-    List<String> all() {
-      return Stream.concat(listed.names().stream(), unlisted.names().stream()).toList();
-    }
-  }
 
   /**
    * The record by names. It is made on first use, because most versions are only stored and passed
@@ -91,7 +69,7 @@ public final class Pool {
       }
       recalled.retainAll(grants.keySet());
       stuck.retainAll(grants.keySet());
-      bytes = record.getRemoved() ? 0 : PoolLimits.poolBytes(items, isLarge(), workers.values());
+      bytes = record.getRemoved() ? 0 : EntrySize.of(items, isLarge(), workers.values());
     }
 
     private Set<String> named(ByteString bits) {
@@ -161,31 +139,34 @@ public final class Pool {
     return IntStream.range(0, count).mapToObj(Integer::toString).toList();
   }
 
-  /** The inverse of the constructors. {@code head} has the fields that aren't given here. */
+  /**
+   * The inverse of the constructors. {@code head} has the fields that aren't given here, and names
+   * the items or their pieces.
+   */
   static Pool of(
       PoolRecord.Builder head,
       Items items,
-      boolean large,
       Collection<PoolWorker> workers,
       Map<String, Grant> grants,
-      Setbacks setbacks,
+      Map<String, History> histories,
+      Set<String> failing,
       Set<String> stuck) {
     Map<String, Integer> positions = new HashMap<>();
     workers.forEach(worker -> positions.put(worker.getId(), positions.size() + 1));
     BitSet recalled = new BitSet();
     BitSet failed = new BitSet();
     BitSet overdue = new BitSet();
-    int listed = items.listed.names().size();
+    int listed = items.listed().names().size();
     for (int i = 0; i < items.size(); i++) {
       String item = items.at(i);
       Grant grant = grants.get(item);
-      History history = setbacks.of(item);
+      History history = histories.getOrDefault(item, History.NONE);
       head.addHolders(grant == null ? 0 : positions.getOrDefault(grant.worker(), 0));
       head.addEpochs(grant == null ? history.pausedAt() : grant.epoch());
       recalled.set(i, grant != null && grant.recalled());
-      failed.set(i, setbacks.failing().contains(item));
+      failed.set(i, failing.contains(item));
       overdue.set(i, recalled.get(i) && stuck.contains(item));
-      if (i < listed && !setbacks.histories().isEmpty()) {
+      if (i < listed && !histories.isEmpty()) {
         head.addRestarts(history.restarts())
             .addStreaks(history.streak())
             .addSuspicions(history.suspicion())
@@ -193,14 +174,6 @@ public final class Pool {
             .addPauses(history.pause())
             .addFailedOn(positions.getOrDefault(history.failedOn(), 0));
       }
-    }
-    if (large) {
-      head.setCount(items.size())
-          .addAllPieces(items.listed.pieceIds())
-          .addAllUnlistedPieces(items.unlisted.pieceIds());
-    } else {
-      List<String> all = items.all();
-      head.setCount(PoolLimits.counted(all)).addAllNames(all.subList(head.getCount(), all.size()));
     }
     return new Pool(
         head.setListed(listed)
@@ -270,12 +243,12 @@ public final class Pool {
 
   /** The list, in the order in which it was given. */
   public List<String> items() {
-    return known().listed.names();
+    return known().listed().names();
   }
 
   /** Empty if the item has none. It may contain secrets. */
   public String data(String item) {
-    return known().listed.data(item);
+    return known().listed().data(item);
   }
 
   Items known() {
@@ -345,7 +318,9 @@ public final class Pool {
 
   /** Whether an operator has had the renewals of this incarnation refused. */
   boolean hasEvicted(PoolWorker asking) {
-    return incarnationOf(asking).filter(PoolWorker::getEvicted).isPresent();
+    return incarnationOf(asking)
+        .filter(it -> WorkerState.of(it) == WorkerState.EVICTED)
+        .isPresent();
   }
 
   /** Items that a worker has given up, and that haven't recovered since. */
@@ -365,21 +340,21 @@ public final class Pool {
 
   /** How many items a worker takes at most. */
   public static int capacity(PoolWorker worker) {
-    return worker.getDrained() ? 0 : worker.hasMax() ? worker.getMax() : Integer.MAX_VALUE;
+    return WorkerState.capacity(worker);
   }
 
   /** Whether a worker can be given items: it hears answers, and renews its lease. */
   public static boolean isResponsive(PoolWorker worker) {
-    return worker.getReady() && worker.getMark() == 0 && !worker.getEvicted();
+    return WorkerState.of(worker).isResponsive();
   }
 
   public static boolean canTakeItems(PoolWorker worker) {
-    return isResponsive(worker) && capacity(worker) > 0;
+    return WorkerState.of(worker).canTakeItems();
   }
 
   /** The name by which a candidate appears in the ring that has the election's name. */
   public static String instanceOrId(PoolWorker worker) {
-    return worker.getInstance().isEmpty() ? worker.getId() : worker.getInstance();
+    return Succession.instanceOrId(worker);
   }
 
   @Override

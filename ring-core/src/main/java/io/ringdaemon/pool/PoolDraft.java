@@ -1,7 +1,6 @@
 package io.ringdaemon.pool;
 
-import io.ringdaemon.kv.Hashes;
-import io.ringdaemon.pool.Pool.Items;
+import io.ringdaemon.pool.internal.WorkerState;
 import io.ringdaemon.proto.PoolEdit;
 import io.ringdaemon.proto.PoolFailure;
 import io.ringdaemon.proto.PoolRecord;
@@ -11,10 +10,7 @@ import io.ringdaemon.proto.PoolResult;
 import io.ringdaemon.proto.PoolResult.Decision;
 import io.ringdaemon.proto.PoolWorker;
 import io.ringdaemon.time.LeaseTimes;
-import java.time.Duration;
 import java.util.Collection;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,24 +27,22 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The rules of a pool or an election. A draft begins as a copy of one version, takes requests and
- * expired timers, and is built into the next version. Pure.
+ * expired timers, and is built into the next version. Its {@link Policy} decides where the two
+ * differ. Pure.
  *
  * <p><b>Guarantees:</b> an item becomes free only if its holder releases it with its epoch, or the
  * holder's incarnation is {@linkplain #drop dropped}. That also holds for items that are taken off
  * the list, and for a pool that is removed, because both can be added again.
  */
 final class PoolDraft {
-  private static final long FIRST_PAUSE = Duration.ofMinutes(1).toMillis();
-  private static final long MAX_PAUSE = Duration.ofHours(1).toMillis();
-
   /** Leaves room for a whole list that is being replaced. */
   private static final int MAX_KNOWN = 2 * PoolLimits.MAX_ITEMS;
 
   /** A worker may have died this long after the date that the leader assumes. */
   private static final long DEATH_UNCERTAINTY = 1_500;
 
-  private final PoolKind kind;
-  private final PoolTable table;
+  private final Policy policy;
+  private final Room room;
   private final Pool before;
   private final long term;
   private final long version;
@@ -58,21 +52,16 @@ final class PoolDraft {
   private final Setbacks setbacks;
   private final Set<String> stuck; // counts only for items whose grant is still recalled
   private Items items;
-  private boolean large; // once it is, it stays so until it is removed
   private boolean exists;
   private boolean closing;
   private boolean edited;
   private long lastEpoch;
 
-  /**
-   * {@code table} has the pool {@code name}, unless that is new, and the others, with which it
-   * shares its room.
-   */
-  PoolDraft(PoolKind kind, PoolTable table, String name, boolean large, long term, long version) {
-    this.kind = kind;
-    this.table = table;
-    this.before = table.pool(name);
-    this.large = large;
+  /** Each draft needs a {@code room} of its own. */
+  PoolDraft(Policy policy, Room room, long term, long version) {
+    this.policy = policy;
+    this.room = room;
+    this.before = room.before();
     this.term = term;
     this.version = version;
     before.workers().forEach(worker -> workers.put(worker.getId(), worker));
@@ -83,10 +72,6 @@ final class PoolDraft {
     this.exists = !before.isRemoved();
     this.closing = before.isClosing();
     this.lastEpoch = before.lastEpoch();
-  }
-
-  static PoolResult result(Decision decision, String reason) {
-    return PoolResult.newBuilder().setDecision(decision).setReason(reason).build();
   }
 
   /** A renewal that is DONE must be answered with {@link Answers}. */
@@ -124,7 +109,7 @@ final class PoolDraft {
         onReleased(item, Objects.requireNonNull(grants.remove(item)), renewal);
       }
     }
-    return result(Decision.DONE, "");
+    return Decisions.DONE;
   }
 
   private void onReleased(String item, Grant grant, PoolRenewal renewal) {
@@ -136,8 +121,8 @@ final class PoolDraft {
     } else {
       setbacks.onStopped(item, grant);
     }
-    if (byItself && kind == PoolKind.ELECTION) { // it gives way
-      change(grant.worker(), worker -> worker.setPaused(version).setPause(FIRST_PAUSE));
+    if (byItself) {
+      workers.computeIfPresent(grant.worker(), (id, it) -> policy.onReleasedByItself(it, version));
     }
   }
 
@@ -166,32 +151,32 @@ final class PoolDraft {
     if (holder != null && holder.getIncarnation().equals(renewal.getPrevious())) {
       drop(holder.getId());
     }
-    if (kind == PoolKind.POOL && !exists && before.version() == 0 && renewal.getSeen() > 0) {
+    Optional<PoolResult> missing =
+        exists && !closing ? Optional.empty() : policy.refusalWhileMissing(before.name());
+    if (missing.isPresent()) {
       // Without voters, a leader that has lost its disk may not have got the pool back yet.
-      return result(Decision.WAIT, "The leader doesn't know the pool %s.".formatted(before.name()));
-    }
-    if (kind == PoolKind.POOL && (!exists || closing)) {
-      return noPool(before.name());
+      boolean mayBeLost = !exists && before.version() == 0 && renewal.getSeen() > 0;
+      return mayBeLost
+          ? Decisions.of(
+              Decision.WAIT, "The leader doesn't know the pool %s.".formatted(before.name()))
+          : missing.get();
     }
     if (renewal.getSeen() > 0) {
-      return ended();
+      return Decisions.ENDED;
     }
     if (holder != null && workers.containsKey(holder.getId())) {
-      return result(
+      return Decisions.of(
           Decision.ID_TAKEN,
           "Another process on %s has the ID %s in %s."
               .formatted(holder.getNode(), holder.getId(), before.name()));
     }
-    Optional<PoolResult> full =
-        kind == PoolKind.POOL
-            ? noRoomForWorker(asking)
-            : room().forCandidate(workers.values(), bytesWith(asking));
+    Optional<PoolResult> full = policy.admit(room, items(), workers.values(), asking);
     if (full.isPresent()) {
       return full.get();
     }
-    if (!exists) { // an election, which its first candidate creates
+    if (!exists) {
       exists = true;
-      items = new Items(ItemList.of(List.of(PoolKind.LEAD), List.of()), ItemList.EMPTY);
+      items = policy.firstItems();
     }
     // A new incarnation inherits the pause, so that a worker that keeps failing stays the last
     // choice.
@@ -199,38 +184,7 @@ final class PoolDraft {
     workers.put(
         asking.getId(),
         asking.toBuilder().setPaused(former.getPaused()).setPause(former.getPause()).build());
-    return result(Decision.DONE, "");
-  }
-
-  private Optional<PoolResult> noRoomForWorker(PoolWorker asking) {
-    if (workers.size() >= PoolLimits.MAX_WORKERS) {
-      return Optional.of(
-          result(
-              Decision.FULL,
-              "The pool %s has %d workers, which is the limit. Give each worker more items."
-                  .formatted(before.name(), workers.size())));
-    }
-    return room().forWorker(workers.values(), bytesWith(asking), large);
-  }
-
-  private Room room() {
-    return new Room(table, before.name());
-  }
-
-  private int bytesWith(PoolWorker asking) {
-    return PoolLimits.poolBytes(kept(items), large, workers.values())
-        + PoolLimits.workerBytes(asking);
-  }
-
-  private void pause(String id) {
-    change(
-        id,
-        worker ->
-            worker.getPaused() != 0
-                ? worker
-                : worker
-                    .setPaused(version)
-                    .setPause(Math.min(MAX_PAUSE, Math.max(FIRST_PAUSE, 2 * worker.getPause()))));
+    return Decisions.DONE;
   }
 
   private PoolResult leave(PoolWorker leaving, boolean crashed) {
@@ -241,18 +195,19 @@ final class PoolDraft {
       }
       drop(leaving.getId());
     }
-    return result(Decision.DONE, "");
+    return Decisions.DONE;
   }
 
   /** Frees nothing. The worker's renewals are refused from now on, so its lease runs out. */
   private PoolResult evict(PoolWorker holder) {
     String id = holder.getId();
     if (before.incarnationOf(holder).isEmpty() || before.stuckOf(id).isEmpty()) {
-      return result(Decision.REFUSED, "The worker %s no longer has a stuck item.".formatted(id));
+      return Decisions.of(
+          Decision.REFUSED, "The worker %s no longer has a stuck item.".formatted(id));
     }
     // An earlier request of this version may have replaced the incarnation.
     change(id, it -> it.setEvicted(it.getIncarnation().equals(holder.getIncarnation())));
-    return result(Decision.DONE, "");
+    return Decisions.DONE;
   }
 
   /** Does nothing if that lead has already ended, so a request can be repeated. */
@@ -262,7 +217,7 @@ final class PoolDraft {
       recall(PoolKind.LEAD);
       change(lead.worker(), worker -> worker.setPassedOver(true));
     }
-    return result(Decision.DONE, "");
+    return Decisions.DONE;
   }
 
   /** See {@link HighestEpochs}. */
@@ -270,7 +225,7 @@ final class PoolDraft {
     List.copyOf(grants.entrySet()).stream()
         .filter(grant -> grant.getValue().epoch() < epochs.getOrDefault(grant.getKey(), 0L))
         .forEach(grant -> recall(grant.getKey()));
-    return result(Decision.DONE, "");
+    return Decisions.DONE;
   }
 
   private void recall(String item) {
@@ -280,17 +235,17 @@ final class PoolDraft {
   private PoolResult edit(PoolEdit edit) {
     boolean open = exists && !closing;
     if (!open && !ListEdits.replaces(edit)) {
-      return noPool(before.name());
+      return Decisions.noPool(before.name());
     }
     if (open && edit.getVerb() == PoolEdit.Verb.CREATE) {
-      return result(Decision.DONE, "");
+      return Decisions.DONE;
     }
     ItemList old = items.listed();
     Items next = ListEdits.apply(edit, items);
     ItemList list = next.listed();
-    boolean nextIsLarge =
-        large || !PoolLimits.fitsInline(list) || !room().fitsSmall(kept(next), workers.values());
-    Optional<PoolResult> refusal = refusal(next, nextIsLarge, edit.getForce());
+    Optional<PoolResult> refusal =
+        refusal(next, edit.getForce())
+            .or(() -> room.takeForList(items(), kept(next), workers.values()));
     if (refusal.isPresent()) {
       return refusal.get();
     }
@@ -299,7 +254,6 @@ final class PoolDraft {
     List.copyOf(grants.keySet()).stream().filter(differs).forEach(this::recall);
     setbacks.forget(differs);
     items = next;
-    large = nextIsLarge;
     edited |= !list.names().equals(old.names());
     exists = true;
     closing = false;
@@ -311,22 +265,21 @@ final class PoolDraft {
         .build();
   }
 
-  private Optional<PoolResult> refusal(Items next, boolean nextIsLarge, boolean force) {
+  private Optional<PoolResult> refusal(Items next, boolean force) {
     if (next.listed().names().isEmpty() && !force) {
       return Optional.of(
-          result(
+          Decisions.of(
               Decision.REFUSED,
               "The list would be empty, which stops all work. If you mean that, use --force, or force=true in the API."));
     }
     if (kept(next).size() > MAX_KNOWN) {
       return Optional.of(
-          result(
+          Decisions.of(
               Decision.FULL,
               "Too many removed items haven't been released yet. Try again when their work has stopped."));
     }
     return PoolLimits.tooLong(next.listed().names().size(), next.listed().bytes())
-        .map(why -> result(Decision.FULL, why))
-        .or(() -> nextIsLarge ? room().forLargeList(kept(items), kept(next)) : Optional.empty());
+        .map(why -> Decisions.of(Decision.FULL, why));
   }
 
   /** Without the unlisted items, unless one of them is held. */
@@ -336,19 +289,14 @@ final class PoolDraft {
         : new Items(all.listed(), ItemList.EMPTY);
   }
 
-  /** Whether the next version must be stored as a large pool. */
-  boolean isLarge() {
-    return large;
-  }
-
-  /** The lists whose pieces a large pool needs for its next version. */
+  /** The items of the next version. */
   Items items() {
     return kept(items);
   }
 
   PoolResult remove() {
     if (!exists) {
-      return noPool(before.name());
+      return Decisions.noPool(before.name());
     }
     int removed = items.listed().names().size();
     items = ListEdits.unlisting(ItemList.EMPTY, items);
@@ -363,7 +311,7 @@ final class PoolDraft {
 
   /** Drops a worker whose lease has run out. Unless it was evicted, it counts as crashed. */
   void expire(PoolWorker worker) {
-    if (worker.getMark() != 0 && !worker.getEvicted()) {
+    if (WorkerState.of(worker) == WorkerState.SILENT) {
       onCrash(worker.getId(), worker.getMark() - LeaseTimes.SILENT.toMillis());
     }
     drop(worker.getId());
@@ -377,9 +325,7 @@ final class PoolDraft {
                 !it.getValue().worker().equals(id)
                     || it.getValue().epoch() > died + DEATH_UNCERTAINTY
                     || !items.listed().contains(it.getKey()));
-    if (kind == PoolKind.POOL) {
-      setbacks.onCrash(id, held, died);
-    }
+    policy.onCrash(setbacks, id, held, died);
   }
 
   /** Frees a worker's items. Only for an incarnation whose work has certainly stopped. */
@@ -425,8 +371,9 @@ final class PoolDraft {
         (item, grant) -> {
           if (grant.equals(grants.get(item))) {
             String failedOn = setbacks.of(item).failedOn();
-            if (kind == PoolKind.POOL && !working.contains(failedOn)) {
-              pause(failedOn);
+            if (!working.contains(failedOn)) {
+              workers.computeIfPresent(
+                  failedOn, (id, it) -> policy.onRecoveredElsewhere(it, version));
             }
             setbacks.recover(item);
           }
@@ -452,7 +399,9 @@ final class PoolDraft {
   }
 
   void assign() {
-    Balancer.Moves moves = plan();
+    Moves moves =
+        policy.plan(
+            new Policy.Standing(room, items.listed(), edited, workers.values(), grants, setbacks));
     moves.grants().forEach((item, worker) -> grants.put(item, new Grant(worker, version, false)));
     moves.grants().keySet().forEach(setbacks::resume);
     moves.recalls().forEach(this::recall);
@@ -460,49 +409,6 @@ final class PoolDraft {
       lastEpoch = version;
       workers.replaceAll((id, worker) -> worker.toBuilder().clearPassedOver().build());
     }
-  }
-
-  private Balancer.Moves plan() {
-    if (kind == PoolKind.ELECTION) {
-      return Succession.plan(before.name(), workers.values(), grants.get(PoolKind.LEAD));
-    }
-    boolean changed = edited || !takers(workers.values()).equals(takers(before.workers()));
-    return Balancer.plan(items.listed(), inOrderOfChoice(), grants, setbacks, changed);
-  }
-
-  /** What decides about the share of each worker. */
-  private static Map<String, List<Object>> takers(Collection<PoolWorker> all) {
-    return all.stream()
-        .filter(Pool::isResponsive)
-        .collect(
-            Collectors.toMap(
-                PoolWorker::getId,
-                it -> List.of(it.getIncarnation(), Pool.capacity(it), it.getPaused())));
-  }
-
-  /**
-   * Pools with fewer items than workers leave some workers idle. So that they don't all choose the
-   * same, those come first that have the fewest items of such pools, by their ID and then by their
-   * host.
-   */
-  private List<PoolWorker> inOrderOfChoice() {
-    Map<String, Integer> byId = new HashMap<>();
-    Map<String, Integer> byHost = new HashMap<>();
-    for (Pool other : table.pools()) {
-      if (!other.name().equals(before.name())
-          && other.record().getListed() < other.workers().size()) {
-        for (PoolWorker worker : other.workers()) {
-          byId.merge(worker.getId(), other.grantsOf(worker.getId()).size(), Integer::sum);
-          byHost.merge(worker.getNode(), other.grantsOf(worker.getId()).size(), Integer::sum);
-        }
-      }
-    }
-    return workers.values().stream()
-        .sorted(
-            Comparator.comparingInt((PoolWorker it) -> byId.getOrDefault(it.getId(), 0))
-                .thenComparingInt(it -> byHost.getOrDefault(it.getNode(), 0))
-                .thenComparingInt(it -> Hashes.scattered(before.name() + "/" + it.getId())))
-        .toList();
   }
 
   /** {@code timestamp}: Unix seconds. */
@@ -525,13 +431,14 @@ final class PoolDraft {
         head.addFailures(failure);
       }
     }
+    Items kept = items();
     return Pool.of(
-        head.setClosing(closing).setGranted(lastEpoch),
-        kept(items),
-        large,
+        room.addItems(head.setClosing(closing).setGranted(lastEpoch), kept),
+        kept,
         workers.values(),
         grants,
-        setbacks,
+        setbacks.histories(),
+        setbacks.failing(),
         stuck);
   }
 
@@ -544,18 +451,5 @@ final class PoolDraft {
     return these.entrySet().stream()
         .filter(entry -> !entry.getValue().equals(others.get(entry.getKey())))
         .map(entry -> entry.getValue().worker());
-  }
-
-  static PoolResult noPool(String name) {
-    return result(
-        Decision.NO_POOL,
-        "There is no pool %s. Create it with \"ring-daemon pool %s --items=FILE\"."
-            .formatted(name, name));
-  }
-
-  static PoolResult ended() {
-    return result(
-        Decision.ENDED,
-        "The lease of this incarnation has ended. Stop all items, and join as a new one.");
   }
 }

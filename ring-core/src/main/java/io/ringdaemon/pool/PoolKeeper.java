@@ -6,7 +6,6 @@ import io.ringdaemon.command.Result;
 import io.ringdaemon.member.RingMember;
 import io.ringdaemon.node.Courier;
 import io.ringdaemon.pool.PoolCodec.LeaderRequest;
-import io.ringdaemon.proto.PoolEdit;
 import io.ringdaemon.proto.PoolRequest;
 import io.ringdaemon.proto.PoolResult;
 import io.ringdaemon.proto.PoolResult.Decision;
@@ -18,7 +17,6 @@ import io.ringdaemon.time.World;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -39,9 +37,9 @@ final class PoolKeeper implements CommandForwarder.Executor<LeaderRequest, PoolR
   private static final int TICKS_PER_SWEEP = 20;
 
   private final PoolKind kind;
+  private final Policy policy;
   private final World world;
   private final RingMember member;
-  private final OlderDaemons older;
   private final PoolStore store;
   private final VersionNumbers versions = new VersionNumbers(MAX_POOLS);
   private final Map<String, PoolWriter> writers = new HashMap<>();
@@ -51,21 +49,21 @@ final class PoolKeeper implements CommandForwarder.Executor<LeaderRequest, PoolR
 
   PoolKeeper(
       PoolKind kind,
+      Policy policy,
       SharedTable.Context context,
       RingMember member,
       Courier courier,
       Function<String, TableDisk<PoolTable>> disks) {
     this.kind = kind;
+    this.policy = policy;
     this.world = context.world();
     this.member = member;
-    this.older = new OlderDaemons(member::ring);
     this.store =
         new PoolStore(kind, context, member.config().key(), courier, disks, this::onLeading);
   }
 
   private void onLeading() {
     writers.values().forEach(PoolWriter::restart);
-    store.large().ifPresent(LargePools::countAnew);
   }
 
   PoolStore store() {
@@ -87,21 +85,16 @@ final class PoolKeeper implements CommandForwarder.Executor<LeaderRequest, PoolR
     return Optional.empty();
   }
 
-  /** The parts of a large pool arrive by gossip instead. */
   @Override
   public CompletionStage<?> mergeResult(Request<LeaderRequest> request, Result<PoolResult> result) {
-    return result
-        .effect()
-        .filter(it -> it.hasPool() && !it.getLarge())
-        .<CompletionStage<?>>map(it -> store.main().merge(new Pool(it.getPool())))
-        .orElseGet(() -> CompletableFuture.completedFuture(""));
+    return store.merge(result.effect().orElse(PoolResult.getDefaultInstance()));
   }
 
   @Override
   public CompletionStage<Result<PoolResult>> execute(Request<LeaderRequest> request) {
     wake();
-    // The rule names no entry and changes nothing, so it checks the lead without waiting for a
-    // write.
+    // This rule only makes the table check that this node leads. It names no entry and changes
+    // nothing, so it doesn't wait for a write that is under way.
     return store
         .main()
         .shared()
@@ -120,29 +113,15 @@ final class PoolKeeper implements CommandForwarder.Executor<LeaderRequest, PoolR
     Pool pool = store.latest().pool(request.getPool());
     Optional<String> unavailable =
         store.whyUnavailable(pool.name()).or(() -> silentVoter(request, pool));
-    if (unavailable.isPresent()) {
-      return answer(Decision.WAIT, unavailable.get());
-    }
-    if (request.hasRenewal()
-        && store.isLarge(pool.name())
-        && !request.getRenewal().getReadsPieces()) {
-      return answer(
-          Decision.REFUSED,
-          "This daemon is too old for the pool %s, which is large or has data. Upgrade it."
-              .formatted(pool.name()));
-    }
-    if (request.hasPiece() || request.getEdit().getPiecesCount() > 0) {
-      return store
-          .large()
-          .map(large -> upload(large, request, pool))
-          .orElseGet(() -> answer(Decision.REFUSED, "An election has no list."));
-    }
-    return writerOf(pool).submit(request, pool);
+    return unavailable.isPresent()
+        ? CompletableFuture.completedFuture(Decisions.of(Decision.WAIT, unavailable.get()))
+        : store.receive(request, whole -> writerOf(pool).submit(whole, pool));
   }
 
   private Optional<String> silentVoter(PoolRequest request, Pool pool) {
     Set<String> silent = store.main().shared().silentNodes();
-    return PoolMember.creates(kind, request, pool)
+    return pool.isRemoved()
+            && policy.creates(request)
             && member.majority().isPresent()
             && !silent.isEmpty()
         ? Optional.of(
@@ -151,32 +130,9 @@ final class PoolKeeper implements CommandForwarder.Executor<LeaderRequest, PoolR
         : Optional.empty();
   }
 
-  /** Stores a piece, or applies the edit that names the pieces of an upload. */
-  private CompletionStage<PoolResult> upload(LargePools large, PoolRequest request, Pool pool) {
-    if (request.hasPiece()) {
-      return large.store(List.of(request.getPiece()));
-    }
-    Optional<ItemList> list = large.uploaded(request.getEdit().getPiecesList());
-    if (list.isEmpty()) {
-      return answer(Decision.WAIT, "The leader lacks a piece of the list. Send the list again.");
-    }
-    PoolEdit.Builder edit =
-        request.getEdit().toBuilder()
-            .clearPieces()
-            .clearItems()
-            .clearData()
-            .addAllItems(list.get().names());
-    list.get().names().forEach(item -> edit.addData(list.get().data(item)));
-    return writerOf(pool).submit(request.toBuilder().setEdit(edit).build(), pool);
-  }
-
-  private static CompletionStage<PoolResult> answer(Decision decision, String why) {
-    return CompletableFuture.completedFuture(PoolDraft.result(decision, why));
-  }
-
   private PoolWriter writerOf(Pool pool) {
     return writers.computeIfAbsent(
-        pool.name(), name -> new PoolWriter(world, store, older, versions, kind, name));
+        pool.name(), name -> new PoolWriter(world, store, versions, policy, name));
   }
 
   /** Starts the timer. A ring without pools and voters has none, and sends no messages. */
@@ -210,7 +166,7 @@ final class PoolKeeper implements CommandForwarder.Executor<LeaderRequest, PoolR
       boolean complete =
           member.majority().isPresent()
               || member.ring().instances().stream().noneMatch(one -> one.health().down());
-      store.large().ifPresent(large -> large.sweep(writers::containsKey, complete));
+      store.sweep(writers::containsKey, complete);
     }
   }
 }

@@ -7,14 +7,10 @@ import java.util.List;
  * gossip and their files.
  */
 public enum PoolKind {
-  /** Has a list that somebody has given, and spreads it with {@link Balancer}. */
-  POOL("pool", 5, List.of(LargePools.PIECES, LargePools.ENTRIES, "pools")),
+  /** Spreads a list of items over workers. */
+  POOL("pool", 5, List.of("pool-pieces", "large-pools", "pools")),
 
-  /**
-   * A pool with the one item {@link #LEAD}, whose workers are called candidates. Its first
-   * candidate creates it, and it is removed some time after its last. {@link Succession} chooses
-   * the leader.
-   */
+  /** Gives the one item {@link #LEAD} to a candidate. */
   ELECTION("election", 7, List.of("elections"));
 
   /** The only item of an election. */

@@ -1,17 +1,15 @@
 package io.ringdaemon.pool;
 
-import io.ringdaemon.proto.PoolWorker;
 import io.ringdaemon.text.Printable;
 import java.nio.charset.StandardCharsets;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
  * What a pool may contain. Each change sends and saves a pool's whole entry, up to four times a
- * second, so entries must stay small. A list that doesn't fit into one makes a {@linkplain
- * LargePools large pool}.
+ * second, so entries must stay small. A list that doesn't fit into one makes a large pool ({@code
+ * LargePools}).
  */
 public final class PoolLimits {
   public static final int MAX_ITEMS = 10_000;
@@ -55,22 +53,10 @@ public final class PoolLimits {
   static final int MAX_PIECES_BYTES = MAX_LISTS_BYTES + MAX_LIST_BYTES + (2 << 20);
 
   /**
-   * A list in an entry. This leaves room for {@link #MAX_WORKERS} with names of the usual length.
-   */
-  private static final int MAX_INLINE_BYTES = 44 << 10;
-
-  private static final int MAX_INLINE_ITEMS = 4_096;
-
-  /**
    * Reasons beyond this are dropped, the oldest first. Like histories, they may exceed an entry's
    * limit.
    */
   static final int MAX_FAILURE_BYTES = 16 << 10;
-
-  // The most that these take when encoded, whatever their values are.
-  private static final int GRANT_BYTES = 8;
-  private static final int WORKER_STATE_BYTES = 56;
-  private static final int HEAD_BYTES = 2_248;
 
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9._@:-]{0,127}");
   private static final Pattern INCARNATION = Pattern.compile("[A-Za-z0-9._-]{1,64}");
@@ -131,43 +117,5 @@ public final class PoolLimits {
   @Deprecated
   public static Optional<String> tooLong(List<String> items) {
     return tooLong(items.size(), items.stream().mapToLong(PoolLimits::bytes).sum());
-  }
-
-  /** Whether a list can be kept in its pool's entry, as the first release with pools keeps all. */
-  static boolean fitsInline(ItemList list) {
-    return list.names().size() <= MAX_INLINE_ITEMS
-        && !list.hasData()
-        && listBytes(list.names()) <= MAX_INLINE_BYTES;
-  }
-
-  /** How many of the first items are "0", "1" and so on. Only that number is stored of them. */
-  static int counted(List<String> items) {
-    int count = 0;
-    while (count < items.size() && items.get(count).equals(Integer.toString(count))) {
-      count++;
-    }
-    return count;
-  }
-
-  /** The size of a list once all its items have workers. */
-  private static int listBytes(List<String> items) {
-    return items.size() * GRANT_BYTES
-        + items.stream().skip(counted(items)).mapToInt(item -> bytes(item) + 3).sum();
-  }
-
-  /**
-   * The size that a pool's entry can reach without new items or workers, as long as nothing fails.
-   */
-  static int poolBytes(Pool.Items items, boolean large, Collection<PoolWorker> workers) {
-    return HEAD_BYTES
-        + (large ? items.size() * GRANT_BYTES : listBytes(items.all()))
-        + workers.stream().mapToInt(PoolLimits::workerBytes).sum();
-  }
-
-  static int workerBytes(PoolWorker worker) {
-    return WORKER_STATE_BYTES
-        + bytes(worker.getId() + worker.getIncarnation() + worker.getNode() + worker.getAddress())
-        + bytes(worker.getInstance())
-        + 16; // tags and lengths
   }
 }

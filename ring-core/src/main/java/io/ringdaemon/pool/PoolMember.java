@@ -8,7 +8,6 @@ import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.pool.PoolCodec.LeaderRequest;
 import io.ringdaemon.proto.PoolEdit;
 import io.ringdaemon.proto.PoolEpochs;
-import io.ringdaemon.proto.PoolPositions;
 import io.ringdaemon.proto.PoolRequest;
 import io.ringdaemon.proto.PoolResult;
 import io.ringdaemon.proto.PoolResult.Decision;
@@ -71,6 +70,7 @@ public final class PoolMember {
   private static final Duration REPORT_INTERVAL = Duration.ofSeconds(2);
 
   private final PoolKind kind;
+  private final Policy policy;
   private final World world;
   private final NodeLife self;
   private final RingMember member;
@@ -79,7 +79,7 @@ public final class PoolMember {
   private final List<KvStore.Watch> watches;
   private final OlderDaemons older;
   private final Set<Renewal> held = new LinkedHashSet<>();
-  private final LocalLeads leads = new LocalLeads();
+  private final Optional<LocalLeads> leads;
   private final HighestEpochs epochs = new HighestEpochs();
   private final List<Consumer<List<String>>> listeners = new ArrayList<>();
   private boolean reporting; // outdated grants were reported, and will be looked for again
@@ -142,6 +142,12 @@ public final class PoolMember {
       Courier courier,
       Function<String, TableDisk<PoolTable>> disks) {
     this.kind = kind;
+    this.policy =
+        switch (kind) {
+          case POOL -> new PoolPolicy();
+          case ELECTION -> new ElectionPolicy();
+        };
+    this.leads = policy.newLocalLeads();
     this.world = world;
     this.self = self;
     this.member = member;
@@ -149,7 +155,7 @@ public final class PoolMember {
     var context =
         new SharedTable.Context(
             world, store, self, member::ring, member::decider, member.majority());
-    this.keeper = new PoolKeeper(kind, context, member, courier, disks);
+    this.keeper = new PoolKeeper(kind, policy, context, member, courier, disks);
     this.commands =
         member.deciderCommands(
             keeper.store().main().key().name(),
@@ -162,7 +168,7 @@ public final class PoolMember {
 
   private void onTable() {
     PoolTable value = keeper.store().local();
-    incomplete = keeper.store().large().map(LargePools::incomplete).orElse(Set.of());
+    incomplete = keeper.store().incomplete();
     PoolTable before = table;
     table = value;
     // With voters, even an empty table is stored, so a voter without one is known to have lost its
@@ -225,7 +231,7 @@ public final class PoolMember {
 
   /** The leader of an election, if it has its lease from this daemon. Any thread. */
   public Optional<Holder> localLeader(String election) {
-    return leads.of(table.pool(election), millis());
+    return leads.flatMap(it -> it.of(table.pool(election), millis()));
   }
 
   public void stop() {
@@ -261,22 +267,12 @@ public final class PoolMember {
     return incomplete;
   }
 
-  /** Whether a request may create {@code pool}. */
-  static boolean creates(PoolKind kind, PoolRequest request, Pool pool) {
-    return pool.isRemoved()
-        && (kind == PoolKind.POOL
-            ? request.hasEdit()
-            : request.hasRenewal() && request.getRenewal().getSeen() == 0);
-  }
-
   /** Refuses to create what some daemon couldn't keep if it led. */
   private Optional<PoolResult> refusal(PoolRequest request) {
     Pool pool = table.pool(request.getPool());
-    if (!pool.isLarge() && (request.getEdit().getDataCount() > 0 || Uploads.isNeeded(request))) {
-      return older.refusalOfLargePool();
-    }
-    if (!creates(kind, request, pool)) {
-      return Optional.empty();
+    Optional<PoolResult> unstorable = keeper.store().refusalOfEdit(request, pool);
+    if (unstorable.isPresent() || !pool.isRemoved() || !policy.creates(request)) {
+      return unstorable;
     }
     return request.getEdit().getVerb() == PoolEdit.Verb.CREATE
         ? older.refusal(OlderDaemons.KNOWS_LARGE_POOLS, "pools that programs create")
@@ -302,13 +298,12 @@ public final class PoolMember {
   }
 
   /**
-   * Gives gossip some time to bring a large pool here, so that the client's next request sees it.
+   * Gives gossip some time to bring the new version here, so that the client's next request sees
+   * it.
    */
   private void answerWhenShown(
       PoolResult result, long until, CompletableFuture<PoolResult> answer) {
-    if (result.getLarge()
-        && table.pool(result.getPool().getName()).version() < result.getPool().getIndex()
-        && millis() < until) {
+    if (PoolStore.awaits(table, result) && millis() < until) {
       world.loop().after(CATCH_UP_PAUSE, () -> answerWhenShown(result, until, answer));
     } else {
       answer.complete(result);
@@ -316,17 +311,19 @@ public final class PoolMember {
   }
 
   private void onRequest(PoolRequest request) {
-    if (kind == PoolKind.ELECTION) {
-      leads.onRequest(request);
-      listeners.forEach(listener -> listener.accept(List.of(request.getPool())));
+    changeLeads(request.getPool(), it -> it.onRequest(request));
+  }
+
+  private void changeLeads(String election, Consumer<LocalLeads> change) {
+    if (leads.isPresent()) {
+      change.accept(leads.get());
+      listeners.forEach(listener -> listener.accept(List.of(election)));
     }
   }
 
   private void answer(Renewal renewal, PoolResult result) {
-    if (kind == PoolKind.ELECTION) {
-      leads.onAnswer(renewal.request(), result, renewal.arrived);
-      listeners.forEach(listener -> listener.accept(List.of(renewal.asked.getPool())));
-    }
+    changeLeads(
+        renewal.asked.getPool(), it -> it.onAnswer(renewal.request(), result, renewal.arrived));
     renewal.answer.complete(result);
   }
 
@@ -369,7 +366,8 @@ public final class PoolMember {
       ask(renewal);
       return;
     }
-    // A large pool holds renewals twice as long. That is still less than LeaseTimes.SILENT, after
+    // With many workers, renewals are held twice as long. That is still less than
+    // LeaseTimes.SILENT, after
     // which the leader would mark the worker.
     int intervals = table.pool(request.getPool()).workers().size() > MANY_WORKERS ? 2 : 1;
     long hold = intervals * BATCH_INTERVAL - Math.floorMod(millis(), BATCH_INTERVAL);
@@ -394,7 +392,7 @@ public final class PoolMember {
     }
     long sent = millis();
     send(renewal.request())
-        .thenApply(result -> named(renewal.asked.getPool(), result))
+        .thenApply(result -> keeper.store().withNames(renewal.asked.getPool(), result))
         .thenAccept(
             result -> {
               boolean done = result.getDecision() == Decision.DONE;
@@ -415,25 +413,6 @@ public final class PoolMember {
             });
   }
 
-  private PoolResult named(String pool, PoolResult result) {
-    PoolPositions positions = result.getPositions();
-    return !result.hasPositions()
-        ? result
-        : keeper
-            .store()
-            .large()
-            .flatMap(
-                large ->
-                    large.localItems(
-                        pool, positions.getPiecesList(), positions.getUnlistedPiecesList()))
-            .flatMap(items -> Answers.named(result, items))
-            .orElseGet(
-                () ->
-                    PoolDraft.result(
-                        Decision.WAIT,
-                        "The list of the pool %s hasn't reached this daemon yet.".formatted(pool)));
-  }
-
   /** Never fails. */
   private CompletionStage<PoolResult> send(PoolRequest request) {
     return commands
@@ -446,7 +425,7 @@ public final class PoolMember {
   }
 
   private static PoolResult undecided(String why) {
-    return PoolDraft.result(
+    return Decisions.of(
         Decision.WAIT, "The leader hasn't decided: %s. See \"ring-daemon status\".".formatted(why));
   }
 

@@ -1,25 +1,124 @@
 package io.ringdaemon.pool;
 
+import io.ringdaemon.command.Result;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.KvStore;
 import io.ringdaemon.node.Courier;
+import io.ringdaemon.pool.Place.Version;
+import io.ringdaemon.proto.PoolRecord;
+import io.ringdaemon.proto.PoolRequest;
+import io.ringdaemon.proto.PoolResult;
+import io.ringdaemon.proto.PoolResult.Decision;
 import io.ringdaemon.table.SharedTable;
 import io.ringdaemon.table.TableDisk;
+import io.ringdaemon.text.Failures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
- * The tables of one {@link PoolKind}, read as one. Only pools can be {@linkplain LargePools large}.
+ * The tables of one {@link PoolKind}, read and written as one. The rules don't know whether a pool
+ * is one entry, or {@linkplain LargePools large}: they get a {@link Place} for each version.
  *
  * <p><b>Threading:</b> confined to the loop, except for {@link #obstacle}.
  */
 final class PoolStore {
   private final List<StoredTable> tables = new ArrayList<>();
   private final StoredTable main;
-  private final Optional<LargePools> large;
+  private final Optional<LargePools> large; // if the kind has their tables
+  private final OlderDaemons older;
   private volatile boolean hasLarge;
+
+  /** A pool that is one entry of the main table. */
+  private final class InEntry implements Place {
+    private final String name;
+
+    private InEntry(String name) {
+      this.name = name;
+    }
+
+    @Override
+    public boolean isMove() {
+      return false;
+    }
+
+    @Override
+    public CompletionStage<PoolResult> prepare(Items items) {
+      return CompletableFuture.completedFuture(Decisions.DONE);
+    }
+
+    @Override
+    public boolean accepts(Room room, Pool version) {
+      return !room.isLarge();
+    }
+
+    @Override
+    public CompletionStage<Result<Version>> store(Author author) {
+      return write(main, name, false, author);
+    }
+
+    @Override
+    public PoolResult withVersion(PoolResult decision, Pool version) {
+      return decision.toBuilder().setPool(version.record()).build();
+    }
+  }
+
+  /** A large pool: first its pieces, then its entry, and then its placeholder. */
+  private final class InPieces implements Place {
+    private final LargePools pools;
+    private final String name;
+
+    private InPieces(LargePools pools, String name) {
+      this.pools = pools;
+      this.name = name;
+    }
+
+    @Override
+    public boolean isMove() {
+      return !pools.has(name);
+    }
+
+    @Override
+    public CompletionStage<PoolResult> prepare(Items items) {
+      return older
+          .refusalOfLargePool()
+          .filter(any -> isMove())
+          .<CompletionStage<PoolResult>>map(CompletableFuture::completedFuture)
+          .orElseGet(() -> pools.storePieces(items, latest().pool(name)))
+          .exceptionally(
+              failure ->
+                  Decisions.of(
+                      Decision.WAIT, "The list isn't stored: " + Failures.message(failure) + "."));
+    }
+
+    @Override
+    public boolean accepts(Room room, Pool version) {
+      return pools.hasPieces(version);
+    }
+
+    @Override
+    public CompletionStage<Result<Version>> store(Author author) {
+      Pool inMain = main.latest().pool(name);
+      return write(pools.entries(), name, true, author)
+          .thenCompose(
+              entry ->
+                  entry.effect().isEmpty()
+                      ? CompletableFuture.completedFuture(entry)
+                      : Placeholders.store(main, inMain, entry.effect().orElseThrow().pool())
+                          .thenApply(
+                              placed -> placed.effect().orElse(false) ? entry : refusal(placed)));
+    }
+
+    @Override
+    public PoolResult withVersion(PoolResult decision, Pool version) {
+      return decision.toBuilder().setPool(version.record()).setLarge(true).build();
+    }
+  }
 
   /** {@code onLeading} runs before this node's first change of each table as the leader. */
   PoolStore(
@@ -29,17 +128,19 @@ final class PoolStore {
       Courier courier,
       Function<String, TableDisk<PoolTable>> disks,
       Runnable onLeading) {
+    this.older = new OlderDaemons(context.ring());
+    SharedTable.Owner<PoolTable> owner = () -> onLeading(onLeading);
     for (String name : kind.tables()) {
       Key<PoolTable> key = new Key<>(ringKey + "/" + name, PoolCodec.INSTANCE);
       tables.add(
           new StoredTable(
               context.store(),
               key,
-              SharedTable.open(context, courier, name, key, disks.apply(name), onLeading::run)));
+              SharedTable.open(context, courier, name, key, disks.apply(name), owner)));
     }
     this.main = tables.get(tables.size() - 1);
     this.large =
-        kind == PoolKind.POOL
+        kind.tables().contains(LargePools.ENTRIES)
             ? Optional.of(
                 new LargePools(
                     context.world(),
@@ -57,11 +158,12 @@ final class PoolStore {
     return main;
   }
 
-  Optional<LargePools> large() {
-    return large;
+  private void onLeading(Runnable listener) {
+    listener.run();
+    large.ifPresent(LargePools::countAnew);
   }
 
-  boolean isLarge(String name) {
+  private boolean isLarge(String name) {
     return large.filter(it -> it.has(name)).isPresent();
   }
 
@@ -78,6 +180,131 @@ final class PoolStore {
   /** Why this node leads but can't change a pool now. */
   Optional<String> whyUnavailable(String name) {
     return large.flatMap(it -> it.whyUnavailable(name));
+  }
+
+  /** The pools of which this node's copies lack a part. */
+  Set<String> incomplete() {
+    return large.map(LargePools::incomplete).orElse(Set.of());
+  }
+
+  /** The room for the next version of a pool, in the place where it is now. */
+  Room room(String name) {
+    return new Room(latest(), name, isLarge(name));
+  }
+
+  /** The place for a version that was made in this room. */
+  Place place(Room room) {
+    String name = room.before().name();
+    return large
+        .filter(any -> room.isLarge())
+        .<Place>map(pools -> new InPieces(pools, name))
+        .orElseGet(() -> new InEntry(name));
+  }
+
+  private CompletionStage<Result<Version>> write(
+      StoredTable table, String name, boolean inPieces, Place.Author author) {
+    return table
+        .shared()
+        .applyTo(name, state -> writing(state, name, inPieces, author))
+        .thenApply(
+            result ->
+                result
+                    .effect()
+                    .flatMap(version -> version)
+                    .map(version -> Result.done("", version))
+                    .orElseGet(() -> refusal(result)));
+  }
+
+  private SharedTable.Outcome<PoolTable, Optional<Version>> writing(
+      SharedTable.State<PoolTable> state, String name, boolean inPieces, Place.Author author) {
+    if (!main.isWritable() || whyUnavailable(name).isPresent() || (isLarge(name) && !inPieces)) {
+      return SharedTable.Outcome.unchanged(Optional.empty(), state);
+    }
+    PoolTable all = latest();
+    Pool before = all.pool(name);
+    // An earlier attempt to make the pool large may have left an entry, which the new one must
+    // beat.
+    PoolRecord leftover = state.table().pool(name).record();
+    long term =
+        Math.max(state.votedEpoch(), Math.max(leftover.getTerm(), before.record().getTerm()));
+    long lastVersion =
+        Math.max(leftover.getIndex(), before.isRemoved() ? all.highestVersion() : before.version());
+    Optional<Version> next =
+        author.next(new Place.Base(new Room(all, name, inPieces), term, lastVersion));
+    return next.map(Version::pool)
+        .filter(pool -> !pool.isSameVersion(before))
+        .map(pool -> StoredTable.writing(List.of(pool), next, state))
+        .orElseGet(() -> SharedTable.Outcome.unchanged(next, state));
+  }
+
+  private static Result<Version> refusal(Result<?> failed) {
+    return Result.refused(
+        "", failed.why().isEmpty() ? "the pool has changed meanwhile" : failed.why());
+  }
+
+  /**
+   * On the leader. Passes a request to {@code writer} with its whole list, unless it is a piece of
+   * an upload or comes from a daemon that couldn't read the answer.
+   */
+  CompletionStage<PoolResult> receive(
+      PoolRequest request, Function<PoolRequest, CompletionStage<PoolResult>> writer) {
+    if (request.hasRenewal()
+        && isLarge(request.getPool())
+        && !request.getRenewal().getReadsPieces()) {
+      return refuse(
+          "This daemon is too old for the pool %s, which is large or has data. Upgrade it."
+              .formatted(request.getPool()));
+    }
+    if (request.hasPiece() || request.getEdit().getPiecesCount() > 0) {
+      return large
+          .map(pools -> pools.receive(request, writer))
+          .orElseGet(() -> refuse("An election has no list."));
+    }
+    return writer.apply(request);
+  }
+
+  private static CompletionStage<PoolResult> refuse(String why) {
+    return CompletableFuture.completedFuture(Decisions.of(Decision.REFUSED, why));
+  }
+
+  /** Refuses an edit of {@code pool} that some daemon couldn't store if it led. */
+  Optional<PoolResult> refusalOfEdit(PoolRequest request, Pool pool) {
+    return !pool.isLarge() && (request.getEdit().getDataCount() > 0 || Uploads.isNeeded(request))
+        ? older.refusalOfLargePool()
+        : Optional.empty();
+  }
+
+  /** Keeps the version in the leader's answer. The parts of a large pool come by gossip instead. */
+  CompletionStage<?> merge(PoolResult answer) {
+    return answer.hasPool() && !answer.getLarge()
+        ? main.merge(new Pool(answer.getPool()))
+        : CompletableFuture.completedFuture("");
+  }
+
+  /** Whether gossip has yet to bring the version in the leader's answer to this table. */
+  static boolean awaits(PoolTable table, PoolResult answer) {
+    PoolRecord stored = answer.getPool();
+    return answer.getLarge() && table.pool(stored.getName()).version() < stored.getIndex();
+  }
+
+  /** The leader's answer to a renewal, with names and data in place of positions. */
+  PoolResult withNames(String pool, PoolResult answer) {
+    if (!answer.hasPositions()) {
+      return answer;
+    }
+    return large
+        .flatMap(pools -> pools.localItems(pool, answer.getPositions()))
+        .flatMap(items -> Answers.named(answer, items))
+        .orElseGet(
+            () ->
+                Decisions.of(
+                    Decision.WAIT,
+                    "The list of the pool %s hasn't reached this daemon yet.".formatted(pool)));
+  }
+
+  /** See {@link LargePools#sweep}. */
+  void sweep(Predicate<String> busy, boolean complete) {
+    large.ifPresent(pools -> pools.sweep(busy, complete));
   }
 
   /** Calls {@code watcher} now, and after each change of {@link #local}. */

@@ -3,6 +3,7 @@ package io.ringdaemon.pool;
 import io.ringdaemon.collect.BoundedMap;
 import io.ringdaemon.lease.Lease;
 import io.ringdaemon.lease.LeaseTimers;
+import io.ringdaemon.pool.internal.WorkerState;
 import io.ringdaemon.proto.PoolWorker;
 import java.util.HashMap;
 import java.util.Map;
@@ -35,9 +36,6 @@ final class PoolTimers {
   /** The time beyond the stop time for a recall to reach a worker, and its release to come back. */
   private static final long STUCK_MARGIN = 2_000;
 
-  /** An election is removed when it has had no candidate for this long. */
-  private static final long ABANDONED = 600_000;
-
   private static final int MAX_TIMERS = 4 * PoolLimits.MAX_WORKERS;
 
   private record Incarnation(String id, String name) {
@@ -66,11 +64,11 @@ final class PoolTimers {
   private final Map<Incarnation, Long> rivals = BoundedMap.lru(MAX_TIMERS);
 
   private final LeaseTimers<String, Long> vacancies = new LeaseTimers<>(1);
-  private final PoolKind kind;
+  private final Policy policy;
   private OptionalLong gatheringSince = OptionalLong.empty();
 
-  PoolTimers(PoolKind kind) {
-    this.kind = kind;
+  PoolTimers(Policy policy) {
+    this.policy = policy;
   }
 
   /** Another leader may have just renewed any lease that has no mark. */
@@ -123,9 +121,8 @@ final class PoolTimers {
   }
 
   private boolean isAbandoned(Pool pool, long now) {
-    return kind == PoolKind.ELECTION
-        && pool.workers().isEmpty()
-        && vacancies.sinceMark(pool.name(), pool.version(), now) > ABANDONED;
+    return pool.workers().isEmpty()
+        && policy.isAbandoned(vacancies.sinceMark(pool.name(), pool.version(), now));
   }
 
   boolean mayAssign(PoolDraft draft, long now) {
@@ -149,7 +146,7 @@ final class PoolTimers {
   }
 
   private boolean needsMark(PoolWorker worker, long now) {
-    return worker.getMark() == 0 && Lease.needsMark(sinceRenewal(worker, now));
+    return !WorkerState.isMarked(worker) && Lease.needsMark(sinceRenewal(worker, now));
   }
 
   private long sinceRenewal(PoolWorker worker, long now) {
@@ -157,7 +154,7 @@ final class PoolTimers {
   }
 
   private OptionalLong sinceMark(PoolWorker worker, long now) {
-    return worker.getMark() == 0
+    return !WorkerState.isMarked(worker)
         ? OptionalLong.empty()
         : OptionalLong.of(
             leases.sinceMark(

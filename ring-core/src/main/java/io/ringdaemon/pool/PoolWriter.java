@@ -1,12 +1,12 @@
 package io.ringdaemon.pool;
 
 import io.ringdaemon.command.Result;
-import io.ringdaemon.proto.PoolRecord;
+import io.ringdaemon.pool.Place.Version;
+import io.ringdaemon.pool.internal.WorkerState;
 import io.ringdaemon.proto.PoolRequest;
 import io.ringdaemon.proto.PoolResult;
 import io.ringdaemon.proto.PoolResult.Decision;
 import io.ringdaemon.proto.PoolWorker;
-import io.ringdaemon.table.SharedTable;
 import io.ringdaemon.table.VersionNumbers;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.time.World;
@@ -46,15 +46,11 @@ final class PoolWriter {
 
   private record Waiting(PoolRequest request, CompletableFuture<PoolResult> answer) {}
 
-  /** A version, and the decisions on the requests that it contains. */
-  private record Written(Pool pool, boolean large, List<PoolResult> decisions) {}
-
   private final World world;
   private final PoolStore store;
-  private final OlderDaemons older;
   private final VersionNumbers versions;
   private final String name;
-  private final PoolKind kind;
+  private final Policy policy;
   private final PoolTimers timers;
 
   /** Requests that are answered once the next version is stored. */
@@ -74,18 +70,11 @@ final class PoolWriter {
   private boolean writing; // or waiting for its turn to write
   private long wroteAt;
 
-  PoolWriter(
-      World world,
-      PoolStore store,
-      OlderDaemons older,
-      VersionNumbers versions,
-      PoolKind kind,
-      String name) {
-    this.kind = kind;
-    this.timers = new PoolTimers(kind);
+  PoolWriter(World world, PoolStore store, VersionNumbers versions, Policy policy, String name) {
+    this.policy = policy;
+    this.timers = new PoolTimers(policy);
     this.world = world;
     this.store = store;
-    this.older = older;
     this.versions = versions;
     this.name = name;
     this.wroteAt = millis() - MIN_INTERVAL;
@@ -124,9 +113,9 @@ final class PoolWriter {
     if (request.hasRenewal()) {
       PoolWorker worker = request.getRenewal().getWorker();
       if (latest.hasEvicted(worker)) { // a refusal is safe even if that version is never stored
-        return CompletableFuture.completedFuture(PoolDraft.ended());
+        return CompletableFuture.completedFuture(Decisions.ENDED);
       }
-      if (latest.incarnationOf(worker).isPresent()) { // any number of others may be waiting
+      if (latest.incarnationOf(worker).isPresent()) { // timers of others would push out its timer
         timers.renewed(worker, millis());
       }
       Pool stored = confirmed;
@@ -135,12 +124,12 @@ final class PoolWriter {
           answered.put(worker.getId(), request);
           writeSoon();
         }
-        return CompletableFuture.completedFuture(Answers.of(kind, stored, request.getRenewal()));
+        return CompletableFuture.completedFuture(Answers.of(policy, stored, request.getRenewal()));
       }
     }
     if (waitingBytes > MAX_WAITING_BYTES) {
       return CompletableFuture.completedFuture(
-          PoolDraft.result(Decision.WAIT, "Too many changes of this pool are under way."));
+          Decisions.of(Decision.WAIT, "Too many changes of this pool are under way."));
     }
     Waiting next = new Waiting(request, new CompletableFuture<>());
     waiting.add(next);
@@ -150,11 +139,12 @@ final class PoolWriter {
   }
 
   private static boolean isUnmarked(Pool pool, PoolWorker worker) {
-    return pool.incarnationOf(worker).filter(it -> it.getMark() == 0).isPresent();
+    return pool.incarnationOf(worker).filter(it -> !WorkerState.isMarked(it)).isPresent();
   }
 
   /**
-   * Without voters, the other side of a partition has had a leader too, and its version may win.
+   * Starts anew if the latest version isn't this writer's. Without voters, the other side of a
+   * partition has had a leader too, and its version may have won.
    */
   private void checkOwn(Pool latest) {
     if (confirmed != null
@@ -178,109 +168,54 @@ final class PoolWriter {
     waiting.clear();
     waitingBytes = 0;
     wroteAt = millis();
-    boolean large = store.isLarge(name);
     List<Waiting> edits =
         batch.stream().filter(it -> it.request.hasEdit() || it.request.hasRemove()).toList();
-    if (edits.isEmpty() || store.large().isEmpty()) {
-      write(batch, large);
+    Room room = store.room(name);
+    if (edits.isEmpty()) {
+      write(batch, store.place(room));
       return;
     }
-    // A version may only name pieces that are stored, so try the edits first.
-    PoolDraft trial = new PoolDraft(kind, store.latest(), name, large, 0, 0);
+    // The list decides where a version is stored, so try the edits first.
+    PoolDraft trial = new PoolDraft(policy, room, 0, 0);
     edits.forEach(it -> trial.apply(it.request));
-    if (!trial.isLarge()) {
-      write(batch, false);
-      return;
-    }
-    storePieces(trial, large)
+    Place place = store.place(room);
+    place
+        .prepare(trial.items())
         .thenAccept(
             result -> {
               if (result.getDecision() == Decision.DONE) {
-                write(batch, true);
+                write(batch, place);
               } else {
                 edits.forEach(it -> it.answer.complete(result));
                 write(
-                    batch.stream().filter(it -> !it.answer.isDone()).toList(), store.isLarge(name));
+                    batch.stream().filter(it -> !it.answer.isDone()).toList(),
+                    store.place(store.room(name)));
               }
             });
   }
 
-  private CompletionStage<PoolResult> storePieces(PoolDraft trial, boolean wasLarge) {
-    return older
-        .refusalOfLargePool()
-        .filter(any -> !wasLarge)
-        .<CompletionStage<PoolResult>>map(CompletableFuture::completedFuture)
-        .orElseGet(
-            () -> store.large().orElseThrow().storePieces(trial.items(), store.latest().pool(name)))
-        .exceptionally(
-            failure ->
-                PoolDraft.result(
-                    Decision.WAIT, "The list isn't stored: " + Failures.message(failure) + "."));
-  }
-
-  private void write(List<Waiting> batch, boolean large) {
+  private void write(List<Waiting> batch, Place place) {
     List<PoolRequest> renewals = List.copyOf(answered.values());
     answered.clear();
-    (large
-            ? writeLarge(renewals, batch)
-            : store
-                .main()
-                .shared()
-                .applyTo(name, state -> nextVersion(state, false, renewals, batch)))
-        .exceptionally(failure -> Result.refused("", Failures.message(failure)))
-        .thenAccept(result -> onWritten(result, batch));
-  }
-
-  private CompletionStage<Result<Optional<Written>>> writeLarge(
-      List<PoolRequest> renewals, List<Waiting> batch) {
-    LargePools large = store.large().orElseThrow();
-    Pool inMain = store.main().latest().pool(name);
-    if (!large.has(name)) {
-      // Until its placeholder is written, the latest version doesn't show whom the next one drops.
+    if (place.isMove()) {
+      // Until the move is complete, the store shows the old version as the latest. The new one may
+      // mark or drop a worker, so no lease may be confirmed without a write.
       confirmed = null;
     }
-    return large
-        .entries()
-        .shared()
-        .applyTo(name, state -> nextVersion(state, true, renewals, batch))
-        .thenCompose(
-            result ->
-                result.effect().flatMap(written -> written).isEmpty()
-                    ? CompletableFuture.completedFuture(result)
-                    : large
-                        .storePlaceholder(inMain, result.effect().orElseThrow().orElseThrow().pool)
-                        .thenApply(
-                            placed ->
-                                placed.effect().orElse(false)
-                                    ? result
-                                    : Result.refused("", placed.why())));
+    place
+        .store(base -> nextVersion(place, base, renewals, batch))
+        .exceptionally(failure -> Result.refused("", Failures.message(failure)))
+        .thenAccept(result -> onWritten(place, result, batch));
   }
 
-  /** The result is empty if the version doesn't belong into this table, or can't be made now. */
-  private SharedTable.Outcome<PoolTable, Optional<Written>> nextVersion(
-      SharedTable.State<PoolTable> state,
-      boolean large,
-      List<PoolRequest> renewals,
-      List<Waiting> batch) {
-    if (!store.main().isWritable()
-        || store.whyUnavailable(name).isPresent()
-        || (store.isLarge(name) && !large)) {
-      return SharedTable.Outcome.unchanged(Optional.empty(), state);
-    }
-    PoolTable table = store.latest();
-    Pool before = table.pool(name);
+  /** Empty if the version can't be stored in this place now. */
+  private Optional<Version> nextVersion(
+      Place place, Place.Base base, List<PoolRequest> renewals, List<Waiting> batch) {
+    Pool before = base.room().before();
     checkOwn(before);
     Instant now = world.now();
-    PoolRecord leftover =
-        state.table().pool(name).record(); // of an earlier attempt to make it large
-    long last =
-        Math.max(
-            leftover.getIndex(), before.isRemoved() ? table.highestVersion() : before.version());
-    long term =
-        Math.max(state.votedEpoch(), Math.max(leftover.getTerm(), before.record().getTerm()));
-    PoolDraft draft =
-        new PoolDraft(
-            kind, table, name, large, term, versions.next(name, last, now.toEpochMilli()));
+    long version = versions.next(name, base.lastVersion(), now.toEpochMilli());
+    PoolDraft draft = new PoolDraft(policy, base.room(), base.term(), version);
     renewals.forEach(draft::apply);
     List<PoolResult> decisions = batch.stream().map(it -> draft.apply(it.request)).toList();
     for (int i = 0; i < batch.size(); i++) {
@@ -294,48 +229,44 @@ final class PoolWriter {
       draft.assign();
     }
     Pool after = draft.build(Math.max(before.record().getTimestamp(), now.getEpochSecond()));
-    if (draft.isLarge() != large || (large && !store.large().orElseThrow().hasPieces(after))) {
-      return SharedTable.Outcome.unchanged(Optional.empty(), state);
+    if (!place.accepts(base.room(), after)) {
+      return Optional.empty();
     }
     if (after.differsOnlyInVersion(before) && (confirmed != null || before.isRemoved())) {
-      return SharedTable.Outcome.unchanged(
-          Optional.of(new Written(before, large, decisions)), state);
+      return Optional.of(new Version(before, decisions));
     }
     proposed = after;
-    return StoredTable.writing(
-        List.of(after), Optional.of(new Written(after, large, decisions)), state);
+    return Optional.of(new Version(after, decisions));
   }
 
-  private void onWritten(Result<Optional<Written>> result, List<Waiting> batch) {
+  private void onWritten(Place place, Result<Version> result, List<Waiting> batch) {
     writing = false;
-    Optional<Written> written = result.effect().flatMap(it -> it);
+    Optional<Version> written = result.effect();
     written
-        .map(Written::pool)
+        .map(Version::pool)
         .filter(pool -> pool.equals(proposed))
         .ifPresent(pool -> confirmed = pool);
-    String why = result.why().isEmpty() ? "the pool has changed meanwhile" : result.why();
     for (int i = 0; i < batch.size(); i++) {
       Waiting asked = batch.get(i);
       asked.answer.complete(
           written.isPresent()
-              ? answer(asked.request, written.get().decisions.get(i), written.get())
-              : PoolDraft.result(Decision.WAIT, "The change may not be stored: " + why + "."));
+              ? answer(asked.request, written.get().decisions().get(i), written.get().pool(), place)
+              : Decisions.of(Decision.WAIT, "The change may not be stored: " + result.why() + "."));
     }
     if (!waiting.isEmpty() || !answered.isEmpty()) {
       writeSoon();
     }
   }
 
-  private PoolResult answer(PoolRequest request, PoolResult decision, Written written) {
-    Pool stored = written.pool;
+  private PoolResult answer(PoolRequest request, PoolResult decision, Pool stored, Place place) {
     PoolWorker asking = request.getRenewal().getWorker();
     return switch (decision.getDecision()) {
       case DONE ->
           request.hasRenewal()
-              ? Answers.of(kind, stored, request.getRenewal())
+              ? Answers.of(policy, stored, request.getRenewal())
               : request.hasLeave() || request.hasEvict()
                   ? decision
-                  : decision.toBuilder().setPool(stored.record()).setLarge(written.large).build();
+                  : place.withVersion(decision, stored);
       case ID_TAKEN -> refuseOrWait(decision, stored, asking);
       default -> decision;
     };
@@ -348,12 +279,12 @@ final class PoolWriter {
   private PoolResult refuseOrWait(PoolResult taken, Pool pool, PoolWorker rival) {
     boolean stays =
         pool.worker(rival.getId())
-            .filter(holder -> !(holder.hasMax() && holder.getMax() == 0)) // it is leaving
+            .filter(holder -> !WorkerState.wantsNoItems(holder)) // otherwise it is leaving
             .filter(holder -> timers.outlives(holder, rival, millis()))
             .isPresent();
     return stays
-        ? PoolDraft.result(Decision.ID_TAKEN, taken.getReason() + " Stop it, or use another ID.")
-        : PoolDraft.result(
+        ? Decisions.of(Decision.ID_TAKEN, taken.getReason() + " Stop it, or use another ID.")
+        : Decisions.of(
             Decision.WAIT,
             taken.getReason() + " If it has ended, the ID is free when its lease is over.");
   }

@@ -1,28 +1,71 @@
 package io.ringdaemon.pool;
 
-import io.ringdaemon.pool.Pool.Items;
+import io.ringdaemon.proto.PoolRecord;
 import io.ringdaemon.proto.PoolResult;
 import io.ringdaemon.proto.PoolResult.Decision;
 import io.ringdaemon.proto.PoolWorker;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 
 /**
- * What the other entries of a table leave of the {@link PoolLimits} for one pool or election. Pure.
+ * What the other entries of a table leave of the {@link PoolLimits} for the next version of one
+ * pool or election, and whether its list then needs pieces. Pure.
  *
  * <p>A full table must not keep work from stopping or from going on. So an edit that adds nothing
  * always fits, lists and workers are counted apart, and the first workers of a pool always fit.
- *
- * @param table includes the entry {@code name}, unless that is new
  */
-record Room(PoolTable table, String name) {
+final class Room {
   /** A leader and two that can follow it. */
   private static final int FIRST_WORKERS = 3;
 
-  private List<Pool> others() {
+  private final PoolTable table;
+  private final String name;
+  private boolean large; // once a pool is, it stays so until it is removed
+
+  /** {@code table} includes the entry {@code name}, unless that is new. */
+  Room(PoolTable table, String name, boolean large) {
+    this.table = table;
+    this.name = name;
+    this.large = large;
+  }
+
+  /** The version that the next one replaces. */
+  Pool before() {
+    return table.pool(name);
+  }
+
+  List<Pool> others() {
     return table.pools().stream().filter(pool -> !pool.name().equals(name)).toList();
+  }
+
+  /** Whether the next version must be stored as a large pool. */
+  boolean isLarge() {
+    return large;
+  }
+
+  /** Takes room for the items {@code next} in place of {@code now}, or says why there is none. */
+  Optional<PoolResult> takeForList(Items now, Items next, Collection<PoolWorker> workers) {
+    if (!large && EntrySize.fitsInline(next.listed()) && fitsSmall(next, workers)) {
+      return Optional.empty();
+    }
+    Optional<PoolResult> refusal = forLargeList(now, next);
+    large |= refusal.isEmpty();
+    return refusal;
+  }
+
+  /** Adds the items to a record, or the IDs of their pieces. */
+  PoolRecord.Builder addItems(PoolRecord.Builder head, Items items) {
+    if (large) {
+      return head.setCount(items.size())
+          .addAllPieces(items.listed().pieceIds())
+          .addAllUnlistedPieces(items.unlisted().pieceIds());
+    }
+    List<String> all = items.all();
+    int counted = EntrySize.counted(all);
+    return head.setCount(counted).addAllNames(all.subList(counted, all.size()));
   }
 
   private static int sum(List<Pool> pools, ToIntFunction<Pool> size) {
@@ -30,25 +73,26 @@ record Room(PoolTable table, String name) {
   }
 
   private static int bytes(Collection<PoolWorker> workers) {
-    return workers.stream().mapToInt(PoolLimits::workerBytes).sum();
+    return workers.stream().mapToInt(EntrySize::ofWorker).sum();
   }
 
   private static Optional<PoolResult> full(String why) {
-    return Optional.of(PoolDraft.result(Decision.FULL, why));
+    return Optional.of(Decisions.of(Decision.FULL, why));
   }
 
   /** Whether a pool with these items and workers can be a small one. */
-  boolean fitsSmall(Items items, Collection<PoolWorker> workers) {
-    Pool before = table.pool(name);
-    int bytes = PoolLimits.poolBytes(items, false, workers);
+  private boolean fitsSmall(Items items, Collection<PoolWorker> workers) {
+    Pool before = before();
+    int bytes = EntrySize.of(items, false, workers);
     int list = bytes - bytes(workers);
     return bytes <= Math.max(PoolLimits.MAX_POOL_BYTES, before.bytes())
         && (list <= listBytes(before)
-            || list + sum(others(false), Room::listBytes) <= PoolLimits.MAX_TABLE_BYTES);
+            || list + sum(others(pool -> !pool.isLarge()), Room::listBytes)
+                <= PoolLimits.MAX_TABLE_BYTES);
   }
 
-  private List<Pool> others(boolean large) {
-    return others().stream().filter(pool -> pool.isLarge() == large).toList();
+  private List<Pool> others(Predicate<Pool> kind) {
+    return others().stream().filter(kind).toList();
   }
 
   private static int listBytes(Pool pool) {
@@ -56,20 +100,20 @@ record Room(PoolTable table, String name) {
   }
 
   /** Why a pool that has the items {@code now} can't be a large one with {@code next}. */
-  Optional<PoolResult> forLargeList(Items now, Items next) {
-    List<Pool> others = others(true);
-    if (bytes(next) > bytes(now)
-        && bytes(next) + sum(others, pool -> bytes(pool.known())) > PoolLimits.MAX_LISTS_BYTES) {
+  private Optional<PoolResult> forLargeList(Items now, Items next) {
+    List<Pool> others = others(Pool::isLarge);
+    if (next.bytes() > now.bytes()
+        && next.bytes() + sum(others, pool -> pool.known().bytes()) > PoolLimits.MAX_LISTS_BYTES) {
       return full(
           "The names and data of all pools together would exceed 13 MiB. Remove a pool, or shorten a list.");
     }
-    int entries = PoolLimits.poolBytes(next, true, List.of()) + sum(others, Room::listBytes);
-    boolean isNew = table.pool(name).isRemoved();
+    int entries = EntrySize.of(next, true, List.of()) + sum(others, Room::listBytes);
+    boolean isNew = before().isRemoved();
     if ((!isNew && next.size() <= now.size()) || entries <= PoolLimits.MAX_LARGE_TABLE_BYTES) {
       return Optional.empty();
     }
     int items = next.size() + sum(others, pool -> pool.known().size());
-    int heads = (others.size() + 1) * PoolLimits.poolBytes(Items.NONE, true, List.of());
+    int heads = (others.size() + 1) * EntrySize.of(Items.NONE, true, List.of());
     return full(
         heads > entries / 2
             ? "There are too many pools for this list: each of the %d others takes the room of about 280 items. Remove a pool, or join several into one."
@@ -78,17 +122,14 @@ record Room(PoolTable table, String name) {
                 .formatted(others.size() + 1, items));
   }
 
-  private static int bytes(Items items) {
-    return items.listed().bytes() + items.unlisted().bytes();
-  }
-
-  /**
-   * Why a pool can't take another worker.
-   *
-   * @param bytes the size of the entry with that worker
-   */
-  Optional<PoolResult> forWorker(Collection<PoolWorker> workers, int bytes, boolean large) {
-    if (!large && bytes > PoolLimits.MAX_POOL_BYTES) {
+  /** Why a pool with these items and workers can't take another worker. */
+  Optional<PoolResult> forWorker(Items items, Collection<PoolWorker> workers, PoolWorker asking) {
+    if (workers.size() >= PoolLimits.MAX_WORKERS) {
+      return full(
+          "The pool %s has %d workers, which is the limit. Give each worker more items."
+              .formatted(name, workers.size()));
+    }
+    if (!large && bytesWith(items, workers, asking) > PoolLimits.MAX_POOL_BYTES) {
       return full(
           "The pool %s would exceed 64 KiB. Use shorter IDs for its workers.".formatted(name));
     }
@@ -102,8 +143,10 @@ record Room(PoolTable table, String name) {
   }
 
   /** The same for an election. A candidate beyond the first ones isn't needed yet, and waits. */
-  Optional<PoolResult> forCandidate(Collection<PoolWorker> candidates, int bytes) {
-    if (table.pool(name).isRemoved() && others().size() >= PoolLimits.MAX_ELECTIONS) {
+  Optional<PoolResult> forCandidate(
+      Items items, Collection<PoolWorker> candidates, PoolWorker asking) {
+    int bytes = bytesWith(items, candidates, asking);
+    if (before().isRemoved() && others().size() >= PoolLimits.MAX_ELECTIONS) {
       return full(
           "The cluster has no room for another election: the limit is %d. Use fewer names. An election is removed 10 minutes after its last candidate."
               .formatted(PoolLimits.MAX_ELECTIONS));
@@ -117,7 +160,10 @@ record Room(PoolTable table, String name) {
     } else {
       return Optional.empty();
     }
-    return Optional.of(
-        PoolDraft.result(Decision.WAIT, why + " This one joins when another leaves."));
+    return Optional.of(Decisions.of(Decision.WAIT, why + " This one joins when another leaves."));
+  }
+
+  private int bytesWith(Items items, Collection<PoolWorker> workers, PoolWorker asking) {
+    return EntrySize.of(items, large, workers) + EntrySize.ofWorker(asking);
   }
 }

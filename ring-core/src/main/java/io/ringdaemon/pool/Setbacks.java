@@ -28,15 +28,7 @@ final class Setbacks {
   private static final int FIRST_CRASH_PAUSE = 60;
   private static final int MAX_CRASH_PAUSE = 3_600;
 
-  /**
-   * The suspicion at which the search begins: five crashes, or three that each follow the start at
-   * once.
-   */
-  private static final int SEARCH = 5;
-
-  /** The suspicion of an item that the search has found. */
-  private static final int BLAMED = 50;
-
+  /** Seconds. A crash so soon after an item's start counts twice. */
   private static final int AT_ONCE = 3;
 
   /** Seconds in which a crash is noticed even without a proof. */
@@ -96,10 +88,10 @@ final class Setbacks {
    */
   void onStopped(String item, Grant grant) {
     History history = of(item);
-    if (history.suspicion() > 0
+    if (history.stage() != Suspicion.NONE
         && !failing.contains(item)
         && secondsSince(grant, version) > history.lasted()) {
-      put(item, history.suspected(0, history.streak() > 0 ? history.lasted() : 0));
+      put(item, history.cleared());
     }
   }
 
@@ -124,13 +116,12 @@ final class Setbacks {
     held.forEach(
         (item, grant) -> {
           int lasted = secondsSince(grant, died);
-          int before = of(item).suspicion();
-          put(
-              item,
-              of(item).suspected(before + (lasted < AT_ONCE && before < SEARCH ? 2 : 1), lasted));
+          History before = of(item);
+          boolean countsTwice = lasted < AT_ONCE && !before.stage().hasReached(Suspicion.SEARCHED);
+          put(item, before.suspected(before.suspicion() + (countsTwice ? 2 : 1), lasted));
         });
     int highest = held.keySet().stream().mapToInt(item -> of(item).suspicion()).max().orElse(0);
-    if (highest >= SEARCH) {
+    if (Suspicion.of(highest).hasReached(Suspicion.SEARCHED)) {
       narrowDown(
           worker, held.keySet().stream().filter(item -> of(item).suspicion() == highest).toList());
     }
@@ -144,11 +135,11 @@ final class Setbacks {
     Set<String> remaining = Set.copyOf(suspects);
     for (String item : List.copyOf(histories.keySet())) {
       History history = of(item);
-      if (!remaining.contains(item) && history.suspicion() < BLAMED) {
-        if (history.suspicion() >= SEARCH && history.streak() == 0) {
+      if (!remaining.contains(item) && history.stage() != Suspicion.BLAMED) {
+        if (history.stage() == Suspicion.SEARCHED && history.streak() == 0) {
           recover(item);
         } else {
-          put(item, history.suspected(0, history.streak() > 0 ? history.lasted() : 0));
+          put(item, history.cleared());
         }
       }
     }
@@ -157,26 +148,27 @@ final class Setbacks {
       History history = of(item);
       if (suspects.size() == 1) {
         int pause =
-            history.suspicion() < BLAMED
+            history.stage() != Suspicion.BLAMED
                 ? FIRST_CRASH_PAUSE
                 : Math.min(MAX_CRASH_PAUSE, 4 * Math.max(FIRST_CRASH_PAUSE, history.pause()));
         put(
             item,
             history
-                .suspected(BLAMED, history.lasted())
+                .suspected(Suspicion.BLAMED.firstLevel(), history.lasted())
                 .ended(history.lasted())
                 .paused(pause, version, ""));
         fail(item, worker, "its workers crash, one after the other");
       } else if (i % 2 == 1) {
-        // If the pause ends, the other half hasn't crashed. Then this half is the more suspicious.
+        // A crash during this pause clears the paused half. Without one, the paused half has the
+        // cause, so it gets the higher level.
         put(
             item,
             history
-                .suspected(SEARCH + 1, history.lasted())
+                .suspected(Suspicion.SEARCHED.firstLevel() + 1, history.lasted())
                 .paused(DETECTION + 2 * history.lasted(), version, ""));
         fail(item, worker, "paused to find out which item crashes its workers");
       } else {
-        put(item, history.suspected(SEARCH, history.lasted()));
+        put(item, history.suspected(Suspicion.SEARCHED.firstLevel(), history.lasted()));
       }
     }
   }

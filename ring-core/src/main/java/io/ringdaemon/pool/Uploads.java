@@ -36,7 +36,7 @@ record Uploads(Function<PoolRequest, CompletionStage<PoolResult>> send) {
         ItemList.of(request.getEdit().getItemsList(), request.getEdit().getDataList()).pieces();
     if (pieces.size() > PoolCodec.MAX_PIECES) {
       return CompletableFuture.completedFuture(
-          PoolDraft.result(Decision.FULL, "These names make too many pieces. Use others."));
+          Decisions.of(Decision.FULL, "These names make too many pieces. Use others."));
     }
     PoolEdit.Builder edit = request.getEdit().toBuilder().clearItems().clearData();
     pieces.forEach(piece -> edit.addPieces(ItemList.idOf(piece)));

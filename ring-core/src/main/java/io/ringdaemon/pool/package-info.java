@@ -1,9 +1,15 @@
 /**
- * Gives each item of a list to exactly one worker (docs/pools.md). {@link
- * io.ringdaemon.pool.PoolDraft} has the rules, and {@link io.ringdaemon.pool.Balancer} says which
- * items move. {@link io.ringdaemon.pool.PoolWriter} applies them on the leader, and shows why no
- * item has two workers. {@link io.ringdaemon.pool.PoolMember} answers the workers of one host. In
- * this package, "the leader" is the ring's decider.
+ * Gives each item of a list to exactly one worker (docs/pools.md), and the lead of an application
+ * to exactly one candidate (docs/leader.md). In this package, "the leader" is the ring's decider.
+ *
+ * <ul>
+ *   <li>Rules: {@code PoolDraft}, with {@code PoolPolicy} or {@code ElectionPolicy}.
+ *   <li>On the leader: {@code PoolWriter} applies them, and shows why no item has two workers.
+ *   <li>Storage: {@code PoolStore}, with {@code Room} for the limits, and {@code LargePools}.
+ *   <li>On each host: {@link io.ringdaemon.pool.PoolMember} answers its workers.
+ * </ul>
+ *
+ * <p>No two files need each other.
  */
 @NullMarked
 package io.ringdaemon.pool;

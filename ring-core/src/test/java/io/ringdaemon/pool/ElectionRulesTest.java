@@ -35,7 +35,7 @@ class ElectionRulesTest {
   }
 
   private PoolResult join(String election, int number) {
-    var draft = new PoolDraft(PoolKind.ELECTION, table, election, false, 1, ++version);
+    var draft = new PoolDraft(new ElectionPolicy(), new Room(table, election, false), 1, ++version);
     PoolResult result =
         draft.apply(renewal(election, PoolRenewal.newBuilder().setWorker(candidate(number))));
     table = table.with(new PoolEntry(draft.build(1_800_000_000)));
@@ -58,7 +58,8 @@ class ElectionRulesTest {
   }
 
   private Pool apply(PoolRequest request) {
-    var draft = new PoolDraft(PoolKind.ELECTION, table, "billing", false, 1, ++version);
+    var draft =
+        new PoolDraft(new ElectionPolicy(), new Room(table, "billing", false), 1, ++version);
     assertThat(draft.apply(request).getDecision()).isEqualTo(Decision.DONE);
     draft.assign();
     table = table.with(new PoolEntry(draft.build(1_800_000_000)));

@@ -32,10 +32,8 @@ class PoolDraftTest {
   private PoolResult apply(PoolRequest.Builder request) {
     PoolDraft draft =
         new PoolDraft(
-            PoolKind.POOL,
-            others.with(new PoolEntry(pool)),
-            pool.name(),
-            pool.isLarge(),
+            new PoolPolicy(),
+            new Room(others.with(new PoolEntry(pool)), pool.name(), pool.isLarge()),
             1_800_000_000,
             ++version);
     PoolResult result = draft.apply(request.build());
@@ -150,11 +148,11 @@ class PoolDraftTest {
     list(List.of("door"));
     hire(1);
     PoolRenewal.Builder renewal = PoolRenewal.newBuilder().setWorker(pool.workers().get(0));
-    renewal.setKnown(Answers.of(PoolKind.POOL, pool, renewal.build()).getDigest());
-    assertThat(Answers.of(PoolKind.POOL, pool, renewal.build()))
+    renewal.setKnown(Answers.of(new PoolPolicy(), pool, renewal.build()).getDigest());
+    assertThat(Answers.of(new PoolPolicy(), pool, renewal.build()))
         .matches(it -> it.getUnchanged() && it.getHoldCount() == 0);
     list(List.of("yard"));
-    assertThat(Answers.of(PoolKind.POOL, pool, renewal.build()).getReleaseMap())
+    assertThat(Answers.of(new PoolPolicy(), pool, renewal.build()).getReleaseMap())
         .containsOnlyKeys("door");
   }
 

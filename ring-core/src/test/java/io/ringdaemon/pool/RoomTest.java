@@ -18,13 +18,14 @@ import org.junit.jupiter.api.Test;
 /** What a full table refuses, and what it doesn't. */
 @Tag("slow")
 class RoomTest {
-  private PoolKind kind = PoolKind.POOL;
+  private Policy policy = new PoolPolicy();
   private PoolTable table = PoolTable.EMPTY;
   private long version = 1_800_000_000_000L;
 
   /** Applies the requests as one version, and returns the decision on the last. */
   private PoolResult apply(String name, List<PoolRequest.Builder> requests) {
-    PoolDraft draft = new PoolDraft(kind, table, name, table.pool(name).isLarge(), 1, ++version);
+    PoolDraft draft =
+        new PoolDraft(policy, new Room(table, name, table.pool(name).isLarge()), 1, ++version);
     List<PoolResult> results = requests.stream().map(it -> draft.apply(it.build())).toList();
     draft.assign();
     table = table.with(new PoolEntry(draft.build(1_800_000_000)));
@@ -104,7 +105,7 @@ class RoomTest {
 
   @Test
   void norDoTheCandidatesOfOtherElections() {
-    kind = PoolKind.ELECTION;
+    policy = new ElectionPolicy();
     assertThat(untilRefused(i -> join("e" + i, 100)).getReason()).contains("all elections");
     assertThat(join("billing", 4).getDecision()).isEqualTo(Decision.WAIT);
     assertThat(table.pool("billing").workers()).hasSize(3);

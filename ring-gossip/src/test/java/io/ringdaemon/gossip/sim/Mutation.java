@@ -497,8 +497,8 @@ record Mutation(String name, String source, String text, String replacement, Str
           new Mutation(
               "pools: a worker is told a version that isn't stored",
               CORE + "pool/PoolWriter.java",
-              "completedFuture(Answers.of(kind, stored,",
-              "completedFuture(Answers.of(kind, latest,",
+              "completedFuture(Answers.of(policy, stored,",
+              "completedFuture(Answers.of(policy, latest,",
               "pool-loses-a-version"),
           new Mutation(
               "pools: a new leader answers before it has written",
@@ -533,19 +533,19 @@ record Mutation(String name, String source, String text, String replacement, Str
           new Mutation(
               "pools: no mark is stored",
               CORE + "pool/PoolTimers.java",
-              "worker.getMark() == 0 && Lease.needsMark(sinceRenewal(worker, now))",
+              "!WorkerState.isMarked(worker) && Lease.needsMark(sinceRenewal(worker, now))",
               "false",
               "pool-fails-over-while-busy"),
           new Mutation(
               "pools: items go to workers that hear no answers",
-              CORE + "pool/Pool.java",
-              "worker.getReady() && worker.getMark() == 0",
-              "worker.getMark() == 0",
+              CORE + "pool/internal/WorkerState.java",
+              "if (!worker.getReady()) {",
+              "if (false) {",
               "pool-with-bad-workers"),
           new Mutation(
               "pools: a failing worker isn't paused",
               CORE + "pool/Balancer.java",
-              "return worker.getPaused() != 0;",
+              "return WorkerState.of(worker) == WorkerState.PAUSED;",
               "return false;",
               "pool-with-bad-workers"),
           new Mutation(
@@ -575,7 +575,7 @@ record Mutation(String name, String source, String text, String replacement, Str
           new Mutation(
               "pools: nobody looks for the item that crashes workers",
               CORE + "pool/Setbacks.java",
-              "if (highest >= SEARCH) {",
+              "if (Suspicion.of(highest).hasReached(Suspicion.SEARCHED)) {",
               "if (false) {",
               "item-that-crashes-its-workers"),
           new Mutation(

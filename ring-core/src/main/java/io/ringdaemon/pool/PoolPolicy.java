@@ -1,0 +1,126 @@
+package io.ringdaemon.pool;
+
+import io.ringdaemon.kv.Hashes;
+import io.ringdaemon.proto.PoolRequest;
+import io.ringdaemon.proto.PoolResult;
+import io.ringdaemon.proto.PoolWorker;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * A pool has a list that somebody has given, and spreads it with {@link Balancer}. It looks for the
+ * causes of failures and crashes among its items and its workers.
+ */
+final class PoolPolicy implements Policy {
+  private static final long FIRST_PAUSE = Duration.ofMinutes(1).toMillis();
+  private static final long MAX_PAUSE = Duration.ofHours(1).toMillis();
+
+  @Override
+  public boolean creates(PoolRequest request) {
+    return request.hasEdit();
+  }
+
+  @Override
+  public Optional<PoolResult> refusalWhileMissing(String name) {
+    return Optional.of(Decisions.noPool(name));
+  }
+
+  @Override
+  public Items firstItems() {
+    throw new IllegalStateException("only a list creates a pool");
+  }
+
+  @Override
+  public Optional<PoolResult> admit(
+      Room room, Items items, Collection<PoolWorker> workers, PoolWorker asking) {
+    return room.forWorker(items, workers, asking);
+  }
+
+  /** The item may be the cause, so the worker isn't blamed yet. */
+  @Override
+  public PoolWorker onReleasedByItself(PoolWorker worker, long version) {
+    return worker;
+  }
+
+  /** So the worker was the cause. It is the last choice, for a time that doubles. */
+  @Override
+  public PoolWorker onRecoveredElsewhere(PoolWorker worker, long version) {
+    long pause = Math.min(MAX_PAUSE, Math.max(FIRST_PAUSE, 2 * worker.getPause()));
+    return worker.getPaused() != 0
+        ? worker
+        : worker.toBuilder().setPaused(version).setPause(pause).build();
+  }
+
+  @Override
+  public void onCrash(Setbacks setbacks, String worker, Map<String, Grant> held, long died) {
+    setbacks.onCrash(worker, held, died);
+  }
+
+  @Override
+  public Moves plan(Standing now) {
+    boolean changed =
+        now.listChanged() || !takers(now.workers()).equals(takers(now.room().before().workers()));
+    return Balancer.plan(
+        now.listed(),
+        inOrderOfChoice(now.room(), now.workers()),
+        now.grants(),
+        now.setbacks(),
+        changed);
+  }
+
+  /** What decides about the share of each worker. */
+  private static Map<String, List<Object>> takers(Collection<PoolWorker> all) {
+    return all.stream()
+        .filter(Pool::isResponsive)
+        .collect(
+            Collectors.toMap(
+                PoolWorker::getId,
+                it -> List.of(it.getIncarnation(), Pool.capacity(it), it.getPaused())));
+  }
+
+  /**
+   * Pools with fewer items than workers leave some workers idle. So that they don't all choose the
+   * same, those come first that have the fewest items of such pools, by their ID and then by their
+   * host.
+   */
+  private static List<PoolWorker> inOrderOfChoice(Room room, Collection<PoolWorker> workers) {
+    String name = room.before().name();
+    Map<String, Integer> byId = new HashMap<>();
+    Map<String, Integer> byHost = new HashMap<>();
+    for (Pool other : room.others()) {
+      if (other.record().getListed() < other.workers().size()) {
+        for (PoolWorker worker : other.workers()) {
+          byId.merge(worker.getId(), other.grantsOf(worker.getId()).size(), Integer::sum);
+          byHost.merge(worker.getNode(), other.grantsOf(worker.getId()).size(), Integer::sum);
+        }
+      }
+    }
+    return workers.stream()
+        .sorted(
+            Comparator.comparingInt((PoolWorker it) -> byId.getOrDefault(it.getId(), 0))
+                .thenComparingInt(it -> byHost.getOrDefault(it.getNode(), 0))
+                .thenComparingInt(it -> Hashes.scattered(name + "/" + it.getId())))
+        .toList();
+  }
+
+  @Override
+  public boolean isAbandoned(long millis) {
+    return false;
+  }
+
+  @Override
+  public boolean omitsKnownItems() {
+    return true;
+  }
+
+  @Override
+  public Optional<LocalLeads> newLocalLeads() {
+    return Optional.empty();
+  }
+}
