@@ -193,7 +193,8 @@ func (c *Candidate) Epoch() int64 {
 	return 0
 }
 
-// Problem says why the candidate has ended, or why its last request failed. It is nil if all is well, whoever leads.
+// Problem says why the candidate has ended, why its last request failed, or what keeps it from leading, such as a drained host.
+// It is nil while the candidate leads or waits for its turn.
 func (c *Candidate) Problem() error {
 	if problem := c.worker.problem.Load(); problem != nil && c.lifetime.Err() == nil {
 		return *problem

@@ -104,6 +104,21 @@ func TestLeadReturnsRefusalsAndMistakes(t *testing.T) {
 	expectError(t, Lead(patient(t), "billing", nil, LeadOptions{}), "StartCandidate")
 }
 
+func TestTheProblemOfACandidateIsTheObstacleInItsLatestAnswer(t *testing.T) {
+	s := newScripted(t)
+	function, terms := leading()
+	c, err := StartCandidate(patient(t), "billing", function, LeadOptions{Options: s.options, ID: "me"})
+	check(t, err)
+	next(t, s.renewals).reply(200, `{"version": 1, "leaseMillis": 600000, "hold": {}, "release": {}, "obstacle": "its host is drained"}`)
+	second := next(t, s.renewals)
+	expectError(t, c.Problem(), `"me" doesn't lead: its host is drained`)
+	second.elect(7)
+	next(t, terms)
+	check(t, c.Problem())
+	next(t, s.renewals).refuse(400, "invalid")
+	next(t, c.ended)
+}
+
 func TestACandidateWaitsOutRefusalsExceptForAnInvalidRequest(t *testing.T) {
 	s := newScripted(t)
 	function, terms := leading()

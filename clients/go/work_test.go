@@ -67,7 +67,7 @@ func (c *workerCase) apply(now time.Duration, kind string, words []string) strin
 	case "ask":
 		return c.ask(now)
 	case "answer":
-		c.rules.answered(c.request, workAnswer{c.number(words[0]), 1000 * c.number(words[1]), c.items(words[2]), c.items(words[3]), nil, ""}, now)
+		c.rules.answered(c.request, workAnswer{c.number(words[0]), 1000 * c.number(words[1]), c.items(words[2]), c.items(words[3]), nil, "", ""}, now)
 	case "refuse":
 		c.rules.failed(c.request, words[0] == "410", now)
 	case "return":
@@ -120,7 +120,7 @@ func TestReleasesAreSentInParts(t *testing.T) {
 	}
 	request := rules.request(workRequest{}, 0)
 	for _, count := range []string{"256", "44"} {
-		rules.answered(request, workAnswer{1, 15000, nil, recalled, nil, ""}, 0)
+		rules.answered(request, workAnswer{1, 15000, nil, recalled, nil, "", ""}, 0)
 		rules.advance(0)
 		request = rules.request(workRequest{}, 0)
 		expect(t, len(request.Released), count)

@@ -87,7 +87,7 @@ type worker struct {
 	proof    proofConnection
 	leaseEnd atomic.Int64          // that of the rules
 	newest   atomic.Pointer[Item]  // of the call that was started last
-	problem  atomic.Pointer[error] // why the last request failed; nil if it succeeded
+	problem  atomic.Pointer[error] // why the last request failed, or the obstacle in its answer; otherwise nil
 
 	rules    *workRules
 	items    map[string]*Item   // whose call is running
@@ -245,13 +245,22 @@ func (w *worker) ask(ctx context.Context) {
 			w.abort = nil
 			if err == nil {
 				w.failures, w.accepted, w.refused = loggedFailures{}, true, false
-				w.problem.Store(nil)
+				w.noteObstacle(answer.Obstacle)
 				w.rules.answered(request, answer, leaseClock())
 			} else if !errors.Is(err, context.Canceled) {
 				w.noteFailure(request, err)
 			}
 		})
 	}()
+}
+
+func (w *worker) noteObstacle(obstacle string) {
+	if obstacle == "" {
+		w.problem.Store(nil)
+		return
+	}
+	problem := fmt.Errorf("ringdaemon: %q doesn't lead: %s", w.id, obstacle)
+	w.problem.Store(&problem)
 }
 
 func (w *worker) noteFailure(request workRequest, err error) {

@@ -139,6 +139,7 @@ type workAnswer struct {
 	Hold, Release map[string]int64
 	Data          map[string]string
 	ProofSocket   string // where to connect for quick failover
+	Obstacle      string // what keeps a candidate from leading, unless it only waits for its turn
 }
 
 func newWorkRules(randomName string, stopTime time.Duration) *workRules {

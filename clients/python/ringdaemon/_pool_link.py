@@ -78,7 +78,7 @@ class _HttpPoolLink:
                 self._known, self._digest = _PoolAnswer(version, lease, hold, release, data), answer.get("digest") or ""
             elif not self._digest:
                 raise ValueError("the answer lacks the items")
-        return self._known._replace(version=version, lease=lease)
+        return self._known._replace(version=version, lease=lease, obstacle=answer.get("obstacle") or "")
 
     def _post(self, path: str, body: Mapping[str, Any], timeout: float) -> bytes:
         response = self._connection.request("POST", path, timeout, _json_body(body))

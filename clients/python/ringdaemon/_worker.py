@@ -71,7 +71,7 @@ class Worker:
 
     @property
     def problem(self) -> str:
-        """Why the last request has failed, or why this process takes no part; otherwise empty."""
+        """Why the last request has failed, why this process takes no part, or what keeps it from leading, such as a drained host; otherwise empty."""
         return self._participant.problem
 
     def __enter__(self) -> Worker:  # noqa: PYI034 - typing.Self needs Python 3.11

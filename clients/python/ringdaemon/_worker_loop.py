@@ -49,7 +49,7 @@ class _WorkerLoop:
 
     def __init__(self, name: str, id: str, function: _Function, link: _PoolLink, stopping: _Stopping, blocking: bool):
         self.id = id
-        self.problem = "no daemon has answered yet"  # or why the last request has failed; otherwise empty
+        self.problem = "no daemon has answered yet"  # or why the last request has failed, or the obstacle in its answer; otherwise empty
         self.latest: Item | None = None  # that it has been granted
         self._name = name
         self._title = f"{self._kind} {name}"  # for messages
@@ -252,7 +252,8 @@ class _WorkerLoop:
         if self._failures > 1 or self._refusals:
             _logger.info("%s reaches %s again", self.id, self._title)
         with self._changed:
-            self._request, self._failures, self._accepted, self.problem = None, 0, True, self._fatal
+            self._request, self._failures, self._accepted = None, 0, True
+            self.problem = self._fatal or (answer.obstacle and f"{self.id} doesn't lead: {answer.obstacle}")
             self._refusals.clear()
             self._rules.answered(request, answer, _lease_clock())
             self._advance()

@@ -51,6 +51,7 @@ class _PoolAnswer(NamedTuple):
     hold: Mapping[str, int]
     release: Mapping[str, int]
     data: Mapping[str, str] = {}
+    obstacle: str = ""  # what keeps a candidate from leading, unless it only waits for its turn
 
 
 class _WorkerRules:
@@ -212,7 +213,7 @@ class _WorkerRules:
         return _PoolRequest(now, waits, fields)
 
     def answered(self, request: _PoolRequest, answer: _PoolAnswer, now: float) -> None:
-        version, lease, hold, release, data = answer
+        version, lease, hold, release, data, _ = answer
         self._check_lease(now)
         if self._ended or request.fields["incarnation"] != self.incarnation or version < self._seen or request.sent + lease <= now:
             return

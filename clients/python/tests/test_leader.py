@@ -145,6 +145,13 @@ class InTheBackground(HttpCase):
         self.assertEqual([one.levelname for one in logs.records], ["ERROR"])
         self.assertEqual([one.body for one in self.daemon.requests if one.path == "/api/v1/pools/cameras"], [{"items": ["door"]}])
 
+    def test_the_problem_of_a_candidate_is_the_obstacle_in_its_latest_answer(self) -> None:
+        self.daemon.more = {"obstacle": "its host is drained"}
+        with ringdaemon.Leader("billing", work_while_held, id="me") as leader:
+            until(lambda: leader.problem == "me doesn't lead: its host is drained")
+            self.daemon.more = {}
+            until(lambda: not leader.problem)
+
     def test_a_bad_request_ends_it_with_an_error(self) -> None:
         self.refuse_first(Refusal(400))
         with self.assertLogs("ringdaemon", "ERROR"):

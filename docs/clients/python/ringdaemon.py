@@ -1035,6 +1035,7 @@ class _PoolAnswer(NamedTuple):
     hold: Mapping[str, int]
     release: Mapping[str, int]
     data: Mapping[str, str] = {}
+    obstacle: str = ""  # what keeps a candidate from leading, unless it only waits for its turn
 
 
 class _WorkerRules:
@@ -1196,7 +1197,7 @@ class _WorkerRules:
         return _PoolRequest(now, waits, fields)
 
     def answered(self, request: _PoolRequest, answer: _PoolAnswer, now: float) -> None:
-        version, lease, hold, release, data = answer
+        version, lease, hold, release, data, _ = answer
         self._check_lease(now)
         if self._ended or request.fields["incarnation"] != self.incarnation or version < self._seen or request.sent + lease <= now:
             return
@@ -1293,7 +1294,7 @@ class _HttpPoolLink:
                 self._known, self._digest = _PoolAnswer(version, lease, hold, release, data), answer.get("digest") or ""
             elif not self._digest:
                 raise ValueError("the answer lacks the items")
-        return self._known._replace(version=version, lease=lease)
+        return self._known._replace(version=version, lease=lease, obstacle=answer.get("obstacle") or "")
 
     def _post(self, path: str, body: Mapping[str, Any], timeout: float) -> bytes:
         response = self._connection.request("POST", path, timeout, _json_body(body))
@@ -3133,7 +3134,7 @@ class _WorkerLoop:
 
     def __init__(self, name: str, id: str, function: _Function, link: _PoolLink, stopping: _Stopping, blocking: bool):
         self.id = id
-        self.problem = "no daemon has answered yet"  # or why the last request has failed; otherwise empty
+        self.problem = "no daemon has answered yet"  # or why the last request has failed, or the obstacle in its answer; otherwise empty
         self.latest: Item | None = None  # that it has been granted
         self._name = name
         self._title = f"{self._kind} {name}"  # for messages
@@ -3336,7 +3337,8 @@ class _WorkerLoop:
         if self._failures > 1 or self._refusals:
             _logger.info("%s reaches %s again", self.id, self._title)
         with self._changed:
-            self._request, self._failures, self._accepted, self.problem = None, 0, True, self._fatal
+            self._request, self._failures, self._accepted = None, 0, True
+            self.problem = self._fatal or (answer.obstacle and f"{self.id} doesn't lead: {answer.obstacle}")
             self._refusals.clear()
             self._rules.answered(request, answer, _lease_clock())
             self._advance()
@@ -3603,7 +3605,7 @@ class Worker:
 
     @property
     def problem(self) -> str:
-        """Why the last request has failed, or why this process takes no part; otherwise empty."""
+        """Why the last request has failed, why this process takes no part, or what keeps it from leading, such as a drained host; otherwise empty."""
         return self._participant.problem
 
     def __enter__(self) -> Worker:  # noqa: PYI034 - typing.Self needs Python 3.11

@@ -69,7 +69,10 @@ public final class Candidate implements AutoCloseable {
     return lead != null && lead.held() ? lead.epoch() : 0;
   }
 
-  /** Why the candidate is refused, or can't reach the daemons' leader; otherwise empty. */
+  /**
+   * Why the candidate is refused, can't reach the daemons' leader, or is kept from leading, as on a
+   * drained host. Empty while it leads or waits for its turn.
+   */
   public Optional<String> problem() {
     return worker.problem();
   }

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 
 /** Sends the requests about one pool or election to a daemon. Any thread. */
 final class PoolRoutes implements AutoCloseable {
@@ -47,6 +48,7 @@ final class PoolRoutes implements AutoCloseable {
   private final Runnable onClose;
   private volatile FullAnswer latest =
       new FullAnswer("", new WorkerSession.Answer(0, 0, Map.of(), Map.of()));
+  private volatile String obstacle = "";
 
   PoolRoutes(Kind kind, String name, PoolTransport transport) {
     this(kind, name, transport, () -> {});
@@ -83,6 +85,7 @@ final class PoolRoutes implements AutoCloseable {
             + proof.query();
     Json.Fields body = Json.object(call("POST", pathOf(id) + query, Json.write(request), TIMEOUT));
     proof.onOffer(body.optional("proofSocket"));
+    obstacle = body.optional("obstacle");
     long version = body.number("version");
     long lease = body.millis("leaseMillis").toMillis();
     if (!known.digest.isEmpty() && body.has("unchanged") && body.flag("unchanged")) {
@@ -98,6 +101,11 @@ final class PoolRoutes implements AutoCloseable {
             body.has("data") ? body.object("data").texts() : Map.of());
     latest = new FullAnswer(body.optional("digest"), answer);
     return answer;
+  }
+
+  /** Why the candidate can't lead, according to the latest answer. Any thread. */
+  Optional<String> obstacle() {
+    return Optional.of(obstacle).filter(it -> !it.isEmpty());
   }
 
   void leave(String id, String incarnation) throws IOException {

@@ -139,9 +139,11 @@ final class WorkerLoop {
     awaited = true;
   }
 
-  /** Why the last request has failed. Any thread. */
+  /** Why the last request has failed, or what keeps a candidate from leading. Any thread. */
   Optional<String> problem() {
-    return Optional.of(problem).filter(it -> !it.isEmpty());
+    return Optional.of(problem)
+        .filter(it -> !it.isEmpty())
+        .or(() -> routes.obstacle().map(why -> "%s doesn't lead: %s.".formatted(settings.id, why)));
   }
 
   /**
