@@ -334,9 +334,9 @@
     ring-daemon in layers; each imports only those below it (docs/dev/architecture.md):
       cli
       assembly, setup
-      feature.*                 none imports another
+      feature.*                 none imports another, except that pools and elections build on workers
       runtime, work
-      console, hooks, checks
+      console, hooks, checks, proof
       config
       disk, local, process
   -->
@@ -350,9 +350,19 @@
     <subpackage name="jobs">
       <allow pkg="io.ringdaemon.(feature.jobs|job|proto)" regex="true"/>
     </subpackage>
+    <subpackage name="workers">
+      <allow pkg="com.fasterxml.jackson.annotation"/>
+      <allow pkg="io.ringdaemon.(pool|proto)" regex="true"/>
+    </subpackage>
     <subpackage name="pools">
       <allow pkg="com.fasterxml.jackson.annotation"/>
-      <allow pkg="io.ringdaemon.(feature.pools|pool|proto)" regex="true"/>
+      <allow pkg="io.ringdaemon.(feature.workers|pool|proto)" regex="true"/>
+      <subpackage name="commands">
+        <allow pkg="io.ringdaemon.feature.pools.commands"/>
+      </subpackage>
+    </subpackage>
+    <subpackage name="elections">
+      <allow pkg="io.ringdaemon.(feature.workers|pool|proto)" regex="true"/>
     </subpackage>
     <subpackage name="targets">
       <allow pkg="org.snakeyaml"/>
@@ -392,6 +402,9 @@
       <file name="Startup">
         <allow pkg="io.ringdaemon.(feature|lock|job|pool|hatracker)" regex="true"/>
       </file>
+      <file name="PoolFeatures">
+        <allow pkg="io.ringdaemon.(feature.pools|feature.elections|feature.workers|pool)" regex="true"/>
+      </file>
     </subpackage>
     <subpackage name="runtime">
       <allow pkg="io.ringdaemon.daemon.(runtime|hooks|checks|config|disk|local|process)" regex="true"/>
@@ -400,7 +413,7 @@
       </file>
     </subpackage>
     <subpackage name="work">
-      <allow pkg="io.ringdaemon.daemon.(console|process)" regex="true"/>
+      <allow pkg="io.ringdaemon.daemon.(console|proof|process)" regex="true"/>
     </subpackage>
     <subpackage name="console">
       <allow pkg="io.ringdaemon.daemon.(config|process)" regex="true"/>

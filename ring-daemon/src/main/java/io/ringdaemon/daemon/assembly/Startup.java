@@ -26,7 +26,6 @@ import io.ringdaemon.feature.jobs.Jobs;
 import io.ringdaemon.feature.jobs.RefusedJobs;
 import io.ringdaemon.feature.locks.Locks;
 import io.ringdaemon.feature.pairs.Pairs;
-import io.ringdaemon.feature.pools.PoolFeatures;
 import io.ringdaemon.feature.registrations.Registrations;
 import io.ringdaemon.feature.targets.Targets;
 import io.ringdaemon.gossip.mesh.Peer;

@@ -1,6 +1,7 @@
 package io.ringdaemon.daemon.work;
 
 import io.ringdaemon.daemon.process.ProcessMark;
+import io.ringdaemon.daemon.proof.CrashReport;
 import io.ringdaemon.text.Printable;
 import io.ringdaemon.web.http.HttpProblem;
 import io.ringdaemon.web.http.Params;
@@ -11,7 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -32,8 +32,6 @@ public final class GuardWatch {
 
   private static final int MAX_GUARDS = 1_000;
   private static final Duration POLL = Duration.ofMillis(100);
-  private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
-  private static final int MAX_ATTEMPTS = 20;
 
   /** A guard's process. A process that gets the same number later has another start. */
   record Id(long pid, String started, String name) {
@@ -70,14 +68,9 @@ public final class GuardWatch {
     GONE
   }
 
-  /**
-   * @param send tells the leader, and completes with whether that has decided
-   */
-  private record Report(String subject, Supplier<CompletionStage<Boolean>> send) {}
-
   private final boolean configured;
   private final BiConsumer<Duration, Runnable> timer;
-  private final Map<Id, Report> guards = new HashMap<>();
+  private final Map<Id, CrashReport> guards = new HashMap<>();
   private boolean polling;
   private boolean warned;
 
@@ -89,11 +82,7 @@ public final class GuardWatch {
 
   /** Its tasks read files, so they run on {@code executor}, not on the loop. */
   public static GuardWatch of(boolean configured, ScheduledExecutorService executor) {
-    return new GuardWatch(
-        configured,
-        (pause, task) -> {
-          var unused = executor.schedule(task, pause.toMillis(), TimeUnit.MILLISECONDS);
-        });
+    return new GuardWatch(configured, CrashReport.timer(executor));
   }
 
   /**
@@ -119,7 +108,7 @@ public final class GuardWatch {
       warned = true;
       return;
     }
-    guards.put(id, new Report(subject, report));
+    guards.put(id, new CrashReport(subject, report));
     pollLater();
   }
 
@@ -142,37 +131,11 @@ public final class GuardWatch {
             guard -> {
               State state = guard.getKey().state();
               if (state == State.PROVED) {
-                Report report = guard.getValue();
-                timer.accept(Duration.ZERO, () -> send(report, 1));
+                guard.getValue().send(timer);
               }
               return state != State.GUARDING;
             });
     polling = false;
     pollLater();
-  }
-
-  private void send(Report report, int attempt) {
-    String subject = Printable.text(report.subject);
-    var unused =
-        report
-            .send
-            .get()
-            .exceptionally(noLeader -> false)
-            .thenAccept(
-                decided -> {
-                  if (decided) {
-                    log.log(
-                        Level.INFO,
-                        "The process of " + subject + " has died, and its work has ended.");
-                  } else if (attempt < MAX_ATTEMPTS) {
-                    timer.accept(RETRY_PAUSE, () -> send(report, attempt + 1));
-                  } else {
-                    log.log(
-                        Level.WARNING,
-                        "No leader has heard that the work of "
-                            + subject
-                            + " has ended, so its lease decides.");
-                  }
-                });
   }
 }

@@ -1,8 +1,11 @@
 package io.ringdaemon.feature.pools;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.ringdaemon.feature.pools.PoolView.ItemView;
-import io.ringdaemon.feature.pools.PoolView.Status;
+import io.ringdaemon.feature.workers.PoolRing;
+import io.ringdaemon.feature.workers.PoolView;
+import io.ringdaemon.feature.workers.PoolView.ItemView;
+import io.ringdaemon.feature.workers.PoolView.Status;
+import io.ringdaemon.feature.workers.WorkerApi;
 import io.ringdaemon.proto.PoolEdit;
 import io.ringdaemon.proto.PoolResult;
 import io.ringdaemon.proto.PoolWorker;
@@ -153,17 +156,17 @@ final class PoolApi {
   }
 
   CompletionStage<Response> put(Request request) {
-    return edit(request, PoolBodies.list(request.body().text()));
+    return edit(request, ListBody.list(request.body().text()));
   }
 
   CompletionStage<Response> patch(Request request) {
-    return edit(request, PoolBodies.change(request.body().text()));
+    return edit(request, ListBody.change(request.body().text()));
   }
 
   /** Creates a pool unless there is one. Workers may do that only by option. */
   CompletionStage<Response> create(Request request) {
     PoolEdit.Builder edit =
-        PoolBodies.list(request.body().text()).toBuilder().setVerb(PoolEdit.Verb.CREATE);
+        ListBody.list(request.body().text()).toBuilder().setVerb(PoolEdit.Verb.CREATE);
     // An edit that adds nothing asks the leader whether the pool exists. Older leaders know it,
     // too.
     PoolEdit.Builder nothing = PoolEdit.newBuilder().setVerb(PoolEdit.Verb.ADD).setForce(true);

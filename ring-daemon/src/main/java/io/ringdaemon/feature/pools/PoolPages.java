@@ -1,7 +1,9 @@
 package io.ringdaemon.feature.pools;
 
-import io.ringdaemon.feature.pools.PoolView.ItemView;
-import io.ringdaemon.feature.pools.PoolView.Status;
+import io.ringdaemon.feature.workers.PoolRing;
+import io.ringdaemon.feature.workers.PoolView;
+import io.ringdaemon.feature.workers.PoolView.ItemView;
+import io.ringdaemon.feature.workers.PoolView.Status;
 import io.ringdaemon.pool.Pool;
 import io.ringdaemon.proto.PoolWorker;
 import io.ringdaemon.text.PercentEncoding;

@@ -3,10 +3,14 @@ package io.ringdaemon.feature.pools;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.ringdaemon.daemon.config.PoolsConfig;
+import io.ringdaemon.daemon.proof.CrashReport;
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.work.GuardWatch;
-import io.ringdaemon.feature.pools.PoolView.Status;
-import io.ringdaemon.pool.PoolKind;
+import io.ringdaemon.feature.workers.PoolRing;
+import io.ringdaemon.feature.workers.PoolView;
+import io.ringdaemon.feature.workers.PoolView.Status;
+import io.ringdaemon.feature.workers.WorkerApi;
+import io.ringdaemon.proto.PoolRenewal;
 import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.api.Gauges;
@@ -14,6 +18,7 @@ import io.ringdaemon.web.health.Wording;
 import io.ringdaemon.web.http.Access;
 import io.ringdaemon.web.http.HttpHandler;
 import io.ringdaemon.web.http.Request;
+import io.ringdaemon.web.http.Response;
 import io.ringdaemon.web.http.Router;
 import io.ringdaemon.web.page.FeaturePage;
 import java.util.ArrayList;
@@ -25,11 +30,11 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /** Pools, whose items each have one worker (docs/pools.md). */
-final class Pools implements Feature {
+public final class Pools implements Feature {
   private final PoolRing.Source source;
   private final String self;
   private final WorkerApi workers;
-  private final GuardedWorkers guarded;
+  private final GuardWatch guards;
   private final PoolApi api;
 
   Pools(
@@ -41,12 +46,12 @@ final class Pools implements Feature {
       GuardWatch guards) {
     this.source = source;
     this.self = self;
-    this.workers = new WorkerApi(PoolKind.POOL, source, host, answers, config.minLease());
-    this.guarded = new GuardedWorkers(workers, guards);
+    this.workers = new WorkerApi(new PoolWorkers(), source, host, answers, config.minLease());
+    this.guards = guards;
     this.api = new PoolApi(source, workers, config.workersMayCreate());
   }
 
-  static Feature of(NodeContext node, PoolRing.Source source) {
+  public static Feature of(NodeContext node, PoolRing.Source source) {
     return new Pools(
         source,
         node.self().name(),
@@ -96,8 +101,16 @@ final class Pools implements Feature {
         .on("PATCH", pool, api::patch)
         .on("DELETE", pool, api::remove)
         .on("POST", pool + "/workers/{id}/evict", workers::evict)
-        .on("POST", pool + "/workers/{id}", Access.WORK, guarded::renew)
+        .on("POST", pool + "/workers/{id}", Access.WORK, this::renew)
         .on("DELETE", pool + "/workers/{id}", Access.WORK, workers::leave);
+  }
+
+  /** A renewal of {@code ring-daemon work} names a guard, which gives proof if that crashes. */
+  private CompletionStage<Response> renew(Request request) {
+    PoolRenewal renewal = workers.renewal(request);
+    CrashReport report = workers.crashReport(request, renewal);
+    guards.watch(request.query(), report.subject(), report.attempt());
+    return workers.renew(request, renewal);
   }
 
   private FeaturePage page(Request request) {

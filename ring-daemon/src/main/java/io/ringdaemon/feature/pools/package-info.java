@@ -1,4 +1,4 @@
-/** Pools, whose items each have one worker (docs/pools.md): routes, pages and commands. */
+/** Pools, whose items each have one worker (docs/pools.md): their API, pages and metrics. */
 @NullMarked
 package io.ringdaemon.feature.pools;
 

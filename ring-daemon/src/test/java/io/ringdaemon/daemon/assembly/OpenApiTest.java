@@ -9,12 +9,14 @@ import com.networknt.schema.SpecificationVersion;
 import io.ringdaemon.Generated;
 import io.ringdaemon.LoneNode;
 import io.ringdaemon.feature.drain.DrainTest;
+import io.ringdaemon.feature.elections.ElectionsTest;
 import io.ringdaemon.feature.hosts.HostChangesTest;
 import io.ringdaemon.feature.jobs.JobsTest;
 import io.ringdaemon.feature.pairs.FakePairs;
 import io.ringdaemon.feature.pools.PoolsTest;
 import io.ringdaemon.feature.registrations.RegistrationsTest;
 import io.ringdaemon.feature.targets.TargetsTest;
+import io.ringdaemon.feature.workers.LonePools;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.RingDesc;
 import io.ringdaemon.model.Spread;
@@ -99,9 +101,9 @@ final class OpenApiTest {
   @BeforeAll
   static void start(@TempDir Path folder) throws IOException {
     targets = TargetsTest.feature(folder);
-    PoolsTest.addStuck(PoolKind.POOL, NODE);
-    PoolsTest.addStuck(PoolKind.ELECTION, NODE);
-    elections = PoolsTest.elections(NODE, folder);
+    LonePools.addStuck(PoolKind.POOL, NODE);
+    LonePools.addStuck(PoolKind.ELECTION, NODE);
+    elections = ElectionsTest.feature(NODE, folder);
     pools = PoolsTest.feature(NODE, folder);
   }
 

@@ -4,27 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.google.protobuf.ByteString;
 import io.ringdaemon.LoneMember;
 import io.ringdaemon.LoneNode;
 import io.ringdaemon.client.ItemTask;
-import io.ringdaemon.client.PoolTransport;
 import io.ringdaemon.client.Worker;
 import io.ringdaemon.daemon.config.PoolsConfig;
-import io.ringdaemon.daemon.disk.DataDir;
-import io.ringdaemon.daemon.disk.TableFile;
 import io.ringdaemon.daemon.work.GuardWatch;
-import io.ringdaemon.kv.Key;
-import io.ringdaemon.node.Courier;
-import io.ringdaemon.node.NodeLife;
-import io.ringdaemon.pool.PoolCodec;
-import io.ringdaemon.pool.PoolKind;
-import io.ringdaemon.pool.PoolMember;
-import io.ringdaemon.pool.PoolTable;
-import io.ringdaemon.proto.PoolList;
-import io.ringdaemon.proto.PoolRecord;
-import io.ringdaemon.proto.PoolWorker;
-import io.ringdaemon.table.TableDisk;
+import io.ringdaemon.feature.workers.LonePools;
 import io.ringdaemon.web.FakeService;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Site;
@@ -33,7 +19,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -53,16 +38,9 @@ public class PoolsTest {
 
   @TempDir Path folder;
 
-  private record Fixed(PoolRing get) implements PoolRing.Source {
-    @Override
-    public Optional<PoolRing> shown() {
-      return Optional.of(get);
-    }
-  }
-
   public static Feature feature(LoneNode node, Path folder) {
     return new Pools(
-        new Fixed(ring(PoolKind.POOL, node, folder)),
+        LonePools.source(new PoolWorkers(), node, folder),
         LoneMember.NODE.name(),
         () -> "192.0.2.1",
         Runnable::run,
@@ -70,95 +48,8 @@ public class PoolsTest {
         new GuardWatch(false, (pause, task) -> {}));
   }
 
-  public static Feature elections(LoneNode node, Path folder) {
-    return new ApplicationElections(
-        new Fixed(ring(PoolKind.ELECTION, node, folder)),
-        LoneMember.NODE.name(),
-        () -> "192.0.2.1",
-        Runnable::run,
-        Duration.ZERO);
-  }
-
-  private static PoolRing ring(PoolKind kind, LoneNode node, Path folder) {
-    Courier alone =
-        new Courier() {
-          @Override
-          public void send(NodeLife to, String topic, byte[] body) {}
-
-          @Override
-          public void receive(String topic, Receiver receiver) {}
-
-          @Override
-          public void stopReceiving(String topic) {}
-        };
-    TableFile<PoolTable> file =
-        new TableFile<>(
-            node.world,
-            DataDir.open(folder.resolve(kind.plural()), node.world.loop()),
-            "ring.pools",
-            PoolCodec::encodeCopy,
-            PoolCodec::decodeCopy,
-            false);
-    PoolMember member =
-        node.create(
-            () ->
-                new PoolMember(
-                    kind,
-                    node.world,
-                    node.store,
-                    LoneMember.NODE,
-                    node.member,
-                    alone,
-                    table -> TableDisk.none(PoolTable.EMPTY)));
-    return new PoolRing(
-        kind,
-        node.world,
-        node.member,
-        member,
-        List.of(file),
-        new CrashedClients(kind, false, folder.resolve("ring-daemon-test.sock")));
-  }
-
-  /**
-   * Stores the pool or election "stuck", whose worker w has a stuck item. A real one takes seconds.
-   */
-  public static void addStuck(PoolKind kind, LoneNode node) {
-    ByteString firstItem = ByteString.copyFrom(new byte[] {1});
-    PoolRecord.Builder pool =
-        PoolRecord.newBuilder()
-            .setName("stuck")
-            .setIndex(1)
-            .setTimestamp(node.world.now().getEpochSecond())
-            .addNames(PoolKind.LEAD)
-            .setListed(1)
-            .addHolders(1)
-            .addEpochs(1)
-            .setRecalled(firstItem)
-            .setStuck(firstItem)
-            .addWorkers(
-                PoolWorker.newBuilder()
-                    .setId("w")
-                    .setIncarnation("i")
-                    .setLease(600_000)
-                    .setReady(true));
-    PoolTable table =
-        PoolCodec.INSTANCE.decode(PoolList.newBuilder().addPools(pool).build().toByteArray());
-    Key<PoolTable> key =
-        new Key<>(node.member.config().key() + "/" + kind.plural(), PoolCodec.INSTANCE);
-    node.create(() -> node.store.cas(key, held -> held.merge(table).value()))
-        .toCompletableFuture()
-        .join();
-  }
-
-  static PoolTransport transport(Site site) {
-    return (method, path, json, timeout) -> {
-      TextResponse response = site.ask(method, path, JSON, json);
-      return new PoolTransport.Response(response.status(), response.body());
-    };
-  }
-
   private static Worker.Builder worker(Site site, String pool) {
-    return Worker.of(pool).log((level, text) -> {}).transport(transport(site));
+    return Worker.of(pool).log((level, text) -> {}).transport(LonePools.transport(site));
   }
 
   @Test
@@ -333,14 +224,5 @@ public class PoolsTest {
           .contains("from 5s to 10m");
       assertThat(site.get(POOL).body()).isEqualTo(before);
     }
-  }
-
-  @Test
-  void anItemIsNeverPartOfAShellsScript() {
-    assertThat(WorkCommand.hasItemInScript(List.of("nice", "/bin/bash", "-ec", "record {}")))
-        .isTrue();
-    assertThat(WorkCommand.hasItemInScript(List.of("sh", "-c", "record \"$1\"", "sh", "{}")))
-        .isFalse();
-    assertThat(WorkCommand.hasItemInScript(List.of("ping", "-c", "{}"))).isFalse();
   }
 }

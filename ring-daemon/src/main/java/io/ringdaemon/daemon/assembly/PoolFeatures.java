@@ -1,0 +1,119 @@
+package io.ringdaemon.daemon.assembly;
+
+import io.ringdaemon.daemon.runtime.ApplicationRings;
+import io.ringdaemon.daemon.runtime.ChosenRing;
+import io.ringdaemon.daemon.runtime.NodeContext;
+import io.ringdaemon.daemon.runtime.RingRuntime;
+import io.ringdaemon.daemon.runtime.TableKind;
+import io.ringdaemon.feature.elections.ApplicationElections;
+import io.ringdaemon.feature.elections.Candidates;
+import io.ringdaemon.feature.elections.ElectedLeaders;
+import io.ringdaemon.feature.pools.PoolWorkers;
+import io.ringdaemon.feature.pools.Pools;
+import io.ringdaemon.feature.workers.PoolRing;
+import io.ringdaemon.pool.Pool;
+import io.ringdaemon.pool.PoolCodec;
+import io.ringdaemon.pool.PoolKind;
+import io.ringdaemon.pool.PoolTable;
+import io.ringdaemon.table.TableDisk;
+import io.ringdaemon.web.Feature;
+import io.ringdaemon.web.http.HttpProblem;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Starts pools and elections together, because they always belong to the same ring. */
+final class PoolFeatures {
+  /** In an instance's {@code versions}: "pool". */
+  private static final long COMPONENT = 0x706f6f6cL;
+
+  private record Both(PoolRing elections, PoolRing pools) implements ChosenRing.Running {
+    @Override
+    public CompletionStage<Void> stop() {
+      return pools.stop().runAfterBoth(elections.stop(), () -> {});
+    }
+  }
+
+  /** {@code preferred}: explains why there is no ring, if there is none. */
+  private record Chosen(
+      PoolKind kind,
+      Function<Both, PoolRing> part,
+      ChosenRing<PoolTable, Both> chosen,
+      Optional<RingRuntime> preferred)
+      implements PoolRing.Source {
+    @Override
+    public Optional<PoolRing> shown() {
+      return chosen.running().map(part);
+    }
+
+    @Override
+    public PoolRing get() {
+      Optional<String> refusal = chosen.refuse();
+      if (refusal.isPresent()) {
+        throw new HttpProblem(503, refusal.get()).withHeader("Retry-After", "1");
+      }
+      return shown()
+          .orElseThrow(
+              () ->
+                  new HttpProblem(422, PoolRing.obstacle(kind, preferred).orElseThrow())
+                      .ofType(kind.singular() + "-refused"));
+    }
+  }
+
+  private PoolFeatures() {}
+
+  /** Reads the saved tables, so it blocks. */
+  static List<Feature> start(
+      NodeContext node, Map<String, RingRuntime> rings, ApplicationRings applications) {
+    List<String> possible =
+        rings.keySet().stream()
+            .filter(
+                it ->
+                    PoolRing.obstacle(PoolKind.POOL, Optional.ofNullable(rings.get(it))).isEmpty())
+            .toList();
+    ChosenRing<PoolTable, Both> chosen =
+        ChosenRing.start(
+            node,
+            rings,
+            tables(node),
+            new ChosenRing.Options(node.config().jobRing(), possible, false),
+            ring -> {
+              PoolRing elections = PoolRing.start(new Candidates(), node, ring);
+              node.world()
+                  .loop()
+                  .execute(() -> applications.showLeaders(new ElectedLeaders(elections)));
+              return new Both(elections, PoolRing.start(new PoolWorkers(), node, ring));
+            });
+    Optional<RingRuntime> preferred = node.config().jobRing().map(rings::get);
+    return List.of(
+        chosen,
+        ApplicationElections.of(
+            node, new Chosen(PoolKind.ELECTION, Both::elections, chosen, preferred)),
+        Pools.of(node, new Chosen(PoolKind.POOL, Both::pools, chosen, preferred)));
+  }
+
+  private static TableKind<PoolTable> tables(NodeContext node) {
+    return new TableKind<>(
+        "pools and elections",
+        COMPONENT,
+        PoolCodec.INSTANCE,
+        Stream.of(PoolKind.values()).flatMap(kind -> kind.tables().stream()).toList(),
+        // Each large pool also has an entry in the main table, so only the main ones are read.
+        file ->
+            Stream.of(PoolKind.values())
+                .filter(kind -> file.endsWith("." + kind.plural()))
+                .findFirst()
+                .flatMap(any -> PoolRing.openFile(node, file, false).atStart())
+                .map(TableDisk.Copy::table),
+        table -> table.pools().stream().map(Pool::name).toList(),
+        table ->
+            table.entries().stream()
+                .flatMap(
+                    entry ->
+                        entry.pool().workers().stream()
+                            .map(worker -> Map.entry(worker.getNode(), entry.timestamp()))));
+  }
+}

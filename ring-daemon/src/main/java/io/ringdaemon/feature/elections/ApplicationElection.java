@@ -1,0 +1,136 @@
+package io.ringdaemon.feature.elections;
+
+import io.ringdaemon.feature.workers.PoolView;
+import io.ringdaemon.feature.workers.RingProblems;
+import io.ringdaemon.pool.Holder;
+import io.ringdaemon.pool.Pool;
+import io.ringdaemon.pool.PoolKind;
+import io.ringdaemon.proto.PoolWorker;
+import io.ringdaemon.web.Finding;
+import java.util.List;
+import java.util.Optional;
+
+/** An election as people see it: its leader, its status, and what is wrong with it. */
+record ApplicationElection(PoolView view) {
+  enum Status {
+    HEALTHY("healthy", Finding.Level.WELL),
+    /** No candidate wants to lead. That is normal while an application is stopped. */
+    IDLE("idle", Finding.Level.NOTICE),
+    /** The lead is on its way to the next candidate. */
+    ELECTING("electing", Finding.Level.NOTICE),
+    /** The leader has stopped renewing its lease, and the next one must wait for its end. */
+    VACANT("vacant", Finding.Level.WARNING),
+    /** The leader's task has outlasted its stop time. */
+    STUCK("stuck", Finding.Level.WARNING),
+    /** A leader's task has failed, and none has run for long enough since. */
+    FAILING("failing", Finding.Level.WARNING),
+    /** The leaders' tasks keep returning at once, and none has run for long enough since. */
+    RESTARTING("restarting", Finding.Level.WARNING);
+
+    private final String word;
+    private final Finding.Level level;
+
+    Status(String word, Finding.Level level) {
+      this.word = word;
+      this.level = level;
+    }
+
+    String word() {
+      return word;
+    }
+
+    Finding.Level level() {
+      return level;
+    }
+  }
+
+  String name() {
+    return view.name();
+  }
+
+  Optional<Holder> leader() {
+    return view.pool().holder(PoolKind.LEAD);
+  }
+
+  List<PoolWorker> candidates() {
+    return view.pool().workers();
+  }
+
+  private PoolView.ItemView lead() {
+    return view.item(PoolKind.LEAD).orElseThrow();
+  }
+
+  Status status() {
+    if (view.stuckCount() > 0) {
+      return Status.STUCK;
+    }
+    if (leader().isEmpty() && !view.hasRoom()) {
+      return Status.IDLE;
+    }
+    if (lead().status() == PoolView.Status.FAILING) {
+      return Status.FAILING;
+    }
+    if (lead().status() == PoolView.Status.RESTARTING) {
+      return Status.RESTARTING;
+    }
+    if (leader().isPresent()) {
+      return Status.HEALTHY;
+    }
+    return lead().worker().filter(it -> !Pool.isResponsive(it)).isPresent()
+        ? Status.VACANT
+        : Status.ELECTING;
+  }
+
+  /** Who has failed, and why; empty unless the election is failing. */
+  String reason() {
+    return lead().reason();
+  }
+
+  String status(PoolWorker candidate) {
+    if (!view.stuck(candidate).isEmpty()) {
+      return "stuck";
+    }
+    if (leader().filter(it -> it.worker().equals(candidate)).isPresent()) {
+      return "leader";
+    }
+    if (Pool.canTakeItems(candidate)) {
+      return candidate.getPaused() == 0 ? "waiting" : "paused";
+    }
+    return Pool.isResponsive(candidate) && !candidate.getDrained()
+        ? "unready"
+        : PoolView.status(candidate);
+  }
+
+  Optional<Finding> problem() {
+    String holder = lead().worker().map(it -> it.getId() + " on " + it.getNode()).orElse("");
+    return switch (status()) {
+      case HEALTHY, IDLE, ELECTING -> Optional.empty();
+      case VACANT ->
+          warning(
+              "The election %s has no leader, because %s has stopped renewing its lease."
+                  .formatted(name(), holder),
+              "Work that only the leader does has stopped.",
+              "The next candidate takes over when the lease has ended.");
+      case STUCK ->
+          warning(
+              "The leader of the election %s is stuck: %s.".formatted(name(), holder),
+              "Its task was told to stop, but hasn't ended. Nobody else leads before it has.",
+              "Restart that process. If you can't, and the task may run twice: ring-daemon resign %s --force"
+                  .formatted(name()));
+      case FAILING ->
+          warning(
+              "The task of the election %s has failed on %s".formatted(name(), reason()),
+              "The candidates take turns, until a task runs for well beyond the time after which that one failed.",
+              "See the log of that process.");
+      case RESTARTING ->
+          warning(
+              "The task of the election %s returns at once, again and again.".formatted(name()),
+              "Each return ends a term. What the task leaves running, such as a scheduler, then runs in every candidate.",
+              "Make the task wait until its term ends, and stop what it has started before it returns.");
+    };
+  }
+
+  private Optional<Finding> warning(String what, String effect, String action) {
+    return Optional.of(RingProblems.warning(status().word(), what, effect, action));
+  }
+}

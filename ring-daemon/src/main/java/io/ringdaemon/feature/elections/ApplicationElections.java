@@ -1,0 +1,192 @@
+package io.ringdaemon.feature.elections;
+
+import io.prometheus.metrics.model.registry.MultiCollector;
+import io.prometheus.metrics.model.snapshots.Labels;
+import io.ringdaemon.daemon.runtime.NodeContext;
+import io.ringdaemon.feature.workers.PoolRing;
+import io.ringdaemon.feature.workers.PoolView;
+import io.ringdaemon.feature.workers.RingProblems;
+import io.ringdaemon.feature.workers.WorkerApi;
+import io.ringdaemon.proto.PoolRenewal;
+import io.ringdaemon.ring.Instance;
+import io.ringdaemon.ring.Ring;
+import io.ringdaemon.web.DaemonState;
+import io.ringdaemon.web.Feature;
+import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.api.Gauges;
+import io.ringdaemon.web.http.Access;
+import io.ringdaemon.web.http.HttpHandler;
+import io.ringdaemon.web.http.HttpProblem;
+import io.ringdaemon.web.http.Request;
+import io.ringdaemon.web.http.Response;
+import io.ringdaemon.web.http.Router;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/** Elections among the processes of applications (docs/leader.md). Each is a pool of one item. */
+public final class ApplicationElections implements Feature {
+  private final PoolRing.Source source;
+  private final String self;
+  private final WorkerApi candidates;
+
+  ApplicationElections(
+      PoolRing.Source source,
+      String self,
+      Supplier<String> host,
+      Executor answers,
+      Duration minLease) {
+    this.source = source;
+    this.self = self;
+    this.candidates = new WorkerApi(new Candidates(), source, host, answers, minLease);
+  }
+
+  public static Feature of(NodeContext node, PoolRing.Source source) {
+    return new ApplicationElections(
+        source, node.self().name(), node::host, node.answers(), node.config().pools().minLease());
+  }
+
+  private PoolRing ring() {
+    return source.shown().orElseGet(source);
+  }
+
+  private static HttpProblem refused(String why) {
+    return new HttpProblem(422, why).ofType("election-refused");
+  }
+
+  private List<ApplicationElection> elections() {
+    return source.shown().stream()
+        .flatMap(it -> it.pools().stream())
+        .map(ApplicationElection::new)
+        .toList();
+  }
+
+  private String strength() {
+    return source.shown().map(PoolRing::strength).orElse("advisory");
+  }
+
+  @Override
+  public Optional<Summary> summary() {
+    return Optional.of(elections()).filter(all -> !all.isEmpty()).map(this::summary);
+  }
+
+  private Summary summary(List<ApplicationElection> elections) {
+    List<Finding> problems = new ArrayList<>();
+    if (elections.stream().anyMatch(it -> !it.candidates().isEmpty())) {
+      problems.addAll(RingProblems.of(ring()));
+    }
+    elections.forEach(it -> it.problem().ifPresent(problems::add));
+    return new Summary("Elections", "/elections", problems);
+  }
+
+  @Override
+  public void routes(Router router, DaemonState state) {
+    String election = "/api/v1/elections/{election}";
+    router
+        .get(
+            "/elections",
+            HttpHandler.now(
+                request ->
+                    ElectionReports.page(summary(elections()), elections(), strength())
+                        .render(state, request)))
+        .get(
+            "/api/v1/elections",
+            HttpHandler.now(request -> ElectionReports.list(elections(), strength())))
+        .get(election, HttpHandler.now(request -> one(request, state)))
+        .on("POST", election + "/candidates/{id}/evict", candidates::evict)
+        .on("POST", election + "/candidates/{id}", Access.WORK, request -> renew(request, state))
+        .on("DELETE", election + "/candidates/{id}", Access.WORK, candidates::leave);
+  }
+
+  private Response one(Request request, DaemonState state) {
+    var unused = ringOfApplications(request, state);
+    return ElectionReports.one(
+        new ApplicationElection(source.get().named(candidates.about(request).getPool())),
+        strength());
+  }
+
+  /** The ring with the election's name. Throws a problem if that is a ring of daemons. */
+  private static Optional<Ring> ringOfApplications(Request request, DaemonState state) {
+    String name = request.pathParam("election");
+    Optional<Ring> ring = state.view(name);
+    if (ring.filter(it -> !it.options().isOfApplications()).isPresent()) {
+      throw refused(
+          "\"%s\" is a ring of daemons, which elects one of them. Give the election another name, in all its candidates at once."
+              .formatted(name));
+    }
+    return ring;
+  }
+
+  private CompletionStage<Response> renew(Request request, DaemonState state) {
+    Optional<Ring> sameName = ringOfApplications(request, state);
+    PoolRenewal.Builder renewal = candidates.renewal(request).toBuilder();
+    sameName
+        .flatMap(it -> it.instance(renewal.getWorker().getInstance()))
+        .map(Instance::address)
+        .ifPresent(renewal.getWorkerBuilder()::setAddress);
+    return candidates.renew(request, renewal.build());
+  }
+
+  @Override
+  public Optional<MultiCollector> metrics() {
+    return Optional.of(
+        () ->
+            new Gauges<>(elections(), it -> Labels.of("name", it.name()))
+                .add(
+                    "ring_daemon_election_candidates",
+                    "Candidates of the election.",
+                    it -> it.candidates().size())
+                .add(
+                    "ring_daemon_election_vacant",
+                    "1 while the election has candidates that could lead, and no leader that this node can confirm.",
+                    it ->
+                        it.status() != ApplicationElection.Status.IDLE
+                                && (it.leader().isEmpty() || !ring().hasLeader())
+                            ? 1
+                            : 0)
+                .add(
+                    "ring_daemon_election_failing",
+                    "1 if a leader's task has failed, and none has run for long enough since.",
+                    it -> it.status() == ApplicationElection.Status.FAILING ? 1 : 0)
+                .add(
+                    "ring_daemon_election_restarting",
+                    "1 if the leaders' tasks keep returning at once.",
+                    it -> it.status() == ApplicationElection.Status.RESTARTING ? 1 : 0)
+                .build());
+  }
+
+  @Override
+  public List<String> work() {
+    List<String> work = new ArrayList<>();
+    for (ApplicationElection election : elections()) {
+      PoolView view = election.view();
+      if (view.workersOn(self).anyMatch(worker -> view.count(worker) > 0)) {
+        work.add("A process of this host still leads the election %s.".formatted(election.name()));
+      } else if (view.isHandedOverBy(self) && view.hasRoom()) {
+        work.add("The election %s has no other leader yet.".formatted(election.name()));
+      }
+    }
+    return work;
+  }
+
+  @Override
+  public List<String> strandedWork() {
+    return elections().stream()
+        .filter(it -> it.view().isHandedOverBy(self) && !it.view().hasRoom())
+        .map(
+            it ->
+                "The election %s has no other candidate. Start one on another host."
+                    .formatted(it.name()))
+        .toList();
+  }
+
+  @Override
+  public CompletionStage<Void> stop() {
+    return CompletableFuture.completedFuture(null);
+  }
+}

@@ -1,0 +1,94 @@
+package io.ringdaemon.feature.pools.commands;
+
+import io.ringdaemon.daemon.console.CommandFailure;
+import io.ringdaemon.daemon.console.ExitCode;
+import io.ringdaemon.feature.workers.ItemChecks;
+import io.ringdaemon.pool.PoolLimits;
+import io.ringdaemon.text.Passwords;
+import io.ringdaemon.text.Printable;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Collects and checks the items that a file has. Each refusal names the file, the line and the
+ * cause.
+ */
+final class ItemRows {
+  private final String file;
+  private final Map<String, String> items = new LinkedHashMap<>();
+  private final Map<String, Integer> lines = new HashMap<>();
+  private final List<String> notes = new ArrayList<>();
+  private long bytes;
+
+  ItemRows(String file) {
+    this.file = file;
+  }
+
+  /** From names to data, which may be empty. */
+  Map<String, String> items() {
+    return items;
+  }
+
+  /** What the user should know about how the file was read. */
+  List<String> notes() {
+    return notes;
+  }
+
+  void note(String text) {
+    notes.add(Printable.text(file + ": " + text));
+  }
+
+  /** The line on which an item was added. */
+  Optional<Integer> lineOf(String name) {
+    return Optional.ofNullable(lines.get(name));
+  }
+
+  void add(int line, String name, String data) {
+    if (!PoolLimits.isItem(name)) {
+      throw refusal(line, name.isEmpty() ? "The item has no name." : ItemChecks.invalidName(name));
+    }
+    if (lines.containsKey(name)) {
+      throw refusal(
+          line,
+          "%s is also the name on line %d. Each item needs a name of its own."
+              .formatted(quoted(name), lines.get(name)));
+    }
+    bytes += (name + data).getBytes(StandardCharsets.UTF_8).length;
+    Optional<String> why =
+        ItemChecks.invalidData(data).or(() -> PoolLimits.tooLong(items.size() + 1, bytes));
+    if (why.isPresent()) {
+      throw refusal(line, why.get());
+    }
+    items.put(name, data);
+    lines.put(name, line);
+  }
+
+  CommandFailure refusal(int line, String why) {
+    return new CommandFailure(
+        ExitCode.USAGE, Printable.text("%s, line %d: %s".formatted(file, line, why)));
+  }
+
+  CommandFailure noColumn(int line, String column, Collection<String> columns) {
+    return refusal(
+        line,
+        "There is no column %s, only %s. Name the one with the items' names in --column. If each line is one item, use --format=lines."
+            .formatted(
+                quoted(column),
+                String.join(", ", columns.stream().limit(20).map(ItemRows::quoted).toList())));
+  }
+
+  static String quoted(String text) {
+    return '"' + Printable.text(Passwords.masked(Printable.text(text, 2_000, '?')), 80, '?') + '"';
+  }
+
+  /** Without the spaces at its ends, which may be those of a word processor. */
+  static String trimmed(String text) {
+    return text.replace('\u00A0', ' ').strip();
+  }
+}

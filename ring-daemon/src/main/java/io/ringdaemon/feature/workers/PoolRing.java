@@ -1,0 +1,234 @@
+package io.ringdaemon.feature.workers;
+
+import io.ringdaemon.daemon.config.KvStoreConfig;
+import io.ringdaemon.daemon.disk.TableFile;
+import io.ringdaemon.daemon.proof.CrashReport;
+import io.ringdaemon.daemon.proof.CrashedClients;
+import io.ringdaemon.daemon.runtime.NodeContext;
+import io.ringdaemon.daemon.runtime.RingRuntime;
+import io.ringdaemon.daemon.runtime.RingStore;
+import io.ringdaemon.member.RingMember;
+import io.ringdaemon.node.Courier;
+import io.ringdaemon.pool.Pool;
+import io.ringdaemon.pool.PoolCodec;
+import io.ringdaemon.pool.PoolKind;
+import io.ringdaemon.pool.PoolMember;
+import io.ringdaemon.pool.PoolTable;
+import io.ringdaemon.table.TableDisk;
+import io.ringdaemon.text.Printable;
+import io.ringdaemon.time.World;
+import io.ringdaemon.web.health.Wording;
+import java.nio.file.Files;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * All that a daemon runs for pools, or for elections.
+ *
+ * <p><b>Threading:</b> any thread. <b>Bounds:</b> one view for each pool.
+ */
+public final class PoolRing {
+  /** The only table that the first release with pools has. */
+  private static final String FIRST_TABLE = "pools";
+
+  /** Gives the ring that has them now. */
+  public interface Source extends Supplier<PoolRing> {
+    /** For pages and metrics; empty if this node has none. */
+    Optional<PoolRing> shown();
+
+    /** For requests. Throws a problem if this node grants nothing. */
+    @Override
+    PoolRing get();
+  }
+
+  /** A table, and the views of its pools. */
+  private record Views(PoolTable table, List<PoolView> pools) {}
+
+  private final WorkerKind kind;
+  private final World world;
+  private final RingMember ring;
+  private final PoolMember member;
+  private final List<TableFile<PoolTable>> files;
+  private final CrashedClients crashes;
+  private volatile Views views = new Views(PoolTable.EMPTY, List.of());
+
+  PoolRing(
+      WorkerKind kind,
+      World world,
+      RingMember ring,
+      PoolMember member,
+      List<TableFile<PoolTable>> files,
+      CrashedClients crashes) {
+    this.kind = kind;
+    this.world = world;
+    this.ring = ring;
+    this.member = member;
+    this.files = files;
+    this.crashes = crashes;
+  }
+
+  /** Why a daemon can't have pools or elections in this ring; empty if it can. */
+  public static Optional<String> obstacle(PoolKind kind, Optional<RingRuntime> runtime) {
+    if (runtime
+        .filter(it -> it.member().election().isPresent() || it.member().majority().isPresent())
+        .isEmpty()) {
+      return Optional.of(
+          "This node has no %s. They belong to the ring \"jobs\", or else the first, which needs register and leader_election.enabled. Use the same rings as the other hosts."
+              .formatted(kind.plural()));
+    }
+    RingStore place = runtime.orElseThrow().store();
+    return place.kvstore().store() == KvStoreConfig.Store.MEMBERLIST
+        ? Optional.empty()
+        : Optional.of(
+            "%s need a ring in gossip, but the ring %s is kept in etcd or Consul. Don't change its store. See docs/stores.md, \"Gossip beside etcd or Consul\": all hosts need the same ring in gossip, with memberlist.join_members and leader_election.voters."
+                .formatted(Wording.capital(kind.plural()), place.ring()));
+  }
+
+  /** Reads the saved tables, so it blocks. Elections must be started before pools. */
+  public static PoolRing start(WorkerKind kind, NodeContext node, RingRuntime runtime) {
+    RingMember ring = runtime.member();
+    RingStore place = runtime.store();
+    boolean hasVoters = ring.majority().isPresent();
+    Map<String, TableFile<PoolTable>> files = new LinkedHashMap<>();
+    Map<String, TableDisk.Copy<PoolTable>> firstCopies = new LinkedHashMap<>();
+    for (String table : kind.poolKind().tables()) {
+      // A voter without a file may have lost its disk. But one that has the file of pools comes
+      // from a
+      // release without the other tables, and has lost nothing. To keep the two apart, the other
+      // files are always written first.
+      if (hasVoters && !table.equals(FIRST_TABLE)) {
+        firstCopies.put(
+            table,
+            new TableDisk.Copy<>(
+                PoolTable.EMPTY,
+                hasFile(node, place, FIRST_TABLE) && !hasFile(node, place, table)));
+      }
+      files.put(table, openFile(node, fileName(place, table), hasVoters));
+    }
+    Courier courier = place.gossip().orElseThrow().courier();
+    Function<String, TableDisk<PoolTable>> disks =
+        table -> {
+          TableFile<PoolTable> file = Objects.requireNonNull(files.get(table));
+          Optional.ofNullable(firstCopies.get(table)).ifPresent(file::createIfMissing);
+          return file;
+        };
+    PoolMember member =
+        node.create(
+            () ->
+                new PoolMember(
+                    kind.poolKind(),
+                    place.world(),
+                    place.store(),
+                    node.self(),
+                    ring,
+                    courier,
+                    disks));
+    return new PoolRing(
+        kind, place.world(), ring, member, List.copyOf(files.values()), crashedClients(kind, node));
+  }
+
+  private static CrashedClients crashedClients(WorkerKind kind, NodeContext node) {
+    List<String> identity =
+        List.of(node.self().name(), node.dataDir().resolve("").toAbsolutePath().toString());
+    return new CrashedClients(
+        node.config().quickFailover(),
+        CrashedClients.path(kind.poolKind().plural(), identity),
+        CrashReport.timer(node.answers()));
+  }
+
+  /** Reads the file, so it blocks. {@code awaited}: whether changes will wait for this disk. */
+  public static TableFile<PoolTable> openFile(NodeContext node, String name, boolean awaited) {
+    return new TableFile<>(
+        node.world(), node.dataDir(), name, PoolCodec::encodeCopy, PoolCodec::decodeCopy, awaited);
+  }
+
+  private static String fileName(RingStore place, String table) {
+    return place.ring() + "." + table;
+  }
+
+  private static boolean hasFile(NodeContext node, RingStore place, String table) {
+    return Files.exists(node.dataDir().resolve(fileName(place, table)));
+  }
+
+  PoolKind kind() {
+    return kind.poolKind();
+  }
+
+  World world() {
+    return world;
+  }
+
+  RingMember ring() {
+    return ring;
+  }
+
+  public PoolMember member() {
+    return member;
+  }
+
+  List<TableFile<PoolTable>> files() {
+    return files;
+  }
+
+  CrashedClients crashes() {
+    return crashes;
+  }
+
+  public String name() {
+    return ring.ring().name();
+  }
+
+  /** Only voters keep the sides of a partition from both assigning all items. */
+  public String strength() {
+    return ring.majority().isPresent() ? "strong" : "advisory";
+  }
+
+  public boolean hasLeader() {
+    return ring.decider().flatMap(it -> it.leaderAt(world.nanoTime())).isPresent();
+  }
+
+  @SuppressWarnings(
+      "ReferenceEquality") // tables are immutable, and comparing them costs as much as the views
+  public List<PoolView> pools() {
+    Views last = views;
+    PoolTable table = member.table();
+    if (last.table != table) {
+      IdentityHashMap<Pool, PoolView> known = new IdentityHashMap<>();
+      last.pools.forEach(view -> known.put(view.pool(), view));
+      last =
+          new Views(
+              table,
+              table.pools().stream()
+                  .map(pool -> known.computeIfAbsent(pool, PoolView::new))
+                  .toList());
+      views = last;
+    }
+    return last.pools;
+  }
+
+  public PoolView named(String name) {
+    String shown = Printable.text(name, 128, '?');
+    return pools().stream()
+        .filter(pool -> pool.name().equals(name))
+        .findFirst()
+        .orElseThrow(() -> kind.notFound(shown));
+  }
+
+  public CompletionStage<Void> stop() {
+    crashes.stop();
+    return CompletableFuture.runAsync(
+        () -> {
+          member.stop();
+          files.forEach(TableFile::stop);
+        },
+        world.loop());
+  }
+}

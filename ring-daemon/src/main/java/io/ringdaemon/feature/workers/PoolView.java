@@ -1,0 +1,212 @@
+package io.ringdaemon.feature.workers;
+
+import io.ringdaemon.pool.Grant;
+import io.ringdaemon.pool.Pool;
+import io.ringdaemon.proto.PoolFailure;
+import io.ringdaemon.proto.PoolWorker;
+import io.ringdaemon.text.Passwords;
+import io.ringdaemon.web.Finding;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** A pool as people see it: the status of each item and worker. Immutable. */
+public final class PoolView {
+  /** The status of an item. */
+  public enum Status {
+    HELD("held", Finding.Level.WELL),
+    /** Its worker has been told to release it. */
+    MOVING("moving", Finding.Level.NOTICE),
+    /** The same, but its work has outlasted the stop time. */
+    STUCK("stuck", Finding.Level.WARNING),
+    /** It has no worker, or one that doesn't renew its lease. */
+    UNASSIGNED("unassigned", Finding.Level.WARNING),
+    FAILING("failing", Finding.Level.WARNING),
+    /** Its work ends at once without a failure, again and again. */
+    RESTARTING("restarting", Finding.Level.WARNING);
+
+    private final String word;
+    private final Finding.Level level;
+
+    Status(String word, Finding.Level level) {
+      this.word = word;
+      this.level = level;
+    }
+
+    public String word() {
+      return word;
+    }
+
+    public Finding.Level level() {
+      return level;
+    }
+  }
+
+  /** {@code worker} and {@code epoch} are those of its grant, if it has one. */
+  public record ItemView(
+      String name,
+      Status status,
+      Optional<PoolWorker> worker,
+      long epoch,
+      int restarts,
+      Optional<PoolFailure> failure) {
+    /** For people, without a password. */
+    public String shown() {
+      return Passwords.masked(name);
+    }
+
+    /** Empty unless the item is failing. */
+    public String reason() {
+      return failure.map(it -> it.getWorker() + ": " + Passwords.masked(it.getReason())).orElse("");
+    }
+  }
+
+  private final Pool pool;
+  private final Map<String, List<String>> stuckByWorker = new LinkedHashMap<>();
+  private final Set<String> stuck = new HashSet<>();
+  private final Map<String, ItemView> items = new LinkedHashMap<>();
+  private final Map<Status, List<String>> byStatus = new EnumMap<>(Status.class);
+
+  PoolView(Pool pool) {
+    this.pool = pool;
+    // The items of a silent or evicted worker move when its lease ends, so they aren't stuck.
+    for (PoolWorker worker : pool.workers()) {
+      if (Pool.isResponsive(worker)) {
+        stuckByWorker.put(worker.getId(), pool.stuckOf(worker.getId()));
+      }
+    }
+    stuckByWorker.values().forEach(stuck::addAll);
+    Map<String, PoolFailure> failures = new HashMap<>();
+    pool.failures().forEach(failure -> failures.putIfAbsent(failure.getItem(), failure));
+    for (String name : pool.items()) {
+      ItemView item = view(name, Optional.ofNullable(failures.get(name)));
+      items.put(name, item);
+      byStatus.computeIfAbsent(item.status, any -> new ArrayList<>()).add(name);
+    }
+  }
+
+  private ItemView view(String name, Optional<PoolFailure> failure) {
+    Optional<Grant> grant = Optional.ofNullable(pool.grants().get(name));
+    Optional<PoolWorker> worker = grant.flatMap(it -> pool.worker(it.worker()));
+    Status status;
+    if (stuck.contains(name)) {
+      status = Status.STUCK;
+    } else if (pool.failing().contains(name)) {
+      status = Status.FAILING;
+    } else if (pool.history(name).keepsRestarting()) {
+      status = Status.RESTARTING;
+    } else if (worker.filter(Pool::isResponsive).isEmpty()) {
+      status = Status.UNASSIGNED;
+    } else {
+      status = grant.orElseThrow().recalled() ? Status.MOVING : Status.HELD;
+    }
+    return new ItemView(
+        name,
+        status,
+        worker,
+        grant.map(Grant::epoch).orElse(0L),
+        pool.history(name).restarts(),
+        failure);
+  }
+
+  public Pool pool() {
+    return pool;
+  }
+
+  public String name() {
+    return pool.name();
+  }
+
+  public List<ItemView> items() {
+    return List.copyOf(items.values());
+  }
+
+  public Optional<ItemView> item(String name) {
+    return Optional.ofNullable(items.get(name));
+  }
+
+  /** The names of the items with a status. */
+  public List<String> with(Status status) {
+    return byStatus.getOrDefault(status, List.of());
+  }
+
+  /** A worker's stuck items, also those that were taken off the list. */
+  public List<String> stuck(PoolWorker worker) {
+    return stuckByWorker.getOrDefault(worker.getId(), List.of());
+  }
+
+  /** The number of stuck items, also of those that were taken off the list. */
+  public int stuckCount() {
+    return stuck.size();
+  }
+
+  public boolean warns() {
+    return !stuck.isEmpty()
+        || !with(Status.FAILING).isEmpty()
+        || !with(Status.RESTARTING).isEmpty()
+        || !with(Status.UNASSIGNED).isEmpty();
+  }
+
+  public String status() {
+    if (pool.isClosing()) {
+      return "closing";
+    }
+    if (!stuck.isEmpty()) {
+      return "stuck";
+    }
+    if (!with(Status.FAILING).isEmpty()) {
+      return "failing";
+    }
+    if (!with(Status.RESTARTING).isEmpty()) {
+      return "restarting";
+    }
+    return warns() ? "incomplete" : "healthy";
+  }
+
+  public int count(PoolWorker worker) {
+    return pool.grantsOf(worker.getId()).size();
+  }
+
+  public static String status(PoolWorker worker) {
+    if (worker.getEvicted()) {
+      return "evicted";
+    }
+    if (worker.getMark() != 0) {
+      return "silent";
+    }
+    if (!worker.getReady()) {
+      return "joining";
+    }
+    if (Pool.capacity(worker) == 0) {
+      return worker.getDrained() ? "drained" : "leaving";
+    }
+    return worker.getPaused() == 0 ? "active" : "failed";
+  }
+
+  public Stream<PoolWorker> workersOn(String node) {
+    return pool.workers().stream().filter(worker -> worker.getNode().equals(node));
+  }
+
+  /**
+   * Whether {@code node} is drained and has a worker, and some items have none although they aren't
+   * failing.
+   */
+  public boolean isHandedOverBy(String node) {
+    return workersOn(node).anyMatch(PoolWorker::getDrained)
+        && pool.items().stream()
+            .anyMatch(item -> !pool.grants().containsKey(item) && !pool.failing().contains(item));
+  }
+
+  /** Whether the responsive workers have room for all items. */
+  public boolean hasRoom() {
+    return pool.workers().stream().filter(Pool::isResponsive).mapToLong(Pool::capacity).sum()
+        >= items.size();
+  }
+}

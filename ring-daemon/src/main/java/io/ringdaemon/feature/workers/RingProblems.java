@@ -1,0 +1,73 @@
+package io.ringdaemon.feature.workers;
+
+import io.ringdaemon.daemon.disk.TableFile;
+import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.health.Wording;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The problems that concern all pools of a ring, or all of its elections. */
+public final class RingProblems {
+  private RingProblems() {}
+
+  public static List<Finding> of(PoolRing ring) {
+    String kind = ring.kind().plural();
+    List<Finding> problems = new ArrayList<>();
+    if (!ring.hasLeader()) {
+      problems.add(
+          warning(
+              "no leader",
+              "This node sees no leader for %s, so what it shows of them may be out of date."
+                  .formatted(kind),
+              "Its workers stop when their leases end.",
+              "Check the ring's leader and its voters, and this host's network."));
+    }
+    if (!ring.member().incomplete().isEmpty()) {
+      problems.add(
+          warning(
+              "incomplete",
+              "This node lacks a part of these pools: %s."
+                  .formatted(Wording.names(ring.member().incomplete().stream().sorted().toList())),
+              "It can't show them, or tell its workers their items.",
+              "That passes within seconds after a change. If it lasts for 15 minutes on all hosts, set the list again."));
+    }
+    List<String> older = ring.member().olderDaemons();
+    if (!older.isEmpty()) {
+      problems.add(
+          warning(
+              "older release",
+              "These daemons run a release without %s: %s.".formatted(kind, Wording.names(older)),
+              "Their hosts have no workers, and if one of them leads, all workers stop.",
+              "Upgrade them."));
+    }
+    Optional<String> unsaved =
+        ring.files().stream().flatMap(file -> file.failure().stream()).findFirst();
+    if (unsaved.isPresent() || ring.files().stream().anyMatch(TableFile::usesReserve)) {
+      problems.add(
+          warning(
+              "not saved",
+              Wording.capital(kind)
+                  + unsaved
+                      .map(" can't be saved: %s."::formatted)
+                      .orElse(" couldn't be saved, so the space reserved for them is used up."),
+              "No item moves unless most voters can save it.",
+              "Fix data_dir, and restart the daemon."));
+    }
+    ring.member()
+        .obstacle()
+        .ifPresent(
+            why ->
+                problems.add(
+                    warning(
+                        "waiting",
+                        Wording.capital(kind) + " wait, because " + why + ".",
+                        "No item moves until then, and workers may stop.",
+                        "Start the missing voters, and check their data_dir: see docs/voters.md.")));
+    return problems;
+  }
+
+  public static Finding warning(String label, String what, String effect, String action) {
+    return new Finding(Finding.Level.WARNING, label, what, effect, action);
+  }
+}

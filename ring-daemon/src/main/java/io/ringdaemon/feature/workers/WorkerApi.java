@@ -1,0 +1,211 @@
+package io.ringdaemon.feature.workers;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.ringdaemon.daemon.config.HostPort;
+import io.ringdaemon.daemon.proof.CrashReport;
+import io.ringdaemon.pool.PoolLimits;
+import io.ringdaemon.pool.PoolMember;
+import io.ringdaemon.proto.PoolRenewal;
+import io.ringdaemon.proto.PoolRequest;
+import io.ringdaemon.proto.PoolResult;
+import io.ringdaemon.proto.PoolWorker;
+import io.ringdaemon.text.Printable;
+import io.ringdaemon.web.api.Json;
+import io.ringdaemon.web.api.Numbers;
+import io.ringdaemon.web.http.HttpProblem;
+import io.ringdaemon.web.http.Request;
+import io.ringdaemon.web.http.Response;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * The routes of a pool's workers and of an election's candidates (docs/pool-protocol.md). It passes
+ * their requests to the leader, and those of the other routes too. Any thread.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // the response carries every failure
+public final class WorkerApi {
+  private record LeaseJson(
+      long version,
+      long leaseMillis,
+      Map<String, Long> hold,
+      Map<String, Long> release,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) String digest,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> data,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) String proofSocket) {}
+
+  private record UnchangedJson(
+      long version,
+      long leaseMillis,
+      String digest,
+      boolean unchanged,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) String proofSocket) {}
+
+  private final WorkerKind kind;
+  private final Supplier<PoolRing> ring;
+  private final Supplier<String> host;
+  private final Executor answers;
+  private final Duration minLease;
+
+  /** {@code ring} throws a problem if this node has no table of that kind. */
+  public WorkerApi(
+      WorkerKind kind,
+      Supplier<PoolRing> ring,
+      Supplier<String> host,
+      Executor answers,
+      Duration minLease) {
+    this.kind = kind;
+    this.ring = ring;
+    this.host = host;
+    this.answers = answers;
+    this.minLease = minLease;
+  }
+
+  /** Reads the body of a renewal. */
+  public PoolRenewal renewal(Request request) {
+    String caller = request.caller().address().replaceFirst("%.*", "");
+    return RenewalBody.read(
+        kind,
+        request.pathParam("id"),
+        request.body().text(),
+        HostPort.isLoopback(caller) ? host : () -> caller,
+        minLease);
+  }
+
+  public CompletionStage<Response> renew(Request request, PoolRenewal renewal) {
+    Duration wait = request.query().first("wait").map(Numbers::wait).orElse(Duration.ZERO);
+    // The digest is in the query, because older daemons refuse a body with a field that they don't
+    // know.
+    long known =
+        request
+            .query()
+            .first("known")
+            .filter(it -> it.matches("\\p{XDigit}{16}"))
+            .map(HexFormat::fromHexDigitsToLong)
+            .orElse(0L);
+    PoolRequest asked = about(request).setRenewal(renewal.toBuilder().setKnown(known)).build();
+    String socket =
+        ring.get().crashes().onRenewal(request.query(), crashReport(request, renewal)).orElse("");
+    return ask(
+        (member, answer) -> member.renew(asked, wait, answer),
+        result -> lease(done(result), socket));
+  }
+
+  /**
+   * Leaves in the name of the worker that has sent a renewal. For when there is proof of its crash.
+   */
+  public CrashReport crashReport(Request request, PoolRenewal renewal) {
+    PoolWorker worker = renewal.getWorker();
+    PoolRequest.Builder leave =
+        about(request)
+            .setLeave(RenewalBody.worker(worker.getId(), worker.getIncarnation()))
+            .setCrashed(true);
+    return new CrashReport(
+        "the %s %s in the %s %s"
+            .formatted(kind.noun(), worker.getId(), kind.poolKind().singular(), leave.getPool()),
+        () -> decide(leave).thenApply(result -> result.getDecision() != PoolResult.Decision.WAIT));
+  }
+
+  private static Response lease(PoolResult result, String socket) {
+    String digest =
+        result.getDigest() == 0
+            ? ""
+            : HexFormat.of().toHexDigits(result.getDigest()); // an older leader has none
+    return Json.response(
+        200,
+        result.getUnchanged()
+            ? new UnchangedJson(result.getVersion(), result.getLease(), digest, true, socket)
+            : new LeaseJson(
+                result.getVersion(),
+                result.getLease(),
+                result.getHoldMap(),
+                result.getReleaseMap(),
+                digest,
+                result.getDataMap(),
+                socket));
+  }
+
+  public CompletionStage<Response> leave(Request request) {
+    PoolWorker.Builder worker =
+        RenewalBody.worker(request.pathParam("id"), request.query().text("incarnation"));
+    return submit(
+        about(request).setLeave(worker).setCrashed(request.query().text("crashed").equals("true")),
+        result -> Response.empty(204));
+  }
+
+  /** Names the incarnation that this node shows as stuck, so that a restarted worker is spared. */
+  public CompletionStage<Response> evict(Request request) {
+    PoolRequest.Builder evict = about(request);
+    PoolView pool = ring.get().named(evict.getPool());
+    String id = request.pathParam("id");
+    PoolWorker holder =
+        pool.pool()
+            .worker(id)
+            .filter(it -> !pool.pool().stuckOf(id).isEmpty())
+            .orElseThrow(
+                () ->
+                    refused(
+                        "refused",
+                        "%s has no worker %s with a stuck item."
+                            .formatted(
+                                pool.name(), Printable.text(id, PoolLimits.MAX_ID_BYTES, '?'))));
+    return submit(
+        evict.setEvict(RenewalBody.worker(id, holder.getIncarnation())),
+        result -> Response.empty(204));
+  }
+
+  /** A request about the pool or election that the path names. */
+  public PoolRequest.Builder about(Request request) {
+    String name = request.pathParam(kind.poolKind().singular());
+    kind.checkName(name);
+    return PoolRequest.newBuilder().setPool(name);
+  }
+
+  public CompletionStage<Response> submit(
+      PoolRequest.Builder request, Function<PoolResult, Response> onDone) {
+    return ask(
+        (member, answer) -> member.submit(request.build(), answer),
+        result -> onDone.apply(done(result)));
+  }
+
+  /** The leader's decision, whatever it is. */
+  public CompletionStage<PoolResult> decide(PoolRequest.Builder request) {
+    return ask((member, answer) -> member.submit(request.build(), answer), result -> result);
+  }
+
+  private <T> CompletionStage<T> ask(
+      BiConsumer<PoolMember, CompletableFuture<PoolResult>> question,
+      Function<PoolResult, T> onResult) {
+    PoolRing pools = ring.get();
+    CompletableFuture<PoolResult> answer = new CompletableFuture<>();
+    pools.world().loop().execute(() -> question.accept(pools.member(), answer));
+    CompletableFuture<T> response = answer.thenApplyAsync(onResult, answers);
+    response.whenComplete(
+        (sent, failure) -> answer.cancel(false)); // the client may have disconnected
+    return response;
+  }
+
+  /** Throws a problem unless the request was executed. */
+  public PoolResult done(PoolResult result) {
+    String why = result.getReason();
+    return switch (result.getDecision()) {
+      case DONE -> result;
+      case WAIT, UNRECOGNIZED -> throw new HttpProblem(503, why).withHeader("Retry-After", "1");
+      case NO_POOL -> throw HttpProblem.notFound(why).ofType("unknown-pool");
+      case ENDED -> throw new HttpProblem(410, why).ofType("worker-ended");
+      case ID_TAKEN -> throw new HttpProblem(409, why).ofType("worker-id-taken");
+      case FULL -> throw refused("full", why);
+      case REFUSED -> throw refused("refused", why);
+    };
+  }
+
+  private HttpProblem refused(String type, String why) {
+    return new HttpProblem(422, why).ofType(kind.poolKind().singular() + "-" + type);
+  }
+}

@@ -1,0 +1,163 @@
+package io.ringdaemon.feature.elections;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.ringdaemon.LoneMember;
+import io.ringdaemon.LoneNode;
+import io.ringdaemon.client.Candidate;
+import io.ringdaemon.client.LeaderTask;
+import io.ringdaemon.feature.workers.LonePools;
+import io.ringdaemon.web.FakeService;
+import io.ringdaemon.web.Feature;
+import io.ringdaemon.web.Site;
+import io.ringdaemon.web.Views;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Routes, the page and the Java candidate, with the real rules on one node. */
+public class ElectionsTest {
+  private static final ConditionFactory SOON = await().atMost(Duration.ofMinutes(1));
+  private static final LeaderTask UNTIL_INTERRUPTED = term -> new CountDownLatch(1).await();
+
+  private final LoneNode node = new LoneNode();
+  private Site site;
+
+  public static Feature feature(LoneNode node, Path folder) {
+    return new ApplicationElections(
+        LonePools.source(new Candidates(), node, folder),
+        LoneMember.NODE.name(),
+        () -> "192.0.2.1",
+        Runnable::run,
+        Duration.ZERO);
+  }
+
+  @BeforeEach
+  void start(@TempDir Path folder) {
+    site =
+        new Site(new FakeService().with(Views.ring("default", 3, "")).with(feature(node, folder)));
+  }
+
+  @AfterEach
+  void stop() {
+    node.close();
+  }
+
+  private Candidate.Builder candidate(String election, String id) {
+    return Candidate.of(election)
+        .id(id)
+        .log((level, text) -> {})
+        .transport(LonePools.transport(site));
+  }
+
+  private String health() {
+    return site.get("/api/v1/health").body();
+  }
+
+  @Test
+  @Tag("slow")
+  void oneCandidateLeadsUntilItLeavesFailsOrIsNoLongerEligible() throws Exception {
+    assertThat(candidate("billing", "x").find()).isEmpty();
+    CompletableFuture<Void> fail = new CompletableFuture<>();
+    AtomicBoolean eligible = new AtomicBoolean();
+    try (Candidate first = candidate("billing", "<b>").port(9000).start(UNTIL_INTERRUPTED);
+        Candidate second =
+            candidate("billing", "second").onlyWhile(eligible::get).start(term -> fail.get())) {
+      SOON.until(first::held);
+      long epoch = first.epoch();
+      assertThat(candidate("billing", "x").find().orElseThrow())
+          .matches(
+              it -> it.id().equals("<b>") && it.address().endsWith(":9000") && it.epoch() == epoch);
+      assertThat(site.page("/elections").body())
+          .contains("&lt;b&gt;", "epoch " + epoch, "Unready")
+          .doesNotContain("<bdi><b></bdi>");
+
+      first.leave();
+      first.await();
+      assertThat(first.held()).isFalse();
+      SOON.until(() -> site.get("/api/v1/elections/billing").body().contains("\"idle\""));
+      assertThat(health()).doesNotContain("billing");
+      eligible.set(true);
+      SOON.until(second::held);
+      assertThat(second.epoch()).isGreaterThan(epoch);
+      eligible.set(false);
+      SOON.until(() -> !second.held());
+
+      fail.completeExceptionally(new IOException("no database"));
+      eligible.set(true);
+      SOON.until(() -> health().contains("no database"));
+      try (Candidate third = candidate("billing", "third").start(UNTIL_INTERRUPTED)) {
+        SOON.until(third::held);
+        assertThat(site.get("/metrics").body())
+            .contains(
+                "ring_daemon_election_failing{name=\"billing\"} 1",
+                "ring_daemon_election_vacant{name=\"billing\"} 0");
+      }
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void aTaskThatKeepsReturningAtOnceIsReportedByDaemonAndLibrary() throws Exception {
+    List<String> logged = new CopyOnWriteArrayList<>();
+    Candidate candidate =
+        candidate("billing", "first").log((level, text) -> logged.add(text)).start(term -> {});
+    try (candidate) {
+      SOON.until(() -> health().contains("returns at once"));
+      assertThat(site.get("/api/v1/elections/billing").body()).contains("\"restarting\"");
+      assertThat(site.get("/elections").body()).contains("restarting");
+      assertThat(site.get("/metrics").body())
+          .contains("ring_daemon_election_restarting{name=\"billing\"} 1");
+      assertThat(logged).filteredOn(it -> it.contains("keeps returning at once")).hasSize(1);
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void aCandidateWithoutATaskKeepsTheLeadForItsStopTime() throws Exception {
+    Duration stopTime = Duration.ofSeconds(2);
+    try (Candidate first = candidate("billing", "first").stopTime(stopTime).start()) {
+      SOON.until(first::held);
+      CompletableFuture<Long> began = new CompletableFuture<>();
+      try (Candidate second =
+          candidate("billing", "second").start(term -> began.complete(System.nanoTime()))) {
+        long left = System.nanoTime();
+        first.leave();
+        SOON.until(began::isDone);
+        assertThat(Duration.ofNanos(began.join() - left)).isGreaterThan(stopTime);
+        assertThat(second.problem()).isEmpty();
+      }
+    }
+  }
+
+  @Test
+  void aRefusalNamesItsCauseAndTheNextStep() {
+    assertThatThrownBy(() -> candidate("default", "x").start(UNTIL_INTERRUPTED).await())
+        .hasMessageContainingAll("ring of daemons", "another name");
+    assertThatThrownBy(() -> candidate("bill ing", "x").start(UNTIL_INTERRUPTED).await())
+        .hasMessageContainingAll("Invalid name \"bill ing\"", "letters");
+    assertThatThrownBy(
+            () ->
+                candidate("billing", "x")
+                    .lease(Duration.ofSeconds(1))
+                    .start(UNTIL_INTERRUPTED)
+                    .await())
+        .hasMessageContaining("from 5s to 10m");
+    site = new Site(new FakeService());
+    assertThatThrownBy(() -> candidate("billing", "x").start(UNTIL_INTERRUPTED).await())
+        .hasMessageContaining("knows no elections. Upgrade it");
+  }
+}
