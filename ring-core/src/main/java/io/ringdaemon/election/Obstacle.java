@@ -31,7 +31,9 @@ public record Obstacle(Kind kind, String text) {
     /** Another node still holds the store's lock. */
     LOCK_ELSEWHERE(""),
     /** Most voters don't answer, or don't vote. */
-    NO_MAJORITY("");
+    NO_MAJORITY(""),
+    /** In the election of an application: something keeps this host's candidate from leading. */
+    CANDIDATE("");
 
     private final String remedy;
 

@@ -84,7 +84,10 @@ final class PoolFeatures {
               PoolRing elections = PoolRing.start(new Candidates(), node, ring);
               node.world()
                   .loop()
-                  .execute(() -> applications.showLeaders(new ElectedLeaders(elections)));
+                  .execute(
+                      () ->
+                          applications.showLeaders(
+                              new ElectedLeaders(elections, node.self().name())));
               return new Both(elections, PoolRing.start(new PoolWorkers(), node, ring));
             });
     Optional<RingRuntime> preferred = node.config().jobRing().map(rings::get);

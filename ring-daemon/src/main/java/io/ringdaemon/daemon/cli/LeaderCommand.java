@@ -10,6 +10,8 @@ import io.ringdaemon.daemon.console.Table;
 import io.ringdaemon.text.PercentEncoding;
 import io.ringdaemon.text.Printable;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -67,10 +69,10 @@ final class LeaderCommand extends ClientCommand {
     if (self) {
       return answer.body().path("isLeader").asBoolean(false) ? ExitCode.OK : ExitCode.NO;
     }
-    return watch ? watch(daemon, answer) : once(answer.body());
+    return watch ? watch(daemon, answer) : once(daemon, answer.body());
   }
 
-  private int once(JsonNode leader) {
+  private int once(DaemonClient daemon, JsonNode leader) {
     boolean led = !Table.field(leader, "leaderId").isEmpty();
     if (json()) {
       printJson(leader);
@@ -85,9 +87,32 @@ final class LeaderCommand extends ClientCommand {
                           Ages.NOW.of(Table.field(leader, "changedAt")),
                           Table.field(leader, "epoch"))));
     } else {
-      err().println(Printable.text("ring-daemon: The ring \"" + ring + "\" has no leader."));
+      whyNobodyLeads(daemon).forEach(line -> err().println(Printable.text(line)));
     }
     return led ? ExitCode.OK : ExitCode.NO;
+  }
+
+  /** An election gives a reason for each of its candidates. */
+  private List<String> whyNobodyLeads(DaemonClient daemon) {
+    Answer election = daemon.get("/api/v1/elections/" + PercentEncoding.encode(ring));
+    if (election.status() != 200) {
+      return List.of("ring-daemon: The ring \"%s\" has no leader.".formatted(ring));
+    }
+    List<String> lines = new ArrayList<>();
+    lines.add("ring-daemon: The election \"%s\" has no leader.".formatted(ring));
+    for (JsonNode candidate : election.body().path("candidates")) {
+      String obstacle = Table.field(candidate, "obstacle"); // an older daemon only has the status
+      lines.add(
+          "  %s on %s: %s"
+              .formatted(
+                  Table.field(candidate, "id"),
+                  Table.field(candidate, "host"),
+                  obstacle.isEmpty() ? Table.field(candidate, "status") : obstacle));
+    }
+    if (lines.size() == 1) {
+      lines.add("  It has no candidate.");
+    }
+    return lines;
   }
 
   private int watch(DaemonClient daemon, Answer first) {

@@ -1,17 +1,25 @@
 package io.ringdaemon.feature.elections;
 
+import io.ringdaemon.feature.workers.PoolRing;
 import io.ringdaemon.feature.workers.PoolView;
 import io.ringdaemon.feature.workers.RingProblems;
+import io.ringdaemon.pool.Grant;
 import io.ringdaemon.pool.Holder;
 import io.ringdaemon.pool.Pool;
 import io.ringdaemon.pool.PoolKind;
+import io.ringdaemon.pool.internal.WorkerState;
+import io.ringdaemon.pool.internal.elections.CandidateObstacle;
 import io.ringdaemon.proto.PoolWorker;
 import io.ringdaemon.web.Finding;
 import java.util.List;
 import java.util.Optional;
 
-/** An election as people see it: its leader, its status, and what is wrong with it. */
-record ApplicationElection(PoolView view) {
+/**
+ * An election as people see it: its leader, its status, and what is wrong with it.
+ *
+ * @param undecided why the daemons can't change it now; empty if they can
+ */
+record ApplicationElection(PoolView view, Optional<String> undecided) {
   enum Status {
     HEALTHY("healthy", Finding.Level.WELL),
     /** No candidate wants to lead. That is normal while an application is stopped. */
@@ -42,6 +50,14 @@ record ApplicationElection(PoolView view) {
     Finding.Level level() {
       return level;
     }
+  }
+
+  static ApplicationElection of(PoolRing ring, PoolView view) {
+    return new ApplicationElection(
+        view,
+        ring.hasLeader()
+            ? ring.member().obstacle()
+            : Optional.of("this daemon sees no leader of the ring " + ring.name()));
   }
 
   String name() {
@@ -93,12 +109,21 @@ record ApplicationElection(PoolView view) {
     if (leader().filter(it -> it.worker().equals(candidate)).isPresent()) {
       return "leader";
     }
-    if (Pool.canTakeItems(candidate)) {
-      return candidate.getPaused() == 0 ? "waiting" : "paused";
-    }
-    return Pool.isResponsive(candidate) && !candidate.getDrained()
-        ? "unready"
-        : PoolView.status(candidate);
+    return switch (WorkerState.of(candidate)) {
+      case ACTIVE -> "waiting";
+      case PAUSED -> "paused";
+      case UNWILLING -> "unready";
+      case EVICTED, SILENT, JOINING, DRAINED -> PoolView.status(candidate);
+    };
+  }
+
+  /** Why a candidate doesn't lead; empty if it does. */
+  Optional<CandidateObstacle> obstacle(PoolWorker candidate) {
+    boolean recalled = view.pool().grants().values().stream().anyMatch(Grant::recalled);
+    Optional<CandidateObstacle.Term> term =
+        lead().worker().map(it -> new CandidateObstacle.Term(it, recalled, view.stuckCount() > 0));
+    return CandidateObstacle.of(
+        new CandidateObstacle.Election(name(), candidates(), term, undecided), candidate);
   }
 
   Optional<Finding> problem() {

@@ -7,6 +7,8 @@ import io.ringdaemon.feature.workers.PoolRing;
 import io.ringdaemon.feature.workers.PoolView;
 import io.ringdaemon.feature.workers.RingProblems;
 import io.ringdaemon.feature.workers.WorkerApi;
+import io.ringdaemon.pool.Pool;
+import io.ringdaemon.pool.internal.elections.CandidateObstacle;
 import io.ringdaemon.proto.PoolRenewal;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
@@ -61,8 +63,7 @@ public final class ApplicationElections implements Feature {
 
   private List<ApplicationElection> elections() {
     return source.shown().stream()
-        .flatMap(it -> it.pools().stream())
-        .map(ApplicationElection::new)
+        .flatMap(ring -> ring.pools().stream().map(view -> ApplicationElection.of(ring, view)))
         .toList();
   }
 
@@ -105,9 +106,9 @@ public final class ApplicationElections implements Feature {
 
   private Response one(Request request, DaemonState state) {
     var unused = ringOfApplications(request, state);
+    PoolRing ring = source.get();
     return ElectionReports.one(
-        new ApplicationElection(source.get().named(candidates.about(request).getPool())),
-        strength());
+        ApplicationElection.of(ring, ring.named(candidates.about(request).getPool())), strength());
   }
 
   /** The ring with the election's name. Throws a problem if that is a ring of daemons. */
@@ -129,7 +130,22 @@ public final class ApplicationElections implements Feature {
         .flatMap(it -> it.instance(renewal.getWorker().getInstance()))
         .map(Instance::address)
         .ifPresent(renewal.getWorkerBuilder()::setAddress);
-    return candidates.renew(request, renewal.build());
+    String name = request.pathParam("election");
+    String id = renewal.getWorker().getId();
+    return candidates.renew(
+        request, renewal.build(), result -> result.getHoldCount() > 0 ? "" : problem(name, id));
+  }
+
+  /** What a candidate's library reports; empty while it only waits for its turn. */
+  private String problem(String name, String id) {
+    PoolRing ring = ring();
+    Pool stored = ring.member().table().pool(name);
+    return stored
+        .worker(id)
+        .flatMap(it -> ApplicationElection.of(ring, new PoolView(stored)).obstacle(it))
+        .filter(CandidateObstacle::isProblem)
+        .map(CandidateObstacle::text)
+        .orElse("");
   }
 
   @Override

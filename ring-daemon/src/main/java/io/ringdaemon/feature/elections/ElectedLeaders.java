@@ -2,6 +2,7 @@ package io.ringdaemon.feature.elections;
 
 import io.ringdaemon.daemon.runtime.ApplicationRings;
 import io.ringdaemon.election.Leadership;
+import io.ringdaemon.election.Obstacle;
 import io.ringdaemon.election.Policy;
 import io.ringdaemon.feature.workers.PoolRing;
 import io.ringdaemon.feature.workers.PoolView;
@@ -18,7 +19,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /** Presents each election as the leadership of the ring with its name. */
-public record ElectedLeaders(PoolRing ring) implements ApplicationRings.Leaders {
+public record ElectedLeaders(PoolRing ring, String self) implements ApplicationRings.Leaders {
   @Override
   public void listen(Consumer<List<String>> listener) {
     ring.member().listen(listener);
@@ -50,7 +51,16 @@ public record ElectedLeaders(PoolRing ring) implements ApplicationRings.Leaders 
             Optional.empty(),
             local.map(it -> Pool.instanceOrId(it.worker())).orElse(""),
             time -> true,
-            Optional.empty()));
+            leader.isPresent() ? Optional.empty() : obstacle(election)));
+  }
+
+  /** Why the candidates of this host don't lead; the first one stands for all. */
+  private Optional<Obstacle> obstacle(Pool election) {
+    PoolView view = new PoolView(election);
+    return view.workersOn(self)
+        .findFirst()
+        .flatMap(ApplicationElection.of(ring, view)::obstacle)
+        .map(it -> new Obstacle(Obstacle.Kind.CANDIDATE, it.text()));
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.ringdaemon.feature.elections;
 
 import io.ringdaemon.pool.Holder;
 import io.ringdaemon.pool.Pool;
+import io.ringdaemon.pool.internal.elections.CandidateObstacle;
 import io.ringdaemon.proto.PoolWorker;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
@@ -28,11 +29,20 @@ final class ElectionReports {
       String id, String host, @Nullable String address, @Nullable String instance, long epoch) {}
 
   private record CandidateJson(
-      String id, String status, String host, @Nullable String address, @Nullable String instance) {}
+      String id,
+      String status,
+      String host,
+      @Nullable String address,
+      @Nullable String instance,
+      @Nullable String obstacle) {}
 
   private record Candidate(ApplicationElection election, PoolWorker worker) {
     String status() {
       return election.status(worker);
+    }
+
+    String obstacle() {
+      return election.obstacle(worker).map(it -> it.text()).orElse("");
     }
 
     Finding.Level level() {
@@ -68,7 +78,8 @@ final class ElectionReports {
                         election.status(it),
                         it.getNode(),
                         Json.orNull(it.getAddress()),
-                        Json.orNull(it.getInstance())))
+                        Json.orNull(it.getInstance()),
+                        election.obstacle(it).map(CandidateObstacle::text).orElse(null)))
             .toList());
   }
 
@@ -113,7 +124,7 @@ final class ElectionReports {
         new Table<>("Candidates", "There is none.", candidates)
             .text("Candidate", it -> it.worker.getId(), it -> it.worker.getAddress())
             .text("Election", it -> it.election.name())
-            .status("Status", Candidate::level, Candidate::status, any -> "")
+            .status("Status", Candidate::level, Candidate::status, Candidate::obstacle)
             .text("Host", it -> it.worker.getNode())
             .text("Instance", it -> it.worker.getInstance());
     return new FeaturePage(

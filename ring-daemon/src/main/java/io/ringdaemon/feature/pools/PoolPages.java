@@ -4,7 +4,7 @@ import io.ringdaemon.feature.workers.PoolRing;
 import io.ringdaemon.feature.workers.PoolView;
 import io.ringdaemon.feature.workers.PoolView.ItemView;
 import io.ringdaemon.feature.workers.PoolView.Status;
-import io.ringdaemon.pool.Pool;
+import io.ringdaemon.pool.internal.WorkerState;
 import io.ringdaemon.proto.PoolWorker;
 import io.ringdaemon.text.PercentEncoding;
 import io.ringdaemon.web.Feature;
@@ -108,12 +108,11 @@ final class PoolPages {
   }
 
   private static Finding.Level level(PoolWorker worker) {
-    if (worker.getEvicted() || worker.getMark() != 0 || worker.getPaused() != 0) {
-      return Finding.Level.WARNING;
-    }
-    return worker.getReady() && Pool.capacity(worker) > 0
-        ? Finding.Level.WELL
-        : Finding.Level.NOTICE;
+    return switch (WorkerState.of(worker)) {
+      case EVICTED, SILENT, PAUSED -> Finding.Level.WARNING;
+      case JOINING, DRAINED, UNWILLING -> Finding.Level.NOTICE;
+      case ACTIVE -> Finding.Level.WELL;
+    };
   }
 
   private static Table<ItemView> items(PoolView pool) {

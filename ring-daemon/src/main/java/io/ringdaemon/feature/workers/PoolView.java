@@ -2,6 +2,7 @@ package io.ringdaemon.feature.workers;
 
 import io.ringdaemon.pool.Grant;
 import io.ringdaemon.pool.Pool;
+import io.ringdaemon.pool.internal.WorkerState;
 import io.ringdaemon.proto.PoolFailure;
 import io.ringdaemon.proto.PoolWorker;
 import io.ringdaemon.text.Passwords;
@@ -74,7 +75,7 @@ public final class PoolView {
   private final Map<String, ItemView> items = new LinkedHashMap<>();
   private final Map<Status, List<String>> byStatus = new EnumMap<>(Status.class);
 
-  PoolView(Pool pool) {
+  public PoolView(Pool pool) {
     this.pool = pool;
     // The items of a silent or evicted worker move when its lease ends, so they aren't stuck.
     for (PoolWorker worker : pool.workers()) {
@@ -175,19 +176,15 @@ public final class PoolView {
   }
 
   public static String status(PoolWorker worker) {
-    if (worker.getEvicted()) {
-      return "evicted";
-    }
-    if (worker.getMark() != 0) {
-      return "silent";
-    }
-    if (!worker.getReady()) {
-      return "joining";
-    }
-    if (Pool.capacity(worker) == 0) {
-      return worker.getDrained() ? "drained" : "leaving";
-    }
-    return worker.getPaused() == 0 ? "active" : "failed";
+    return switch (WorkerState.of(worker)) {
+      case EVICTED -> "evicted";
+      case SILENT -> "silent";
+      case JOINING -> "joining";
+      case DRAINED -> "drained";
+      case UNWILLING -> "leaving";
+      case PAUSED -> "failed";
+      case ACTIVE -> "active";
+    };
   }
 
   public Stream<PoolWorker> workersOn(String node) {

@@ -38,7 +38,8 @@ public final class WorkerApi {
       Map<String, Long> release,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) String digest,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> data,
-      @JsonInclude(JsonInclude.Include.NON_EMPTY) String proofSocket) {}
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) String proofSocket,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) String obstacle) {}
 
   private record UnchangedJson(
       long version,
@@ -79,6 +80,12 @@ public final class WorkerApi {
   }
 
   public CompletionStage<Response> renew(Request request, PoolRenewal renewal) {
+    return renew(request, renewal, result -> "");
+  }
+
+  /** {@code obstacle} gives the answer's field of that name; it may be empty. */
+  public CompletionStage<Response> renew(
+      Request request, PoolRenewal renewal, Function<PoolResult, String> obstacle) {
     Duration wait = request.query().first("wait").map(Numbers::wait).orElse(Duration.ZERO);
     // The digest is in the query, because older daemons refuse a body with a field that they don't
     // know.
@@ -94,7 +101,7 @@ public final class WorkerApi {
         ring.get().crashes().onRenewal(request.query(), crashReport(request, renewal)).orElse("");
     return ask(
         (member, answer) -> member.renew(asked, wait, answer),
-        result -> lease(done(result), socket));
+        result -> lease(done(result), socket, obstacle.apply(result)));
   }
 
   /**
@@ -112,7 +119,7 @@ public final class WorkerApi {
         () -> decide(leave).thenApply(result -> result.getDecision() != PoolResult.Decision.WAIT));
   }
 
-  private static Response lease(PoolResult result, String socket) {
+  private static Response lease(PoolResult result, String socket, String obstacle) {
     String digest =
         result.getDigest() == 0
             ? ""
@@ -128,7 +135,8 @@ public final class WorkerApi {
                 result.getReleaseMap(),
                 digest,
                 result.getDataMap(),
-                socket));
+                socket,
+                obstacle));
   }
 
   public CompletionStage<Response> leave(Request request) {

@@ -162,6 +162,27 @@ class ClientCommandsTest {
   }
 
   @Test
+  void anElectionWithoutALeaderGivesTheReasonOfEachCandidate() {
+    daemon.answer("GET /api/v1/rings/billing/leader", 200, "{'ring':'billing','leaderId':null}");
+    daemon.answer(
+        "GET /api/v1/elections/billing",
+        200,
+        "{'candidates':[{'id':'a','host':'h','status':'drained','obstacle':'its host is drained'},"
+            + "{'id':'older','host':'h','status':'unready'}]}");
+
+    assertThat(ask("leader", "billing"))
+        .isEqualTo(
+            new Outcome(
+                1,
+                "",
+                """
+                ring-daemon: The election "billing" has no leader.
+                  a on h: its host is drained
+                  older on h: unready
+                """));
+  }
+
+  @Test
   void nobodyLeadsIsNo() {
     daemon.answer("GET /api/v1/rings/default/leader", 200, "{'ring':'default','leaderId':null}");
 

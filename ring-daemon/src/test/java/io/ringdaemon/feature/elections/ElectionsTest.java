@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -83,16 +84,22 @@ public class ElectionsTest {
               it -> it.id().equals("<b>") && it.address().endsWith(":9000") && it.epoch() == epoch);
       assertThat(site.page("/elections").body())
           .contains("&lt;b&gt;", "epoch " + epoch, "Unready")
+          .contains("ask for the lead")
           .doesNotContain("<bdi><b></bdi>");
+      assertThat(second.problem()).as("while another leads").isEmpty();
 
       first.leave();
       first.await();
       assertThat(first.held()).isFalse();
       SOON.until(() -> site.get("/api/v1/elections/billing").body().contains("\"idle\""));
       assertThat(health()).doesNotContain("billing");
+      String why = "it doesn't ask for the lead, because it isn't ready or is stopping";
+      assertThat(site.get("/api/v1/elections/billing").body()).contains(why);
+      SOON.until(second::problem, Optional.of("second doesn't lead: " + why + ".")::equals);
       eligible.set(true);
       SOON.until(second::held);
       assertThat(second.epoch()).isGreaterThan(epoch);
+      assertThat(second.problem()).isEmpty();
       eligible.set(false);
       SOON.until(() -> !second.held());
 
