@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.Stalls;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import io.ringdaemon.daemon.harness.StoreProcess;
@@ -274,21 +275,21 @@ final class InteropChecks implements AutoCloseable {
     return shard == null ? "" : shard.path("registered_timestamp").asString("");
   }
 
-  /** dskit and the daemon read the ring at different moments, so they get several attempts. */
-  private String alike(String key, RingOptions options, DaemonProcess daemon) throws Exception {
-    for (int attempt = 1; ; attempt++) {
-      ReferenceAnswers answers = ReferenceAnswers.of(store, key, options, folder);
-      int here = answers.compareWithOurCode();
-      try {
-        int there = answers.compareWithDaemon(daemon, options.name());
-        return "%d answers of our code, %d of the daemon".formatted(here, there);
-      } catch (AssertionError differ) {
-        System.out.printf("# %s%n# dskit read %s%n", differ.getMessage(), answers.value());
-        if (attempt == 5) {
-          throw differ;
-        }
-      }
-    }
+  /** After a stall, dskit and the daemon may have read different versions of the ring. */
+  private String alike(String key, RingOptions options, DaemonProcess daemon) {
+    return Stalls.callAgainIfStalled(
+        () -> {
+          ReferenceAnswers answers = ReferenceAnswers.of(store, key, options, folder);
+          try {
+            return "%d answers of our code, %d of the daemon"
+                .formatted(
+                    answers.compareWithOurCode(),
+                    answers.compareWithDaemon(daemon, options.name()));
+          } catch (AssertionError differ) {
+            System.out.printf("# dskit read %s%n", answers.value());
+            throw differ;
+          }
+        });
   }
 
   private String alikeInACrowd() throws Exception {

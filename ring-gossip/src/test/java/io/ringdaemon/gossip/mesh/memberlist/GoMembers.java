@@ -1,5 +1,6 @@
 package io.ringdaemon.gossip.mesh.memberlist;
 
+import io.ringdaemon.Stalls;
 import io.ringdaemon.gossip.mesh.Mesh;
 import io.ringdaemon.gossip.mesh.PeerState;
 import io.ringdaemon.gossip.mesh.RealNode;
@@ -151,26 +152,30 @@ final class GoMembers {
         RealNode b = node("b", a.port());
         GoMember go2 = new GoMember(program, packets, "go2", b.port())) {
       Set<String> all = Set.of("a", "b", "go1", "go2");
-      say(
-          "all see all",
-          () ->
-              go1.members().equals(all)
-                  && go2.members().equals(all)
-                  && a.in(PeerState.ALIVE).equals(Set.of("b", "go1", "go2"))
-                  && b.in(PeerState.ALIVE).equals(Set.of("a", "go1", "go2")),
-          AFTER_PUSH_PULL);
-      long[] calm = {System.nanoTime(), 0}; // since when, and how many changes had been seen then
-      say(
-          "nobody is suspected for 30 s", // on a busy machine somebody can stand still before
+      Stalls.repeatIfStalled(
           () -> {
-            long changes = (long) a.seen.changes.size() + b.seen.changes.size();
-            if (changes != calm[1] || !go1.members().equals(all) || !go2.members().equals(all)) {
-              calm[0] = System.nanoTime();
-              calm[1] = changes;
-            }
-            return System.nanoTime() - calm[0] > Duration.ofSeconds(30).toNanos();
-          },
-          Duration.ofMinutes(5));
+            say(
+                "all see all",
+                () ->
+                    go1.members().equals(all)
+                        && go2.members().equals(all)
+                        && a.in(PeerState.ALIVE).equals(Set.of("b", "go1", "go2"))
+                        && b.in(PeerState.ALIVE).equals(Set.of("a", "go1", "go2")),
+                AFTER_PUSH_PULL);
+            int changes = a.seen.changes.size() + b.seen.changes.size();
+            long since = System.nanoTime();
+            say(
+                "nobody is suspected for 30 s",
+                () -> {
+                  if (a.seen.changes.size() + b.seen.changes.size() != changes
+                      || !go1.members().equals(all)
+                      || !go2.members().equals(all)) {
+                    throw new AssertionError("somebody was suspected");
+                  }
+                  return System.nanoTime() - since > Duration.ofSeconds(30).toNanos();
+                },
+                Duration.ofMinutes(1));
+          });
       b.mesh.leave();
       say("our goodbye is understood", () -> go2.members().equals(Set.of("a", "go1", "go2")), SOON);
       go2.leave();
