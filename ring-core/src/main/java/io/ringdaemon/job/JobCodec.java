@@ -116,6 +116,8 @@ public final class JobCodec implements Codec<JobTable> {
           job.getOverdue(),
           job.getWaited(),
           job.getShift(),
+          job.getRun().getDue(),
+          job.getRun().getNext(),
           job.getRun().getStopTime(),
           job.getRun().getLease(),
           job.getRun().getKillDelay());

@@ -84,6 +84,11 @@ public record JobEntry(Job job) implements EntryMap.Entry<JobEntry> {
   public int memory() {
     return size()
         + OBJECT_BYTES
-            * (1 + job.getRunsCount() + job.getSkipsCount() + 2 * job.getUndeliveredCount());
+            * (1
+                + (job.hasRefusal() ? 1 : 0)
+                + (job.hasOverlap() ? 1 : 0)
+                + job.getRunsCount()
+                + job.getSkipsCount()
+                + 2 * job.getUndeliveredCount());
   }
 }

@@ -25,6 +25,7 @@ import io.ringdaemon.table.VersionNumbers;
 import io.ringdaemon.time.LeaseTimes;
 import io.ringdaemon.time.World;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -167,9 +168,10 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
                 asked.toBuilder().setWaited(asked.getWaited() + millis() - arrived).build()));
   }
 
-  private JobResult decide(JobTable table, JobRequest request) {
-    Job job = table.job(request.getName());
-    boolean mayAddRun = request.getVerb() == Verb.BEGIN || request.getVerb() == Verb.FAIL;
+  private JobResult decide(JobTable table, JobRequest asked) {
+    Job job = table.job(asked.getName());
+    boolean mayAddRun = asked.getVerb() == Verb.BEGIN || asked.getVerb() == Verb.FAIL;
+    JobRequest request = mayAddRun ? signed(asked) : asked;
     Job local = mayAddRun ? clocks.local(job) : job;
     boolean silent = JobRules.isRunning(job) && silence(job) > SILENT;
     JobResult result = JobRules.apply(local, request, world.now().toEpochMilli(), silent);
@@ -189,6 +191,12 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
       }
     }
     return next.build();
+  }
+
+  private JobRequest signed(JobRequest request) {
+    JobRequest.Builder signed = request.toBuilder();
+    clocks.sign(signed.getRunBuilder(), self.name());
+    return signed.build();
   }
 
   private static long latestEpoch(Job job) {
@@ -214,7 +222,6 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
           job,
           "There are 10,000 jobs already. Remove those that no host asks for any more with \"ring-daemon jobs NAME --remove\".");
     }
-    clocks.sign(begun.getJobBuilder().getRunsBuilder(0), self.name());
     if (request.getVerb() == Verb.FAIL) {
       return begun.build();
     }
@@ -305,7 +312,7 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
         .setJob(
             result.getJob().toBuilder()
                 .clearRuns()
-                .addAllRuns(result.getJob().getRunsList().stream().limit(runs).toList())
+                .addAllRuns(keptRuns(result.getJob(), runs))
                 .clearSkips()
                 .addAllSkips(result.getJob().getSkipsList().stream().limit(runs / 2).toList())
                 .setTerm(Math.max(term, before.getTerm()))
@@ -313,6 +320,15 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
                     versions.next(before.getName(), before.getIndex(), world.now().toEpochMilli()))
                 .setTimestamp(Math.max(before.getTimestamp(), world.now().getEpochSecond())))
         .build();
+  }
+
+  /** The latest runs. Extra runs don't push out the one that has the job's due time. */
+  private static List<JobRun> keptRuns(Job job, int limit) {
+    List<JobRun> kept = new ArrayList<>(job.getRunsList().stream().limit(limit).toList());
+    DueTimes.lastTurn(job)
+        .filter(run -> run.getDue() > 0 && !kept.contains(run))
+        .ifPresent(run -> kept.set(limit - 1, run));
+    return kept;
   }
 
   /** Starts the timer. A ring without jobs and voters has none, and sends no messages. */

@@ -1,5 +1,6 @@
 package io.ringdaemon.job;
 
+import io.ringdaemon.collect.BoundedMap;
 import io.ringdaemon.election.Leadership;
 import io.ringdaemon.job.JobCodec.LeaderRequest;
 import io.ringdaemon.kv.Key;
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * repeats them until they are decided. Renewals are answered at once by a {@link LocalRun}.
  *
  * <p><b>Threading:</b> confined to the loop, except for methods that say otherwise. <b>Bounds:</b>
- * one entry for each run on this host.
+ * one entry for each run on this host, and {@link #MAX_GIVEN_BACK} turns that were given back.
  */
 public final class JobMember {
   private static final Duration POLL = Duration.ofMillis(250);
@@ -48,6 +49,8 @@ public final class JobMember {
    */
   private static final long TIME_TO_RECORD = 3_000;
 
+  private static final int MAX_GIVEN_BACK = 256;
+
   private final World world;
   private final NodeLife self;
   private final RingMember member;
@@ -56,6 +59,10 @@ public final class JobMember {
   private final KvStore.Watch watch;
   private final LeaderContact contact;
   private final Map<String, LocalRun> runs = new ConcurrentHashMap<>(); // by job and holder
+
+  /** The requests that gave a turn back, by job and holder. One may overtake its grant. */
+  private final Map<String, JobRequest> givenBack = BoundedMap.fifo(MAX_GIVEN_BACK);
+
   private volatile JobTable table = JobTable.EMPTY;
   private volatile Set<String> unconfirmed = Set.of(); // by job and epoch
   private long heardEpoch; // of the latest leader
@@ -210,6 +217,9 @@ public final class JobMember {
     JobRequest request =
         asked.toBuilder().setRun(asked.getRun().toBuilder().setNode(self.name())).build();
     LocalRun run = request.getVerb() == Verb.END ? runs.remove(id(request)) : runs.get(id(request));
+    if (request.getRun().getUnstarted()) {
+      givenBack.put(id(request), request);
+    }
     if (run != null && request.getVerb() == Verb.RENEW) {
       answer.complete(renew(run));
     } else {
@@ -229,7 +239,13 @@ public final class JobMember {
         .orElseGet(() -> request.getVerb() == Verb.BEGIN ? begin(request, answer) : send(request))
         .whenComplete(
             (result, failure) -> {
-              if ((failure != null || result.getDecision() == Decision.WAIT)
+              JobRequest giveBack = givenBack.get(id(request));
+              if (giveBack != null && request.getVerb() == Verb.BEGIN) {
+                attempt(giveBack, millis(), TIME_TO_RECORD, new CompletableFuture<>());
+                answer.complete(
+                    JobRules.result(
+                        Decision.REFUSED, table.job(request.getName()), JobRules.GIVEN_BACK));
+              } else if ((failure != null || result.getDecision() == Decision.WAIT)
                   && millis() - began < wait) {
                 world.loop().after(POLL, () -> attempt(first, began, wait, answer));
               } else if (failure != null) {
@@ -272,7 +288,10 @@ public final class JobMember {
     if (member.drained()) {
       return Optional.of(
           JobRules.result(
-              request.getEvery() == 0 ? Decision.WAIT : Decision.REFUSED, job, LocalRun.DRAINED));
+                  request.getEvery() == 0 ? Decision.WAIT : Decision.REFUSED, job, LocalRun.DRAINED)
+              .toBuilder()
+              .setDrained(true)
+              .build());
     }
     return Optional.of(JobRules.apply(job, request, world.now().toEpochMilli(), false))
         .filter(it -> it.getDecision() == Decision.WAIT);

@@ -11,6 +11,7 @@ import io.ringdaemon.proto.JobRun.State;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * What a request does to a job. Pure; times are Unix milliseconds. Every request can be repeated.
@@ -26,6 +27,11 @@ public final class JobRules {
 
   /** Events beyond these are dropped, the oldest first, so that the latest status arrives. */
   static final int MAX_UNDELIVERED = 6;
+
+  static final String GIVEN_BACK = "This holder has given its turn back.";
+
+  private static final String WRONG_CLOCK =
+      "The due time is far from the cluster's time, so the turn is measured from the start of the last run. Check the clocks of this host and of the leader.";
 
   private JobRules() {}
 
@@ -60,7 +66,14 @@ public final class JobRules {
         && now - job.getResumed() > limit
         && (job.getEvery() == 0
             ? !isRunning(job) && now - last.getEnded() > limit
-            : now - last.getBegan() > limit);
+            : now - last.getBegan() > limit && !awaitsDueTime(job, now));
+  }
+
+  private static boolean awaitsDueTime(Job job, long now) {
+    long clusterTime = now - job.getRuns(0).getClockAhead();
+    return job.getOverdue() == 0
+        && DueTimes.next(job).stream()
+            .anyMatch(next -> clusterTime - next <= Turns.grace(job.getEvery()));
   }
 
   /** How many runs in a row have failed. */
@@ -78,16 +91,10 @@ public final class JobRules {
       return result(Decision.NOT_FOUND, job, "There is no such job.");
     }
     return switch (request.getVerb()) {
-      case BEGIN ->
-          answerWithoutNewRun(job, request, now, silent)
-              .map(
-                  it ->
-                      it.getDecision() == Decision.REFUSED && !request.getNow()
-                          ? Turns.refused(it, request, now, silent)
-                          : it)
-              .orElseGet(() -> begin(job, request, now));
-      case RENEW -> renew(job, request.getRun(), request.getGraceful());
-      case END -> end(job, request.getRun(), now);
+      case BEGIN -> answerBegin(job, request, now, silent);
+      case RENEW ->
+          Overlaps.checked(job, request, renew(job, request.getRun(), request.getGraceful()), now);
+      case END -> Overlaps.checked(job, request, end(job, request.getRun(), now), now);
       case PAUSE -> granted(job.toBuilder().setPaused(true));
       case RESUME ->
           granted(
@@ -107,6 +114,20 @@ public final class JobRules {
     };
   }
 
+  private static JobResult answerBegin(Job job, JobRequest request, long now, boolean silent) {
+    JobResult result =
+        answerWithoutNewRun(job, request, now, silent)
+            .map(
+                it ->
+                    it.getDecision() == Decision.REFUSED && !request.getNow()
+                        ? Skips.refused(it, request, now, silent)
+                        : it)
+            .orElseGet(() -> begin(job, request, now));
+    return DueTimes.hasWrongClock(job, request, now)
+        ? result.toBuilder().setWarning(WRONG_CLOCK).build()
+        : result;
+  }
+
   /** The answer to a request to begin; empty if a new run may begin. */
   private static Optional<JobResult> answerWithoutNewRun(
       Job job, JobRequest request, long now, boolean silent) {
@@ -118,6 +139,9 @@ public final class JobRules {
     boolean own = isOf(last, request.getRun()); // it repeats a request whose answer was lost
     if (own && (isRunning(job) || last.getState() == State.BEGUN)) {
       return Optional.of(marked(job, false));
+    }
+    if (own && last.getUnstarted()) {
+      return Optional.of(result(Decision.REFUSED, job, GIVEN_BACK));
     }
     if (job.getPaused() && !request.getNow()) {
       return Optional.of(
@@ -145,7 +169,8 @@ public final class JobRules {
 
   private static JobResult begin(Job job, JobRequest request, long now) {
     boolean newTurn = !request.getNow() && !Turns.hadTurn(job, request, now);
-    Job.Builder next = (newTurn ? Turns.withGap(job, request, now) : job).toBuilder();
+    Job.Builder next =
+        (newTurn ? Skips.withGap(job, request, now) : job).toBuilder().clearRefusal();
     if (!request.getNow() || job.getRemoved()) {
       next.setEvery(request.getEvery()).setOverdue(request.getOverdue());
     }
@@ -156,9 +181,23 @@ public final class JobRules {
         request.getRun().toBuilder()
             .setEpoch(nextEpoch(job, now))
             .setBegan(now)
+            .setExtra(!newTurn)
+            .setWrongClock(DueTimes.hasWrongClock(job, request, now))
             .setTrial(
                 newTurn ? request.getByHand() : !job.getRemoved() && job.getRuns(0).getTrial());
-    return granted(next.setRemoved(false).addRuns(0, run));
+    return granted(next.setRemoved(false).addRuns(0, run)).toBuilder()
+        .setWarning(warningOfLostRun(job, request.getRun()))
+        .build();
+  }
+
+  private static String warningOfLostRun(Job job, JobRun asking) {
+    if (job.getRemoved() || job.getEvery() == 0) {
+      return "";
+    }
+    JobRun last = job.getRuns(0);
+    return last.getState() == State.LOST && !last.getCrashed() && !isOf(last, asking)
+        ? "The last run is lost, and may still go on beside this one on " + last.getNode() + "."
+        : "";
   }
 
   /**
@@ -170,6 +209,7 @@ public final class JobRules {
     JobRun.Builder run =
         request.getRun().toBuilder()
             .setState(State.FAILED)
+            .setExtra(true)
             .setEpoch(nextEpoch(job, now))
             .setBegan(now)
             .setEnded(now);
@@ -259,24 +299,35 @@ public final class JobRules {
 
   /** Records how a run has ended. Its holder knows better than a leader that took it for lost. */
   static JobResult end(Job job, JobRun told, long now) {
-    for (int i = 0; i < job.getRunsCount(); i++) {
-      JobRun run = job.getRuns(i);
-      if (isOf(run, told)) {
-        Job.Builder next = job.toBuilder();
-        if (run.getEnded() == 0 || run.getState() == State.LOST) {
-          next.setRuns(
-              i, run.toBuilder().clearReason().mergeFrom(told).clearSilent().setEnded(now));
-          if (i == 0) {
-            next.setFailures(
-                told.getState() == State.SUCCEEDED
-                    ? 0
-                    : failures(job, now) + (isFailure(job, told.getState(), now) ? 1 : 0));
-          }
-        }
-        return granted(next);
+    int index = indexOf(job, told);
+    if (index < 0) {
+      return result(Decision.NOT_FOUND, job, "The job has no such run on this host.");
+    }
+    JobRun run = job.getRuns(index);
+    Job.Builder next = job.toBuilder();
+    if (run.getEnded() == 0 || run.getState() == State.LOST) {
+      next.setRuns(
+          index, run.toBuilder().clearReason().mergeFrom(told).clearSilent().setEnded(now));
+      if (index == 0) {
+        next.setFailures(
+            told.getState() == State.SUCCEEDED
+                ? 0
+                : failures(job, now) + (isFailure(job, told.getState(), now) ? 1 : 0));
+      }
+      if (told.getUnstarted() && DueTimes.lastTurn(job).equals(Optional.of(run))) {
+        // As if the turn before had been on time. Older leaders then see that the job is due, too.
+        next.setTurn(Math.max(0, job.getTurn() - job.getEvery())).clearRefusal();
       }
     }
-    return result(Decision.NOT_FOUND, job, "The job has no such run on this host.");
+    return granted(next);
+  }
+
+  /** The place in the history of the run that a request is about, or -1. */
+  static int indexOf(Job job, JobRun asking) {
+    return IntStream.range(0, job.getRunsCount())
+        .filter(i -> isOf(job.getRuns(i), asking))
+        .findFirst()
+        .orElse(-1);
   }
 
   /**

@@ -3,6 +3,7 @@ package io.ringdaemon.feature.jobs;
 import io.ringdaemon.daemon.work.GuardWatch;
 import io.ringdaemon.job.DaylightSaving;
 import io.ringdaemon.job.JobRules;
+import io.ringdaemon.kv.Hashes;
 import io.ringdaemon.proto.Job;
 import io.ringdaemon.proto.JobRequest;
 import io.ringdaemon.proto.JobRequest.Verb;
@@ -20,6 +21,7 @@ import io.ringdaemon.web.http.Params;
 import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Response;
 import io.ringdaemon.web.page.FeaturePage;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -41,11 +43,18 @@ record JobApi(JobRings rings, JobErrors errors, GuardWatch guards) {
   private static final Duration BEGIN_WAIT = Duration.ofMinutes(1);
   private static final Duration CHANGE_WAIT = Duration.ofSeconds(3);
   private static final Pattern DAYS = Pattern.compile("(\\d{1,3})d");
-  private static final Pattern HOLDER = Pattern.compile("[!-~]{1,64}");
+  private static final Pattern UNIQUE_NAME = Pattern.compile("[!-~]{1,64}");
   private static final String YEAR = "8784h";
   private static final int MAX_REASON = 120;
+  private static final int MAX_APPLICATION = 64;
 
-  private record Granted(String job, long epoch, long leaseMillis, @Nullable String stop) {}
+  /** A number of ten digits is a time of this century in seconds, and one of 1970 otherwise. */
+  private static final int DIGITS_OF_SECONDS = 10;
+
+  private record Granted(
+      String job, long epoch, long leaseMillis, @Nullable String stop, @Nullable String warning) {}
+
+  private record Ended(String warning) {}
 
   private record RunJson(
       long epoch,
@@ -54,7 +63,12 @@ record JobApi(JobRings rings, JobErrors errors, GuardWatch guards) {
       String beganAt,
       @Nullable String endedAt,
       @Nullable Integer exitCode,
-      @Nullable String reason) {}
+      @Nullable String reason,
+      @Nullable String dueAt,
+      @Nullable String application,
+      boolean unstarted,
+      boolean unrenewed,
+      boolean overlapped) {}
 
   private record SkipJson(
       String cause,
@@ -63,7 +77,9 @@ record JobApi(JobRings rings, JobErrors errors, GuardWatch guards) {
       String firstAt,
       String lastAt,
       long count,
-      long afterEpoch) {}
+      long afterEpoch,
+      @Nullable String firstDueAt,
+      @Nullable String lastDueAt) {}
 
   private record StderrJson(String job, long epoch, String host, String stderr) {}
 
@@ -74,6 +90,7 @@ record JobApi(JobRings rings, JobErrors errors, GuardWatch guards) {
       int failures,
       String ring,
       String strength,
+      @Nullable String nextDueAt,
       List<RunJson> runs,
       List<SkipJson> skips) {}
 
@@ -122,8 +139,9 @@ record JobApi(JobRings rings, JobErrors errors, GuardWatch guards) {
         job.failures(),
         job.ring().name(),
         job.ring().strength(),
+        timeOrNull(job.nextDue().orElse(0)),
         job.job().getRunsList().stream().limit(runs).map(run -> json(job, run)).toList(),
-        job.job().getSkipsList().stream().limit(runs).map(JobApi::json).toList());
+        job.skips().stream().limit(runs).map(JobApi::json).toList());
   }
 
   private static SkipJson json(JobSkip skip) {
@@ -134,7 +152,9 @@ record JobApi(JobRings rings, JobErrors errors, GuardWatch guards) {
         Json.time(Instant.ofEpochMilli(skip.getFirst())),
         Json.time(Instant.ofEpochMilli(skip.getLast())),
         skip.getCount(),
-        skip.getAfter());
+        skip.getAfter(),
+        timeOrNull(skip.getFirstDue()),
+        timeOrNull(skip.getLastDue()));
   }
 
   private static RunJson json(JobView job, JobRun run) {
@@ -143,9 +163,18 @@ record JobApi(JobRings rings, JobErrors errors, GuardWatch guards) {
         run.getNode(),
         job.state(run),
         Json.time(Instant.ofEpochMilli(run.getBegan())),
-        run.getEnded() == 0 ? null : Json.time(Instant.ofEpochMilli(run.getEnded())),
+        timeOrNull(run.getEnded()),
         run.hasExitCode() ? run.getExitCode() : null,
-        Json.orNull(run.getReason()));
+        Json.orNull(run.getReason()),
+        timeOrNull(run.getDue()),
+        Json.orNull(run.getApplication()),
+        run.getUnstarted(),
+        run.getUnrenewed(),
+        run.getOverlapped());
+  }
+
+  private static @Nullable String timeOrNull(long millis) {
+    return millis == 0 ? null : Json.time(Instant.ofEpochMilli(millis));
   }
 
   CompletionStage<Response> begin(Request request) {
@@ -179,6 +208,8 @@ record JobApi(JobRings rings, JobErrors errors, GuardWatch guards) {
         .setLease(lease)
         .setKillDelay(lease > 0 ? stopTime : 0)
         .setStopTime(lease + stopTime);
+    readCaller(query, begin.getRunBuilder());
+    readDueTimes(query, begin);
     if (!query.has("holder")) {
       begin.getRunBuilder().setState(State.BEGUN).setHolder(UUID.randomUUID().toString());
     }
@@ -187,8 +218,59 @@ record JobApi(JobRings rings, JobErrors errors, GuardWatch guards) {
         query.has("wait") ? Duration.ofMillis(millis(query, "wait", "0s", "5m")) : BEGIN_WAIT);
   }
 
+  private static void readCaller(Params query, JobRun.Builder run) {
+    run.setApplication(Printable.text(query.text("application"), MAX_APPLICATION, '?'));
+    if (query.has("process")) {
+      run.setProcess(Hashes.fnv64(uniqueName(query, "process").getBytes(StandardCharsets.UTF_8)));
+    }
+  }
+
+  private static void readDueTimes(Params query, JobRequest.Builder begin) {
+    long due = unixMillis(query, "due");
+    long next = unixMillis(query, "next");
+    if (due > 0 && begin.getEvery() == 0) {
+      throw HttpProblem.invalidParameter(
+          "due",
+          "Only a cron job has a due time. Add \"every\", the shortest pause of its schedule.");
+    }
+    if (next > 0 && (due == 0 || next <= due)) {
+      throw HttpProblem.invalidParameter(
+          "next", "\"next\" is the due time after \"due\", so it needs \"due\" and must be later.");
+    }
+    if (due > 0 && !begin.getNow()) {
+      begin.getRunBuilder().setDue(due).setNext(next > 0 ? next : due + begin.getEvery());
+    }
+  }
+
+  /** 0 if it is missing. */
+  private static long unixMillis(Params query, String name) {
+    long time = number(query, name, "a time in Unix milliseconds, such as 1767225600000", 14);
+    if (Long.toString(time).length() == DIGITS_OF_SECONDS) {
+      throw HttpProblem.invalidParameter(
+          name, "\"%s\" looks like Unix seconds. Send milliseconds.".formatted(name));
+    }
+    return time;
+  }
+
+  private static long epoch(Params query) {
+    return number(query, "epoch", "the number that \"begin\" has answered", 18);
+  }
+
+  /** 0 if it is missing. */
+  private static long number(Params query, String name, String meaning, int maxDigits) {
+    String text = query.text(name);
+    if (query.has(name) && (!text.matches("[1-9]\\d*") || text.length() > maxDigits)) {
+      throw HttpProblem.invalidParameter(
+          name,
+          "\"%s\" must be %s, but is \"%s\"."
+              .formatted(name, meaning, Printable.text(text, 40, '?')));
+    }
+    return text.isEmpty() ? 0 : Long.parseLong(text);
+  }
+
   CompletionStage<Response> renew(Request request) {
     JobRequest.Builder renewal = of(request, Verb.RENEW);
+    renewal.getRunBuilder().setEpoch(epoch(request.query()));
     CompletionStage<Response> response = submit(renewal, Duration.ZERO);
     guards.watch(request.query(), "the job " + renewal.getName(), () -> endCrashed(renewal));
     return response;
@@ -208,10 +290,15 @@ record JobApi(JobRings rings, JobErrors errors, GuardWatch guards) {
   }
 
   CompletionStage<Response> end(Request request) {
-    JobRequest.Builder end = withResult(request, Verb.END);
+    JobRequest.Builder end =
+        withResult(request, Verb.END).setWaited(millis(request.query(), "waited", "0s", YEAR));
+    JobRun.Builder run = end.getRunBuilder().setEpoch(epoch(request.query()));
     guards.forget(request.query());
-    JobRun.Builder run = end.getRunBuilder();
-    if (flag(request.query(), "lost")) {
+    if (flag(request.query(), "unstarted")) {
+      run.setHolder(uniqueName(request.query(), "holder"))
+          .setState(State.STOPPED)
+          .setUnstarted(true);
+    } else if (flag(request.query(), "lost")) {
       run.setState(State.LOST);
     } else if (flag(request.query(), "stopped")) {
       run.setState(State.STOPPED);
@@ -292,18 +379,23 @@ record JobApi(JobRings rings, JobErrors errors, GuardWatch guards) {
   }
 
   private static JobRequest.Builder of(Request request, Verb verb) {
-    String holder = request.query().text("holder");
-    if ((verb == Verb.RENEW || verb == Verb.FAIL || request.query().has("holder"))
-        && !HOLDER.matcher(holder).matches()) {
-      throw HttpProblem.invalidParameter(
-          "holder",
-          "The \"holder\" must be a unique name of 1 to 64 ASCII characters, without spaces.");
-    }
+    boolean hasHolder = verb == Verb.RENEW || verb == Verb.FAIL || request.query().has("holder");
+    String holder = hasHolder ? uniqueName(request.query(), "holder") : "";
     return JobRequest.newBuilder()
         .setVerb(verb)
         .setName(request.pathParam("job"))
         .setGraceful(flag(request.query(), "graceful") && !request.query().has("every"))
         .setRun(JobRun.newBuilder().setHolder(holder));
+  }
+
+  private static String uniqueName(Params query, String name) {
+    if (!UNIQUE_NAME.matcher(query.text(name)).matches()) {
+      throw HttpProblem.invalidParameter(
+          name,
+          "The \"%s\" must be a unique name of 1 to 64 ASCII characters, without spaces."
+              .formatted(name));
+    }
+    return query.text(name);
   }
 
   private static boolean flag(Params query, String name) {
@@ -358,14 +450,15 @@ record JobApi(JobRings rings, JobErrors errors, GuardWatch guards) {
                     "No leader has decided: %s. See \"ring-daemon status\"; the leader needs a version that knows jobs."
                         .formatted(Failures.message(failure)));
               }
-              return response(request.getVerb(), decided);
+              return response(request.build(), decided);
             });
     var unused = response.whenComplete((sent, clientGone) -> result.cancel(false));
     rings.world().loop().execute(() -> rings.submit(request.build(), wait, result));
     return response;
   }
 
-  private static Response response(Verb verb, JobResult result) {
+  private static Response response(JobRequest request, JobResult result) {
+    Verb verb = request.getVerb();
     Job job = result.getJob();
     return switch (result.getDecision()) {
       case GRANTED ->
@@ -376,15 +469,29 @@ record JobApi(JobRings rings, JobErrors errors, GuardWatch guards) {
                       job.getName(),
                       job.getRuns(0).getEpoch(),
                       result.getLeaseLeft(),
-                      Json.orNull(result.getReason())))
-              : Response.empty(204);
+                      Json.orNull(result.getReason()),
+                      Json.orNull(result.getWarning())))
+              : done(request, result);
       case WAIT -> throw new HttpProblem(409, result.getReason()).ofType("job-waiting");
-      case REFUSED, UNRECOGNIZED ->
-          throw new HttpProblem(409, result.getReason())
-              .ofType("job-refused")
-              .with("skipped", result.getSkipped());
+      case REFUSED, UNRECOGNIZED -> throw refusal(result);
       case NOT_FOUND -> throw HttpProblem.notFound(result.getReason());
       case FULL -> throw new HttpProblem(422, result.getReason());
     };
+  }
+
+  /** Older programs send no epoch, and may take only 204 for a success. */
+  private static Response done(JobRequest request, JobResult result) {
+    return request.getRun().getEpoch() == 0 || result.getWarning().isEmpty()
+        ? Response.empty(204)
+        : Json.response(200, new Ended(result.getWarning()));
+  }
+
+  private static HttpProblem refusal(JobResult result) {
+    HttpProblem refusal =
+        new HttpProblem(409, result.getReason())
+            .ofType("job-refused")
+            .with("skipped", result.getSkipped())
+            .with("drained", result.getDrained());
+    return result.getWarning().isEmpty() ? refusal : refusal.with("warning", result.getWarning());
   }
 }

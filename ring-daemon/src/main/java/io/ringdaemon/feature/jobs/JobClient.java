@@ -85,7 +85,11 @@ final class JobClient {
     Moment began = now();
     while (true) {
       try {
-        post("end", how.query + guard.parameters() + result(exitCode, reason, errors), TIMEOUT);
+        String waited = "&waited=" + began.age().toMillis() + "ms";
+        post(
+            "end",
+            how.query + guard.parameters() + waited + result(exitCode, reason, errors),
+            TIMEOUT);
         return;
       } catch (CommandFailure failure) {
         if (!errors.isEmpty() && !failure.temporary()) { // the end matters more than its text

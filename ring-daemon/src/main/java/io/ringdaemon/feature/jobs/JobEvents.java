@@ -4,7 +4,6 @@ import io.ringdaemon.daemon.hooks.EventHooks;
 import io.ringdaemon.job.JobStatus;
 import io.ringdaemon.proto.JobEvent;
 import io.ringdaemon.proto.JobRun;
-import io.ringdaemon.proto.JobSkip;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
@@ -73,11 +72,7 @@ final class JobEvents {
         .setKind(kind.word())
         .setStatus(status.word())
         .setRun(run.hasExitCode() ? kept.setExitCode(run.getExitCode()) : kept)
-        .setReason(
-            job.conflict()
-                .filter(any -> status == JobStatus.CONFLICT)
-                .map(JobSkip::getReason)
-                .orElse(run.getReason()))
+        .setReason(status.reason(job.job(), job.now()).orElse(run.getReason()))
         .setTime(job.now())
         .build();
   }

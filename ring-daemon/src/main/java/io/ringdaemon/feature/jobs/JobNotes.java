@@ -12,15 +12,20 @@ import java.util.List;
 import java.util.Set;
 import tools.jackson.databind.JsonNode;
 
-/** Prints what the table of {@code jobs} has no room for: skipped turns, and why a run failed. */
+/**
+ * Prints what the table of {@code jobs} has no room for: due times, skipped turns, and why a run
+ * failed.
+ */
 record JobNotes(DaemonClient daemon, PrintWriter to) {
   private static final int MAX_JOBS = 10;
   private static final int LINES_IN_LIST = 5;
 
   void printOne(JsonNode job) {
-    if (!job.path("skips").isEmpty()) {
+    if (!job.path("skips").isEmpty()
+        || job.findValues("dueAt").stream().anyMatch(JsonNode::isString)) {
       to.println();
     }
+    printDueTimes(job);
     job.path("skips").forEach(skip -> printSkip(job, skip));
     printError(job, Integer.MAX_VALUE);
   }
@@ -28,9 +33,10 @@ record JobNotes(DaemonClient daemon, PrintWriter to) {
   /** Only what has happened since the last good run of each job. */
   void printAll(JsonNode jobs) {
     for (JsonNode job : jobs) {
+      printDueTimes(job);
       JsonNode skip = job.at("/skips/0");
       if (skip.path("afterEpoch").equals(job.at("/runs/0/epoch"))
-          || (skip.isObject() && has(job, JobStatus.CONFLICT))) {
+          || (skip.isObject() && (has(job, JobStatus.CONFLICT) || has(job, JobStatus.SKIPPED)))) {
         printSkip(job, skip);
       }
     }
@@ -45,13 +51,33 @@ record JobNotes(DaemonClient daemon, PrintWriter to) {
     return Table.field(job, "status").equals(status.word());
   }
 
+  /** Not in columns, because scripts count those. */
+  private void printDueTimes(JsonNode job) {
+    String name = Table.field(job, "job");
+    if (job.hasNonNull("nextDueAt")) {
+      String next = Table.field(job, "nextDueAt");
+      to.printf("%s is next due at %s.%n", name, next);
+    }
+    for (JsonNode run : job.path("runs")) {
+      if (run.hasNonNull("dueAt")) {
+        to.printf(
+            "%s was due at %s: %s on %s.%n",
+            name,
+            Table.field(run, "dueAt"),
+            Table.field(run, "state"),
+            Printable.text(Table.field(run, "host")));
+      }
+    }
+  }
+
   private void printSkip(JsonNode job, JsonNode skip) {
     long count = skip.path("count").asLong(1);
     to.printf(
-        "%s skipped %s %s ago: %s%n",
+        "%s skipped %s %s ago%s: %s%n",
         Table.field(job, "job"),
         count == 1 ? "a turn" : count + " turns, the last",
         Ages.NOW.of(Table.field(skip, "lastAt")),
+        skip.hasNonNull("lastDueAt") ? ", due at " + Table.field(skip, "lastDueAt") : "",
         Printable.text(Table.field(skip, "reason")));
   }
 

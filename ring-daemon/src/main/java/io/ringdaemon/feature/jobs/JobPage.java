@@ -18,6 +18,7 @@ import io.ringdaemon.web.page.Tile;
 import io.ringdaemon.web.page.Timeline;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -37,6 +38,7 @@ record JobPage(Feature.Summary summary, JobView job, boolean operator) {
   /** A run or skipped turns. {@code error}: the address of its standard error, or empty. */
   private record Event(
       String host,
+      long due,
       long from,
       long to,
       Level level,
@@ -80,7 +82,7 @@ record JobPage(Feature.Summary summary, JobView job, boolean operator) {
     List<Event> events =
         Stream.concat(
                 job.job().getRunsList().stream().map(this::event),
-                job.job().getSkipsList().stream().map(JobPage::event))
+                job.skips().stream().map(JobPage::event))
             .sorted(Comparator.comparingLong(Event::from).reversed())
             .toList();
     Table<Event> history =
@@ -89,6 +91,9 @@ record JobPage(Feature.Summary summary, JobView job, boolean operator) {
             .status("Result", Event::level, Event::result, Event::note)
             .text("Host", Event::host)
             .text("Duration", Event::duration);
+    if (events.stream().anyMatch(it -> it.due > 0)) {
+      history.text("Due", it -> utc(it.due));
+    }
     if (operator && runs(State.FAILED).count() > 1) {
       history.link("Error", it -> it.error.isEmpty() ? "" : "Show", it -> "", Event::error);
     }
@@ -116,7 +121,8 @@ record JobPage(Feature.Summary summary, JobView job, boolean operator) {
         switch (job.status()) {
           case PAUSED -> "No run begins until it is resumed.";
           case OVERDUE -> "No host has begun it in time. Check cron and the units on the hosts.";
-          case CONFLICT -> job.conflict().map(JobSkip::getReason).orElse("");
+          case CONFLICT, OVERLAPPED, SKIPPED ->
+              job.status().reason(job.job(), job.now()).orElse("");
           case LOST, STOPPED ->
               job.warns() ? "It may not have finished its work." : "It waits for a host.";
           case UNKNOWN ->
@@ -132,32 +138,38 @@ record JobPage(Feature.Summary summary, JobView job, boolean operator) {
     JobRun last = job.last();
     List<JobRun> all = job.job().getRunsList();
     long failed = runs(State.FAILED).count();
-    return List.of(
-        new Tile(
-            job.running() ? "Runs on" : "Last ran on",
-            Wording.shown(last.getNode()),
-            "epoch " + last.getEpoch()),
-        new Tile("Began", when(last.getBegan()).age() + " ago", when(last.getBegan()).utc()),
-        new Tile(
-            "Failed runs",
-            failed + " of " + all.size(),
-            job.failing() ? job.failures() + " in a row" : "the latest are kept",
-            job.failing() ? "alarm" : ""),
-        new Tile("Ring", job.ring().name(), job.ring().strength()));
+    List<Tile> tiles =
+        new ArrayList<>(
+            List.of(
+                new Tile(
+                    job.running() ? "Runs on" : "Last ran on",
+                    Wording.shown(last.getNode()),
+                    "epoch " + last.getEpoch()),
+                new Tile(
+                    "Began", when(last.getBegan()).age() + " ago", when(last.getBegan()).utc()),
+                new Tile(
+                    "Failed runs",
+                    failed + " of " + all.size(),
+                    job.failing() ? job.failures() + " in a row" : "the latest are kept",
+                    job.failing() ? "alarm" : ""),
+                new Tile("Ring", job.ring().name(), job.ring().strength())));
+    job.nextDue().ifPresent(next -> tiles.add(2, new Tile("Next due", untilNext(job), utc(next))));
+    return tiles;
   }
 
   private Event event(JobRun run) {
     return new Event(
         run.getNode(),
+        run.getDue(),
         run.getBegan(),
         run.getState() == State.RUNNING ? job.now() : Math.max(run.getBegan(), run.getEnded()),
         switch (run.getState()) {
-          case SUCCEEDED -> Level.WELL;
+          case SUCCEEDED -> run.getOverlapped() ? Level.WARNING : Level.WELL;
           case FAILED -> Level.ALARM;
           case LOST -> Level.WARNING;
           case RUNNING, BEGUN, STOPPED, UNRECOGNIZED -> Level.NOTICE;
         },
-        job.state(run),
+        job.state(run) + (run.getOverlapped() ? ", overlapped" : ""),
         cause(run),
         duration(run, job.now()),
         run.getState() == State.FAILED ? address(job) + "&run=" + run.getEpoch() : "");
@@ -166,6 +178,7 @@ record JobPage(Feature.Summary summary, JobView job, boolean operator) {
   private static Event event(JobSkip skip) {
     return new Event(
         "nobody",
+        skip.getFirstDue(),
         skip.getFirst(),
         skip.getLast(),
         skip.getCause() == JobSkip.Cause.PAUSED ? Level.NOTICE : Level.WARNING,
@@ -189,7 +202,10 @@ record JobPage(Feature.Summary summary, JobView job, boolean operator) {
     return (code
             + (run.getReason().isEmpty()
                 ? ""
-                : Wording.stop(Wording.capital(Wording.sentence(run.getReason())))))
+                : Wording.stop(Wording.capital(Wording.sentence(run.getReason()))))
+            + (run.getUnrenewed() && !run.getOverlapped()
+                ? " It counted as lost for a while."
+                : ""))
         .strip();
   }
 
@@ -199,6 +215,21 @@ record JobPage(Feature.Summary summary, JobView job, boolean operator) {
 
   private When when(long millis) {
     return When.of(Instant.ofEpochMilli(millis), now());
+  }
+
+  /** Empty for 0. */
+  static String utc(long millis) {
+    Instant moment = Instant.ofEpochMilli(millis);
+    return millis == 0 ? "" : When.of(moment, moment).utc();
+  }
+
+  /** Empty if the job has no due times. */
+  static String untilNext(JobView job) {
+    if (job.nextDue().isEmpty()) {
+      return "";
+    }
+    Duration left = Duration.ofMillis(job.nextDue().getAsLong() - job.now());
+    return left.isNegative() ? Wording.age(left.negated()) + " ago" : "in " + Wording.age(left);
   }
 
   static String address(JobView job) {

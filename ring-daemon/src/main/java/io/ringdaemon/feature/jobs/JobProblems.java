@@ -30,7 +30,26 @@ final class JobProblems {
         .filter(job -> job.warns() && job.status() != JobStatus.OVERDUE)
         .forEach(job -> warning.computeIfAbsent(job.status(), any -> new ArrayList<>()).add(job));
     warning.forEach((status, same) -> of(same.stream(), status).ifPresent(problems::add));
+    wrongClock(jobs).ifPresent(problems::add);
     return problems;
+  }
+
+  private static Optional<Finding> wrongClock(List<JobView> jobs) {
+    List<String> names =
+        jobs.stream()
+            .filter(JobView::hasWrongClock)
+            .map(job -> job.name() + " on " + Wording.shown(job.last().getNode()))
+            .toList();
+    return names.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            warning(
+                "wrong due time",
+                "Jobs whose last due time was far from the cluster's time: "
+                    + Wording.names(names)
+                    + ".",
+                "Their turns are measured between starts, so a late run can cost the next one.",
+                "Check the clocks of these hosts and of the leader, and the due times that the program passes."));
   }
 
   /** Completes "The job is …". */
@@ -64,8 +83,20 @@ final class JobProblems {
               warning(
                   label,
                   what,
-                  "A line didn't run, because one with another --every or a service has its name.",
-                  "If they do different work, give each line its own name; if not, the same options. See which: ring-daemon jobs NAME");
+                  "A job didn't run, because another application, a line with another --every, or a service has its name.",
+                  "If they do different work, give each its own name; if not, the same options. See which: ring-daemon jobs NAME");
+          case OVERLAPPED ->
+              warning(
+                  label,
+                  what,
+                  "A run that wasn't renewed in time went on beside a later one.",
+                  "Check their work, and what kept the process from renewing. " + LOOK);
+          case SKIPPED ->
+              warning(
+                  label,
+                  what,
+                  "A call came too soon after a late run, and then its period passed without a run.",
+                  "Pass due times, or lower the period. See when: ring-daemon jobs NAME");
           case UNKNOWN ->
               warning(
                   label,

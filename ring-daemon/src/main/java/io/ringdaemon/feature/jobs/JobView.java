@@ -8,8 +8,9 @@ import io.ringdaemon.proto.JobSkip;
 import io.ringdaemon.time.GoDuration;
 import java.time.Duration;
 import java.time.ZoneId;
+import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * A job as this node sees it at one moment, for the page, the API and hooks.
@@ -56,8 +57,17 @@ record JobView(Job job, JobRing ring, long now, boolean unconfirmed) {
     return JobStatus.decisiveRun(job, now);
   }
 
-  Optional<JobSkip> conflict() {
-    return JobStatus.conflict(job, now);
+  List<JobSkip> skips() {
+    return JobStatus.skips(job, now);
+  }
+
+  OptionalLong nextDue() {
+    return JobStatus.nextDue(job);
+  }
+
+  /** Whether the due time of its last run didn't fit the cluster's clock. */
+  boolean hasWrongClock() {
+    return last().getWrongClock() && !job.getPaused();
   }
 
   JobStatus status() {

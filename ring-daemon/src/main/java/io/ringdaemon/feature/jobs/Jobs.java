@@ -139,7 +139,7 @@ public final class Jobs implements Feature {
                     JobView::failures)
                 .add(
                     "ring_daemon_job_warning",
-                    "1 if the job is failing, overdue, in conflict or unknown, or a cron job's last run was lost or stopped.",
+                    "1 if the job is failing, overdue, in conflict, overlapped, skipped or unknown, or a cron job's last run was lost or stopped.",
                     job -> job.warns() ? 1 : 0)
                 .add(
                     "ring_daemon_job_last_begin_timestamp_seconds",

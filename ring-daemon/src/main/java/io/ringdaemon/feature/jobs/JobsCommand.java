@@ -21,7 +21,7 @@ import tools.jackson.databind.JsonNode;
     description = {
       "List, pause or remove jobs",
       "",
-      "Shows the last run of each job, or the latest runs of one. Below them are the turns that were"
+      "Shows the last run of each job, or the latest runs of one. Below them are due times, the turns that were"
           + " skipped and, for operators, the standard error of the last failed run."
     },
     footer = {

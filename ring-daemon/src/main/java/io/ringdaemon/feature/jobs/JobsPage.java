@@ -23,6 +23,7 @@ final class JobsPage {
             .status("Status", JobPage::level, it -> it.status().word(), JobsPage::lastRun)
             .time("Last run began", now, it -> Instant.ofEpochMilli(it.last().getBegan()))
             .text("Duration", it -> JobPage.duration(it.last(), it.now()))
+            .text("Next due", JobPage::untilNext, it -> JobPage.utc(it.nextDue().orElse(0)))
             .text("Ring", it -> it.ring().name(), it -> it.ring().strength())
             .warnIf(JobView::warns)
             .actions(JobPage::actions);

@@ -1,0 +1,161 @@
+package io.ringdaemon.job;
+
+import io.ringdaemon.proto.Job;
+import io.ringdaemon.proto.JobRequest;
+import io.ringdaemon.proto.JobRun;
+import io.ringdaemon.proto.JobSkip;
+import io.ringdaemon.proto.JobSkip.Cause;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+
+/**
+ * Measures a turn between the times for which two runs are due, so that it doesn't matter how late
+ * either of them starts. Pure; times are Unix milliseconds.
+ *
+ * <p>That needs two due times that can be trusted: the request's, and that of the job's last turn.
+ * Otherwise {@link Turns} measures between starts. A due time is stored in its run, so a turn that
+ * an older daemon grants never inherits an earlier one.
+ *
+ * <p>Due times come from the callers' clocks. They are compared with the cluster's clock: the
+ * leader's, less the {@code clock_ahead} that it notes in each run and request.
+ */
+final class DueTimes {
+  /** A due time that lies further in the future comes from a wrong clock. */
+  private static final long MAX_AHEAD = 30_000;
+
+  /** A call may come this long after its {@code next}, or a period if that is longer. */
+  private static final long MAX_BEHIND = 600_000;
+
+  private static final long HOUR = 3_600_000;
+
+  private DueTimes() {}
+
+  /** The run that took the job's last turn. */
+  static Optional<JobRun> lastTurn(Job job) {
+    return job.getRunsList().stream()
+        .filter(it -> !it.getExtra() && !it.getUnstarted())
+        .findFirst();
+  }
+
+  /** An older leader stores a due time without checking it, so it is checked here. */
+  private static Optional<JobRun> lastTrustedTurn(Job job) {
+    return lastTurn(job)
+        .filter(
+            run -> run.getDue() > 0 && !run.getWrongClock() && !isAhead(run, run, run.getBegan()));
+  }
+
+  /** The last turn, if due times decide on this request. */
+  static Optional<JobRun> measuredFrom(Job job, JobRequest request, long now) {
+    return lastTrustedTurn(job)
+        .filter(last -> request.getRun().getDue() > 0 && !isAhead(last, request.getRun(), now))
+        .filter(last -> !hasWrongClock(job, request, now));
+  }
+
+  /** Whether the request's due time lies less than a turn after that of {@code last}. */
+  static boolean hadTurn(JobRun last, JobRequest request) {
+    long due = request.getRun().getDue();
+    // Daylight saving shortens a pause in the caller's time zone, which may not be the daemon's.
+    boolean mayShift = due == last.getNext() && request.getEvery() > HOUR;
+    long shift = Math.max(request.getShift(), mayShift ? HOUR : 0);
+    return due - last.getDue() < Turns.length(request.getEvery() - shift);
+  }
+
+  /** Why it is a skip that the request {@link #hadTurn}; empty if another process has run it. */
+  static Optional<String> whySkipped(Job job, JobRun last, JobRequest request) {
+    JobRun asking = request.getRun();
+    if (asking.getDue() > last.getDue()) {
+      return Optional.of(
+          "The due time %s is only %s after that of the last run, and a turn lasts %s. Check that all instances have the same schedule and time zone."
+              .formatted(
+                  text(asking.getDue()),
+                  Turns.text(asking.getDue() - last.getDue()),
+                  Turns.text(Turns.length(request))));
+    }
+    return job.getRunsList().stream()
+        .filter(run -> run.getDue() == asking.getDue() && Turns.asksAgain(run, asking))
+        .findFirst()
+        .map(run -> "This process has already run the job for %s.".formatted(text(run.getDue())));
+  }
+
+  /** Whether the request's due time doesn't fit the cluster's clock. */
+  static boolean hasWrongClock(Job job, JobRequest request, long now) {
+    JobRun asking = request.getRun();
+    return asking.getDue() > 0 && (isAhead(asking, asking, now) || isBehind(job, request, now));
+  }
+
+  /**
+   * {@code dated}: the run or request that says how far {@code now} is from the cluster's clock.
+   */
+  private static boolean isAhead(JobRun run, JobRun dated, long now) {
+    return run.getDue() > now - dated.getClockAhead() + MAX_AHEAD;
+  }
+
+  /**
+   * A clock that was set back looks like a very late call. It must not be refused until it has
+   * caught up, so it counts as wrong once the job's next run is due and nobody else has begun it.
+   */
+  private static boolean isBehind(Job job, JobRequest request, long now) {
+    JobRun asking = request.getRun();
+    long asked = now - asking.getClockAhead() - request.getWaited();
+    return !job.getRemoved()
+        && asked - asking.getNext() > Math.max(request.getEvery(), MAX_BEHIND)
+        && lastTrustedTurn(job)
+            .map(last -> asking.getDue() < last.getDue() && asked >= last.getNext() - MAX_AHEAD)
+            .orElse(true);
+  }
+
+  /** When the job is due next, by the cluster's clock; empty if its callers don't say. */
+  static OptionalLong next(Job job) {
+    // A run that goes on past the next due time makes the job overdue, so its skips don't count.
+    return lastTrustedTurn(job).stream()
+        .mapToLong(last -> nextAfter(job, last, it -> it == Cause.PAUSED || it == Cause.TOO_SOON))
+        .findFirst();
+  }
+
+  /** The first due time after {@code last} and after the later skips that have such a cause. */
+  private static long nextAfter(Job job, JobRun last, Predicate<Cause> counts) {
+    return job.getSkipsList().stream()
+        .filter(skip -> skip.getAfter() >= last.getEpoch() && counts.test(skip.getCause()))
+        .mapToLong(JobSkip::getNext)
+        .reduce(last.getNext(), Math::max);
+  }
+
+  /**
+   * The due times between {@code last} and the request that have no skip yet. Only the first of
+   * them is known; the others are counted as if the schedule were regular.
+   */
+  static Optional<JobSkip.Builder> gap(Job job, JobRun last, JobRequest request) {
+    long due = request.getRun().getDue();
+    long first = nextAfter(job, last, it -> it != Cause.CONFLICT);
+    if (due - first < Turns.length(request)) {
+      return Optional.empty();
+    }
+    long count = Math.max(1, Math.round((double) (due - first) / request.getEvery()));
+    long latest = first + (count - 1) * request.getEvery();
+    JobSkip.Builder skip;
+    if (job.getPaused() || job.getResumed() > latest) {
+      skip = Skips.paused();
+    } else if (JobRules.isRunning(job) || last.getEnded() > latest) {
+      skip = Skips.stillRunning(job);
+    } else {
+      skip =
+          Skips.of(
+              Cause.MISSED,
+              "Nobody ran the job when it was due. No instance asked or started its task, all hosts were drained, or nobody led.");
+    }
+    return Optional.of(
+        skip.setEvery(request.getEvery())
+            .setFirst(first)
+            .setLast(latest)
+            .setFirstDue(first)
+            .setLastDue(latest)
+            .setNext(due)
+            .setCount(count));
+  }
+
+  static String text(long time) {
+    return Instant.ofEpochMilli(time).toString();
+  }
+}
