@@ -214,7 +214,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "a run of job {{ $labels.name }} was lost, stopped or refused, or no leader confirms it"
+          summary: "a run of job {{ $labels.name }} was lost, stopped, refused or overlapped, or no leader confirms it"
           description: "The page /jobs of any daemon shows why."
           runbook: "docs/runbooks.md#ringjobincomplete"
 

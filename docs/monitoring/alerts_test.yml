@@ -536,7 +536,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: r, name: backup}
             exp_annotations:
-              summary: "a run of job backup was lost, stopped or refused, or no leader confirms it"
+              summary: "a run of job backup was lost, stopped, refused or overlapped, or no leader confirms it"
               description: "The page /jobs of any daemon shows why."
               runbook: "docs/runbooks.md#ringjobincomplete"
 

@@ -115,6 +115,10 @@ public final class JobRules {
   }
 
   private static JobResult answerBegin(Job job, JobRequest request, long now, boolean silent) {
+    if (job.getRunsList().stream()
+        .anyMatch(it -> it.getUnstarted() && isOf(it, request.getRun()))) {
+      return result(Decision.REFUSED, job, GIVEN_BACK); // the request was delayed
+    }
     JobResult result =
         answerWithoutNewRun(job, request, now, silent)
             .map(
@@ -139,9 +143,6 @@ public final class JobRules {
     boolean own = isOf(last, request.getRun()); // it repeats a request whose answer was lost
     if (own && (isRunning(job) || last.getState() == State.BEGUN)) {
       return Optional.of(marked(job, false));
-    }
-    if (own && last.getUnstarted()) {
-      return Optional.of(result(Decision.REFUSED, job, GIVEN_BACK));
     }
     if (job.getPaused() && !request.getNow()) {
       return Optional.of(

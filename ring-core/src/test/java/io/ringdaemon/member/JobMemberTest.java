@@ -508,6 +508,30 @@ class JobMemberTest {
     assertThat(stored.job("k").getRuns(0).getState()).isEqualTo(State.RUNNING);
   }
 
+  /** An older daemon drops the due time from its clients' requests. */
+  @Test
+  void inAStoreATurnWithoutADueTimeIsMeasuredFromItsStart() {
+    var shared = new SharedStore(all.time);
+    inStore(shared, leader);
+    inStore(shared, host);
+    long first = all.time.now().toEpochMilli();
+    request.setEvery(60_000).setPolling(true).getRunBuilder().setState(State.BEGUN);
+    all.time.runFor(ofSeconds(40));
+    assertThat(beginAt(host, first)).isEqualTo(Decision.GRANTED);
+    all.time.runFor(ofSeconds(20));
+    assertThat(beginAt(host, first + 60_000)).isEqualTo(Decision.GRANTED);
+    all.time.runFor(ofSeconds(60));
+    assertThat(beginAt(leader, 0)).isEqualTo(Decision.GRANTED);
+    assertThat(beginAt(host, first + 120_000)).isEqualTo(Decision.REFUSED);
+    all.time.runFor(ofSeconds(60));
+    assertThat(beginAt(host, first + 180_000)).isEqualTo(Decision.GRANTED);
+  }
+
+  private Decision beginAt(Node node, long due) {
+    request.getRunBuilder().setHolder("h" + due).setDue(due).setNext(due == 0 ? 0 : due + 60_000);
+    return ask(node, Verb.BEGIN);
+  }
+
   @Test
   void inAStoreANewLeaderCountsFromTheLastRenewal() {
     var shared = new SharedStore(all.time);

@@ -372,6 +372,8 @@ final class OpenApiTest {
     String stderr = "/api/v1/jobs/{job}/runs/{epoch}/stderr";
     calls.add(new Call("GET " + stderr, "/api/v1/jobs/k/runs/" + epoch + "/stderr"));
     calls.add(new Call("GET " + stderr, "/api/v1/jobs/k/runs/1/stderr"));
+    site.postJson("/api/v1/jobs/k/end?lost", "");
+    calls.add(new Call("POST /api/v1/jobs/{job}/end", "/api/v1/jobs/k/end?epoch=" + epoch));
     calls.addAll(poolCalls());
     calls.addAll(electionCalls());
     calls.add(new Call("POST /jobs", "/jobs", FORM, "job=j&action=pause"));

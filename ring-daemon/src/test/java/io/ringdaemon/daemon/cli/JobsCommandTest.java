@@ -37,6 +37,20 @@ class JobsCommandTest {
   }
 
   @Test
+  void dueTimesFollowTheTable() {
+    daemon.answer(
+        JOBS + "/report",
+        200,
+        "{'job':'report','nextDueAt':'2027-01-04T03:00:00Z','skips':[],"
+            + "'runs':[{'host':'h2','state':'succeeded','dueAt':'2027-01-01T03:00:00Z'}]}");
+
+    assertThat(Outcome.of("jobs", "report", "--url=" + daemon.url()).out())
+        .endsWith(
+            "\n\nreport is next due at 2027-01-04T03:00:00Z.\n"
+                + "report was due at 2027-01-01T03:00:00Z: succeeded on h2.\n");
+  }
+
+  @Test
   void aReaderIsToldWhyTheErrorIsMissing() {
     daemon.answer(STDERR, 403, "{'detail':'It needs the operator role.'}");
 

@@ -12,7 +12,9 @@ import io.ringdaemon.time.VirtualTime;
 import io.ringdaemon.time.World;
 import io.ringdaemon.web.FakeService;
 import io.ringdaemon.web.Feature;
+import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.Site;
+import io.ringdaemon.web.TextResponse;
 import io.ringdaemon.web.http.Response;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,6 +23,10 @@ import java.util.Map;
 import java.util.TimeZone;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** The routes of jobs on a lone node, in virtual time. */
 class JobApiTest {
@@ -45,6 +51,109 @@ class JobApiTest {
     var response = site.begin("POST", "/api/v1/jobs/report/" + action, Map.of(), "");
     time.runFor(Duration.ofMillis(500));
     return response;
+  }
+
+  /** Returns the present time as a due time. */
+  private long startAndLead() {
+    node.enter(this::start);
+    time.runFor(Duration.ofSeconds(30));
+    return time.now().toEpochMilli();
+  }
+
+  private JsonNode answer(String action, int status) {
+    TextResponse response = TextResponse.of(post(action).join());
+    assertThat(response.status()).as(response.body()).isEqualTo(status);
+    return new JsonMapper().readTree(response.body());
+  }
+
+  private JsonNode job() {
+    return new JsonMapper().readTree(site.get("/api/v1/jobs/report").body());
+  }
+
+  private List<String> problems() {
+    return jobs.summary().orElseThrow().problems().stream().map(Finding::tag).toList();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "every=1h&due=tomorrow, Unix milliseconds",
+    "every=1h&due=, Unix milliseconds",
+    "every=1h&due=-5, Unix milliseconds",
+    "every=1h&due=1800000000000.5, Unix milliseconds",
+    "every=1h&due=1800000000000000000, Unix milliseconds",
+    "every=1h&due=1800000000, looks like Unix seconds",
+    "every=1h&due=1800000000000&next=1800000000000, must be later",
+    "every=1h&next=1800000000000, needs \"due\"",
+    "every=1h&process=, unique name",
+    "holder=h&due=1800000000000, Only a cron job"
+  })
+  void aMalformedDueTimeGetsItsCauseAndTakesNoTurn(String query, String cause) {
+    startAndLead();
+    assertThat(answer("begin?" + query, 400).path("detail").asString()).contains(cause);
+    assertThat(member.table().jobs()).isEmpty();
+  }
+
+  @Test
+  void dueTimesAreShownAndOutlastExtraRuns() {
+    long due = startAndLead();
+    long next = due + Duration.ofDays(3).toMillis();
+    answer("begin?every=1d&application=shop&due=" + due + "&next=" + next, 200);
+    for (int i = 0; i < 12; i++) {
+      answer("begin?every=1d&now&due=" + next, 200);
+    }
+    JsonNode job = job();
+    assertThat(job.path("runs")).hasSize(10);
+    assertThat(job.at("/runs/0/dueAt").isNull()).isTrue();
+    assertThat(job.at("/runs/9/application").asString()).isEqualTo("shop");
+    assertThat(Instant.parse(job.at("/runs/9/dueAt").asString()).toEpochMilli()).isEqualTo(due);
+    assertThat(Instant.parse(job.path("nextDueAt").asString()).toEpochMilli()).isEqualTo(next);
+    assertThat(site.page("/jobs?job=report").body())
+        .contains("Next due", JobPage.utc(due), JobPage.utc(next));
+    assertThat(site.page("/jobs").body()).contains(JobPage.utc(next));
+  }
+
+  @Test
+  void aDueTimeInTheFutureIsAWarning() {
+    long due = startAndLead() + 60_000;
+    assertThat(answer("begin?every=1h&due=" + due, 200).path("warning").asString())
+        .contains("clocks");
+    assertThat(problems()).containsExactly("wrong due time");
+  }
+
+  @Test
+  void aDrainedHostSaysSoInItsRefusal() {
+    startAndLead();
+    node.enter(() -> ring.drain(true));
+    JsonNode refusal = answer("begin?every=1h", 409);
+    assertThat(refusal.path("type").asString()).isEqualTo("/problems/job-refused");
+    assertThat(refusal.path("drained").asBoolean()).isTrue();
+    assertThat(refusal.path("skipped").asBoolean()).isFalse();
+  }
+
+  @Test
+  void aTurnCanBeGivenBackAfterItsGrantOrBefore() {
+    String begin = "begin?every=1h&due=" + startAndLead() + "&holder=";
+    answer(begin + "granted", 200);
+    answer("end?holder=granted&unstarted", 204);
+    answer("end?holder=overtaken&unstarted", 404);
+    answer(begin + "overtaken", 409);
+    answer(begin + "third", 200);
+    assertThat(job().findValuesAsString("unstarted")).containsExactly("false", "true", "true");
+    assertThat(problems()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 200", "false, 204"})
+  void anOverlapIsAProblemAndOnlyAHolderThatSendsItsEpochGetsABody(boolean sendsEpoch, int status) {
+    startAndLead();
+    long epoch = answer("begin?every=10s&holder=stalled", 200).path("epoch").asLong();
+    time.runFor(Duration.ofSeconds(35));
+    answer("begin?every=10s&holder=next", 200);
+    assertThat(answer("renew?holder=stalled", 409).path("warning").asString()).contains("beside");
+    JsonNode ended = answer("end?holder=stalled" + (sendsEpoch ? "&epoch=" + epoch : ""), status);
+    assertThat(ended.has("warning")).isEqualTo(sendsEpoch);
+    assertThat(job().at("/runs/1/overlapped").asBoolean()).isTrue();
+    assertThat(problems()).containsExactly("1 overlapped");
   }
 
   @Test

@@ -30,7 +30,10 @@ final class JobStories {
               3,
               (sim, count) -> new JobStories(sim).jumpingClock(count)),
           new Scenario(
-              "jobs-with-a-wrong-clock", 3, (sim, count) -> new JobStories(sim).wrongClock(count)));
+              "jobs-with-a-wrong-clock", 3, (sim, count) -> new JobStories(sim).wrongClock(count)),
+          new Scenario("due-times-regular", 3, (sim, count) -> new Schedule(sim, 60).play(count)),
+          new Scenario(
+              "due-times-uneven", 3, (sim, count) -> new Schedule(sim, 40, 140).play(count)));
 
   private static final Duration MINUTE = Duration.ofMinutes(1);
   private static final Duration STEP = Duration.ofMillis(250);
@@ -177,8 +180,7 @@ final class JobStories {
     }
   }
 
-  private static CompletionStage<JobResult> submit(
-      SimNode node, JobRequest request, Duration wait) {
+  static CompletionStage<JobResult> submit(SimNode node, JobRequest request, Duration wait) {
     CompletableFuture<JobResult> answer = new CompletableFuture<>();
     JobMember jobs = node.jobs();
     node.loop().execute(() -> jobs.submit(request, wait, answer));

@@ -441,6 +441,36 @@ record Mutation(String name, String source, String text, String replacement, Str
               "",
               "jobs-without-voters"),
           new Mutation(
+              "jobs: a late run costs the next due time",
+              CORE + "job/Turns.java",
+              "DueTimes.hadTurn(last, request)",
+              "startedWithinTurn(job, request, now)",
+              "due-times-regular"),
+          new Mutation(
+              "jobs: a late call repeats a due time",
+              CORE + "job/Turns.java",
+              "DueTimes.hadTurn(last, request)",
+              "DueTimes.hadTurn(last, request) && startedWithinTurn(job, request, now)",
+              "due-times-uneven"),
+          new Mutation(
+              "jobs: a missed due time leaves no skip",
+              CORE + "job/DueTimes.java",
+              "due - first < Turns.length(request)",
+              "due > 0",
+              "due-times-regular"),
+          new Mutation(
+              "jobs: a turn that is given back keeps its due time",
+              CORE + "job/DueTimes.java",
+              " && !it.getUnstarted()",
+              "",
+              "due-times-regular"),
+          new Mutation(
+              "jobs: a long pause is overdue",
+              CORE + "job/JobRules.java",
+              " && !awaitsDueTime(job, now)",
+              "",
+              "due-times-uneven"),
+          new Mutation(
               "jobs: a leader takes the last one's clock for its own",
               CORE + "job/JobKeeper.java",
               "clocks.local(job)",

@@ -1,0 +1,248 @@
+package io.ringdaemon.job;
+
+import static io.ringdaemon.job.CronJob.DAY;
+import static io.ringdaemon.job.CronJob.HOUR;
+import static io.ringdaemon.job.CronJob.MINUTE;
+import static io.ringdaemon.job.CronJob.SECOND;
+import static io.ringdaemon.job.CronJob.START;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.ringdaemon.proto.JobRequest;
+import io.ringdaemon.proto.JobRequest.Verb;
+import io.ringdaemon.proto.JobRun;
+import io.ringdaemon.proto.JobRun.State;
+import io.ringdaemon.proto.JobSkip;
+import io.ringdaemon.proto.JobSkip.Cause;
+import java.time.LocalDate;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Each due time has one run, a skip with its cause, or is missed. */
+class DueTimesTest {
+  private static final long YEAR = 365 * DAY;
+
+  private final CronJob hourly = new CronJob(HOUR);
+  private final CronJob daily = new CronJob(DAY);
+
+  @Test
+  void aLateRunDoesNotCostTheNextOne() {
+    assertThat(hourly.once(START + 55 * MINUTE, hourly.call("a", START))).isEqualTo("runs");
+    assertThat(hourly.once(START + HOUR, hourly.call("a", START + HOUR))).isEqualTo("runs");
+    assertThat(hourly.skips()).isEmpty();
+  }
+
+  @Test
+  void aLateInstanceRepeatsNeitherRunOfAnUnevenSchedule() {
+    CronJob job = new CronJob(5 * MINUTE);
+    long second = START + 5 * MINUTE;
+    job.once(START, job.call("a", START, second));
+    job.once(second, job.call("a", second, START + DAY));
+
+    assertThat(job.once(START + HOUR, job.call("b", START, second))).isEqualTo("refused");
+    assertThat(job.once(START + HOUR, job.call("b", second, START + DAY))).isEqualTo("refused");
+    assertThat(job.status(START + DAY)).isEqualTo(JobStatus.HEALTHY);
+    assertThat(job.status(START + DAY + 2 * MINUTE)).isEqualTo(JobStatus.OVERDUE);
+  }
+
+  @Test
+  void aProcessThatAsksAgainIsToldEachTimeAndRecordedOnce() {
+    daily.once(START, daily.call("a", START));
+    for (int hour = 1; hour < 24; hour++) {
+      assertThat(daily.once(START + hour * HOUR, daily.call("a", START))).isEqualTo("skipped");
+    }
+    assertThat(daily.skips()).extracting(JobSkip::getCount).containsExactly(1L);
+    assertThat(daily.once(START + DAY, daily.call("a", START + DAY))).isEqualTo("runs");
+  }
+
+  @Test
+  void aWeekendIsNeitherOverdueNorMissedEvenAfterAnExtraRun() {
+    long monday = START + 3 * DAY;
+    daily.once(START, daily.call("a", START, monday));
+    assertThat(daily.once(START + HOUR, daily.call("b").setNow(true))).isEqualTo("runs");
+    assertThat(daily.status(monday + 4 * HOUR)).isEqualTo(JobStatus.HEALTHY);
+    assertThat(daily.status(monday + 5 * HOUR)).isEqualTo(JobStatus.OVERDUE);
+    assertThat(daily.once(monday - HOUR, daily.call("b", START, monday))).isEqualTo("refused");
+    assertThat(daily.once(monday, daily.call("a", monday))).isEqualTo("runs");
+    assertThat(daily.skips()).isEmpty();
+  }
+
+  @Test
+  void eachDueTimeWithoutARunHasItsCause() {
+    JobRequest.Builder slow = hourly.call("a", START);
+    hourly.ask(slow);
+    hourly.once(START + HOUR, hourly.call("a", START + HOUR));
+    hourly.once(START + HOUR + 10 * MINUTE, hourly.call("b", START + HOUR));
+    hourly.end(slow, State.SUCCEEDED);
+    hourly.once(START + 4 * HOUR, hourly.call("a", START + 4 * HOUR));
+    hourly.ask(hourly.call("a").setVerb(Verb.PAUSE));
+    hourly.once(START + 6 * HOUR, hourly.call("a", START + 6 * HOUR));
+
+    assertThat(hourly.skips())
+        .extracting(JobSkip::getCause, JobSkip::getFirstDue, JobSkip::getLastDue, JobSkip::getCount)
+        .containsExactly(
+            tuple(Cause.PAUSED, START + 5 * HOUR, START + 6 * HOUR, 2L),
+            tuple(Cause.MISSED, START + 2 * HOUR, START + 3 * HOUR, 2L),
+            tuple(Cause.STILL_RUNNING, START + HOUR, START + HOUR, 1L));
+  }
+
+  @Test
+  void skipsOfAShortPeriodDoNotRenewARunAndAreCountedLater() {
+    CronJob job = new CronJob(SECOND);
+    JobRequest.Builder slow = job.call("a", START);
+    job.ask(slow);
+    for (long due = START + SECOND; due <= START + 9 * SECOND; due += SECOND) {
+      assertThat(job.once(due, job.call("b", due))).isEqualTo("skipped");
+    }
+    assertThat(job.writes).isEqualTo(2);
+    job.now += 500;
+    job.end(slow, State.SUCCEEDED);
+    job.once(START + 10 * SECOND, job.call("b", START + 10 * SECOND));
+    assertThat(job.skips())
+        .extracting(JobSkip::getCause, JobSkip::getCount)
+        .containsExactly(tuple(Cause.STILL_RUNNING, 9L));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 6, 12, 19})
+  void instancesInTwoTimeZonesRunOnceADayAndTheSecondIsTold(int hoursApart) {
+    for (long due = START; due < START + 5 * DAY; due += DAY) {
+      long other = due + hoursApart * HOUR;
+      assertThat(daily.once(due, daily.call("a", due))).isEqualTo("runs");
+      assertThat(daily.once(other, daily.call("b", other))).isEqualTo("skipped");
+    }
+    assertThat(daily.skips()).hasSize(5).allMatch(it -> it.getReason().contains("time zone"));
+  }
+
+  /** The daemon is in UTC, so it knows nothing of the change. */
+  @ParameterizedTest
+  @CsvSource({
+    "Europe/Berlin, 2027-03-27",
+    "Europe/Berlin, 2027-10-30",
+    "America/New_York, 2027-03-13",
+    "America/New_York, 2027-11-06"
+  })
+  void daylightSavingInTheCallersZoneNeitherSkipsNorRepeatsARun(ZoneId zone, LocalDate day) {
+    for (int hours : new int[] {1, 2, 3, 6, 24}) {
+      CronJob job = new CronJob(hours * HOUR);
+      List<Long> times =
+          IntStream.range(0, 96 / hours)
+              .mapToObj(i -> day.atTime(1, 0).plusHours((long) i * hours).atZone(zone))
+              .map(time -> time.toInstant().toEpochMilli())
+              .distinct()
+              .toList();
+      for (int i = 0; i < times.size() - 1; i++) {
+        long due = times.get(i);
+        long next = times.get(i + 1);
+        assertThat(job.once(due, job.call("a", due, next)))
+            .as("every %dh", hours)
+            .isEqualTo("runs");
+        assertThat(job.once(next - MINUTE, job.call("b", due, next))).isEqualTo("refused");
+        assertThat(job.status(next)).isEqualTo(JobStatus.HEALTHY);
+      }
+      assertThat(job.skips()).isEmpty();
+    }
+  }
+
+  /** Without other clocks to compare, as on etcd. The jump lasts for three periods. */
+  @ParameterizedTest
+  @CsvSource({"1, 0", "-1, 0", "0, 1", "0, -1", "1, 1", "-1, -1"})
+  void aClockThatJumpsByAYearAndBackNeitherSilencesNorRepeatsTheJob(int caller, int leader) {
+    for (int hour = 0; hour < 9; hour++) {
+      long jump = hour / 3 == 1 ? YEAR : 0;
+      long due = START + hour * HOUR + caller * jump;
+      long now = START + hour * HOUR + leader * jump;
+      assertThat(hourly.once(now, hourly.call("a", due))).as("hour %d", hour).isEqualTo("runs");
+      if (jump > 0 && caller != leader && leader <= 0) {
+        assertThat(hourly.answer.getWarning()).contains("clocks");
+      }
+      assertThat(hourly.once(now + MINUTE, hourly.call("b", due))).isEqualTo("refused");
+      assertThat(hourly.status(now + HOUR)).isEqualTo(JobStatus.HEALTHY);
+      assertThat(hourly.status(now + 2 * HOUR)).isEqualTo(JobStatus.OVERDUE);
+    }
+    assertThat(hourly.answer.getWarning()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {YEAR, -YEAR, 2 * HOUR, -3 * HOUR})
+  void oneInstanceWithAWrongClockCausesNoSecondRunAndNoGap(long off) {
+    hourly.once(START, hourly.call("a", START));
+    for (int hour = 1; hour < 12; hour++) {
+      long due = START + hour * HOUR;
+      JobRequest.Builder right = hourly.call("a", due);
+      JobRequest.Builder wrong = hourly.call("b", due + off);
+      assertThat(hourly.once(due, hour % 3 == 0 ? right : wrong)).isEqualTo("runs");
+      assertThat(hourly.once(due + SECOND, hour % 3 == 0 ? wrong : right)).isEqualTo("refused");
+    }
+    assertThat(hourly.skips()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {YEAR, -YEAR})
+  void dueTimesStillCountIfMostClocksShowThatTheLeadersIsWrong(long ahead) {
+    hourly.once(START + 55 * MINUTE, hourly.call("a", START));
+    JobRequest.Builder request = hourly.call("a", START + HOUR);
+    request.getRunBuilder().setClockAhead(ahead);
+    assertThat(hourly.once(START + HOUR + ahead, request)).isEqualTo("runs");
+    assertThat(hourly.answer.getWarning()).isEmpty();
+    assertThat(hourly.skips()).isEmpty();
+  }
+
+  /** An older leader keeps the fields that it doesn't know, of the job and of the request's run. */
+  private void grantByOlderLeader(long time, JobRequest.Builder request) {
+    JobRun.Builder run =
+        request.getRunBuilder().setEpoch(time).setBegan(time).setState(State.BEGUN);
+    hourly.job = hourly.job.toBuilder().setIndex(time).setTurn(time).addRuns(0, run).build();
+  }
+
+  @Test
+  void aTurnThatAnOlderDaemonAskedForIsNotRepeatedForItsDueTime() {
+    hourly.once(START, hourly.call("a", START));
+    grantByOlderLeader(START + HOUR, hourly.call("b"));
+
+    assertThat(hourly.once(START + HOUR + SECOND, hourly.call("a", START + HOUR)))
+        .isEqualTo("refused");
+    assertThat(JobStatus.nextDue(hourly.job)).isEmpty();
+    assertThat(hourly.once(START + 2 * HOUR, hourly.call("a", START + 2 * HOUR))).isEqualTo("runs");
+    assertThat(hourly.skips()).isEmpty();
+  }
+
+  @Test
+  void aDueTimeThatAnOlderLeaderStoredCountsUnlessItWasAhead() {
+    hourly.once(START, hourly.call("a", START));
+    grantByOlderLeader(START + 90 * MINUTE, hourly.call("b", START + HOUR));
+    assertThat(hourly.once(START + 2 * HOUR, hourly.call("a", START + 2 * HOUR))).isEqualTo("runs");
+
+    grantByOlderLeader(START + 3 * HOUR, hourly.call("b", START + 4 * HOUR));
+    assertThat(hourly.once(START + 4 * HOUR, hourly.call("a", START + 4 * HOUR))).isEqualTo("runs");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aTurnThatIsGivenBackIsFreeOnce(boolean withDueTimes) {
+    long due = START + HOUR;
+    hourly.once(START, withDueTimes ? hourly.call("a", START) : hourly.call("a"));
+    JobRequest.Builder cancelled = withDueTimes ? hourly.call("a", due) : hourly.call("a");
+    hourly.now = due;
+    hourly.ask(cancelled);
+    JobRequest.Builder giveBack = cancelled.clone();
+    giveBack.getRunBuilder().setUnstarted(true);
+    hourly.end(giveBack, State.STOPPED);
+
+    assertThat(hourly.ask(cancelled)).as("its delayed request").isEqualTo("refused");
+    assertThat(hourly.status(due + SECOND)).isEqualTo(JobStatus.HEALTHY);
+    assertThat(hourly.status(due + MINUTE)).as("if nobody takes it").isEqualTo(JobStatus.STOPPED);
+    JobRequest.Builder next = withDueTimes ? hourly.call("a", due) : hourly.call("a");
+    assertThat(hourly.ask(next)).isEqualTo("runs");
+    assertThat(hourly.status(due + MINUTE)).isEqualTo(JobStatus.HEALTHY);
+    hourly.end(next, State.SUCCEEDED);
+    hourly.end(giveBack, State.STOPPED);
+    assertThat(hourly.ask(hourly.call("b"))).isEqualTo("refused");
+    assertThat(hourly.skips()).isEmpty();
+  }
+}
