@@ -8,20 +8,24 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * Hands out turns in a unit test, without a daemon. Time passes only in {@link #advance}. Any
- * thread.
+ * Hands out turns in a unit test, without a daemon. Time passes only in {@link #advance}. That
+ * clock has no date, so every due time is trusted. Any thread.
  */
 public final class FakeJobs {
   /** A run that has ended, with what its task has thrown. */
   public record Run(String job, Optional<Throwable> failure) {}
 
-  private final Map<String, Duration> lastTurns = new HashMap<>();
+  private record LastTurn(Duration began, OptionalLong due) {}
+
+  private final Map<String, LastTurn> lastTurns = new HashMap<>();
   private final Set<String> running = new HashSet<>();
   private final List<Run> runs = new ArrayList<>();
   private Duration now = Duration.ZERO;
+  private long epoch;
 
   public FakeJobs() {
     FakeRules.announce(FakeJobs.class, "runs every job");
@@ -29,7 +33,7 @@ public final class FakeJobs {
 
   /** As {@link Once#of}. Each result stands for one process; its options are ignored. */
   public Once once(String name, Duration every) {
-    return new Once(name, every, Optional.of(() -> new FakeTurn(name, every)));
+    return new Once(name, every, Optional.of(FakeTurn::new));
   }
 
   public synchronized void advance(Duration time) {
@@ -43,30 +47,38 @@ public final class FakeJobs {
 
   private final class FakeTurn implements Once.Turn {
     private final String name;
-    private final Duration every;
+    private final Once.Request request;
 
-    FakeTurn(String name, Duration every) {
-      this.name = name;
-      this.every = every;
+    FakeTurn(Once.Request request) {
+      this.name = request.name();
+      this.request = request;
     }
 
     @Override
-    public boolean take() throws IOException {
+    public OptionalLong take() throws IOException {
       try {
         FakeRules.checkJob(name);
       } catch (IllegalArgumentException invalid) {
         throw new IOException(invalid.getMessage(), invalid);
       }
       synchronized (FakeJobs.this) {
-        // As at a daemon, the caller's period counts, not that of the last run.
-        Duration last = lastTurns.get(name);
-        Duration turn = every.multipliedBy(5).dividedBy(6);
-        if ((last != null && now.minus(last).compareTo(turn) < 0) || !running.add(name)) {
-          return false;
+        LastTurn last = lastTurns.get(name);
+        if ((last != null && !isOver(last)) || !running.add(name)) {
+          return OptionalLong.empty();
         }
-        lastTurns.put(name, now);
-        return true;
+        lastTurns.put(name, new LastTurn(now, request.due()));
+        epoch++;
+        return OptionalLong.of(epoch);
       }
+    }
+
+    /** As at a daemon, the caller's period counts, not that of the last run. */
+    private boolean isOver(LastTurn last) {
+      long since =
+          request.due().isPresent() && last.due().isPresent()
+              ? request.due().getAsLong() - last.due().getAsLong()
+              : now.minus(last.began()).toMillis();
+      return since >= request.every().toMillis() * 5 / 6;
     }
 
     @Override

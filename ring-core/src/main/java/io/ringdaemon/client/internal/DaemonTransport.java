@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -119,18 +120,17 @@ public final class DaemonTransport implements DaemonCaller {
   private RefusedException refusal(Response response, String prefix) {
     int status = response.head.status();
     String type = "";
-    boolean skipped = false;
+    Json.Fields problem = new Json.Fields(Map.of());
     String detail = "status " + status;
     try {
-      Json.Fields problem = Json.object(new String(response.body, StandardCharsets.UTF_8));
+      problem = Json.object(new String(response.body, StandardCharsets.UTF_8));
       type = problem.optional("type");
       detail = problem.text("detail");
-      skipped = problem.has("skipped") && problem.flag("skipped");
     } catch (IOException unexplained) {
       // the status must do
     }
     String advice = status == 401 ? " " + daemon.token().advice() : "";
-    return new RefusedException(status, type, prefix + detail + advice, skipped);
+    return new RefusedException(status, type, prefix + detail + advice, problem);
   }
 
   private Begun begin(Call call) throws IOException {

@@ -1,6 +1,7 @@
 package io.ringdaemon.client.internal;
 
 import java.io.IOException;
+import java.util.Map;
 
 /** A daemon has answered with an error. The message is its explanation. */
 public final class RefusedException extends IOException {
@@ -9,16 +10,17 @@ public final class RefusedException extends IOException {
 
   private final int status;
   private final String type;
-  private final boolean skipped;
+  private final transient Json.Fields problem;
 
   /** {@code type} is that of the problem in the response; empty if it has none. */
   public RefusedException(int status, String type, String detail) {
-    this(status, type, detail, false);
+    this(status, type, detail, new Json.Fields(Map.of()));
   }
 
-  RefusedException(int status, String type, String detail, boolean skipped) {
+  /** {@code problem}: all fields of the response. */
+  public RefusedException(int status, String type, String detail, Json.Fields problem) {
     super(detail);
-    this.skipped = skipped;
+    this.problem = problem;
     this.status = status;
     this.type = type;
   }
@@ -31,9 +33,9 @@ public final class RefusedException extends IOException {
     return type;
   }
 
-  /** Whether the refusal of a cron job means that nobody runs it in this turn. */
-  public boolean isSkipped() {
-    return skipped;
+  /** For the fields that only some types of problem have. */
+  public Json.Fields problem() {
+    return problem;
   }
 
   /** Whether another process has the id of a registration. */
@@ -47,6 +49,6 @@ public final class RefusedException extends IOException {
   }
 
   public RefusedException withMessage(String message) {
-    return new RefusedException(status, type, message, skipped);
+    return new RefusedException(status, type, message, problem);
   }
 }

@@ -19,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -103,6 +104,16 @@ class LibraryIT {
         TimeUnit.SECONDS.sleep(fake ? 0 : seconds(values.get(1)).toSeconds());
         yield once(fake, jobs, name, values.get(2));
       }
+      case "due" -> {
+        Instant start = Instant.now().minus(Duration.ofDays(1));
+        boolean ran = false;
+        for (String call : values.subList(1, values.size())) {
+          ran = runAt(of(fake, jobs, name, value), start, call.split("/"));
+        }
+        yield ran;
+      }
+      case "millis" ->
+          of(fake, jobs, name, "60").run(Instant.ofEpochMilli(Long.parseLong(value)), () -> {});
       case "item" -> grant(fake, value, "");
       case "data" -> grant(fake, "door", value);
       default -> register(fake, kind.equals("ring") ? value : name, kind, values);
@@ -115,8 +126,21 @@ class LibraryIT {
 
   private static boolean once(boolean fake, FakeJobs jobs, String name, String every)
       throws Exception {
-    Once once = fake ? jobs.once(name, seconds(every)) : Once.of(name, seconds(every)).daemon(url);
-    return once.run(() -> {});
+    return of(fake, jobs, name, every).run(() -> {});
+  }
+
+  private static Once of(boolean fake, FakeJobs jobs, String name, String every) {
+    return fake ? jobs.once(name, seconds(every)) : Once.of(name, seconds(every)).daemon(url);
+  }
+
+  private static boolean runAt(Once once, Instant start, String[] times) throws Exception {
+    if (times[0].equals("-")) {
+      return once.run(() -> {});
+    }
+    Instant due = start.plus(seconds(times[0]));
+    return times.length == 1
+        ? once.run(due, () -> {})
+        : once.run(due, start.plus(seconds(times[1])), () -> {});
   }
 
   private static boolean grant(boolean fake, String item, String data) throws IOException {
