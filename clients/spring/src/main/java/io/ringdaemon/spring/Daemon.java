@@ -7,6 +7,8 @@ import io.ringdaemon.client.Registration;
 import io.ringdaemon.client.Worker;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** What the starter asks of the daemon of this host, or of the fake in a test. */
 interface Daemon {
@@ -14,8 +16,13 @@ interface Daemon {
 
   Worker.Builder worker(String pool) throws IOException;
 
-  /** Runs the task if this process gets the turn, and returns whether it has. */
-  boolean once(String job, Duration every, Once.Task<Exception> task) throws Exception;
+  /** Runs the task on this thread if this process gets the turn. */
+  void once(ScheduledJob job, Optional<DueTimes> times, Task task) throws Exception;
+
+  /** The work of one turn. */
+  interface Task {
+    void run(long epoch) throws Exception;
+  }
 
   /** How long other hosts need to hear that an instance has left. */
   Duration leaveDelay();
@@ -39,12 +46,21 @@ interface Daemon {
     }
 
     @Override
-    public boolean once(String job, Duration every, Once.Task<Exception> task) throws Exception {
-      var builder = Once.of(job, every);
-      RingDaemonProperties.text(properties.url()).ifPresent(builder::daemon);
-      RingDaemonProperties.text(properties.token()).ifPresent(builder::token);
-      return (properties.caFile() == null ? builder : builder.caFile(properties.caFile()))
-          .run(task);
+    public void once(ScheduledJob job, Optional<DueTimes> times, Task task) throws Exception {
+      Once once = Once.of(job.name(), job.every()).application(ring);
+      RingDaemonProperties.text(properties.url()).ifPresent(once::daemon);
+      RingDaemonProperties.text(properties.token()).ifPresent(once::token);
+      if (properties.caFile() != null) {
+        once.caFile(properties.caFile());
+      }
+      Once.Task<Exception> turn = () -> task.run(Once.epoch());
+      if (times.isEmpty()) {
+        once.run(turn);
+      } else if (times.get().next().isEmpty()) {
+        once.run(times.get().due(), turn);
+      } else {
+        once.run(times.get().due(), times.get().next().get(), turn);
+      }
     }
 
     @Override
@@ -62,6 +78,8 @@ interface Daemon {
     static final String ADVICE =
         "Only in tests, ring-daemon.fake=true replaces the daemon. Then " + EFFECT + ".";
 
+    private static final AtomicLong EPOCHS = new AtomicLong();
+
     /** The answer to a worker that holds nothing, and to the question who holds an item. */
     private static final PoolTransport.Response NO_ITEMS =
         new PoolTransport.Response(
@@ -78,9 +96,8 @@ interface Daemon {
     }
 
     @Override
-    public boolean once(String job, Duration every, Once.Task<Exception> task) throws Exception {
-      task.run();
-      return true;
+    public void once(ScheduledJob job, Optional<DueTimes> times, Task task) throws Exception {
+      task.run(EPOCHS.incrementAndGet());
     }
 
     @Override

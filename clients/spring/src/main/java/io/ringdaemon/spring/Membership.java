@@ -39,6 +39,7 @@ final class Membership implements SmartLifecycle, ApplicationListener<Applicatio
   private final RingDaemonProperties properties;
   private final Daemon daemon;
   private final Candidacy candidacy;
+  private final JobCalls calls;
   private final Thread startingThread = Thread.currentThread();
   private final CountDownLatch triedToJoin = new CountDownLatch(1);
   private volatile @Nullable Registration registration; // stays after leaving, for late requests
@@ -49,11 +50,13 @@ final class Membership implements SmartLifecycle, ApplicationListener<Applicatio
       ApplicationContext context,
       RingDaemonProperties properties,
       Daemon daemon,
-      Candidacy candidacy) {
+      Candidacy candidacy,
+      JobCalls calls) {
     this.context = context;
     this.properties = properties;
     this.daemon = daemon;
     this.candidacy = candidacy;
+    this.calls = calls;
   }
 
   /** Waits if necessary, because a request can arrive as soon as the port is open. */
@@ -163,6 +166,7 @@ final class Membership implements SmartLifecycle, ApplicationListener<Applicatio
   @Override
   public void stop() {
     running = false;
+    calls.beforeLeaving();
     candidacy.beforeLeaving();
     try {
       leave();

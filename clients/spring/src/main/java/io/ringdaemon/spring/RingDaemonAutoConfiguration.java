@@ -103,8 +103,9 @@ public final class RingDaemonAutoConfiguration {
       ApplicationContext context,
       RingDaemonProperties properties,
       Daemon daemon,
-      Candidacy candidacy) {
-    return new Membership(context, properties, daemon, candidacy);
+      Candidacy candidacy,
+      JobCalls calls) {
+    return new Membership(context, properties, daemon, candidacy, calls);
   }
 
   /** Lazy, so that only an application that uses it becomes a candidate. */
@@ -140,12 +141,22 @@ public final class RingDaemonAutoConfiguration {
   }
 
   @Bean
+  SpringScheduler ringDaemonScheduler(ConfigurableListableBeanFactory beans) {
+    return new SpringScheduler(beans);
+  }
+
+  @Bean
+  JobCalls ringDaemonJobCalls(
+      ApplicationContext context, Daemon daemon, SpringScheduler scheduler) {
+    return new JobCalls(context, daemon, scheduler);
+  }
+
+  @Bean
   static RunOncePostProcessor ringDaemonRunOnce(
-      ObjectProvider<Daemon> daemon,
-      ObjectProvider<TurnListener> turns,
+      ObjectProvider<JobCalls> calls,
       ConfigurableListableBeanFactory beans,
       Environment environment) {
-    return new RunOncePostProcessor(daemon, turns, beans, environment);
+    return new RunOncePostProcessor(calls, beans, environment);
   }
 
   /** Reads the property as a boolean, so that "yes" or "on" doesn't turn the starter off. */

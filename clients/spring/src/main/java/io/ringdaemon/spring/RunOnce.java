@@ -10,8 +10,10 @@ import java.lang.annotation.Target;
  * Runs a {@code @Scheduled} method on one instance only. Each call asks for the turn of a cron job,
  * so the runs and their exceptions appear on the daemons' page of jobs.
  *
- * <p>A call returns without running the method if another instance has the turn. If the daemon
- * can't decide that within a minute, the call throws, and Spring logs the cause.
+ * <p>With a cron expression, the method runs once for each time of its schedule. A call returns
+ * without running the method if another instance has the turn, or this one is stopping. If the
+ * daemon can't decide within a minute, the call throws. The scheduler waits only a second for that,
+ * and is given the rest of the call later. {@link CurrentRun} has the epoch of a run.
  *
  * <p>The method must return {@code void}, and must not be private, static or final. The start fails
  * if a proxy can't intercept it. A call from the same bean doesn't pass the proxy.
@@ -25,8 +27,9 @@ public @interface RunOnce {
 
   /**
    * The period, such as {@code 24h}, from 1 s to 366 days. After a run has begun, no other begins
-   * for five sixths of it. By default the shortest pause of the method's {@code @Scheduled}. Can
-   * contain placeholders.
+   * for five sixths of it, whatever the schedule says. By default the shortest pause of the
+   * method's {@code @Scheduled}, which a cron expression measures between its times. Can contain
+   * placeholders.
    */
   String every() default "";
 }

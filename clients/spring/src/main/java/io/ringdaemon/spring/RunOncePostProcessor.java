@@ -1,6 +1,5 @@
 package io.ringdaemon.spring;
 
-import io.ringdaemon.spring.TurnListener.Outcome;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
@@ -8,14 +7,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopConfigException;
+import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
 import org.springframework.aop.support.AopUtils;
@@ -29,27 +26,33 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.core.env.Environment;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.annotation.Schedules;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /** Puts a proxy around each bean that has a method with {@link RunOnce}. */
 final class RunOncePostProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor {
   private static final long serialVersionUID = 1;
-  private static final Log LOG = LogFactory.getLog(RunOnce.class);
 
-  private final ObjectProvider<Daemon> daemon;
-  private final ObjectProvider<TurnListener> turns;
+  private record Owner(String bean, Method method) {
+    @Override
+    public String toString() {
+      return "%s of the bean \"%s\"".formatted(ScheduledJob.where(method), bean);
+    }
+  }
+
+  private final ObjectProvider<JobCalls> calls;
   private final ConfigurableListableBeanFactory beans;
   private final Environment environment;
   private final Map<Method, ScheduledJob> jobs = new ConcurrentHashMap<>();
+  private final Map<String, Owner> ownersByName = new ConcurrentHashMap<>();
 
   RunOncePostProcessor(
-      ObjectProvider<Daemon> daemon,
-      ObjectProvider<TurnListener> turns,
+      ObjectProvider<JobCalls> calls,
       ConfigurableListableBeanFactory beans,
       Environment environment) {
-    this.daemon = daemon;
-    this.turns = turns;
+    this.calls = calls;
     this.beans = beans;
     this.environment = environment;
     advisor =
@@ -77,6 +80,9 @@ final class RunOncePostProcessor extends AbstractBeanFactoryAwareAdvisingPostPro
     }
     for (Method method : methods) {
       job(method);
+      if (!(bean instanceof AopInfrastructureBean)) { // such as the proxy of a scoped bean
+        claimName(new Owner(name, AopUtils.getMostSpecificMethod(method, type)));
+      }
       if (isLifecycleCallback(method, type, name)) {
         throw new SetupException(
             ScheduledJob.where(method)
@@ -96,6 +102,21 @@ final class RunOncePostProcessor extends AbstractBeanFactoryAwareAdvisingPostPro
     }
     methods.forEach(method -> checkIntercepted(method, type, proxy));
     return proxy;
+  }
+
+  /** Beans of one class may share a method that only other code calls. */
+  private void claimName(Owner owner) {
+    String name = job(owner.method()).name();
+    Owner first = ownersByName.computeIfAbsent(name, unused -> owner);
+    boolean scheduled =
+        AnnotatedElementUtils.hasAnnotation(owner.method(), Scheduled.class)
+            || AnnotatedElementUtils.hasAnnotation(owner.method(), Schedules.class);
+    if (!first.method().equals(owner.method()) || (scheduled && !first.equals(owner))) {
+      throw new SetupException(
+          "%s and %s have the same name \"%s\", so one would take the other's turns."
+              .formatted(first, owner, name),
+          "Give each its own name. If they do the same work, keep one method, and call it through its bean.");
+    }
   }
 
   private boolean isLifecycleCallback(Method method, Class<?> type, String bean) {
@@ -140,27 +161,7 @@ final class RunOncePostProcessor extends AbstractBeanFactoryAwareAdvisingPostPro
 
   private @Nullable Object runOnce(MethodInvocation call) throws Exception {
     Class<?> type = AopUtils.getTargetClass(Objects.requireNonNull(call.getThis()));
-    ScheduledJob job = job(AopUtils.getMostSpecificMethod(call.getMethod(), type));
-    AtomicReference<Outcome> outcome = new AtomicReference<>(Outcome.UNDECIDED);
-    try {
-      if (!daemon.getObject().once(job.name(), job.every(), () -> proceed(call, outcome))) {
-        outcome.set(Outcome.REFUSED);
-        LOG.debug("This instance didn't get the turn of " + job.name());
-      }
-    } finally {
-      turns.ifAvailable(it -> it.onTurn(job.name(), Objects.requireNonNull(outcome.get())));
-    }
+    calls.getObject().call(job(AopUtils.getMostSpecificMethod(call.getMethod(), type)), call);
     return null;
-  }
-
-  private static void proceed(MethodInvocation call, AtomicReference<Outcome> outcome)
-      throws Exception {
-    try {
-      call.proceed();
-      outcome.set(Outcome.SUCCEEDED);
-    } catch (Throwable thrown) {
-      outcome.set(Outcome.FAILED);
-      ReflectionUtils.rethrowException(thrown);
-    }
   }
 }

@@ -16,8 +16,14 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.Schedules;
 import org.springframework.scheduling.support.CronExpression;
 
-/** The name and period of the cron job that stands for a method with {@link RunOnce}. */
-record ScheduledJob(String name, Duration every) {
+/**
+ * The cron job that stands for a method with {@link RunOnce}.
+ *
+ * @param followsCron whether its calls have due times. An explicit period may throttle on purpose
+ * @param scheduler the qualifier of the method's scheduler; empty for the default one
+ */
+record ScheduledJob(
+    Method method, String name, Duration every, boolean followsCron, String scheduler) {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._@:-]{0,127}");
   private static final Duration MIN_PERIOD = Duration.ofSeconds(1);
   private static final Duration MAX_PERIOD = Duration.ofDays(366);
@@ -44,11 +50,14 @@ record ScheduledJob(String name, Duration every) {
           "%s has the invalid name \"%s\".".formatted(where, name),
           "Use up to 128 letters, digits and characters of ._@:- and begin with a letter or digit.");
     }
+    Set<Scheduled> schedules =
+        AnnotatedElementUtils.getMergedRepeatableAnnotations(
+            method, Scheduled.class, Schedules.class);
     Duration every;
     try {
       every =
           once.every().isEmpty()
-              ? shortestPause(method, properties)
+              ? shortestPause(schedules, properties)
               : DurationStyle.detectAndParse(properties.resolveRequiredPlaceholders(once.every()));
     } catch (IllegalArgumentException | DateTimeException | ArithmeticException e) {
       throw new SetupException(where + " has no period: " + e.getMessage(), GIVE_PERIOD, e);
@@ -56,7 +65,12 @@ record ScheduledJob(String name, Duration every) {
     if (every.compareTo(MIN_PERIOD) < 0 || every.compareTo(MAX_PERIOD) > 0) {
       throw new SetupException("%s has the period %s.".formatted(where, every), GIVE_PERIOD);
     }
-    return new ScheduledJob(name, every);
+    return new ScheduledJob(
+        method,
+        name,
+        every,
+        once.every().isEmpty() && schedules.stream().anyMatch(it -> !it.cron().isEmpty()),
+        schedules.stream().map(Scheduled::scheduler).findFirst().orElse(""));
   }
 
   /** The subject of a message about the method. */
@@ -64,10 +78,7 @@ record ScheduledJob(String name, Duration every) {
     return "@RunOnce on %s.%s".formatted(method.getDeclaringClass().getName(), method.getName());
   }
 
-  private static Duration shortestPause(Method method, PropertyResolver properties) {
-    Set<Scheduled> schedules =
-        AnnotatedElementUtils.getMergedRepeatableAnnotations(
-            method, Scheduled.class, Schedules.class);
+  private static Duration shortestPause(Set<Scheduled> schedules, PropertyResolver properties) {
     if (schedules.size() != 1) {
       throw new IllegalArgumentException("it needs exactly one @Scheduled to take it from.");
     }
