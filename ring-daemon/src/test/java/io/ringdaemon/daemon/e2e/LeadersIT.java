@@ -197,8 +197,9 @@ class LeadersIT {
   /** Returns the command of each language. */
   private Map<String, String> build(DaemonProcess node) throws IOException {
     Files.createFile(folder.resolve("charges"));
-    List<String> python = Docs.blocks("leader.md", "python");
-    Files.writeString(folder.resolve("billing.py"), PYTHON.formatted(python.get(1), python.get(0)));
+    String once = Docs.blocks("schedules.md", "python").get(1);
+    Files.writeString(
+        folder.resolve("billing.py"), PYTHON.formatted(once, Docs.block("leader.md", "python")));
     String[] java = Docs.block("leader.md", "java").split("\n\n", 2);
     Files.writeString(folder.resolve("Billing.java"), JAVA.formatted(java[0], java[1]));
     Files.writeString(folder.resolve("main.go"), GO.formatted(Docs.block("leader.md", "go")));
