@@ -35,9 +35,10 @@ record DueTimes(Instant due, Optional<Instant> next) {
             .instant()
             .plus(tenth.compareTo(MAX_EARLY) < 0 ? tenth : MAX_EARLY)
             .truncatedTo(ChronoUnit.SECONDS);
+    // Where clocks go back by half an hour, Spring's next time can lie in the past.
     return latest(after, now)
         .filter(MIN_DUE::isBefore)
-        .map(due -> new DueTimes(due, after.apply(due)));
+        .map(due -> new DueTimes(due, after.apply(due).filter(due::isBefore)));
   }
 
   /** A trigger only looks ahead, so this steps back by doubling, and forward by halving. */

@@ -11,16 +11,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
 
-/** The code of docs/spring-boot.md. */
+/** The code of docs/spring-boot.md and docs/schedules.md. */
 final class Guide {
   private static final Pattern TYPE = Pattern.compile("\n(?:public )?(?:class|record) (\\w+)");
 
   private Guide() {}
 
   static List<String> blocks(String language) throws IOException {
+    return blocks("spring-boot.md", language);
+  }
+
+  static List<String> blocks(String page, String language) throws IOException {
     return Pattern.compile("\n```" + language + "\n(.*?\n)```", Pattern.DOTALL)
-        .matcher(
-            Files.readString(Path.of(System.getProperty("project.root"), "docs/spring-boot.md")))
+        .matcher(Files.readString(Path.of(System.getProperty("project.root"), "docs", page)))
         .results()
         .map(block -> block.group(1))
         .toList();

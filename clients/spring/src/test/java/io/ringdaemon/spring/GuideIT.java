@@ -2,12 +2,10 @@ package io.ringdaemon.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringdaemon.FreePorts;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,7 +30,6 @@ import tools.jackson.databind.JsonNode;
 @Timeout(900)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class GuideIT {
-  private static final Path ROOT = Path.of(System.getProperty("project.root"));
   private static final Duration SOON = Duration.ofMinutes(3);
   private static final String REPORT = "writing the report";
   private static final String BILLING = "billing in epoch ";
@@ -131,45 +128,12 @@ final class GuideIT {
   void startHostsAndCompileTheGuide(@TempDir Path shared) throws Exception {
     folder = shared;
     cluster = new Cluster(folder);
-    int ports = FreePorts.run(4);
-    for (int i = 0; i < 2; i++) {
-      String name = "host-" + i;
-      String init =
-          "\"$0\" init --dir=%s --node-name=%s --address=127.0.0.1:%d --http-port=%d "
-              .formatted(name, name, ports + i, ports + 2 + i);
-      shell(
-          i == 0
-              ? init + "--hosts=127.0.0.1:%d,127.0.0.1:%d".formatted(ports, ports + 1)
-              : "\"$0\" init --print-token --dir=host-0 | " + init + "--join");
-      String config = "--config.file=" + folder.resolve(name).resolve("ring-daemon.yaml");
-      DaemonProcess node =
-          new DaemonProcess(
-              name,
-              ports + 2 + i,
-              ports + i,
-              folder,
-              List.of(),
-              usual -> List.of(usual.get(0), "run", config));
-      cluster.nodes.add(node);
-      cluster.until(SOON, name + " answers", () -> node.status("/api/v1/members") == 200);
-    }
+    Hosts.start(cluster, 2, folder);
     Guide.compile(
         folder.resolve("classes"),
         System.getProperty("java.class.path"),
         List.of(Guide.blocks("java").get(0), SLOW));
     cluster.settled(cluster.nodes, SOON);
-  }
-
-  /** {@code $0} is the command {@code ring-daemon}. */
-  private void shell(String line) throws Exception {
-    Path log = folder.resolve("shell.log");
-    Process shell =
-        new ProcessBuilder("sh", "-c", line, ROOT.resolve("scripts/ring-daemon").toString())
-            .directory(folder.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(log.toFile())
-            .start();
-    assertThat(shell.waitFor()).as(Files.readString(log)).isZero();
   }
 
   @AfterAll

@@ -48,6 +48,8 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Scope;
+import org.springframework.context.annotation.ScopedProxyMode;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
@@ -282,6 +284,44 @@ final class StarterTest {
     assertFails(output, Inherited.class, "it is package-private", "ring-daemon.fake=true");
     assertFails(output, Unextendable.class, "can't extend that class", "ring-daemon.fake=true");
     assertFails(output, Infrastructure.class, "makes no proxy", "ring-daemon.fake=true");
+  }
+
+  static class SameName extends Purges.Protected {
+    @RunOnce(value = "${name:purge}", every = "1h")
+    void other() {}
+  }
+
+  static class TwoBeans extends Work {
+    @Bean
+    Work second() {
+      return new Work();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(classes = {SameName.class, TwoBeans.class})
+  void twoMethodsCannotShareAName(Class<?> beans, CapturedOutput output) {
+    assertFails(output, beans, "have the same name", "ring-daemon.fake=true");
+  }
+
+  @Scope(value = "prototype", proxyMode = ScopedProxyMode.TARGET_CLASS)
+  static class Overriding extends Work {
+    @Override
+    @RunOnce(value = "report", every = "1h")
+    void report() {
+      RUNS.addAndGet(CurrentRun.epoch() > 0 ? 1 : 0);
+    }
+  }
+
+  @Test
+  void anOverriddenMethodOfAScopedBeanIsOneMethod() {
+    Work.RUNS.set(0);
+    try (var context = start(Overriding.class, "ring-daemon.fake=true")) {
+      context.getBean(Overriding.class).report();
+      context.getBean(Overriding.class).report();
+
+      assertThat(Work.RUNS).hasValue(2);
+    }
   }
 
   static class Constructed {

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringBootVersion;
+import tools.jackson.databind.JsonNode;
 
 /** The starter's jar in applications on the oldest and the newest Spring Boot, with a daemon. */
 @Timeout(900)
@@ -147,6 +148,7 @@ final class VersionsIT {
     String name = (web ? "shop-" : "outbox-") + boot.replace('.', '-');
     if (!classPaths.containsKey(name)) {
       List<String> sources = new ArrayList<>(web ? Guide.blocks("java") : List.of());
+      sources.addAll(web ? Guide.blocks("schedules.md", "java") : List.of());
       sources.add(OUTBOX);
       String libraries = libraries(boot, web);
       Guide.compile(folder.resolve(name), libraries, sources);
@@ -161,6 +163,7 @@ final class VersionsIT {
             web ? "shop.Shop" : "shop.Outbox",
             "--ring-daemon.ring=" + name,
             "--ring-daemon.url=http://127.0.0.1:" + daemon.httpPort,
+            "--invoices.cron=0/5,2/5 * * * * *",
             "--management.endpoint.health.probes.enabled=true",
             "--management.endpoints.web.exposure.include=health,metrics");
     services.add(service);
@@ -194,6 +197,19 @@ final class VersionsIT {
         && service.count("sending") > 0;
   }
 
+  /** The example of docs/schedules.md. */
+  private void assertInvoicesHaveDueTimes(Service one, Service two) {
+    cluster.until(
+        SOON,
+        "a run has printed its epoch, and has a due time",
+        () -> {
+          JsonNode run = daemon.json("/api/v1/jobs/shop-invoices").at("/runs/0");
+          String line = "invoicing in epoch " + run.path("epoch").asLong(0);
+          return one.count(line) + two.count(line) == 1
+              && run.path("dueAt").asString("").matches(".*:\\d[0257](\\.0+)?Z");
+        });
+  }
+
   @ParameterizedTest
   @MethodSource("supported")
   void oneOfTwoServicesLeadsAndDoesTheWork(String boot) throws Exception {
@@ -219,13 +235,14 @@ final class VersionsIT {
       cluster.until(
           SOON, "a turn is " + outcome, () -> metric(one, turns) > 0 || metric(two, turns) > 0);
     }
+    assertInvoicesHaveDueTimes(one, two);
 
     leader.process.destroy();
     leader.awaitEnd();
 
     assertThat(leader.count("ended")).as(leader.output()).isEqualTo(leader.count("began"));
     cluster.until(SOON, "the other takes over", () -> reports(other, true) && runsAllTasks(other));
-    for (String work : List.of("billing", "sending", "began", "importing")) {
+    for (String work : List.of("billing", "sending", "began", "importing", "invoicing")) {
       assertThat(distinctLines(one, work)).doesNotContainAnyElementsOf(distinctLines(two, work));
     }
 
