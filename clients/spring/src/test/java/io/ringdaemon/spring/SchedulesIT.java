@@ -189,6 +189,7 @@ final class SchedulesIT {
 
     long end = deployed;
     for (int round = 0; round < ROUNDS; round++) {
+      cluster.settled(cluster.nodes, SOON);
       DaemonProcess leader = cluster.leader();
       // The calls of the fastest clock then find no leader.
       until("a due time is near", () -> (now() + 5) % PERIOD >= PERIOD - 2);
@@ -201,7 +202,6 @@ final class SchedulesIT {
           });
       leader.start();
       end = awaitRunsDueAfter(now() + 5);
-      cluster.settled(cluster.nodes, SOON);
     }
 
     assertThat(printed(regular, 1).stream().map(millis -> (millis + 1_000) / 1_000 / PERIOD))

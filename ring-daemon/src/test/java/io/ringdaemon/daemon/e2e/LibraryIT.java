@@ -1,6 +1,7 @@
 package io.ringdaemon.daemon.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringdaemon.client.Candidate;
 import io.ringdaemon.client.FakeJobs;
@@ -20,11 +21,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -83,6 +87,31 @@ class LibraryIT {
       }
       assertThat(answer).as(fake ? "the stand-in" : "the daemon").startsWith(words.get(0));
     }
+  }
+
+  @Test
+  void anInterruptedCallLeavesItsDueTimeToTheNext() throws Exception {
+    Once once = Once.of("interrupted", Duration.ofHours(1)).daemon(url);
+    Instant due = Instant.now();
+    FutureTask<Boolean> call = new FutureTask<>(() -> once.run(due, () -> {}));
+    Thread caller = new Thread(call);
+    node.signal("STOP");
+    try {
+      caller.start();
+      cluster.until(
+          SOON,
+          "it waits for the answer",
+          () -> Arrays.toString(caller.getStackTrace()).contains("Socket$SocketInputStream.read"));
+      caller.interrupt();
+    } finally {
+      node.signal("CONT");
+    }
+    assertThatThrownBy(call::get).hasCauseInstanceOf(InterruptedException.class);
+
+    AtomicLong epoch = new AtomicLong();
+    assertThat(once.run(due, () -> epoch.set(Once.epoch()))).isTrue();
+    assertThat(node.json("/api/v1/jobs/interrupted").at("/runs/0/epoch").asLong())
+        .isEqualTo(epoch.get());
   }
 
   private static String decoded(String word) {
