@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import org.aopalliance.intercept.MethodInvocation;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.SmartLifecycle;
@@ -36,6 +37,7 @@ final class JobCalls implements SmartLifecycle, ApplicationListener<ContextClose
   private static final Duration UNLIMITED = Duration.ofMillis(Long.MAX_VALUE);
 
   private final ApplicationContext context;
+  private final ObjectProvider<TurnListener> turns;
   private final Daemon daemon;
   private final SpringScheduler scheduler;
   private final Set<JobCall> calls = ConcurrentHashMap.newKeySet();
@@ -44,6 +46,7 @@ final class JobCalls implements SmartLifecycle, ApplicationListener<ContextClose
 
   JobCalls(ApplicationContext context, Daemon daemon, SpringScheduler scheduler) {
     this.context = context;
+    this.turns = context.getBeanProvider(TurnListener.class);
     this.daemon = daemon;
     this.scheduler = scheduler;
   }
@@ -51,11 +54,7 @@ final class JobCalls implements SmartLifecycle, ApplicationListener<ContextClose
   void call(ScheduledJob job, MethodInvocation invocation) throws Exception {
     Optional<DueTimes> times = scheduler.dueTimes(job, invocation.getMethod());
     boolean scheduled = scheduler.isCaller(invocation.getMethod());
-    Consumer<Outcome> listener =
-        outcome ->
-            context
-                .getBeanProvider(TurnListener.class)
-                .ifAvailable(it -> it.onTurn(job.name(), outcome));
+    Consumer<Outcome> listener = outcome -> turns.ifAvailable(it -> it.onTurn(job.name(), outcome));
     String turn = job.name() + times.map(it -> " at " + it.due()).orElse("");
     JobCall call = new JobCall(daemon, job, times, invocation, listener);
     Optional<String> obstacle = start(call, job, scheduled);

@@ -272,7 +272,7 @@ final class SchedulesIT {
           .output()
           .lines()
           .filter(line -> line.matches(job.job + " \\d+ \\d+"))
-          .forEach(line -> numbers.add(Long.parseLong(line.split(" ")[word])));
+          .forEach(line -> numbers.add(Long.parseLong(line.split(" ", 3)[word])));
     }
     return numbers;
   }
