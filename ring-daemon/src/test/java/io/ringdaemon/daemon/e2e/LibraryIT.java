@@ -1,6 +1,7 @@
 package io.ringdaemon.daemon.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringdaemon.client.Candidate;
 import io.ringdaemon.client.FakeJobs;
@@ -19,11 +20,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -84,6 +89,31 @@ class LibraryIT {
     }
   }
 
+  @Test
+  void anInterruptedCallLeavesItsDueTimeToTheNext() throws Exception {
+    Once once = Once.of("interrupted", Duration.ofHours(1)).daemon(url);
+    Instant due = Instant.now();
+    FutureTask<Boolean> call = new FutureTask<>(() -> once.run(due, () -> {}));
+    Thread caller = new Thread(call);
+    node.signal("STOP");
+    try {
+      caller.start();
+      cluster.until(
+          SOON,
+          "it waits for the answer",
+          () -> Arrays.toString(caller.getStackTrace()).contains("Socket$SocketInputStream.read"));
+      caller.interrupt();
+    } finally {
+      node.signal("CONT");
+    }
+    assertThatThrownBy(call::get).hasCauseInstanceOf(InterruptedException.class);
+
+    AtomicLong epoch = new AtomicLong();
+    assertThat(once.run(due, () -> epoch.set(Once.epoch()))).isTrue();
+    assertThat(node.json("/api/v1/jobs/interrupted").at("/runs/0/epoch").asLong())
+        .isEqualTo(epoch.get());
+  }
+
   private static String decoded(String word) {
     String[] parts = word.split("\\*", 2);
     return URLDecoder.decode(parts[0], StandardCharsets.UTF_8)
@@ -103,6 +133,16 @@ class LibraryIT {
         TimeUnit.SECONDS.sleep(fake ? 0 : seconds(values.get(1)).toSeconds());
         yield once(fake, jobs, name, values.get(2));
       }
+      case "due" -> {
+        Instant start = Instant.now().minus(Duration.ofDays(1));
+        boolean ran = false;
+        for (String call : values.subList(1, values.size())) {
+          ran = runAt(of(fake, jobs, name, value), start, call.split("/"));
+        }
+        yield ran;
+      }
+      case "millis" ->
+          of(fake, jobs, name, "60").run(Instant.ofEpochMilli(Long.parseLong(value)), () -> {});
       case "item" -> grant(fake, value, "");
       case "data" -> grant(fake, "door", value);
       default -> register(fake, kind.equals("ring") ? value : name, kind, values);
@@ -115,8 +155,21 @@ class LibraryIT {
 
   private static boolean once(boolean fake, FakeJobs jobs, String name, String every)
       throws Exception {
-    Once once = fake ? jobs.once(name, seconds(every)) : Once.of(name, seconds(every)).daemon(url);
-    return once.run(() -> {});
+    return of(fake, jobs, name, every).run(() -> {});
+  }
+
+  private static Once of(boolean fake, FakeJobs jobs, String name, String every) {
+    return fake ? jobs.once(name, seconds(every)) : Once.of(name, seconds(every)).daemon(url);
+  }
+
+  private static boolean runAt(Once once, Instant start, String[] times) throws Exception {
+    if (times[0].equals("-")) {
+      return once.run(() -> {});
+    }
+    Instant due = start.plus(seconds(times[0]));
+    return times.length == 1
+        ? once.run(due, () -> {})
+        : once.run(due, start.plus(seconds(times[1])), () -> {});
   }
 
   private static boolean grant(boolean fake, String item, String data) throws IOException {
