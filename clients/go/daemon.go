@@ -50,6 +50,8 @@ type refusal struct {
 	Type    string
 	Detail  string
 	Skipped bool // a job hasn't run in this turn, and won't
+	Drained bool // a job doesn't run on this host, but may on another
+	Warning string
 	upgrade bool // the port only speaks TLS
 }
 

@@ -211,6 +211,21 @@ func askStandIn(t *testing.T, kind string, values []string) (bool, error) {
 		expect(t, fmt.Sprint(jobs.Once(patient(t), "report", seconds(0), nothing, OnceOptions{})), "true <nil>")
 		jobs.Advance(seconds(1))
 		return jobs.Once(patient(t), "report", seconds(2), nothing, OnceOptions{})
+	case "due":
+		var ran bool
+		var err error
+		for _, call := range values[1:] {
+			var times [2]time.Time
+			for i, text := range strings.Split(call, "/") {
+				if text != "-" {
+					times[i] = nine.Add(time.Duration(numberIn(text)) * time.Second)
+				}
+			}
+			ran, err = jobs.Once(patient(t), "report", seconds(0), nothing, OnceOptions{Due: times[0], Next: times[1]})
+		}
+		return ran, err
+	case "millis":
+		return jobs.Once(patient(t), "report", time.Minute, nothing, OnceOptions{Due: time.UnixMilli(int64(numberIn(value)))})
 	case "item":
 		return pool.Grant(value) != nil, nil
 	case "data":

@@ -12,8 +12,14 @@ import (
 type FakeJobs struct {
 	mutex sync.Mutex
 	now   time.Duration
-	last  map[string]*FakeRun // by job; nil before its first run
+	last  map[string]fakeTurn // by job
 	runs  []*FakeRun
+}
+
+// fakeTurn is the latest turn of a job. Its run is nil before the first.
+type fakeTurn struct {
+	run *FakeRun
+	due time.Time
 }
 
 // FakeRun is a call of a job's function.
@@ -27,10 +33,11 @@ type FakeRun struct {
 // NewFakeJobs returns jobs of which none has run yet.
 func NewFakeJobs() *FakeJobs {
 	announce("FakeJobs", "runs every job")
-	return &FakeJobs{last: map[string]*FakeRun{}}
+	return &FakeJobs{last: map[string]fakeTurn{}}
 }
 
 // Once is like the function [Once]. As with a daemon, a job is due again after five sixths of its period, unless it still runs.
+// Between two calls with due times, those count instead of the clock.
 func (f *FakeJobs) Once(ctx context.Context, job string, every time.Duration, function func(context.Context) error, options OnceOptions) (bool, error) {
 	err := checkOnce(job, every, function, options)
 	if err != nil {
@@ -42,11 +49,11 @@ func (f *FakeJobs) Once(ctx context.Context, job string, every time.Duration, fu
 	if ctx.Err() != nil {
 		return false, ctx.Err()
 	}
-	run := f.begin(job, every)
+	run, epoch := f.begin(job, every, options.Due)
 	if run == nil {
 		return false, nil
 	}
-	guard(func() error { return function(ctx) }, func(failure error) {
+	guard(func() error { return function(context.WithValue(ctx, runEpochKey{}, epoch)) }, func(failure error) {
 		f.mutex.Lock()
 		defer f.mutex.Unlock()
 		run.Ended, run.Err, err = true, failure, failure
@@ -54,16 +61,22 @@ func (f *FakeJobs) Once(ctx context.Context, job string, every time.Duration, fu
 	return true, err
 }
 
-// begin returns nil if the job isn't due.
-func (f *FakeJobs) begin(job string, every time.Duration) *FakeRun {
+// begin returns the run and its epoch, or nil if the job isn't due.
+func (f *FakeJobs) begin(job string, every time.Duration, due time.Time) (*FakeRun, int64) {
 	f.mutex.Lock()
 	defer f.mutex.Unlock()
-	if last := f.last[job]; last != nil && (!last.Ended || f.now-last.Began < every*5/6) {
-		return nil
+	if last := f.last[job]; last.run != nil {
+		since := f.now - last.run.Began
+		if !due.IsZero() && !last.due.IsZero() {
+			since = due.Sub(last.due)
+		}
+		if !last.run.Ended || since < turnOf(every) {
+			return nil, 0
+		}
 	}
 	run := &FakeRun{Job: job, Began: f.now}
-	f.last[job], f.runs = run, append(f.runs, run)
-	return run
+	f.last[job], f.runs = fakeTurn{run, due}, append(f.runs, run)
+	return run, int64(len(f.runs))
 }
 
 // Advance moves the clock forward. It panics if the duration is negative.

@@ -21,7 +21,7 @@ from ._handover import Handover
 from ._item import Item, Term
 from ._leader import Elected, Leader, find_leader, lead
 from ._loops import to_thread
-from ._once import once, once_async
+from ._once import once, once_async, once_epoch
 from ._pools import Assignment, add_items, find_worker, remove_items, set_items
 from ._register import register, register_async
 from ._registration import Registration
@@ -63,6 +63,7 @@ __all__ = [
     "lead",
     "once",
     "once_async",
+    "once_epoch",
     "register",
     "register_async",
     "remove_items",

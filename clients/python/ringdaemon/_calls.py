@@ -55,7 +55,7 @@ class _Call:
         self.function = function
         self.ended: concurrent.futures.Future[tuple[Any, BaseException | None]] = concurrent.futures.Future()  # result and error
         self.loop: asyncio.AbstractEventLoop | None = None  # set once the call is on a loop
-        self.begun = False
+        self.started = False  # whether the function has been called
         self.cancelled = False
         self.always_begins = False  # otherwise a coroutine that is cancelled while its loop is busy never starts
         self._arguments = arguments
@@ -88,10 +88,10 @@ class _Call:
 
     def begin(self) -> None:
         """Calls a plain function in this thread. Passes a coroutine to the loop, and doesn't wait for it."""
-        self.begun = True
         if self.function.declared_async:
             self._schedule(self.function.loop(), None)
             return
+        self.started = True
         process, before = _Process(), _current_call.set(self)
         try:
             result = self.function.function(*self._arguments)
@@ -144,7 +144,9 @@ class _Call:
     async def _await(self, returned: Any) -> tuple[Any, BaseException | None]:
         _current_call.set(self)
         self._task = asyncio.current_task()
+        self.started = True  # before the check, so that no other thread sees a cancelled call as unstarted while it starts
         if self.cancelled and not self.always_begins:
+            self.started = returned is not None
             if inspect.iscoroutine(returned):
                 returned.close()
             return None, asyncio.CancelledError()

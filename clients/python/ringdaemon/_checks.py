@@ -5,6 +5,8 @@ from __future__ import annotations
 import inspect
 import math
 from collections.abc import Iterable, Mapping
+from datetime import datetime
+from typing import NamedTuple
 
 from ._passwords import _masked
 
@@ -65,8 +67,45 @@ def _checked_list(items: Iterable[str] | Mapping[str, str]) -> list[object]:
     return [{"name": name, "data": data[name]} if data.get(name) else name for name in names]
 
 
-def _check_job(name: str, function: object, every: float) -> None:
+class _JobCall(NamedTuple):
+    """What a call of once() asks for. Times are in milliseconds; a due time that isn't given is 0."""
+
+    name: str
+    every: int
+    due: int
+    next: int
+    application: str
+
+    @property
+    def turn(self) -> int:
+        """The least time between two runs."""
+        return self.every * 5 // 6
+
+
+def _checked_job(name: str, function: object, every: float, due: datetime | None, next: datetime | None, application: str) -> _JobCall:
     _check_name("name", name)
     _check_function("function", function)
     if isinstance(every, bool) or not isinstance(every, (int, float)) or not 1 <= every <= 366 * 86400:
         raise ValueError(f"every must be a number of seconds from 1 to 366 days, such as 3600, not {every!r}")
+    if not isinstance(application, str):
+        raise TypeError(f"application must be a str, not {application!r}")
+    job = _JobCall(name, round(every * 1000), _checked_due("due", due), _checked_due("next", next), application)
+    if job.next and not job.due:
+        raise ValueError("next needs due, the time for which this call is scheduled, but that is None")
+    if job.next and job.next <= job.due:
+        raise ValueError(f"next must be later than due, but {next} isn't later than {due}")
+    return job
+
+
+def _checked_due(name: str, value: datetime | None) -> int:
+    """Unix milliseconds, or 0 for None."""
+    if value is None:
+        return 0
+    if not isinstance(value, datetime):
+        raise TypeError(f"{name} must be a datetime with a time zone, such as datetime.fromtimestamp(seconds, timezone.utc), not {value!r}")
+    if value.utcoffset() is None:
+        raise ValueError(f"{name} needs a time zone, because {value} could be local time or UTC: use astimezone() or replace(tzinfo=...)")
+    millis = round(value.timestamp() * 1000)
+    if not 0 < millis < 10**14 or 10**9 <= millis < 10**10:  # as daemons check it
+        raise ValueError(f"{name} can't be {value}: check the clock, and whether seconds and milliseconds were mixed up")
+    return millis

@@ -5,14 +5,15 @@ from __future__ import annotations
 import math
 import threading
 from collections.abc import Callable
+from datetime import datetime
 from typing import NamedTuple
 
 from ._calls import _Call
-from ._checks import _check_job, _check_seconds
+from ._checks import _check_seconds, _checked_job, _JobCall
 from ._errors import JobError
 from ._fake_rules import _announce_stand_in, _job_refusal
 from ._loops import _BoolOrAwaitable
-from ._once import _run_turn
+from ._once import _run_in_epoch, _run_turn
 
 
 class FakeRun(NamedTuple):
@@ -25,6 +26,7 @@ class FakeRun(NamedTuple):
 
 class FakeJobs:
     """Replaces once() in unit tests. The test advances the clock. As with daemons, a turn lasts five sixths of the period.
+    Between two calls with due times, those count instead of the clock.
 
         jobs = FakeJobs()
         assert jobs.once("report", send, every=3600) and not jobs.once("report", send, every=3600)
@@ -36,7 +38,8 @@ class FakeJobs:
         self.now = 0.0  # seconds
         self.runs: list[FakeRun] = []
         self._lock = threading.Lock()
-        self._turns: dict[str, float] = {}  # when the latest run of each job began
+        self._turns: dict[str, tuple[float, int]] = {}  # when the latest run of each job began, and its due time or 0
+        self._epoch = 0
         self._running: set[str] = set()
 
     def advance(self, seconds: float) -> None:
@@ -51,14 +54,17 @@ class FakeJobs:
         function: Callable[[], object],
         every: float,
         *,
+        due: datetime | None = None,
+        next: datetime | None = None,
+        application: str = "",
         timeout: float | None = None,
         url: str | None = None,
         token: str = "",
         ca_file: str | None = None,
     ) -> _BoolOrAwaitable:
         """Like ringdaemon.once. The options for the daemon are ignored."""
-        _check_job(name, function, every)
-        return _run_turn(lambda call: self._take(name, every, call), function)
+        job = _checked_job(name, function, every, due, next, application)
+        return _run_turn(lambda call: self._take(job, call), function)
 
     async def once_async(
         self,
@@ -66,30 +72,38 @@ class FakeJobs:
         function: Callable[[], object],
         every: float,
         *,
+        due: datetime | None = None,
+        next: datetime | None = None,
+        application: str = "",
         timeout: float | None = None,
         url: str | None = None,
         token: str = "",
         ca_file: str | None = None,
     ) -> bool:
         """Like ringdaemon.once_async."""
-        return await self.once(name, function, every)
+        return await self.once(name, function, every, due=due, next=next, application=application)
 
-    def _take(self, name: str, every: float, call: _Call) -> bool:
+    def _take(self, job: _JobCall, call: _Call) -> bool:
+        name = job.name
         if refusal := _job_refusal(name):
             raise JobError(f"can't run job {name}: {refusal}")
         with self._lock:
-            if name in self._running or self.now < self._turns.get(name, -math.inf) + every * 5 / 6:
+            began, due = self._turns.get(name, (-math.inf, 0))
+            since = job.due - due if job.due and due else (self.now - began) * 1000
+            if name in self._running or since < job.turn:
                 return False
             run = FakeRun(name, self.now, None)
-            self._turns[name] = self.now
             self._running.add(name)
+            epoch = self._epoch = self._epoch + 1
         try:
-            call.run()
+            _run_in_epoch(call, epoch)
         except BaseException as error:
             run = run._replace(error=error)
             raise
         finally:
             with self._lock:
                 self._running.remove(name)
-                self.runs.append(run)
+                if call.started:
+                    self._turns[name] = run.began, job.due
+                    self.runs.append(run)
         return True

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import math
 import queue
 import signal
@@ -11,14 +12,29 @@ import threading
 import time
 import urllib.parse
 from collections.abc import Callable
+from datetime import datetime, timedelta, timezone
 from typing import Any
 from unittest import mock
 
 import ringdaemon
 from ringdaemon import FakeElection, FakeJobs, Item, JobError, Leader, PoolError, RegistrationError, Term, Worker
 
-from .test_ringdaemon import PATIENCE, PROJECT, STARTING, Case, HttpCase, Refusal, Request, instance, loop_of, until, work_while_held
+from .test_ringdaemon import (
+    PATIENCE,
+    PROJECT,
+    STARTING,
+    Case,
+    HttpCase,
+    Refusal,
+    Request,
+    cancel_when_granted,
+    instance,
+    loop_of,
+    until,
+    work_while_held,
+)
 
+NINE = datetime(2026, 1, 1, 9, tzinfo=timezone.utc)
 SIGNAL_IN_ANOTHER_THREAD = """
 import signal, threading, ringdaemon
 
@@ -196,6 +212,122 @@ class Once(HttpCase):
             self.assertRaisesRegex(JobError, text, ringdaemon.once, "report", function, 60, timeout=0.05)
         function.assert_not_called()
 
+    def test_due_times_are_sent_in_milliseconds_whatever_their_zone(self) -> None:
+        self.refuse_first(STARTING)
+        ringdaemon.once("report", int, 60, due=NINE.astimezone(timezone(timedelta(hours=2))), next=NINE + timedelta(minutes=5), application="a shop")
+        asyncio.run(ringdaemon.once_async("report", int, 60, due=NINE, next=NINE + timedelta(minutes=5), application="a shop"))
+        ringdaemon.once("report", int, 60)
+        sent = [(one.get("due"), one.get("next"), one.get("application")) for one in self.queries("begin")]
+        self.assertEqual(sent, [("1767258000000", "1767258300000", "a shop")] * 3 + [(None, None, None)])
+
+    def test_a_malformed_due_time_is_explained_and_takes_no_turn(self) -> None:
+        jobs = FakeJobs()
+        cases: list[tuple[str, dict[str, Any]]] = [
+            ("due needs a time zone", {"due": NINE.replace(tzinfo=None)}),
+            ("next needs a time zone", {"due": NINE, "next": NINE.replace(year=2027, tzinfo=None)}),
+            ("must be a datetime", {"due": NINE.timestamp()}),
+            ("must be a datetime", {"due": NINE.date()}),
+            ("seconds and milliseconds", {"due": datetime.fromtimestamp(NINE.timestamp() / 1000, timezone.utc)}),
+            ("check the clock", {"due": datetime.fromtimestamp(0, timezone.utc)}),
+            ("check the clock", {"due": NINE, "next": datetime.max.replace(tzinfo=timezone.utc)}),
+            ("next needs due", {"next": NINE}),
+            ("later than due", {"due": NINE, "next": NINE}),
+            ("application must be a str", {"application": 7}),
+        ]
+        for text, options in cases:
+            for once in ringdaemon.once, jobs.once:
+                self.assertRaisesRegex((TypeError, ValueError), text, once, "report", int, 60, **options)
+        self.assertEqual((self.daemon.requests, jobs.runs), ([], []))
+
+    def test_a_task_learns_its_epoch(self) -> None:
+        epochs = []
+
+        async def note() -> None:
+            epochs.append(ringdaemon.once_epoch())
+            epochs.append(await ringdaemon.to_thread(ringdaemon.once_epoch))
+
+        ringdaemon.once("report", lambda: epochs.append(ringdaemon.once_epoch()), 60)
+        ringdaemon.once("report", note, 60)
+        asyncio.run(ringdaemon.once_async("report", note, 60))
+        self.assertEqual((epochs, self.queries("end")[0]["epoch"]), ([7] * 5, "7"))
+        self.assertRaisesRegex(RuntimeError, "only in the function", ringdaemon.once_epoch)
+
+    def test_a_drained_host_is_logged_for_each_due_time_but_not_for_each_poll(self) -> None:
+        for name, field in ("new", ("drained", True)), ("old", ("detail", "This host is drained.")):
+            self.daemon.refuse = mock.Mock(return_value=Refusal(409, "/problems/job-refused", (field,)))
+            with self.assertLogs("ringdaemon", "WARNING") as logs:
+                self.assertFalse(any(ringdaemon.once(name, int, 3600, due=due) for due in (None, None, NINE)))
+            self.assertEqual(["is drained" in line for line in logs.output], [True, True])
+
+    def test_each_warning_of_the_daemon_is_logged_once(self) -> None:
+        def report() -> None:
+            self.daemon.refuse = lambda one: Refusal(409, "/problems/job-refused", (("warning", "beside"),)) if "/renew" in one.path else None
+            self.daemon.more = {"warning": "overlapped"}
+            until(lambda: len(self.queries("renew")) > 1)
+
+        self.daemon.more = {"warning": "clock"}
+        with self.assertLogs("ringdaemon", "WARNING") as logs:
+            ringdaemon.once("report", report, 60)
+        self.assertEqual([line.split()[-1] for line in logs.output], ["clock", "beside", "overlapped"])
+
+    def test_a_run_that_stood_still_says_so_although_the_daemon_does_not(self) -> None:
+        with mock.patch("ringdaemon._once._lease_clock", return_value=0) as clock, self.assertLogs("ringdaemon", "WARNING") as logs:
+            ringdaemon.once("report", lambda: clock.configure_mock(return_value=55), 60)
+        [line] = logs.output
+        self.assertRegex(line, "wasn't renewed for 55 s.*keeps the GIL")
+
+    def assert_given_back(self, reason: str) -> None:
+        [end] = self.queries("end")
+        self.assertEqual((end["unstarted"], end["stopped"], end.get("exit_code")), ("true", "true", None))
+        self.assertIn(reason, end["reason"])
+
+    def test_a_call_that_is_cancelled_while_it_asks_gives_its_turn_back_before_it_ends(self) -> None:
+        function, asked = mock.Mock(), threading.Event()
+
+        def answer_late(request: Request) -> None:
+            if "/begin" in request.path:
+                asked.set()
+                until(lambda: self.queries("end"))
+
+        async def main() -> None:
+            task = asyncio.create_task(ringdaemon.once("report", function, 60))
+            await ringdaemon.to_thread(asked.wait, PATIENCE)
+            task.cancel()
+            await asyncio.wait([task])
+            self.assertTrue(task.cancelled())
+            self.assert_given_back("CancelledError")
+
+        self.daemon.refuse = answer_late
+        with self.assertLogs("ringdaemon", "WARNING") as logs:
+            asyncio.run(main())
+        self.assertIn("gives its turn back", logs.output[0])
+        function.assert_not_called()
+
+    def test_ctrl_c_while_it_asks_gives_the_turn_back(self) -> None:
+        def interrupt(request: Request) -> None:
+            if "/begin" in request.path:
+                signal.pthread_kill(caller, signal.SIGINT)
+                until(lambda: self.queries("end"))
+
+        caller, self.daemon.refuse = threading.get_ident(), interrupt
+        self.addCleanup(signal.signal, signal.SIGINT, signal.signal(signal.SIGINT, signal.default_int_handler))
+        self.assertRaises(KeyboardInterrupt, ringdaemon.once, "report", self.fail, 60)
+        self.assert_given_back("KeyboardInterrupt")
+
+    def test_a_coroutine_that_is_cancelled_before_its_loop_starts_it_takes_no_turn(self) -> None:
+        function, jobs = mock.AsyncMock(), FakeJobs()
+        asyncio.run(cancel_when_granted(ringdaemon.once_async("report", function, 60)))
+        asyncio.run(cancel_when_granted(jobs.once_async("report", function, 60)))
+        function.assert_not_called()
+        self.assert_given_back("CancelledError")
+        self.assertEqual((jobs.once("report", int, 60), len(jobs.runs)), (True, 1))
+
+    def test_a_refusal_gives_a_turn_back_only_if_an_earlier_answer_is_unknown(self) -> None:
+        refused = Refusal(409, "/problems/job-refused")
+        self.refuse_first(Refusal(409, "/problems/job-waiting"), refused, STARTING, refused)
+        self.assertEqual([ringdaemon.once("report", self.fail, 60) for _ in range(2)], [False, False])
+        self.assert_given_back("answer")
+
 
 class StandIns(Case):
     def test_a_fake_election(self) -> None:
@@ -216,6 +348,46 @@ class StandIns(Case):
         self.assertEqual([(one.began, type(one.error)) for one in jobs.runs], [(0, type(None)), (60, OSError)])
         jobs.advance(5)
         self.assertEqual([jobs.once("report", mock.Mock(), every) for every in (60, 5)], [False, True])
+
+    def test_fake_jobs_count_epochs(self) -> None:
+        jobs, epochs = FakeJobs(), []
+        for minutes in 0, 0, 5:
+            asyncio.run(jobs.once_async("report", lambda: epochs.append(ringdaemon.once_epoch()), 300, due=NINE + timedelta(minutes=minutes)))
+        self.assertEqual(epochs, [1, 2])
+
+    def test_fake_jobs_answer_the_shared_cases_as_a_daemon_does(self) -> None:
+        def job(name: str) -> bool:
+            word, _, times = name.partition("*")
+            return jobs.once(urllib.parse.unquote(word) * int(times or 1), int, 60)
+
+        def turn(first: str, pause: str, second: str) -> bool:
+            self.assertTrue(jobs.once("report", int, int(first)))
+            jobs.advance(int(pause))
+            return jobs.once("report", int, int(second))
+
+        def due(every: str, *calls: str) -> bool:
+            for call in calls:
+                times = [NINE + timedelta(seconds=int(one)) for one in call.split("/") if one != "-"] + [None, None]
+                ran = jobs.once("report", int, int(every), due=times[0], next=times[1])
+            return ran
+
+        kinds: dict[str, Callable[..., bool]] = {
+            "job": job,
+            "period": lambda every: jobs.once("report", int, int(every)),
+            "turn": turn,
+            "due": due,
+            "millis": lambda value: jobs.once("report", int, 60, due=datetime.fromtimestamp(int(value) / 1000, timezone.utc)),
+        }
+        lines = (PROJECT.parents[1] / "ring-core/src/test/resources/client/stand-ins.txt").read_text(encoding="utf-8").splitlines()
+        cases = [words for words in map(str.split, lines) if words and words[0] != "#" and words[1] in kinds]
+        self.assertEqual({words[1] for words in cases}, set(kinds))
+        for expected, kind, *values in cases:
+            jobs = FakeJobs()
+            try:
+                answer = "accepted" if kinds[kind](*values) else "skipped"
+            except (JobError, ValueError):
+                answer = "refused"
+            self.assertEqual(answer, expected, (kind, values))
 
     def test_the_first_active_instance_of_a_fake_ring_leads_and_the_next_takes_over(self) -> None:
         ring, only_one = self.fake(), threading.Lock()

@@ -72,4 +72,10 @@ class Programs(HttpCase):
 
     def test_the_end_of_a_child_is_not_the_end_of_a_run_of_once(self) -> None:
         self.run_program("ringdaemon.once('report', lambda: os.wait() if os.fork() else sys.exit(), 60)")
-        self.assertEqual([one.path.partition("&")[2] for one in self.daemon.requests if "/end?" in one.path], ["exit_code=0"])
+        self.assertEqual([one.path.split("&")[1] for one in self.daemon.requests if "/end?" in one.path], ["exit_code=0"])
+
+    def test_calls_of_once_name_their_process_and_a_child_is_another(self) -> None:
+        self.run_program("call = lambda: ringdaemon.once('report', int, 60); call(); call(); in_child(call)")
+        first, second, child = (one.path.partition("&process=")[2].partition("&")[0] for one in self.daemon.requests if "/begin?" in one.path)
+        self.assertEqual(first, second)
+        self.assertNotEqual(first, child)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import contextlib
 import itertools
 import json
@@ -22,7 +23,7 @@ import tempfile
 import threading
 import time
 import unittest
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Coroutine, Iterable, Iterator
 from http.server import BaseHTTPRequestHandler
 from pathlib import Path
 from typing import Any, NamedTuple
@@ -497,6 +498,17 @@ class Request(NamedTuple):
     port: int  # of the client, so it tells connections apart
 
 
+async def cancel_when_granted(once: Coroutine[Any, Any, bool]) -> None:
+    """Blocks the loop until the call has its turn, so that its async function can't start before the cancellation."""
+    loop = asyncio.get_running_loop()
+    with mock.patch.object(loop, "call_soon_threadsafe", wraps=loop.call_soon_threadsafe) as passed:
+        task = asyncio.create_task(once)
+        await asyncio.sleep(0)
+        until(lambda: passed.called)
+    task.cancel()
+    await asyncio.wait([task])
+
+
 class Refusal(NamedTuple):
     status: int
     type: str = "about:blank"
@@ -552,7 +564,7 @@ class ScriptedHandler(BaseHTTPRequestHandler):
         elif refusal:
             self.reply(refusal.status, {"type": refusal.type, "detail": f"Detail of {refusal.status}.", **dict(refusal.fields)})
         elif self.command == "POST":
-            self.reply(200, {"version": 1, "leaseMillis": daemon.valid_millis, "hold": daemon.hold, "release": {}, **daemon.more})
+            self.reply(200, {"version": 1, "epoch": 7, "leaseMillis": daemon.valid_millis, "hold": daemon.hold, "release": {}, **daemon.more})
         elif self.command == "GET":
             self.stream()
         elif self.command == "DELETE":

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+from datetime import datetime, timezone
 
 import ringdaemon
 
@@ -10,7 +11,7 @@ import ringdaemon
 def hourly(jobs: ringdaemon.FakeJobs) -> bool:
     if jobs.once("report", print, every=3600) is True:
         return False
-    return ringdaemon.once("report", print, every=3600)
+    return ringdaemon.once("report", lambda: ringdaemon.once_epoch() + 1, every=3600, due=datetime.now(timezone.utc), application="shop")
 
 
 def pause(term: ringdaemon.Term) -> bool:

@@ -8,13 +8,15 @@ import multiprocessing
 import os
 import unittest
 from collections.abc import Callable, Iterable
+from datetime import datetime, timedelta, timezone
 from multiprocessing.connection import Connection
 from typing import Any, TypeVar
+from unittest import mock
 
 import ringdaemon
 from ringdaemon import Item, Leader, Worker
 
-from .test_ringdaemon import PATIENCE, until, work_while_held
+from .test_ringdaemon import PATIENCE, cancel_when_granted, until, work_while_held
 
 _T = TypeVar("_T")
 
@@ -46,6 +48,25 @@ class Verbs(WithDaemon):
             return list(await asyncio.gather(*(ringdaemon.once(self.name, lambda: runs.append(1), every=3600) for _ in range(3))))
 
         self.assertEqual((sorted(asyncio.run(main())), runs), ([False, False, True], [1]))
+
+    def test_each_due_time_has_one_run_with_a_higher_epoch(self) -> None:
+        epochs: list[int] = []
+
+        def once(minutes: int) -> bool:
+            return ringdaemon.once(self.name, lambda: epochs.append(ringdaemon.once_epoch()), 300, due=first + timedelta(minutes=minutes))
+
+        first = datetime.now(timezone.utc) - timedelta(hours=1)
+        with self.assertLogs("ringdaemon", "WARNING") as logs:
+            self.assertEqual([once(minutes) for minutes in (0, 0, 1, 5)], [True, False, False, True])
+        self.assertEqual(["is skipped" in line for line in logs.output], [True, True], "asked again, and too near")
+        self.assertLess(epochs[0], epochs[1])
+
+    def test_a_cancelled_call_leaves_its_turn_to_the_next(self) -> None:
+        function = mock.AsyncMock()
+        with self.assertLogs("ringdaemon", "WARNING"):
+            asyncio.run(cancel_when_granted(ringdaemon.once_async(self.name, function, 3600)))
+        function.assert_not_called()
+        self.assertTrue(ringdaemon.once(self.name, int, 3600))
 
     def test_a_worker_waits_for_the_pool_that_another_creates(self) -> None:
         held: set[str] = set()

@@ -52,6 +52,7 @@ from array import array
 from bisect import bisect_left, bisect_right
 from collections import Counter
 from collections.abc import AsyncIterator, Awaitable, Callable, Generator, Iterable, Iterator, Mapping, MutableSequence, Sequence
+from datetime import datetime
 from operator import attrgetter
 from types import MappingProxyType
 from typing import TYPE_CHECKING, Any, Coroutine, Generic, NamedTuple, Protocol, TypeVar, cast
@@ -89,6 +90,7 @@ __all__ = [
     "lead",
     "once",
     "once_async",
+    "once_epoch",
     "register",
     "register_async",
     "remove_items",
@@ -444,7 +446,7 @@ class _Call:
         self.function = function
         self.ended: concurrent.futures.Future[tuple[Any, BaseException | None]] = concurrent.futures.Future()  # result and error
         self.loop: asyncio.AbstractEventLoop | None = None  # set once the call is on a loop
-        self.begun = False
+        self.started = False  # whether the function has been called
         self.cancelled = False
         self.always_begins = False  # otherwise a coroutine that is cancelled while its loop is busy never starts
         self._arguments = arguments
@@ -477,10 +479,10 @@ class _Call:
 
     def begin(self) -> None:
         """Calls a plain function in this thread. Passes a coroutine to the loop, and doesn't wait for it."""
-        self.begun = True
         if self.function.declared_async:
             self._schedule(self.function.loop(), None)
             return
+        self.started = True
         process, before = _Process(), _current_call.set(self)
         try:
             result = self.function.function(*self._arguments)
@@ -533,7 +535,9 @@ class _Call:
     async def _await(self, returned: Any) -> tuple[Any, BaseException | None]:
         _current_call.set(self)
         self._task = asyncio.current_task()
+        self.started = True  # before the check, so that no other thread sees a cancelled call as unstarted while it starts
         if self.cancelled and not self.always_begins:
+            self.started = returned is not None
             if inspect.iscoroutine(returned):
                 returned.close()
             return None, asyncio.CancelledError()
@@ -637,11 +641,48 @@ def _checked_list(items: Iterable[str] | Mapping[str, str]) -> list[object]:
     return [{"name": name, "data": data[name]} if data.get(name) else name for name in names]
 
 
-def _check_job(name: str, function: object, every: float) -> None:
+class _JobCall(NamedTuple):
+    """What a call of once() asks for. Times are in milliseconds; a due time that isn't given is 0."""
+
+    name: str
+    every: int
+    due: int
+    next: int
+    application: str
+
+    @property
+    def turn(self) -> int:
+        """The least time between two runs."""
+        return self.every * 5 // 6
+
+
+def _checked_job(name: str, function: object, every: float, due: datetime | None, next: datetime | None, application: str) -> _JobCall:
     _check_name("name", name)
     _check_function("function", function)
     if isinstance(every, bool) or not isinstance(every, (int, float)) or not 1 <= every <= 366 * 86400:
         raise ValueError(f"every must be a number of seconds from 1 to 366 days, such as 3600, not {every!r}")
+    if not isinstance(application, str):
+        raise TypeError(f"application must be a str, not {application!r}")
+    job = _JobCall(name, round(every * 1000), _checked_due("due", due), _checked_due("next", next), application)
+    if job.next and not job.due:
+        raise ValueError("next needs due, the time for which this call is scheduled, but that is None")
+    if job.next and job.next <= job.due:
+        raise ValueError(f"next must be later than due, but {next} isn't later than {due}")
+    return job
+
+
+def _checked_due(name: str, value: datetime | None) -> int:
+    """Unix milliseconds, or 0 for None."""
+    if value is None:
+        return 0
+    if not isinstance(value, datetime):
+        raise TypeError(f"{name} must be a datetime with a time zone, such as datetime.fromtimestamp(seconds, timezone.utc), not {value!r}")
+    if value.utcoffset() is None:
+        raise ValueError(f"{name} needs a time zone, because {value} could be local time or UTC: use astimezone() or replace(tzinfo=...)")
+    millis = round(value.timestamp() * 1000)
+    if not 0 < millis < 10**14 or 10**9 <= millis < 10**10:  # as daemons check it
+        raise ValueError(f"{name} can't be {value}: check the clock, and whether seconds and milliseconds were mixed up")
+    return millis
 
 
 # ---- What daemons refuse, so that the stand-ins refuse it too. Each function returns the reason, or an empty text.
@@ -934,6 +975,101 @@ class _Connection:
 
 def _ring_path(ring: str) -> str:
     return "/api/v1/rings/" + urllib.parse.quote(ring, safe="")
+
+
+# ---- What a worker's or a leader's function gets: the permission to work, while a lease lasts.
+
+_ItemType = TypeVar("_ItemType", bound="Item")
+
+
+def _lease_clock() -> float:
+    """Seconds on a monotonic clock. On Linux it goes on while the host is suspended, as the leader's clock does."""
+    return time.clock_gettime(time.CLOCK_BOOTTIME) if sys.platform == "linux" else time.monotonic()
+
+
+class Item:
+    """An item of a pool, as one call of the worker's function gets it. Any thread may use it."""
+
+    def __init__(self, name: str, epoch: int, lease_end: Callable[[], float], data: str = "", *, _stop: _StopRequest | None = None):
+        self.name = name
+        self.epoch = epoch  # higher with each grant; give it to your storage, so that it can refuse a former worker
+        self.data = data  # from the pool's list, or empty; a row of a table is a JSON object; changed data comes with a new grant
+        self._lease_end = lease_end
+        self._stop = _stop or _StopRequest()
+        self._process = _Process()
+
+    def __repr__(self) -> str:
+        return f"{type(self).__name__}({_masked(self.name)!r}, epoch={self.epoch})"
+
+    def held(self) -> bool:
+        """Whether the work may go on. Once it is false, it stays false. It is false in a forked child."""
+        if not self._process.is_current():
+            return False
+        if _lease_clock() >= self._lease_end():  # after a freeze, the worker's threads may not have run yet
+            self._stop.event.set()
+        return not self._stop.event.is_set()
+
+    def wait(self, seconds: float) -> _BoolOrAwaitable:
+        """Sleeps, but only while the item is held. Returns held(). In an async function, await it."""
+        loop = _running_loop()
+        if loop and self._stop.is_task_of(loop):
+            return cast(_BoolOrAwaitable, _MustAwait("wait", self._sleep(seconds)))
+        if self.held():
+            self._stop.event.wait(min(seconds, threading.TIMEOUT_MAX))
+        return cast(_BoolOrAwaitable, self.held())
+
+    async def _sleep(self, seconds: float) -> bool:
+        # It always suspends, so that a loop which ignores the result can still be cancelled.
+        await self._stop.sleep(min(seconds, threading.TIMEOUT_MAX) if self.held() else 0)
+        return self.held()
+
+
+class Term(Item):
+    """The time for which a process leads, as the leader's function gets it. Its name is that of the election."""
+
+
+class _StopRequest:
+    """Tells the work on an item to stop, be it a thread or a task."""
+
+    def __init__(self) -> None:
+        self.event = threading.Event()
+        self.call: _Call | None = None  # that works on the item
+        self._sleepers: set[asyncio.Future[None]] = set()  # one for each coroutine in sleep(); only the call's loop uses them
+
+    def is_task_of(self, loop: asyncio.AbstractEventLoop) -> bool:
+        return self.call is not None and self.call.loop is loop
+
+    async def sleep(self, seconds: float) -> None:
+        woken = asyncio.get_running_loop().create_future()
+        self._sleepers.add(woken)
+        try:
+            await asyncio.wait([woken], timeout=seconds)
+        finally:
+            self._sleepers.discard(woken)
+
+    def send(self) -> None:
+        """Makes held() false, and cancels the call if it is a coroutine."""
+        self.event.set()
+        if self.call:
+            self.call.cancel()
+            if self.call.loop:
+                with contextlib.suppress(RuntimeError):  # the loop is closed
+                    self.call.loop.call_soon_threadsafe(self._wake_sleepers)
+
+    def _wake_sleepers(self) -> None:
+        while self._sleepers:
+            self._sleepers.pop().set_result(None)
+
+
+class _Grant(Generic[_ItemType]):
+    """An item or term, and the call that works on it."""
+
+    def __init__(self, kind: type[_ItemType], function: _Function, name: str, epoch: int, lease_end: Callable[[], float], data: str = ""):
+        stop = _StopRequest()
+        self.item: _ItemType = kind(name, epoch, lease_end, data, _stop=stop)
+        self.call = stop.call = _Call(function, self.item)
+        self.stop = stop.send
+        self.began = _lease_clock()
 
 
 # ---- Lets the daemon notice that this process has ended, so that its work moves at once (docs/pool-protocol.md).
@@ -1335,6 +1471,14 @@ def _explained(error: _RequestError, feature: str) -> _RequestError:
 _JOB_TIMEOUT = 10  # seconds for a request, of which a daemon waits up to 5 for a leader
 _JOB_RETRY_PAUSE = 0.5
 _END_PATIENCE = 60  # seconds for which the end of a run is reported again
+_GIVE_BACK_TIMEOUT = 4  # seconds, of which a daemon waits up to 3 for a leader
+_RUN_LEASE = 30  # seconds without a renewal after which a run counts as lost
+_MAX_RUN_WARNINGS = 20
+_MAX_DRAINED_JOBS = 1000
+_PROGRAM_ID = os.urandom(12).hex()  # with the PID, it names this process
+
+_run_epoch: contextvars.ContextVar[int] = contextvars.ContextVar("ringdaemon_run_epoch")
+_drain_logged_until: dict[str, float] = {}  # by job, so that a program that polls logs a drained host once in each turn
 
 
 def once(
@@ -1342,6 +1486,9 @@ def once(
     function: Callable[[], object],
     every: float,
     *,
+    due: datetime | None = None,
+    next: datetime | None = None,
+    application: str = "",
     timeout: float | None = None,
     url: str | None = None,
     token: str = "",
@@ -1352,12 +1499,17 @@ def once(
     Call it in every process, from your scheduler. every is the period in seconds, from 1 s to 366 days. The job's history shows the
     run. If the function raises, the run is recorded as failed, and the exception is passed on; the period has had its turn.
 
+    due is the time for which the scheduler makes this call, and next the one after it; both need a time zone. With them each due time
+    has one run, however late the call is, and every is the shortest pause of the schedule. With the name of your application, the daemon
+    reports another one that uses the same job. A call that is cancelled before the function has started gives its turn back.
+
     Raises JobError if the daemon refuses the request, or if no leader has decided within the timeout: by default RING_DAEMON_WAIT, or 60 s.
     """
-    _check_job(name, function, every)
+    job = _checked_job(name, function, every, due, next, application)
     timeout = _daemon_wait(60) if timeout is None else timeout
     _check_seconds("timeout", timeout)
-    return _run_turn(_HttpTurn(_Daemon(url, token, ca_file), name, every, timeout).take, function)
+    turn = _HttpTurn(_Daemon(url, token, ca_file), job, timeout)
+    return _run_turn(turn.take, function, turn.stop_asking)
 
 
 async def once_async(
@@ -1365,110 +1517,211 @@ async def once_async(
     function: Callable[[], object],
     every: float,
     *,
+    due: datetime | None = None,
+    next: datetime | None = None,
+    application: str = "",
     timeout: float | None = None,
     url: str | None = None,
     token: str = "",
     ca_file: str | None = None,
 ) -> bool:
     """once() as a coroutine function, for a scheduler that runs only those on its event loop."""
-    return await once(name, function, every, timeout=timeout, url=url, token=token, ca_file=ca_file)
+    return await once(name, function, every, due=due, next=next, application=application, timeout=timeout, url=url, token=token, ca_file=ca_file)
 
 
-def _run_turn(take: Callable[[_Call], bool], function: Callable[[], object]) -> _BoolOrAwaitable:
+def once_epoch() -> int:
+    """The epoch of the run that calls it, which is higher with each run of a job. Give it to your storage, so that it can refuse an earlier run."""
+    epoch = _run_epoch.get(0)
+    if not epoch:
+        raise RuntimeError("once_epoch() works only in the function that once() calls, so pass its result to any thread that this starts")
+    return epoch
+
+
+def _run_turn(take: Callable[[_Call], bool], function: Callable[[], object], stop_asking: Callable[[], None] = lambda: None) -> _BoolOrAwaitable:
     """take() blocks, and runs the call if it gets the turn. For a coroutine it gets a thread, so a blocked loop delays no renewal."""
-    result = _MustAwait("once", _await_turn(take, function)) if _running_loop() else take(_Call(_Function(function, None)))
+    result = _MustAwait("once", _await_turn(take, function, stop_asking)) if _running_loop() else take(_Call(_Function(function, None)))
     return cast(_BoolOrAwaitable, result)
 
 
-async def _await_turn(take: Callable[[_Call], bool], function: Callable[[], object]) -> bool:
+async def _await_turn(take: Callable[[_Call], bool], function: Callable[[], object], stop_asking: Callable[[], None]) -> bool:
     call = _Call(_Function(function, _running_loop()))
     taking = asyncio.wrap_future(_start_thread(lambda: take(call)))
     try:
         return await asyncio.shield(taking)
     except asyncio.CancelledError:
         call.cancel()
+        stop_asking()
         taking.add_done_callback(lambda _: taking.cancelled() or taking.exception())  # the job's history has the exception
-        if call.begun:
-            await asyncio.wait([taking])
+        await asyncio.wait([taking])  # otherwise the process could exit before the turn is given back
         raise
+
+
+def _run_in_epoch(call: _Call, epoch: int) -> None:
+    if call.cancelled:
+        raise asyncio.CancelledError
+    call.function.context.run(_run_epoch.set, epoch)  # for a coroutine
+    before = _run_epoch.set(epoch)
+    try:
+        call.run()
+    finally:
+        _run_epoch.reset(before)
 
 
 class _HttpTurn:
     """The requests of one call of once()."""
 
-    def __init__(self, daemon: _Daemon, name: str, every: float, timeout: float):
+    def __init__(self, daemon: _Daemon, job: _JobCall, timeout: float):
         self._daemon = daemon
-        self._name = name
-        self._every = f"{round(every * 1000)}ms"
+        self._job = job
+        self._every = f"{job.every}ms"
         self._timeout = timeout
         self._holder = os.urandom(12).hex()
+        self._asking = _Connection(daemon)
+        self._may_have_turn = False  # a request was granted, or its answer is unknown
+        self._epoch = 0  # 0 until a grant has arrived
+        self._renewed = 0.0  # on the lease clock: when the last request that confirmed the run was sent
+        self._warned: set[str] = set()
 
     def take(self, call: _Call) -> bool:
-        if not self._begin(call):
-            return False
         ended, process = threading.Event(), _Process()
-        outcome = {"exit_code": "0"}
+        failure: BaseException | None = None
         try:
-            _spawn("job-renewal-" + self._name, lambda: self._renew(ended))
-            if call.cancelled:
-                raise asyncio.CancelledError
-            call.run()
+            if not self._begin(call):
+                return False
+            _spawn("job-renewal-" + self._job.name, lambda: self._renew(ended))
+            _run_in_epoch(call, self._epoch)
+            return True
         except BaseException as error:
-            stderr = traceback.format_exc().encode(errors="replace")[-2048:].decode(errors="ignore")
-            outcome = {"exit_code": "1", "reason": " ".join(_describe(error).split())[:120], "stderr": stderr}
+            failure = error
             raise
         finally:
             if process.is_current():  # the end of a forked child isn't that of the run
                 ended.set()
-                self._end(call, outcome)
-        return True
+                if not call.started:
+                    call.cancel()  # a coroutine may be on its way to the loop
+                if call.started:
+                    self._end(call, failure)
+                elif self._may_have_turn:
+                    self._give_back(failure)
+
+    def stop_asking(self) -> None:
+        """Ends the wait for a decision, once the call is cancelled. Any thread may call it."""
+        self._asking.abort()
 
     def _begin(self, call: _Call) -> bool:
-        asked, log = time.monotonic(), _WaitLog(f"Job {self._name}")
+        job = self._job
+        terms = {"every": self._every, "due": job.due, "next": job.next, "application": job.application, "process": f"{_PROGRAM_ID}-{_Process().id}"}
+        asked, log = time.monotonic(), _WaitLog(f"Job {job.name}")
         while not call.cancelled:
+            unanswered_before, self._may_have_turn = self._may_have_turn, True
             try:
-                self._post("begin", every=self._every, polling="true", wait="5s", waited=f"{round((time.monotonic() - asked) * 1000)}ms")
+                self._renewed = _lease_clock()
+                self._epoch = self._post("begin", {**terms, "polling": "true", "wait": "5s", "waited": _time_since(asked)}, self._asking).get("epoch", 0)
+                if not self._epoch:
+                    raise JobError(f"can't run job {job.name}: {self._daemon.url} isn't ring-daemon, so check the URL")
                 return True
             except _RequestError as error:
+                self._may_have_turn = unanswered_before or error.temporary
                 if error.problem_type == "/problems/job-refused":
-                    if error.problem.get("skipped"):
-                        _logger.warning("Job %s is skipped: %s", self._name, error.problem["detail"])
+                    self._log_refusal(error.problem)
                     return False
                 if not error.temporary and error.problem_type != "/problems/job-waiting":
                     advice = " (the daemon is too old for jobs, or has them turned off)" if error.status in (404, 405) else ""
-                    raise JobError(f"can't run job {self._name}: {error}{advice}") from None
+                    raise JobError(f"can't run job {job.name}: {error}{advice}") from None
+                if call.cancelled:
+                    break
                 if time.monotonic() - asked >= self._timeout:
-                    raise JobError(f"can't run job {self._name}, because no leader has decided within {self._timeout:g} s: {error}") from None
+                    raise JobError(f"can't run job {job.name}, because no leader has decided within {self._timeout:g} s: {error}") from None
                 log.still_waiting(error)
             time.sleep(_JOB_RETRY_PAUSE)
-        return False
+        raise asyncio.CancelledError
+
+    def _log_refusal(self, problem: Mapping[str, Any]) -> None:
+        job, now = self._job, time.monotonic()
+        drained = problem.get("drained") or problem["detail"] == "This host is drained."  # older daemons have only the text
+        if problem.get("skipped"):
+            _logger.warning("Job %s is skipped: %s", job.name, problem["detail"])
+        elif drained and (job.due or now >= _drain_logged_until.get(job.name, now)):
+            if len(_drain_logged_until) >= _MAX_DRAINED_JOBS:
+                _drain_logged_until.clear()
+            _drain_logged_until[job.name] = now + job.turn / 1000
+            _logger.warning("Job %s doesn't run here, because this host is drained. It runs only if a process on another host asks", job.name)
 
     def _renew(self, ended: threading.Event) -> None:
-        logged = False
         while not ended.wait(1):
+            self._check_renewed()
+            sent = _lease_clock()
             try:
-                self._post("renew", every=self._every)
+                self._post("renew", {"every": self._every, "epoch": self._epoch})
+                self._check_renewed()  # the process may have stood still during the request
+                self._renewed = sent
             except _RequestError as error:
-                if not logged and not ended.is_set():
-                    logged = True
-                    _logger.warning("Job %s goes on, but its run isn't renewed: %s", self._name, error)
+                if not ended.is_set() and not error.problem.get("warning"):
+                    self._warn(f"failure {error.status}", "Job %s goes on, but its run isn't renewed: %s", error)
 
-    def _end(self, call: _Call, outcome: dict[str, str]) -> None:
-        deadline = time.monotonic() + _END_PATIENCE
+    def _check_renewed(self) -> None:
+        pause = _lease_clock() - self._renewed
+        if pause > _RUN_LEASE:
+            cause = "Either the daemon was away, or this process stood still, as when a call keeps the GIL or blocks gevent"
+            self._warn("pause", "Job %s wasn't renewed for %d s, so another run may have begun beside it. %s", pause, cause)
+
+    def _end(self, call: _Call, failure: BaseException | None) -> None:
+        returned = time.monotonic()
+        self._check_renewed()
+        outcome = {"exit_code": "0"}
+        if failure is not None:
+            trace = "".join(traceback.format_exception(type(failure), failure, failure.__traceback__))
+            outcome = {"exit_code": "1", "reason": _run_reason(failure), "stderr": trace.encode(errors="replace")[-2048:].decode(errors="ignore")}
         while True:
             try:
-                self._post("end", **outcome)
+                self._post("end", {**outcome, "epoch": self._epoch, "waited": _time_since(returned)})
                 return
             except _RequestError as error:
-                if not error.temporary or call.cancelled or time.monotonic() >= deadline:
-                    _logger.error("Job %s has ended, but that couldn't be recorded: %s", self._name, error)
+                if not error.temporary or call.cancelled or time.monotonic() - returned >= _END_PATIENCE:
+                    _logger.error("Job %s has ended, but that couldn't be recorded: %s", self._job.name, error)
                     return
             time.sleep(_JOB_RETRY_PAUSE)
 
-    def _post(self, verb: str, **query: str) -> None:
-        text = urllib.parse.urlencode({"holder": self._holder, **query}, errors="replace", quote_via=urllib.parse.quote)
-        with contextlib.closing(_Connection(self._daemon)) as connection:
-            connection.request("POST", f"{_api_path('jobs', self._name, verb)}?{text}", _JOB_TIMEOUT)
+    def _give_back(self, failure: BaseException | None) -> None:
+        reason = "The answer to its request was lost" if failure is None else _run_reason(failure)
+        try:
+            self._post("end", {"unstarted": "true", "stopped": "true", "reason": reason, "epoch": self._epoch}, timeout=_GIVE_BACK_TIMEOUT)
+            _logger.warning("Job %s gives its turn back, and doesn't run unless a process asks again: %s", self._job.name, reason)
+        except _RequestError as error:
+            if self._epoch:  # otherwise it probably had no turn
+                _logger.error("Job %s hasn't started, and its turn couldn't be given back: %s", self._job.name, error)
+
+    def _post(self, verb: str, query: Mapping[str, object], connection: _Connection | None = None, timeout: float = _JOB_TIMEOUT) -> Mapping[str, Any]:
+        """Leaves out values that are empty or 0. Logs the daemon's warning, which any answer may have."""
+        given = {"holder": self._holder, **{name: value for name, value in query.items() if value}}
+        text = urllib.parse.urlencode(given, errors="replace", quote_via=urllib.parse.quote)
+        answer: Mapping[str, Any] = {}
+        try:
+            with contextlib.closing(connection or _Connection(self._daemon)) as used:
+                response = used.request("POST", f"{_api_path('jobs', self._job.name, verb)}?{text}", timeout)
+                with used.failing_as_request():
+                    answer = dict(json.loads(response.read(10_000) or "{}"))
+            return answer
+        except _RequestError as error:
+            answer = error.problem
+            raise
+        finally:
+            if warning := answer.get("warning"):
+                self._warn(str(warning), "Job %s: %s", warning)
+
+    def _warn(self, key: str, message: str, *arguments: object) -> None:
+        """Logs once for each key. The message begins with the job's name."""
+        if key not in self._warned and len(self._warned) < _MAX_RUN_WARNINGS:
+            self._warned.add(key)
+            _logger.warning(message, self._job.name, *arguments)
+
+
+def _time_since(start: float) -> str:
+    return f"{round((time.monotonic() - start) * 1000)}ms"
+
+
+def _run_reason(failure: BaseException) -> str:
+    return " ".join(_describe(failure).split())[:120]
 
 
 # ---- Jobs without daemons, for unit tests.
@@ -1483,6 +1736,7 @@ class FakeRun(NamedTuple):
 
 class FakeJobs:
     """Replaces once() in unit tests. The test advances the clock. As with daemons, a turn lasts five sixths of the period.
+    Between two calls with due times, those count instead of the clock.
 
         jobs = FakeJobs()
         assert jobs.once("report", send, every=3600) and not jobs.once("report", send, every=3600)
@@ -1494,7 +1748,8 @@ class FakeJobs:
         self.now = 0.0  # seconds
         self.runs: list[FakeRun] = []
         self._lock = threading.Lock()
-        self._turns: dict[str, float] = {}  # when the latest run of each job began
+        self._turns: dict[str, tuple[float, int]] = {}  # when the latest run of each job began, and its due time or 0
+        self._epoch = 0
         self._running: set[str] = set()
 
     def advance(self, seconds: float) -> None:
@@ -1509,14 +1764,17 @@ class FakeJobs:
         function: Callable[[], object],
         every: float,
         *,
+        due: datetime | None = None,
+        next: datetime | None = None,
+        application: str = "",
         timeout: float | None = None,
         url: str | None = None,
         token: str = "",
         ca_file: str | None = None,
     ) -> _BoolOrAwaitable:
         """Like ringdaemon.once. The options for the daemon are ignored."""
-        _check_job(name, function, every)
-        return _run_turn(lambda call: self._take(name, every, call), function)
+        job = _checked_job(name, function, every, due, next, application)
+        return _run_turn(lambda call: self._take(job, call), function)
 
     async def once_async(
         self,
@@ -1524,128 +1782,41 @@ class FakeJobs:
         function: Callable[[], object],
         every: float,
         *,
+        due: datetime | None = None,
+        next: datetime | None = None,
+        application: str = "",
         timeout: float | None = None,
         url: str | None = None,
         token: str = "",
         ca_file: str | None = None,
     ) -> bool:
         """Like ringdaemon.once_async."""
-        return await self.once(name, function, every)
+        return await self.once(name, function, every, due=due, next=next, application=application)
 
-    def _take(self, name: str, every: float, call: _Call) -> bool:
+    def _take(self, job: _JobCall, call: _Call) -> bool:
+        name = job.name
         if refusal := _job_refusal(name):
             raise JobError(f"can't run job {name}: {refusal}")
         with self._lock:
-            if name in self._running or self.now < self._turns.get(name, -math.inf) + every * 5 / 6:
+            began, due = self._turns.get(name, (-math.inf, 0))
+            since = job.due - due if job.due and due else (self.now - began) * 1000
+            if name in self._running or since < job.turn:
                 return False
             run = FakeRun(name, self.now, None)
-            self._turns[name] = self.now
             self._running.add(name)
+            epoch = self._epoch = self._epoch + 1
         try:
-            call.run()
+            _run_in_epoch(call, epoch)
         except BaseException as error:
             run = run._replace(error=error)
             raise
         finally:
             with self._lock:
                 self._running.remove(name)
-                self.runs.append(run)
+                if call.started:
+                    self._turns[name] = run.began, job.due
+                    self.runs.append(run)
         return True
-
-
-# ---- What a worker's or a leader's function gets: the permission to work, while a lease lasts.
-
-_ItemType = TypeVar("_ItemType", bound="Item")
-
-
-def _lease_clock() -> float:
-    """Seconds on a monotonic clock. On Linux it goes on while the host is suspended, as the leader's clock does."""
-    return time.clock_gettime(time.CLOCK_BOOTTIME) if sys.platform == "linux" else time.monotonic()
-
-
-class Item:
-    """An item of a pool, as one call of the worker's function gets it. Any thread may use it."""
-
-    def __init__(self, name: str, epoch: int, lease_end: Callable[[], float], data: str = "", *, _stop: _StopRequest | None = None):
-        self.name = name
-        self.epoch = epoch  # higher with each grant; give it to your storage, so that it can refuse a former worker
-        self.data = data  # from the pool's list, or empty; a row of a table is a JSON object; changed data comes with a new grant
-        self._lease_end = lease_end
-        self._stop = _stop or _StopRequest()
-        self._process = _Process()
-
-    def __repr__(self) -> str:
-        return f"{type(self).__name__}({_masked(self.name)!r}, epoch={self.epoch})"
-
-    def held(self) -> bool:
-        """Whether the work may go on. Once it is false, it stays false. It is false in a forked child."""
-        if not self._process.is_current():
-            return False
-        if _lease_clock() >= self._lease_end():  # after a freeze, the worker's threads may not have run yet
-            self._stop.event.set()
-        return not self._stop.event.is_set()
-
-    def wait(self, seconds: float) -> _BoolOrAwaitable:
-        """Sleeps, but only while the item is held. Returns held(). In an async function, await it."""
-        loop = _running_loop()
-        if loop and self._stop.is_task_of(loop):
-            return cast(_BoolOrAwaitable, _MustAwait("wait", self._sleep(seconds)))
-        if self.held():
-            self._stop.event.wait(min(seconds, threading.TIMEOUT_MAX))
-        return cast(_BoolOrAwaitable, self.held())
-
-    async def _sleep(self, seconds: float) -> bool:
-        # It always suspends, so that a loop which ignores the result can still be cancelled.
-        await self._stop.sleep(min(seconds, threading.TIMEOUT_MAX) if self.held() else 0)
-        return self.held()
-
-
-class Term(Item):
-    """The time for which a process leads, as the leader's function gets it. Its name is that of the election."""
-
-
-class _StopRequest:
-    """Tells the work on an item to stop, be it a thread or a task."""
-
-    def __init__(self) -> None:
-        self.event = threading.Event()
-        self.call: _Call | None = None  # that works on the item
-        self._sleepers: set[asyncio.Future[None]] = set()  # one for each coroutine in sleep(); only the call's loop uses them
-
-    def is_task_of(self, loop: asyncio.AbstractEventLoop) -> bool:
-        return self.call is not None and self.call.loop is loop
-
-    async def sleep(self, seconds: float) -> None:
-        woken = asyncio.get_running_loop().create_future()
-        self._sleepers.add(woken)
-        try:
-            await asyncio.wait([woken], timeout=seconds)
-        finally:
-            self._sleepers.discard(woken)
-
-    def send(self) -> None:
-        """Makes held() false, and cancels the call if it is a coroutine."""
-        self.event.set()
-        if self.call:
-            self.call.cancel()
-            if self.call.loop:
-                with contextlib.suppress(RuntimeError):  # the loop is closed
-                    self.call.loop.call_soon_threadsafe(self._wake_sleepers)
-
-    def _wake_sleepers(self) -> None:
-        while self._sleepers:
-            self._sleepers.pop().set_result(None)
-
-
-class _Grant(Generic[_ItemType]):
-    """An item or term, and the call that works on it."""
-
-    def __init__(self, kind: type[_ItemType], function: _Function, name: str, epoch: int, lease_end: Callable[[], float], data: str = ""):
-        stop = _StopRequest()
-        self.item: _ItemType = kind(name, epoch, lease_end, data, _stop=stop)
-        self.call = stop.call = _Call(function, self.item)
-        self.stop = stop.send
-        self.began = _lease_clock()
 
 
 # ---- A pool and an election without daemons, for unit tests.
