@@ -54,13 +54,13 @@ class FakeJobs:
         function: Callable[[], object],
         every: float,
         *,
-        due: datetime | None = None,
-        next: datetime | None = None,
-        application: str = "",
         timeout: float | None = None,
         url: str | None = None,
         token: str = "",
         ca_file: str | None = None,
+        due: datetime | None = None,
+        next: datetime | None = None,
+        application: str = "",
     ) -> _BoolOrAwaitable:
         """Like ringdaemon.once. The options for the daemon are ignored."""
         job = _checked_job(name, function, every, due, next, application)
@@ -72,13 +72,13 @@ class FakeJobs:
         function: Callable[[], object],
         every: float,
         *,
-        due: datetime | None = None,
-        next: datetime | None = None,
-        application: str = "",
         timeout: float | None = None,
         url: str | None = None,
         token: str = "",
         ca_file: str | None = None,
+        due: datetime | None = None,
+        next: datetime | None = None,
+        application: str = "",
     ) -> bool:
         """Like ringdaemon.once_async."""
         return await self.once(name, function, every, due=due, next=next, application=application)

@@ -43,13 +43,13 @@ def once(
     function: Callable[[], object],
     every: float,
     *,
-    due: datetime | None = None,
-    next: datetime | None = None,
-    application: str = "",
     timeout: float | None = None,
     url: str | None = None,
     token: str = "",
     ca_file: str | None = None,
+    due: datetime | None = None,
+    next: datetime | None = None,
+    application: str = "",
 ) -> _BoolOrAwaitable:
     """Calls function() unless a process has done so in this period. Returns True if this one has called it. In a coroutine, await it.
 
@@ -74,13 +74,13 @@ async def once_async(
     function: Callable[[], object],
     every: float,
     *,
-    due: datetime | None = None,
-    next: datetime | None = None,
-    application: str = "",
     timeout: float | None = None,
     url: str | None = None,
     token: str = "",
     ca_file: str | None = None,
+    due: datetime | None = None,
+    next: datetime | None = None,
+    application: str = "",
 ) -> bool:
     """once() as a coroutine function, for a scheduler that runs only those on its event loop."""
     return await once(name, function, every, due=due, next=next, application=application, timeout=timeout, url=url, token=token, ca_file=ca_file)
