@@ -185,8 +185,8 @@ class PythonWebIT {
     }
   }
 
-  private static void install(Programs programs, DaemonProcess node, Path requirements)
-      throws IOException {
+  /** The file "bin" then names the folder of the programs. */
+  static void install(Programs programs, DaemonProcess node, Path requirements) throws IOException {
     assertThat(programs.run(node, INSTALL.formatted(requirements))).startsWith("0 ");
   }
 
