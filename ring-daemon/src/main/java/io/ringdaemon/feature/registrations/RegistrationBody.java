@@ -8,8 +8,7 @@ import io.ringdaemon.model.Registrant;
 import io.ringdaemon.model.Spread;
 import io.ringdaemon.registration.RegistrationRequest;
 import io.ringdaemon.text.Printable;
-import io.ringdaemon.time.GoDuration;
-import io.ringdaemon.web.api.Json;
+import io.ringdaemon.web.api.JsonBody;
 import io.ringdaemon.web.http.HttpProblem;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -21,12 +20,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 
-/**
- * Reads and checks the JSON of a registration. Everything that is wrong gets a 400 that names the
- * field. A field that is null counts as missing.
- */
+/** Reads and checks the JSON of a registration. */
 final class RegistrationBody {
   static final Duration DEFAULT_TTL = Duration.ofSeconds(10);
   private static final Duration MIN_TTL = Duration.ofSeconds(1);
@@ -54,25 +49,25 @@ final class RegistrationBody {
   /** What a registration gets if it doesn't say otherwise. */
   record Defaults(String host, String zone) {}
 
-  private final JsonNode body;
+  private final JsonBody body;
 
-  private RegistrationBody(JsonNode body) {
+  private RegistrationBody(JsonBody body) {
     this.body = body;
   }
 
   static RegistrationRequest read(
       String ring, String id, String json, Defaults defaults, Instant now) {
     checkNames(ring, id);
-    var body = new RegistrationBody(Json.read(json, ObjectNode.class));
-    body.refuseUnknownFields();
+    JsonBody body = JsonBody.read(json, FIELDS);
+    var reader = new RegistrationBody(body);
     return new RegistrationRequest(
         ring,
         id,
-        body.state(),
-        body.address(defaults.host),
-        body.process(defaults.zone, now),
+        reader.state(),
+        reader.address(defaults.host),
+        reader.process(defaults.zone, now),
         Printable.text(body.text("failing").orElse(""), MAX_TEXT, '?'),
-        body.ttl(),
+        body.duration("ttl", MIN_TTL, MAX_TTL).orElse(DEFAULT_TTL),
         body.text("process").map(RegistrationBody::sharedAs).orElse(""));
   }
 
@@ -108,36 +103,25 @@ final class RegistrationBody {
     return text;
   }
 
-  private void refuseUnknownFields() {
-    for (String name : body.propertyNames()) {
-      if (!FIELDS.contains(name)) {
-        throw invalid(
-            shown(name),
-            "Unknown field \"%s\". A registration has: %s."
-                .formatted(shown(name), String.join(", ", FIELDS)));
-      }
-    }
-  }
-
   private InstanceState state() {
-    String name = text("state").orElse("ACTIVE");
+    String name = body.text("state").orElse("ACTIVE");
     return RegistrationRequest.STATES.stream()
         .filter(state -> state.name().equalsIgnoreCase(name))
         .findFirst()
-        .orElseThrow(() -> wrong("state", "JOINING, ACTIVE or LEAVING"));
+        .orElseThrow(() -> body.wrong("state", "JOINING, ACTIVE or LEAVING"));
   }
 
   /** {@code host:port}, or only the host if there is no port. */
   private String address(String defaultHost) {
-    String given = text("address").orElse(defaultHost);
+    String given = body.text("address").orElse(defaultHost);
     Optional<HostPort> withPort = HostPort.parse(HostPort.address(given));
     String host = withPort.map(HostPort::host).orElseGet(() -> HostPort.host(given));
     if (!HostPort.isHost(host) || host.matches("0\\.0\\.0\\.0|[0:]*:[0:]*")) {
-      throw wrong("address", "the name or IP address at which other hosts reach the process");
+      throw body.wrong("address", "the name or IP address at which other hosts reach the process");
     }
-    Optional<Integer> port = number("port", 65_535);
+    Optional<Integer> port = body.port();
     if (withPort.filter(it -> it.port() == 0 || it.port() != port.orElse(it.port())).isPresent()) {
-      throw wrong("address", "a host without a port, and give the port in \"port\"");
+      throw body.wrong("address", "a host without a port, and give the port in \"port\"");
     }
     return withPort
         .or(() -> port.map(number -> new HostPort(host, number)))
@@ -146,20 +130,20 @@ final class RegistrationBody {
   }
 
   private Registrant process(String defaultZone, Instant now) {
-    String zone = text("zone").orElse(defaultZone);
+    String zone = body.text("zone").orElse(defaultZone);
     if (!isPlain(zone)) {
-      throw wrong("zone", "up to %d printable characters".formatted(MAX_TEXT));
+      throw body.wrong("zone", "up to %d printable characters".formatted(MAX_TEXT));
     }
     Spread spread =
-        Spread.named(text("spread").orElse("hosts").toLowerCase(Locale.ROOT))
-            .orElseThrow(() -> wrong("spread", "hosts, zones or anywhere"));
+        Spread.named(body.text("spread").orElse("hosts").toLowerCase(Locale.ROOT))
+            .orElseThrow(() -> body.wrong("spread", "hosts, zones or anywhere"));
     try {
       return new Registrant(
-          incarnation(text("incarnation").orElse("")),
+          incarnation(body.text("incarnation").orElse("")),
           registeredMillis(now),
           zone,
-          number("weight", Registrant.MAX_WEIGHT).orElse(1),
-          number("replicas", Registrant.MAX_REPLICAS).orElse(1),
+          body.setting("weight", Registrant.MAX_WEIGHT).orElse(1),
+          body.setting("replicas", Registrant.MAX_REPLICAS).orElse(1),
           spread,
           labels(),
           false);
@@ -170,7 +154,7 @@ final class RegistrationBody {
 
   /** A date far in the future would win every conflict. */
   private long registeredMillis(Instant now) {
-    Optional<String> text = text("registeredAt");
+    Optional<String> text = body.text("registeredAt");
     try {
       long millis = text.map(Instant::parse).map(Instant::toEpochMilli).orElse(0L);
       if (text.isEmpty() || (millis > 0 && millis <= DateLimit.millis(now))) {
@@ -179,14 +163,14 @@ final class RegistrationBody {
     } catch (DateTimeException | ArithmeticException notADate) {
       // reported below
     }
-    throw wrong("registeredAt", "the value of the daemon's last answer");
+    throw body.wrong("registeredAt", "the value of the daemon's last answer");
   }
 
   private Map<String, String> labels() {
     Map<String, String> labels = new TreeMap<>();
-    JsonNode given = body.path("labels");
-    if (isGiven(given) && !given.isObject()) {
-      throw wrong("labels", "an object such as {\"version\": \"7\"}");
+    JsonNode given = body.get("labels");
+    if (body.has("labels") && !given.isObject()) {
+      throw body.wrong("labels", "an object such as {\"version\": \"7\"}");
     }
     for (Map.Entry<String, JsonNode> label : given.properties()) {
       String name = label.getKey();
@@ -194,7 +178,7 @@ final class RegistrationBody {
         throw invalid(
             "labels",
             "Invalid label name \"%s\": use 1 to 64 letters, digits, dots, slashes, dashes and underscores."
-                .formatted(shown(name)));
+                .formatted(JsonBody.shown(name)));
       }
       String value = label.getValue().isString() ? label.getValue().asString() : null;
       if (value == null || !Printable.text(value).equals(value)) {
@@ -206,59 +190,13 @@ final class RegistrationBody {
     return labels;
   }
 
-  private Duration ttl() {
-    JsonNode given = body.path("ttl");
-    if (!isGiven(given)) {
-      return DEFAULT_TTL;
-    }
-    return ttl(given.isValueNode() ? given.asString() : "")
-        .orElseThrow(() -> wrong("ttl", "a duration from 1s to 10m"));
-  }
-
   /** Empty unless {@code text} is a duration or a number of seconds within the limits. */
   static Optional<Duration> ttl(String text) {
-    return GoDuration.parse(text.matches("[0-9.]+") ? text + "s" : text)
-        .filter(ttl -> ttl.compareTo(MIN_TTL) >= 0 && ttl.compareTo(MAX_TTL) <= 0);
-  }
-
-  /** Empty if it is missing, or an empty text. */
-  private Optional<String> text(String field) {
-    JsonNode value = body.path(field);
-    if (isGiven(value) && !value.isString()) {
-      throw wrong(field, "a text");
-    }
-    return Optional.of(value.asString("")).filter(text -> isGiven(value) && !text.isEmpty());
-  }
-
-  /** Also takes digits in quotes, as they come from environment variables. */
-  private Optional<Integer> number(String field, int max) {
-    JsonNode value = body.path(field);
-    if (!isGiven(value)) {
-      return Optional.empty();
-    }
-    String digits = value.isValueNode() ? value.asString() : "";
-    if (!digits.matches("[1-9][0-9]{0,8}") || Integer.parseInt(digits) > max) {
-      throw wrong(field, "a whole number from 1 to " + max);
-    }
-    return Optional.of(Integer.parseInt(digits));
-  }
-
-  private static boolean isGiven(JsonNode value) {
-    return !value.isMissingNode() && !value.isNull();
+    return JsonBody.parseDuration(text, MIN_TTL, MAX_TTL);
   }
 
   private static boolean isPlain(String text) {
     return Printable.text(text, MAX_TEXT, '?').equals(text);
-  }
-
-  private static String shown(String text) {
-    return Printable.text(text, 80, '?');
-  }
-
-  private HttpProblem wrong(String field, String expected) {
-    return invalid(
-        field,
-        "Invalid %s %s: use %s.".formatted(field, shown(body.path(field).toString()), expected));
   }
 
   private static HttpProblem invalid(String field, String detail) {

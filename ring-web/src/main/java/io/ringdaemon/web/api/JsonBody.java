@@ -79,8 +79,27 @@ public final class JsonBody {
     return Optional.of(value.asLong());
   }
 
+  /**
+   * A number from 1 to {@code max}. It may be in quotes, as it comes from an environment variable.
+   */
+  public Optional<Integer> setting(String field, int max) {
+    if (!has(field)) {
+      return Optional.empty();
+    }
+    String digits = scalar(field);
+    if (!digits.matches("[1-9][0-9]{0,8}") || Integer.parseInt(digits) > max) {
+      throw wrong(field, "a whole number from 1 to " + max);
+    }
+    return Optional.of(Integer.parseInt(digits));
+  }
+
   public Optional<Integer> port() {
-    return number("port", 1, MAX_PORT).map(Long::intValue);
+    return setting("port", MAX_PORT);
+  }
+
+  /** A text or number as text; empty for a list or an object. */
+  private String scalar(String field) {
+    return get(field).isValueNode() ? get(field).asString() : "";
   }
 
   public Optional<Duration> duration(String field, Duration min, Duration max) {
@@ -88,7 +107,7 @@ public final class JsonBody {
       return Optional.empty();
     }
     return Optional.of(
-        parseDuration(get(field).isValueNode() ? get(field).asString() : "", min, max)
+        parseDuration(scalar(field), min, max)
             .orElseThrow(
                 () ->
                     wrong(
