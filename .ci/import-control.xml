@@ -429,7 +429,7 @@
       <allow pkg="io.ringdaemon.daemon.(config|process)" regex="true"/>
     </subpackage>
     <subpackage name="config">
-      <allow pkg="io.ringdaemon.daemon.(config|local|process)" regex="true"/>
+      <allow pkg="io.ringdaemon.daemon.(config|disk|local|process)" regex="true"/>
       <allow pkg="tools.jackson"/>
       <allow pkg="com.fasterxml.jackson.annotation"/>
       <allow pkg="org.snakeyaml"/>

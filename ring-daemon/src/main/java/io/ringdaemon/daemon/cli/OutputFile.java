@@ -1,14 +1,12 @@
 package io.ringdaemon.daemon.cli;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
-import static java.nio.file.StandardOpenOption.CREATE;
-import static java.nio.file.StandardOpenOption.SYNC;
-import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.attribute.PosixFilePermission.GROUP_READ;
 import static java.nio.file.attribute.PosixFilePermission.OTHERS_READ;
 
 import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.ExitCode;
+import io.ringdaemon.daemon.disk.AtomicFile;
 import io.ringdaemon.daemon.disk.DataDir;
 import java.io.IOException;
 import java.io.InputStream;
@@ -67,18 +65,14 @@ record OutputFile(Path named, Path path, @Nullable PosixFileAttributes attribute
     Path temporary = beside(".tmp");
     try {
       Files.deleteIfExists(temporary);
-      try {
-        if (attributes != null) {
-          Files.copy(path, temporary, StandardCopyOption.COPY_ATTRIBUTES); // with its ACL
-          view(temporary).setPermissions(PosixFilePermissions.fromString("rw-------"));
-        }
-        Files.writeString(temporary, next, CREATE, TRUNCATE_EXISTING, SYNC, NOFOLLOW_LINKS);
-        if (attributes != null) {
-          restore(attributes, view(temporary), log);
-        }
-        Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE);
-      } finally {
-        Files.deleteIfExists(temporary);
+      byte[] content = next.getBytes(StandardCharsets.UTF_8);
+      PosixFileAttributes old = attributes;
+      if (old == null) {
+        AtomicFile.replace(path, Files.createFile(temporary), content, unchanged -> {});
+      } else {
+        Files.copy(path, temporary, StandardCopyOption.COPY_ATTRIBUTES); // with its ACL
+        view(temporary).setPermissions(PosixFilePermissions.fromString("rw-------"));
+        AtomicFile.replace(path, temporary, content, written -> restore(old, view(written), log));
       }
     } catch (IOException failure) {
       throw cannotWrite(named, failure);

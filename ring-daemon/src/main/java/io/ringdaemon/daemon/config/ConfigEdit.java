@@ -1,10 +1,10 @@
 package io.ringdaemon.daemon.config;
 
+import io.ringdaemon.daemon.disk.AtomicFile;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.util.List;
@@ -83,15 +83,15 @@ public final class ConfigEdit {
   private void write(String text) throws IOException {
     PosixFileAttributes old = Files.readAttributes(file, PosixFileAttributes.class);
     Path next = Files.createTempFile(file.getParent(), "." + file.getFileName(), ".new");
-    try {
-      Files.writeString(next, text, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
-      var attributes = Files.getFileAttributeView(next, PosixFileAttributeView.class);
-      attributes.setOwner(old.owner());
-      attributes.setGroup(old.group());
-      attributes.setPermissions(old.permissions());
-      Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
-    } finally {
-      Files.deleteIfExists(next);
-    }
+    AtomicFile.replace(
+        file,
+        next,
+        text.getBytes(StandardCharsets.UTF_8),
+        written -> {
+          var attributes = Files.getFileAttributeView(written, PosixFileAttributeView.class);
+          attributes.setOwner(old.owner());
+          attributes.setGroup(old.group());
+          attributes.setPermissions(old.permissions());
+        });
   }
 }

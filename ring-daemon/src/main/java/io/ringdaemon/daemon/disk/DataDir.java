@@ -3,7 +3,6 @@ package io.ringdaemon.daemon.disk;
 import io.ringdaemon.time.Loop;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
@@ -12,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.FileTime;
@@ -48,8 +46,6 @@ public final class DataDir implements AutoCloseable {
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
   private static final Set<OpenOption> CREATE =
       Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
-  private static final Set<OpenOption> CREATE_NEW =
-      Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
 
   private final Path directory;
   private final Loop loop;
@@ -198,20 +194,7 @@ public final class DataDir implements AutoCloseable {
     Path beside = file.resolveSibling(file.getFileName() + ".tmp");
     Files.deleteIfExists(
         beside); // of a write that a crash cut off, or a link that somebody put there
-    try (FileChannel out = FileChannel.open(beside, CREATE_NEW, FILE_MODE)) {
-      ByteBuffer bytes = ByteBuffer.wrap(content);
-      while (bytes.hasRemaining()) {
-        out.write(bytes);
-      }
-      out.force(true);
-    }
-    Files.move(beside, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    Path parent = file.toAbsolutePath().getParent();
-    if (parent != null) {
-      try (FileChannel folder = FileChannel.open(parent, StandardOpenOption.READ)) {
-        folder.force(true); // the rename itself
-      }
-    }
+    AtomicFile.replace(file, Files.createFile(beside, FILE_MODE), content, unchanged -> {});
   }
 
   private <T> CompletionStage<Optional<T>> onDisk(Callable<Optional<T>> work) {

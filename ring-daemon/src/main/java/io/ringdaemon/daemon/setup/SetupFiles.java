@@ -5,12 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.ringdaemon.daemon.config.SharedOptions;
 import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.ExitCode;
+import io.ringdaemon.daemon.disk.AtomicFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -211,19 +211,21 @@ final class SetupFiles {
     Path file = dir.resolve(entry.name);
     Path next = Files.createTempFile(dir, entry.name, ".new"); // only its owner can read it
     undo.push(() -> Files.deleteIfExists(next));
-    Files.writeString(next, entry.text, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
-    installation.permit(next, entry.reader);
     if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
       Path old = Files.createTempFile(dir, entry.name, ".old");
       Files.delete(old);
       Files.createLink(old, file); // so that programs that run never miss the file
       undo.push(() -> Files.deleteIfExists(old));
       replaced.add(old);
-      Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
-      undo.push(() -> Files.move(old, file, StandardCopyOption.ATOMIC_MOVE));
+      undo.push(() -> AtomicFile.rename(old, file));
     } else {
-      move(next, file);
+      undo.push(() -> Files.deleteIfExists(file));
     }
+    AtomicFile.replace(
+        file,
+        next,
+        entry.text.getBytes(UTF_8),
+        written -> installation.permit(written, entry.reader));
   }
 
   /**
@@ -241,6 +243,8 @@ final class SetupFiles {
     for (Path file : stored) {
       move(file, aside.resolve(file.getFileName()));
     }
+    AtomicFile.syncFolder(aside);
+    AtomicFile.syncFolder(data);
     undo.push(
         () -> {
           for (Path file : stored(data)) {

@@ -1,0 +1,73 @@
+package io.ringdaemon.daemon.disk;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Objects;
+
+/**
+ * Replaces a file in one step. A reader sees the old content or the new one, also after a power
+ * failure. When a method returns, its change is on the disk. All methods block.
+ */
+public final class AtomicFile {
+  /** Gives the new file its owner, group or mode, before anyone can find it under its name. */
+  public interface Attributes {
+    void set(Path temporary) throws IOException;
+  }
+
+  private AtomicFile() {}
+
+  /**
+   * @param temporary an existing file in the same folder, with a mode that protects the content. It
+   *     is gone afterwards, also after a failure.
+   */
+  public static void replace(Path file, Path temporary, byte[] content, Attributes attributes)
+      throws IOException {
+    try {
+      try (FileChannel out =
+          FileChannel.open(temporary, WRITE, TRUNCATE_EXISTING, NOFOLLOW_LINKS)) {
+        ByteBuffer bytes = ByteBuffer.wrap(content);
+        while (bytes.hasRemaining()) {
+          out.write(bytes);
+        }
+        attributes.set(temporary);
+        out.force(true);
+      }
+      rename(temporary, file);
+    } finally {
+      Files.deleteIfExists(temporary);
+    }
+  }
+
+  /** Renames a file within its folder, in place of any file with the new name. */
+  public static void rename(Path from, Path to) throws IOException {
+    Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+    syncFolder(Objects.requireNonNull(to.toAbsolutePath().getParent()));
+  }
+
+  /**
+   * Saves the names in a folder. It does nothing where that is impossible: if this user may write
+   * to the folder but not read it, or if the file system can't sync folders (EINVAL).
+   */
+  public static void syncFolder(Path folder) throws IOException {
+    try (FileChannel names = FileChannel.open(folder, READ)) {
+      names.force(true);
+    } catch (IOException failure) {
+      boolean impossible =
+          failure instanceof AccessDeniedException
+              || "Invalid argument".equals(failure.getMessage());
+      if (!impossible) {
+        throw failure;
+      }
+    }
+  }
+}
