@@ -17,6 +17,9 @@
   <subpackage name="text">
     <allow class="java.net.URLEncoder"/>
   </subpackage>
+  <subpackage name="internal">
+    <allow class="java.io.ByteArrayInputStream"/>
+  </subpackage>
   <subpackage name="metrics"/>
   <subpackage name="time">
     <allow pkg="io.ringdaemon.metrics"/>
@@ -86,6 +89,7 @@
     <!-- What the library shares with the commands. It doesn't know the library. -->
     <subpackage name="internal">
       <disallow pkg="io.ringdaemon.client" exact-match="true"/>
+      <allow pkg="io.ringdaemon.internal"/>
     </subpackage>
   </subpackage>
   <subpackage name="lifecycle">
@@ -179,6 +183,7 @@
     -->
     <subpackage name="mesh">
       <subpackage name="security">
+        <allow pkg="io.ringdaemon.internal"/>
         <allow pkg="io.ringdaemon.proto"/>
         <allow pkg="io.netty"/>
         <allow pkg="javax.crypto"/>

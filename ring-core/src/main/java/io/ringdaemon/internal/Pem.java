@@ -1,7 +1,6 @@
-package io.ringdaemon.gossip.mesh.security;
+package io.ringdaemon.internal;
 
 import java.io.ByteArrayInputStream;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
@@ -13,6 +12,9 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Reads certificates and private keys in PEM (RFC 7468). Errors name the line. Text outside of
@@ -28,78 +30,125 @@ public final class Pem {
 
   private record Block(String label, int line, String base64) {}
 
-  private Pem() {}
+  /** Finds a key whose line breaks were lost, as in an environment variable. */
+  private static final Pattern KEY_ANYWHERE =
+      Pattern.compile(BEGIN + KEY + DASHES + "([^-]*)" + END + KEY + DASHES);
 
-  /** All certificates of a file, at least one, as they stand in it. Blocks. */
-  public static List<X509Certificate> certificates(Path file) {
+  /**
+   * A text can't be used. The message begins with the file's name, and the line if there is one.
+   */
+  public static final class InvalidException extends Exception {
+    private static final long serialVersionUID = 1;
+
+    private InvalidException(String file, String what) {
+      super(file + ": " + what);
+    }
+
+    private InvalidException(String file, int line, String what) {
+      this(file + ":" + line, what);
+    }
+  }
+
+  private final String file;
+  private final String text;
+
+  /** {@code file} is only named in errors. */
+  public Pem(String file, String text) {
+    this.file = file;
+    this.text = text;
+  }
+
+  /** All certificates, at least one, in their order. */
+  public List<X509Certificate> certificates() throws InvalidException {
     List<X509Certificate> found = new ArrayList<>();
-    for (Block block : blocks(file)) {
+    for (Block block : blocks()) {
       if (block.label.equals(CERTIFICATE)) {
-        found.add(certificate(file, block));
+        found.add(certificate(block));
       }
     }
     if (found.isEmpty()) {
-      throw new SecretFileException(
+      throw new InvalidException(
           file, "holds no certificate (" + BEGIN + CERTIFICATE + DASHES + ")");
     }
     return found;
   }
 
-  /** The private key of a file. Blocks. */
-  public static PrivateKey privateKey(Path file) {
-    for (Block block : blocks(file)) {
+  /** The first private key. */
+  public PrivateKey privateKey() throws InvalidException {
+    try {
+      return keyInBlocks();
+    } catch (InvalidException invalid) {
+      return keyAnywhere().orElseThrow(() -> invalid);
+    }
+  }
+
+  private Optional<PrivateKey> keyAnywhere() {
+    Matcher found = KEY_ANYWHERE.matcher(text);
+    try {
+      return found.find() ? key(Base64.getMimeDecoder().decode(found.group(1))) : Optional.empty();
+    } catch (IllegalArgumentException notBase64) {
+      return Optional.empty();
+    }
+  }
+
+  private PrivateKey keyInBlocks() throws InvalidException {
+    for (Block block : blocks()) {
       if (block.label.equals(KEY)) {
-        return key(file, block);
+        return key(decoded(block))
+            .orElseThrow(
+                () ->
+                    new InvalidException(
+                        file, block.line, "not a private key of RSA, EC or Ed25519"));
       }
       if (block.label.equals("ENCRYPTED " + KEY)) {
-        throw new SecretFileException(
+        throw new InvalidException(
             file,
             block.line,
             "the key has a passphrase: take it off with openssl pkcs8 -in OLD -out NEW");
       }
       if (block.label.endsWith(KEY)) {
-        throw new SecretFileException(
+        throw new InvalidException(
             file,
             block.line,
             "expected a key in PKCS #8: openssl pkcs8 -topk8 -nocrypt -in OLD -out NEW makes one");
       }
     }
-    throw new SecretFileException(file, "holds no private key (" + BEGIN + KEY + DASHES + ")");
+    throw new InvalidException(file, "holds no private key (" + BEGIN + KEY + DASHES + ")");
   }
 
-  private static X509Certificate certificate(Path file, Block block) {
+  private X509Certificate certificate(Block block) throws InvalidException {
     try {
       return (X509Certificate)
           CertificateFactory.getInstance("X.509")
-              .generateCertificate(new ByteArrayInputStream(decoded(file, block)));
+              .generateCertificate(new ByteArrayInputStream(decoded(block)));
     } catch (CertificateException e) {
-      throw new SecretFileException(file, block.line, "not a certificate: " + e.getMessage());
+      throw new InvalidException(file, block.line, "not a certificate: " + e.getMessage());
     }
   }
 
-  private static PrivateKey key(Path file, Block block) {
-    KeySpec bytes = new PKCS8EncodedKeySpec(decoded(file, block));
+  private static Optional<PrivateKey> key(byte[] pkcs8) {
+    KeySpec bytes = new PKCS8EncodedKeySpec(pkcs8);
     for (String algorithm : List.of("RSA", "EC", "Ed25519")) {
       try {
-        return KeyFactory.getInstance(algorithm).generatePrivate(bytes);
+        return Optional.of(KeyFactory.getInstance(algorithm).generatePrivate(bytes));
       } catch (GeneralSecurityException e) {
         // the next kind may be the one
       }
     }
-    throw new SecretFileException(file, block.line, "not a private key of RSA, EC or Ed25519");
+    return Optional.empty();
   }
 
-  private static List<Block> blocks(Path file) {
+  private List<Block> blocks() throws InvalidException {
     List<Block> blocks = new ArrayList<>();
     String label = "";
     int began = 0;
     StringBuilder base64 = new StringBuilder();
     int number = 0;
-    for (String line : SecretFile.text(file).lines().map(String::strip).toList()) {
+    for (String line : text.lines().map(String::strip).toList()) {
       number++;
       if (line.startsWith(BEGIN) && line.endsWith(DASHES)) {
         if (!label.isEmpty()) {
-          throw new SecretFileException(file, number, "expected " + END + label + DASHES);
+          throw new InvalidException(file, number, "expected " + END + label + DASHES);
         }
         label = line.substring(BEGIN.length(), line.length() - DASHES.length());
         began = number;
@@ -112,16 +161,16 @@ public final class Pem {
       }
     }
     if (!label.isEmpty()) {
-      throw new SecretFileException(file, began, BEGIN + label + DASHES + " has no end");
+      throw new InvalidException(file, began, BEGIN + label + DASHES + " has no end");
     }
     return blocks;
   }
 
-  private static byte[] decoded(Path file, Block block) {
+  private byte[] decoded(Block block) throws InvalidException {
     try {
       return Base64.getDecoder().decode(block.base64);
     } catch (IllegalArgumentException e) {
-      throw new SecretFileException(file, block.line, "not base64 between BEGIN and END");
+      throw new InvalidException(file, block.line, "not base64 between BEGIN and END");
     }
   }
 }

@@ -9,11 +9,16 @@ import io.ringdaemon.client.internal.ClientKind;
 import io.ringdaemon.client.internal.DaemonAddress;
 import io.ringdaemon.client.internal.DaemonFinder;
 import io.ringdaemon.client.internal.DaemonTransport;
+import io.ringdaemon.internal.Pem;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
@@ -25,6 +30,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -140,6 +146,45 @@ class ClientTlsTest {
     set("RING_DAEMON_KEY_FILE", "client.key");
     assertThat(ask(find())).isEqualTo("tls");
     set("RING_DAEMON_KEY_FILE", "daemon.pem");
-    assertThatThrownBy(this::find).hasMessageContaining("daemon.pem has no private key");
+    assertThatThrownBy(this::find).hasMessageContaining("daemon.pem: holds no private key");
+  }
+
+  @Test
+  void certificatesAndKeysAreReadInEveryFormThatIsInUse() throws Exception {
+    String certificate = Files.readString(folder.resolve("client.pem"));
+    String key = Files.readString(folder.resolve("client.key"));
+    Certificate expected =
+        KeyStore.getInstance(folder.resolve("client.jks").toFile(), PASSWORD.toCharArray())
+            .getCertificate("client");
+    byte[] pkcs7 =
+        CertificateFactory.getInstance("X.509")
+            .generateCertPath(List.of(expected))
+            .getEncoded("PKCS7");
+    Path file = folder.resolve("form");
+    for (byte[] form :
+        List.of(
+            expected.getEncoded(),
+            pkcs7,
+            certificate
+                .replace(" CERTIFICATE", " X509 CERTIFICATE")
+                .getBytes(StandardCharsets.UTF_8),
+            certificate.indent(2).getBytes(StandardCharsets.UTF_8),
+            (key + certificate).getBytes(StandardCharsets.UTF_8))) {
+      var trust = (X509TrustManager) Certificates.trusting(Files.write(file, form));
+      assertThat(trust.getAcceptedIssuers()).containsExactly((X509Certificate) expected);
+    }
+
+    PrivateKey plain = new Pem("key", key).privateKey();
+    String other = Files.readString(folder.resolve("daemon.key"));
+    for (String form :
+        List.of(
+            certificate + key,
+            key.indent(2),
+            "KEY=" + key.replaceAll("\\s+", " "),
+            other.replace("PRIVATE", "EC PRIVATE") + key,
+            other.replaceAll("(?m)^", "# ") + key,
+            key + "-----BEGIN CERTIFICATE-----\n")) {
+      assertThat(new Pem("key", form).privateKey()).isEqualTo(plain);
+    }
   }
 }

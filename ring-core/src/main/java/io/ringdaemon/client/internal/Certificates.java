@@ -1,23 +1,19 @@
 package io.ringdaemon.client.internal;
 
+import io.ringdaemon.internal.Pem;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
-import java.security.spec.PKCS8EncodedKeySpec;
-import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -29,8 +25,6 @@ import javax.net.ssl.X509TrustManager;
 /** TLS with certificates and keys from PEM files. Errors name the file. */
 public final class Certificates {
   private static final char[] NO_PASSWORD = {};
-  private static final Pattern KEY =
-      Pattern.compile("-----BEGIN PRIVATE KEY-----([^-]*)-----END PRIVATE KEY-----");
 
   private Certificates() {}
 
@@ -110,36 +104,36 @@ public final class Certificates {
     return store;
   }
 
-  private static List<Certificate> certificates(Path pem) throws IOException {
+  /** The JDK goes first, because it also reads DER and PKCS #7. */
+  private static List<? extends Certificate> certificates(Path file) throws IOException {
+    byte[] bytes = SmallFiles.read(file);
     try {
-      var bytes = new ByteArrayInputStream(SmallFiles.read(pem));
       List<Certificate> all =
-          List.copyOf(CertificateFactory.getInstance("X.509").generateCertificates(bytes));
-      if (all.isEmpty()) {
-        throw new IOException(pem + " has no certificate");
+          List.copyOf(
+              CertificateFactory.getInstance("X.509")
+                  .generateCertificates(new ByteArrayInputStream(bytes)));
+      if (!all.isEmpty()) {
+        return all;
       }
-      return all;
-    } catch (CertificateException e) {
-      throw new IOException("can't read the certificates in " + pem + ": " + e.getMessage(), e);
+    } catch (CertificateException unreadable) {
+      // Pem reads a file that also has a key, or names the line that is wrong.
+    }
+    try {
+      return pem(file, bytes).certificates();
+    } catch (Pem.InvalidException invalid) {
+      throw new IOException(invalid.getMessage(), invalid);
     }
   }
 
-  private static PrivateKey privateKey(Path pem) throws IOException {
-    Matcher block = KEY.matcher(new String(SmallFiles.read(pem), StandardCharsets.ISO_8859_1));
-    if (!block.find()) {
-      throw new IOException(
-          pem
-              + " has no private key in PKCS #8 without a passphrase;"
-              + " openssl pkcs8 -topk8 -nocrypt -in OLD -out NEW converts one");
+  private static PrivateKey privateKey(Path file) throws IOException {
+    try {
+      return pem(file, SmallFiles.read(file)).privateKey();
+    } catch (Pem.InvalidException invalid) {
+      throw new IOException(invalid.getMessage(), invalid);
     }
-    for (String algorithm : List.of("RSA", "EC", "Ed25519")) {
-      try {
-        byte[] bytes = Base64.getMimeDecoder().decode(block.group(1));
-        return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(bytes));
-      } catch (GeneralSecurityException | IllegalArgumentException other) {
-        // the next algorithm may fit
-      }
-    }
-    throw new IOException(pem + " has no valid private key of RSA, EC or Ed25519");
+  }
+
+  private static Pem pem(Path file, byte[] bytes) {
+    return new Pem(file.toString(), new String(bytes, StandardCharsets.ISO_8859_1));
   }
 }

@@ -6,7 +6,7 @@ import io.ringdaemon.client.internal.ClientKind;
 import io.ringdaemon.client.internal.DaemonAddress;
 import io.ringdaemon.client.internal.DaemonFinder;
 import io.ringdaemon.client.internal.DaemonUrl;
-import io.ringdaemon.gossip.mesh.security.Pem;
+import io.ringdaemon.gossip.mesh.security.PemFile;
 import io.ringdaemon.gossip.mesh.security.SecretFileException;
 import io.ringdaemon.text.Failures;
 import java.io.IOException;
@@ -115,10 +115,10 @@ public final class DaemonOptions {
       if (certFile.isPresent()) {
         finder.certificate(
             Certificates.showing(
-                Pem.certificates(certFile.get()), Pem.privateKey(keyFile.orElseThrow())));
+                PemFile.certificates(certFile.get()), PemFile.privateKey(keyFile.orElseThrow())));
       }
       if (caFile.isPresent()) {
-        finder.trust(Certificates.trusting(Pem.certificates(caFile.get())));
+        finder.trust(Certificates.trusting(PemFile.certificates(caFile.get())));
       }
       return finder;
     } catch (IOException | SecretFileException unusable) {

@@ -3,7 +3,7 @@ package io.ringdaemon.daemon.setup;
 import io.ringdaemon.daemon.config.HostName;
 import io.ringdaemon.daemon.setup.SetupFiles.Entry;
 import io.ringdaemon.daemon.setup.SetupFiles.Reader;
-import io.ringdaemon.gossip.mesh.security.Pem;
+import io.ringdaemon.gossip.mesh.security.PemFile;
 import io.ringdaemon.gossip.mesh.wire.Address;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -63,7 +63,7 @@ record HostCertificate(Path dir, List<String> names, InetAddress address) {
   }
 
   private X509Certificate present() {
-    return Pem.certificates(dir.resolve(FILE)).get(0);
+    return PemFile.certificates(dir.resolve(FILE)).get(0);
   }
 
   private boolean fits(Instant now) {

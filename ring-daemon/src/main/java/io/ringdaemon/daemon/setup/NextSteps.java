@@ -1,7 +1,7 @@
 package io.ringdaemon.daemon.setup;
 
 import io.ringdaemon.daemon.console.Credential;
-import io.ringdaemon.gossip.mesh.security.Pem;
+import io.ringdaemon.gossip.mesh.security.PemFile;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.security.cert.CertificateEncodingException;
@@ -91,7 +91,8 @@ record NextSteps(NodeSetup node, boolean isService, PrintWriter out) {
   static String fingerprint(Path dir) {
     Path file = dir.resolve(HostCertificate.FILE);
     try {
-      return SetupFiles.sha256(Pem.certificates(file).get(0).getEncoded()).toUpperCase(Locale.ROOT);
+      return SetupFiles.sha256(PemFile.certificates(file).get(0).getEncoded())
+          .toUpperCase(Locale.ROOT);
     } catch (CertificateEncodingException | IllegalArgumentException unusable) {
       return "unknown, because of " + unusable.getMessage();
     }

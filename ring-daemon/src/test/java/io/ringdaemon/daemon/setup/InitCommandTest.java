@@ -10,7 +10,7 @@ import io.ringdaemon.daemon.config.DaemonConfig;
 import io.ringdaemon.daemon.config.RingConfig;
 import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.ExitCode;
-import io.ringdaemon.gossip.mesh.security.Pem;
+import io.ringdaemon.gossip.mesh.security.PemFile;
 import io.ringdaemon.gossip.mesh.wire.Address;
 import io.ringdaemon.token.HashFunction;
 import java.io.IOException;
@@ -120,7 +120,7 @@ class InitCommandTest {
     assertThat(config().server().tls()).isTrue();
     assertThat(config().server().httpBesideHttps()).isTrue();
     assertThat(Files.readAllLines(dir.resolve("http.auth"))).doesNotContain("reader anonymous");
-    X509Certificate certificate = Pem.certificates(dir.resolve("http.pem")).get(0);
+    X509Certificate certificate = PemFile.certificates(dir.resolve("http.pem")).get(0);
     certificate.verify(certificate.getPublicKey());
     certificate.checkValidity();
     assertThat(certificate.getSubjectAlternativeNames())
@@ -172,7 +172,7 @@ class InitCommandTest {
   }
 
   private X509Certificate certificate() {
-    return Pem.certificates(dir.resolve("http.pem")).get(0);
+    return PemFile.certificates(dir.resolve("http.pem")).get(0);
   }
 
   @Test

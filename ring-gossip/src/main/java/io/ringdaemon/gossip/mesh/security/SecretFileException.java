@@ -1,5 +1,6 @@
 package io.ringdaemon.gossip.mesh.security;
 
+import io.ringdaemon.internal.Pem;
 import java.nio.file.Path;
 
 /** A file of certificates or keys can't be used. The message says which, where in it, and why. */
@@ -8,6 +9,10 @@ public final class SecretFileException extends IllegalArgumentException {
 
   SecretFileException(Path file, String what) {
     super(file + ": " + what);
+  }
+
+  SecretFileException(Pem.InvalidException invalid) {
+    super(invalid.getMessage());
   }
 
   SecretFileException(Path file, int line, String what) {

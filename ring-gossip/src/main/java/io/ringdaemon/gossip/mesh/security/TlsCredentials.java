@@ -46,15 +46,15 @@ public record TlsCredentials(
   }
 
   static TlsCredentials load(Tls tls) {
-    List<X509Certificate> chain = Pem.certificates(tls.certificate());
-    PrivateKey key = Pem.privateKey(tls.key());
+    List<X509Certificate> chain = PemFile.certificates(tls.certificate());
+    PrivateKey key = PemFile.privateKey(tls.key());
     if (!fit(key, chain.get(0).getPublicKey())) {
       throw new SecretFileException(
           tls.key(), "not the key of the first certificate in " + tls.certificate());
     }
     List<X509Certificate> authorities = new ArrayList<>();
     for (Path file : tls.authorities()) {
-      authorities.addAll(Pem.certificates(file));
+      authorities.addAll(PemFile.certificates(file));
     }
     X509Certificate[] own = chain.toArray(X509Certificate[]::new);
     X509Certificate[] trusted = authorities.toArray(X509Certificate[]::new);

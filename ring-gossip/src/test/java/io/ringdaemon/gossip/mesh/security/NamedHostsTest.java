@@ -33,6 +33,6 @@ class NamedHostsTest {
   }
 
   private static NamedHosts named(Tls tls) throws SecretFileException {
-    return new NamedHosts(Pem.certificates(tls.certificate()).get(0));
+    return new NamedHosts(PemFile.certificates(tls.certificate()).get(0));
   }
 }
