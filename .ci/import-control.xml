@@ -12,6 +12,7 @@
   <allow pkg="org.jspecify.annotations"/>
   <allow class="io.ringdaemon.text.Failures"/>
   <allow pkg="io.ringdaemon.collect"/>
+  <allow pkg="io.ringdaemon.internal"/>
 
   <!-- ring-core: each package imports only from those above it. -->
   <subpackage name="text">
@@ -89,7 +90,6 @@
     <!-- What the library shares with the commands. It doesn't know the library. -->
     <subpackage name="internal">
       <disallow pkg="io.ringdaemon.client" exact-match="true"/>
-      <allow pkg="io.ringdaemon.internal"/>
     </subpackage>
   </subpackage>
   <subpackage name="lifecycle">
@@ -183,7 +183,6 @@
     -->
     <subpackage name="mesh">
       <subpackage name="security">
-        <allow pkg="io.ringdaemon.internal"/>
         <allow pkg="io.ringdaemon.proto"/>
         <allow pkg="io.netty"/>
         <allow pkg="javax.crypto"/>

@@ -1,5 +1,6 @@
 package io.ringdaemon.election;
 
+import io.ringdaemon.internal.ProtocolLevel;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.ring.Health;
 import io.ringdaemon.ring.Instance;
@@ -19,8 +20,6 @@ import java.util.function.Predicate;
  * Confined to the loop.
  */
 final class Electorate {
-  /** The first {@code InstanceDesc.PROTOCOL} whose daemons claim the lead as caretakers. */
-  private static final long KNOWS_CARETAKERS = 4;
 
   private final Policy configured;
   private final Map<Policy, Integer> users = new EnumMap<>(Policy.class); // healthy instances
@@ -103,7 +102,7 @@ final class Electorate {
         && instance.health().reason().equals(Optional.of(Health.Reason.CHECK))
         && !instance.health().drained()
         && instance.desc().origin().restart().isEmpty()
-        && instance.desc().protocol() >= KNOWS_CARETAKERS;
+        && ProtocolLevel.CARETAKERS.isSupportedBy(instance.desc().protocol());
   }
 
   private static boolean isReachable(Instance instance) {

@@ -1,5 +1,6 @@
 package io.ringdaemon.lifecycle;
 
+import io.ringdaemon.internal.ProtocolLevel;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.InstanceDesc.Origin;
 import io.ringdaemon.model.InstanceDesc.ReadOnly;
@@ -45,7 +46,7 @@ final class OwnEntry {
     this.config = config;
     this.generator = generator;
     versions = new TreeMap<>(config.versions());
-    versions.put(InstanceDesc.RING_DAEMON, InstanceDesc.PROTOCOL);
+    versions.put(InstanceDesc.RING_DAEMON, ProtocolLevel.latest().number());
   }
 
   /** Restores what was saved before the restart. A time in the future becomes the current time. */

@@ -1,6 +1,7 @@
 package io.ringdaemon.model;
 
 import com.google.protobuf.ByteString;
+import io.ringdaemon.internal.ProtocolLevel;
 import io.ringdaemon.kv.DateLimit;
 import io.ringdaemon.kv.EntryMap;
 import io.ringdaemon.kv.Hashes;
@@ -81,12 +82,12 @@ public final class InstanceDesc implements EntryMap.Entry<InstanceDesc> {
   public static final long RING_DAEMON = 0x72696e67L;
 
   /**
-   * The value of {@link #RING_DAEMON}. Daemons with 1 know neither restarts nor services' leases,
-   * those with 2 can't read abridged entries, those with 3 are never caretakers, those with 4 know
-   * no pools, those with 5 no stamped lists of voters, and those with 6 no elections of
-   * applications.
+   * The value of {@link #RING_DAEMON} that daemons of this build announce.
+   *
+   * @deprecated Ask an instance for its {@link #protocol}. docs/runbooks.md says what each level
+   *     adds.
    */
-  public static final long PROTOCOL = 7;
+  @Deprecated public static final long PROTOCOL = ProtocolLevel.latest().number();
 
   /**
    * Component id in {@code versions} whose value is the election policy of the instance's node:
@@ -303,10 +304,10 @@ public final class InstanceDesc implements EntryMap.Entry<InstanceDesc> {
 
   /** Whether its daemon is too old to know announced restarts and the leases of services. */
   public boolean ofOlderDaemon() {
-    return body.fields.versions().getOrDefault(RING_DAEMON, PROTOCOL) < 2;
+    return ofRingDaemon() && !ProtocolLevel.RESTARTS.isSupportedBy(protocol());
   }
 
-  /** The {@link #PROTOCOL} of the daemon that keeps it; 0 if another program does. */
+  /** The protocol level of the daemon that keeps it; 0 if another program does. */
   public long protocol() {
     return body.fields.versions().getOrDefault(RING_DAEMON, 0L);
   }

@@ -1,5 +1,6 @@
 package io.ringdaemon.model;
 
+import io.ringdaemon.internal.ProtocolLevel;
 import io.ringdaemon.kv.Abridger;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.token.Tokens;
@@ -16,9 +17,6 @@ final class TokenAbridger implements Abridger<RingDesc> {
 
   /** Fewer tokens take about as much room as the rest of an entry. */
   private static final int MIN_TOKENS = 64;
-
-  /** The first {@link InstanceDesc#PROTOCOL} with abridged entries. */
-  private static final long SINCE = 3;
 
   private TokenAbridger() {}
 
@@ -59,7 +57,7 @@ final class TokenAbridger implements Abridger<RingDesc> {
     return Stream.concat(ring.instance(process.name()).stream(), ring.entries().stream())
         .filter(entry -> entry.origin().node().equals(process))
         .findFirst()
-        .filter(entry -> entry.versions().getOrDefault(InstanceDesc.RING_DAEMON, 0L) >= SINCE)
+        .filter(entry -> ProtocolLevel.ABRIDGED_ENTRIES.isSupportedBy(entry.protocol()))
         .isPresent();
   }
 }

@@ -1,5 +1,6 @@
 package io.ringdaemon.registration;
 
+import io.ringdaemon.internal.ProtocolLevel;
 import io.ringdaemon.member.ApplicationRing;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.InstanceDesc.Origin;
@@ -312,7 +313,7 @@ final class LocalRegistration {
         .withState(wasActive && awaitsProcesses() ? InstanceState.ACTIVE : request.state())
         .withRegistered(request.process().registeredMillis() / 1_000)
         .withReadOnly(entry().map(InstanceDesc::readOnly).orElse(ReadOnly.NEVER))
-        .withVersions(Map.of(InstanceDesc.RING_DAEMON, InstanceDesc.PROTOCOL))
+        .withVersions(Map.of(InstanceDesc.RING_DAEMON, ProtocolLevel.latest().number()))
         .withOrigin(new Origin(host.self, failing, host.restart))
         .withRegistrant(request.process().withExpired(isExpired()));
   }

@@ -1,5 +1,6 @@
 package io.ringdaemon.vote;
 
+import io.ringdaemon.internal.ProtocolLevel;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.ring.Instance;
@@ -14,9 +15,6 @@ import java.util.function.Predicate;
  */
 record KnownHosts(List<Instance> instances) {
   static final KnownHosts NONE = new KnownHosts(List.of());
-
-  /** The first {@link InstanceDesc#PROTOCOL} with stamped lists. */
-  private static final long KNOWS_STAMPS = 6;
 
   static KnownHosts of(Ring ring) {
     return new KnownHosts(
@@ -35,7 +33,7 @@ record KnownHosts(List<Instance> instances) {
   }
 
   static boolean knowsStamps(Instance instance) {
-    return instance.desc().protocol() >= KNOWS_STAMPS;
+    return ProtocolLevel.STAMPED_VOTERS.isSupportedBy(instance.desc().protocol());
   }
 
   List<NodeLife> nodes() {

@@ -13,6 +13,7 @@ import io.ringdaemon.gossip.replica.Message;
 import io.ringdaemon.gossip.replica.Replica;
 import io.ringdaemon.gossip.replica.Update;
 import io.ringdaemon.gossip.wire.MessageCodec;
+import io.ringdaemon.internal.ProtocolLevel;
 import io.ringdaemon.job.JobCodec;
 import io.ringdaemon.kv.Codec;
 import io.ringdaemon.kv.Hashes;
@@ -163,7 +164,7 @@ public final class StandIns {
                     .limit(tokens)
                     .mapToInt(it -> (int) it)))
         .withRegistered(second)
-        .withVersions(Map.of(InstanceDesc.RING_DAEMON, InstanceDesc.PROTOCOL))
+        .withVersions(Map.of(InstanceDesc.RING_DAEMON, ProtocolLevel.latest().number()))
         .withOrigin(new InstanceDesc.Origin(host.id(), ""))
         .withTimestamp(second, 1);
   }

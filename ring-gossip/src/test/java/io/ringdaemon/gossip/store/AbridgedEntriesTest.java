@@ -3,6 +3,7 @@ package io.ringdaemon.gossip.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.gossip.replica.Message;
+import io.ringdaemon.internal.ProtocolLevel;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.token.Tokens;
@@ -39,7 +40,7 @@ class AbridgedEntriesTest {
   /** The first {@code older} hosts say that they can't read abridged entries. */
   private void start(int older) {
     for (int i = 0; i < HOSTS; i++) {
-      write(net.new Node("n" + i), i < older ? 2 : InstanceDesc.PROTOCOL, i, "");
+      write(net.new Node("n" + i), i < older ? 2 : ProtocolLevel.latest().number(), i, "");
     }
     net.runFor(Duration.ofSeconds(45));
     assertThat(net.equal()).isTrue();
@@ -48,7 +49,7 @@ class AbridgedEntriesTest {
   /** The traffic of a change of the last host's entry, in copies of that entry. */
   private double copiesFor(int seed) {
     long before = net.mesh.bytes;
-    write(net.nodes.get(HOSTS - 1), InstanceDesc.PROTOCOL, seed, "changed");
+    write(net.nodes.get(HOSTS - 1), ProtocolLevel.latest().number(), seed, "changed");
     net.runFor(Duration.ofSeconds(2));
 
     assertThat(net.equal()).isTrue();

@@ -1,0 +1,47 @@
+package io.ringdaemon.internal;
+
+/**
+ * What a daemon understands of its peers' messages and data. Each level includes all before it. A
+ * daemon announces its level in each of its instances, and others use an addition only if the
+ * daemons that it concerns support it. The numbers are part of a format (docs/dev/formats.md).
+ */
+public enum ProtocolLevel {
+  /** Rings, and the election of a daemon. */
+  FIRST(1),
+  /** Announced restarts, and the leases of services. */
+  RESTARTS(2),
+  /** Gossip may leave out the tokens that the receiver has. */
+  ABRIDGED_ENTRIES(3),
+  /** A caretaker leads while the health checks of all instances fail. */
+  CARETAKERS(4),
+  /** Pools. */
+  POOLS(5),
+  /** Lists of voters have stamps, and only the leader changes them. */
+  STAMPED_VOTERS(6),
+  /** Elections of applications, large pools, data for items, and pools that programs create. */
+  ELECTIONS_AND_LARGE_POOLS(7);
+
+  private final long number;
+
+  ProtocolLevel(long number) {
+    this.number = number;
+  }
+
+  /** The level of this build. */
+  public static ProtocolLevel latest() {
+    ProtocolLevel[] all = values();
+    return all[all.length - 1];
+  }
+
+  public long number() {
+    return number;
+  }
+
+  /**
+   * @param announced the number of a daemon, which may be newer than this build; 0 for another
+   *     program
+   */
+  public boolean isSupportedBy(long announced) {
+    return announced >= number;
+  }
+}
