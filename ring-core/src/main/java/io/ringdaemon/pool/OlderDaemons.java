@@ -1,5 +1,6 @@
 package io.ringdaemon.pool;
 
+import io.ringdaemon.internal.ProtocolLevel;
 import io.ringdaemon.proto.PoolResult;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
@@ -12,23 +13,18 @@ import java.util.function.Supplier;
  * thread.
  */
 record OlderDaemons(Supplier<Ring> ring) {
-  /**
-   * The first {@link io.ringdaemon.model.InstanceDesc#PROTOCOL} with large pools, and with CREATE.
-   */
-  static final long KNOWS_LARGE_POOLS = 7;
-
   private static final int MAX_NAMES = 10;
 
   /** The IDs of their instances. */
-  List<String> before(long protocol) {
+  List<String> before(ProtocolLevel protocol) {
     return ring.get().instances().stream()
-        .filter(one -> one.desc().protocol() > 0 && one.desc().protocol() < protocol)
+        .filter(one -> one.desc().protocol() > 0 && !protocol.isSupportedBy(one.desc().protocol()))
         .map(Instance::id)
         .toList();
   }
 
   /** Empty if there is none. */
-  Optional<PoolResult> refusal(long protocol, String feature) {
+  Optional<PoolResult> refusal(ProtocolLevel protocol, String feature) {
     List<String> older = before(protocol);
     return older.isEmpty()
         ? Optional.empty()
@@ -41,6 +37,8 @@ record OlderDaemons(Supplier<Ring> ring) {
   }
 
   Optional<PoolResult> refusalOfLargePool() {
-    return refusal(KNOWS_LARGE_POOLS, "data for items, or lists of more than about 1,000 names");
+    return refusal(
+        ProtocolLevel.ELECTIONS_AND_LARGE_POOLS,
+        "data for items, or lists of more than about 1,000 names");
   }
 }

@@ -1,5 +1,6 @@
 package io.ringdaemon.pool;
 
+import io.ringdaemon.internal.ProtocolLevel;
 import java.util.List;
 
 /**
@@ -8,25 +9,25 @@ import java.util.List;
  */
 public enum PoolKind {
   /** Has a list that somebody has given, and spreads it with {@link Balancer}. */
-  POOL("pool", 5, List.of(LargePools.PIECES, LargePools.ENTRIES, "pools")),
+  POOL("pool", ProtocolLevel.POOLS, List.of(LargePools.PIECES, LargePools.ENTRIES, "pools")),
 
   /**
    * A pool with the one item {@link #LEAD}, whose workers are called candidates. Its first
    * candidate creates it, and it is removed some time after its last. {@link Succession} chooses
    * the leader.
    */
-  ELECTION("election", 7, List.of("elections"));
+  ELECTION("election", ProtocolLevel.ELECTIONS_AND_LARGE_POOLS, List.of("elections"));
 
   /** The only item of an election. */
   public static final String LEAD = "leader";
 
   private final String singular;
-  private final long firstProtocol;
+  private final ProtocolLevel firstProtocol;
 
   @SuppressWarnings("ImmutableEnumChecker") // made by List.of
   private final List<String> tables;
 
-  PoolKind(String singular, long firstProtocol, List<String> tables) {
+  PoolKind(String singular, ProtocolLevel firstProtocol, List<String> tables) {
     this.tables = tables;
     this.singular = singular;
     this.firstProtocol = firstProtocol;
@@ -45,8 +46,8 @@ public enum PoolKind {
     return singular + "s";
   }
 
-  /** The first {@link io.ringdaemon.model.InstanceDesc#PROTOCOL} that knows this kind. */
-  long firstProtocol() {
+  /** The first level that knows this kind. */
+  ProtocolLevel firstProtocol() {
     return firstProtocol;
   }
 }

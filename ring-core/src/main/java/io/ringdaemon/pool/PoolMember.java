@@ -1,5 +1,6 @@
 package io.ringdaemon.pool;
 
+import io.ringdaemon.internal.ProtocolLevel;
 import io.ringdaemon.kv.KvStore;
 import io.ringdaemon.member.LeaderCommands;
 import io.ringdaemon.member.RingMember;
@@ -279,7 +280,7 @@ public final class PoolMember {
       return Optional.empty();
     }
     return request.getEdit().getVerb() == PoolEdit.Verb.CREATE
-        ? older.refusal(OlderDaemons.KNOWS_LARGE_POOLS, "pools that programs create")
+        ? older.refusal(ProtocolLevel.ELECTIONS_AND_LARGE_POOLS, "pools that programs create")
         : older.refusal(kind.firstProtocol(), kind.plural());
   }
 
