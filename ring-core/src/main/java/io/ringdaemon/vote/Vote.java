@@ -38,16 +38,17 @@ import org.jspecify.annotations.Nullable;
  * One node's part in the votes of a ring: it asks the voters, and answers if it is one of them.
  *
  * <pre>
- *   IDLE ──acquire──▶ QUESTIONING ──most would grant──▶ ASKING ──most granted──▶ HOLDING
- *     ▲                    ▲         (a new epoch)        │                        │
- *     │                    └─ not in time, or outbid ─────┘                        │
- *     └─────────────────────── released, expired or outbid ────────────────────────┘
+ *   IDLE ──acquire──▶ PRE_VOTE ──most would grant──▶ CANDIDATE ──most granted──▶ ELECTED
+ *     ▲                   ▲        (a new epoch)         │                          │
+ *     │                   └─── not in time, or outbid ───┘                          │
+ *     └──────────────────────── released, expired or outbid ────────────────────────┘
  * </pre>
  *
- * A question stores nothing, so a node that was cut off doesn't depose the leader when it returns.
- * An idle node asks it too, less often, to know which voters answer. No epoch is asked for twice: a
- * late release would free a vote that counts. A candidate waits for voters that are saving its
- * epoch, because a new epoch would only need another write.
+ * A pre-vote (the request {@code QUESTION}) stores nothing, so a node that was cut off doesn't
+ * depose the leader when it returns. An idle node sends pre-votes too, less often, to know which
+ * voters answer. A candidate never asks for the same epoch in two ballots, because the release of
+ * the first could arrive late and free a vote of the second. It waits for voters that are saving
+ * its epoch, because a new epoch would only need another write.
  *
  * <p>Requests and answers carry the {@linkplain StampedList list of voters}. A node that learns a
  * newer one takes it and ends its ballot. {@link VoterChanges} asks for new lists.
@@ -73,9 +74,9 @@ public final class Vote implements Majority {
 
   private enum State {
     IDLE,
-    QUESTIONING,
-    ASKING,
-    HOLDING
+    PRE_VOTE,
+    CANDIDATE,
+    ELECTED
   }
 
   /** What this node knows about a voter. */
@@ -109,7 +110,7 @@ public final class Vote implements Majority {
   private final Timeouts timeouts = new Timeouts();
   private volatile StampedList list;
   private volatile long hash;
-  private volatile boolean elected; // a leader is known to have won with these addresses
+  private volatile boolean listHasElected; // a leader is known to have won with these addresses
   private volatile Supplier<KnownHosts> hosts = () -> KnownHosts.NONE;
   private Optional<NodeLife> leader = Optional.empty(); // by the leader record
   private long compared; // when lists were last compared with another host
@@ -117,8 +118,8 @@ public final class Vote implements Majority {
   private State state = State.IDLE;
   private Ballot ballot;
   private long highest; // of all epochs known, or asked for
-  private long deadline; // of ASKING
-  private long renewed; // in HOLDING: when the majority was last extended
+  private long deadline; // in CANDIDATE: when it gives up this epoch
+  private long renewed; // in ELECTED: when the majority was last extended
   private @Nullable Long drainedSince;
   private @Nullable Long blankSince; // as a voter: see Table#isBlank
   private CompletableFuture<Void> acquired = new CompletableFuture<>();
@@ -232,7 +233,7 @@ public final class Vote implements Majority {
 
   /** Whether a leader is known to have been elected with the list in use. Any thread. */
   public boolean hasElected() {
-    return elected;
+    return listHasElected;
   }
 
   /** Takes the list in a message if it is newer. */
@@ -248,11 +249,11 @@ public final class Vote implements Majority {
 
   /** Takes a list from elsewhere. No vote that was given for the old list counts for it. */
   private void adopt(StampedList next) {
-    if (state == State.HOLDING) {
+    if (state == State.ELECTED) {
       lose();
     }
-    begin(state == State.IDLE ? State.IDLE : State.QUESTIONING, 0);
-    elected &= next.voters().equals(inUse());
+    begin(state == State.IDLE ? State.IDLE : State.PRE_VOTE, 0);
+    listHasElected &= next.voters().equals(inUse());
     use(next);
   }
 
@@ -301,7 +302,7 @@ public final class Vote implements Majority {
   }
 
   boolean holds() {
-    return state == State.HOLDING && ballot.isWon(world.nanoTime());
+    return state == State.ELECTED && ballot.isWon(world.nanoTime());
   }
 
   /** Whether a voter or newcomer grants its vote, and has the list in use on a working disk. */
@@ -384,7 +385,7 @@ public final class Vote implements Majority {
     release();
     lost = onLost;
     acquired = new CompletableFuture<>();
-    begin(State.QUESTIONING, 0);
+    begin(State.PRE_VOTE, 0);
     tick();
     return acquired;
   }
@@ -399,7 +400,7 @@ public final class Vote implements Majority {
   /** Gives back the votes of the last ballot, and begins the next. */
   private void begin(State next, long epoch) {
     long now = world.nanoTime();
-    if (state == State.HOLDING && (!ballot.isWon(now) || now - renewed > timing.validity() / 2)) {
+    if (state == State.ELECTED && (!ballot.isWon(now) || now - renewed > timing.validity() / 2)) {
       timeouts.add(now);
     }
     if (ballot.epoch() > 0) {
@@ -420,10 +421,10 @@ public final class Vote implements Majority {
 
   private void tick() {
     long now = world.nanoTime();
-    if (state == State.HOLDING && !ballot.isWon(now)) {
+    if (state == State.ELECTED && !ballot.isWon(now)) {
       lose();
-    } else if (state == State.ASKING && now - deadline > 0) {
-      begin(State.QUESTIONING, 0);
+    } else if (state == State.CANDIDATE && now - deadline > 0) {
+      begin(State.PRE_VOTE, 0);
     }
     blankSince =
         steps.hasBlankTable() && isVoter() ? Objects.requireNonNullElse(blankSince, now) : null;
@@ -448,7 +449,7 @@ public final class Vote implements Majority {
       compareLists();
     }
     boolean urgent =
-        (state == State.QUESTIONING || state == State.ASKING)
+        (state == State.PRE_VOTE || state == State.CANDIDATE)
             && ballot.age(now) < 2 * timing.grant();
     long pause = urgent ? Math.min(MAX_RETRY, MIN_RETRY + ballot.age(now) / 2) : timing.renewal();
     timer.cancel();
@@ -463,12 +464,12 @@ public final class Vote implements Majority {
   }
 
   /**
-   * Puts a question to a host whose entry shows another list, so that both have the newer one. That
-   * reaches hosts which know none of today's voters. Nodes that hear from most voters leave it to
-   * those.
+   * Sends a pre-vote to a host whose entry shows another list, so that both end up with the newer
+   * one. That reaches hosts which know none of today's voters. Only voters, the leader and nodes
+   * that lack a majority do this.
    */
   private void compareLists() {
-    if (isVoter() || state == State.HOLDING || obstacle().isPresent()) {
+    if (isVoter() || state == State.ELECTED || obstacle().isPresent()) {
       List<NodeLife> others = hosts.get().toCompareWith(hash);
       if (!others.isEmpty()) {
         send(others.get(world.chance().nextInt(others.size())), "", VoteRequest.Kind.QUESTION);
@@ -490,7 +491,7 @@ public final class Vote implements Majority {
         .setSent(world.nanoTime())
         .setList(hash)
         .setStamped(list.toProto(Stamp.CONFIGURED))
-        .setElected(elected)
+        .setElected(listHasElected)
         .setVoter(address);
     courier.send(node, topic, message.build().toByteArray());
   }
@@ -508,7 +509,7 @@ public final class Vote implements Majority {
       }
       return;
     }
-    elected |= request.getList() == hash && request.getElected();
+    listHasElected |= request.getList() == hash && request.getElected();
     Consumer<VoteAnswer.Builder> reply =
         answer -> {
           answer
@@ -519,7 +520,7 @@ public final class Vote implements Majority {
               .setStamped(list.toProto(ofRequest))
               .setListSaved(voter.hasSavedList())
               .setConfigured(hash)
-              .setElected(elected ? hash : 0);
+              .setElected(listHasElected ? hash : 0);
           courier.send(from, topic, message.toBuilder().setAnswer(answer).build().toByteArray());
         };
     if (request.getList() != hash || isOwnAddress(request.getVoter())) {
@@ -551,7 +552,7 @@ public final class Vote implements Majority {
   }
 
   private void onAnswer(NodeLife from, VoteRequest request, VoteAnswer answer) {
-    elected |= answer.getElected() == hash;
+    listHasElected |= answer.getElected() == hash;
     Contact contact = asked().get(request.getVoter());
     if (contact != null && contact.node.equals(Optional.of(from))) {
       contact.heard = Optional.of(from);
@@ -583,18 +584,18 @@ public final class Vote implements Majority {
     }
     boolean outbid = answer.getHighest() > ballot.epoch();
     boolean won = ballot.isWon(world.nanoTime());
-    if (state == State.QUESTIONING && won) {
+    if (state == State.PRE_VOTE && won) {
       highest = Math.max(highest, world.now().getEpochSecond()) + 1;
       setDeadline();
-      begin(State.ASKING, highest);
+      begin(State.CANDIDATE, highest);
       tick();
-    } else if (state == State.ASKING && outbid) {
-      begin(State.QUESTIONING, 0);
-    } else if (state == State.ASKING && won) {
-      state = State.HOLDING;
-      elected = true;
+    } else if (state == State.CANDIDATE && outbid) {
+      begin(State.PRE_VOTE, 0);
+    } else if (state == State.CANDIDATE && won) {
+      state = State.ELECTED;
+      listHasElected = true;
       acquired.complete(null);
-    } else if (state == State.HOLDING && outbid) {
+    } else if (state == State.ELECTED && outbid) {
       lose();
     }
   }
@@ -735,7 +736,7 @@ public final class Vote implements Majority {
 
   @Override
   public long heldUntil() {
-    return state == State.HOLDING ? ballot.wonUntil() : world.nanoTime();
+    return state == State.ELECTED ? ballot.wonUntil() : world.nanoTime();
   }
 
   @Override
@@ -745,7 +746,7 @@ public final class Vote implements Majority {
 
   @Override
   public boolean follows(long earlier) {
-    return state == State.HOLDING && ballot.follows(earlier);
+    return state == State.ELECTED && ballot.follows(earlier);
   }
 
   @Override
@@ -769,7 +770,8 @@ public final class Vote implements Majority {
   }
 
   /**
-   * Hosts that merely lag behind a stamped list are left out: they can't be elected with theirs.
+   * Leaves out hosts that only lag behind a stamped list, because they can't be elected with their
+   * older list.
    */
   @Override
   public List<String> differing(Ring ring) {

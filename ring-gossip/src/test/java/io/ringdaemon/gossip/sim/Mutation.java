@@ -195,7 +195,7 @@ record Mutation(String name, String source, String text, String replacement, Str
           new Mutation(
               "voters: a ballot outlasts a newer list",
               CORE + "vote/Vote.java",
-              "if (state == State.HOLDING) { lose(); } begin(state == State.IDLE ? State.IDLE : State.QUESTIONING, 0);",
+              "if (state == State.ELECTED) { lose(); } begin(state == State.IDLE ? State.IDLE : State.PRE_VOTE, 0);",
               "",
               "voters-changed-without-the-tables"),
           new Mutation(
