@@ -12,10 +12,14 @@
   <allow pkg="org.jspecify.annotations"/>
   <allow class="io.ringdaemon.text.Failures"/>
   <allow pkg="io.ringdaemon.collect"/>
+  <allow pkg="io.ringdaemon.internal"/>
 
   <!-- ring-core: each package imports only from those above it. -->
   <subpackage name="text">
     <allow class="java.net.URLEncoder"/>
+  </subpackage>
+  <subpackage name="internal">
+    <allow class="java.io.ByteArrayInputStream"/>
   </subpackage>
   <subpackage name="metrics"/>
   <subpackage name="time">
@@ -429,7 +433,7 @@
       <allow pkg="io.ringdaemon.daemon.(config|process)" regex="true"/>
     </subpackage>
     <subpackage name="config">
-      <allow pkg="io.ringdaemon.daemon.(config|local|process)" regex="true"/>
+      <allow pkg="io.ringdaemon.daemon.(config|disk|local|process)" regex="true"/>
       <allow pkg="tools.jackson"/>
       <allow pkg="com.fasterxml.jackson.annotation"/>
       <allow pkg="org.snakeyaml"/>

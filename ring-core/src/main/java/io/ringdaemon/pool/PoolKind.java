@@ -1,5 +1,6 @@
 package io.ringdaemon.pool;
 
+import io.ringdaemon.internal.ProtocolLevel;
 import java.util.List;
 
 /**
@@ -8,21 +9,21 @@ import java.util.List;
  */
 public enum PoolKind {
   /** Spreads a list of items over workers. */
-  POOL("pool", 5, List.of("pool-pieces", "large-pools", "pools")),
+  POOL("pool", ProtocolLevel.POOLS, List.of("pool-pieces", "large-pools", "pools")),
 
   /** Gives the one item {@link #LEAD} to a candidate. */
-  ELECTION("election", 7, List.of("elections"));
+  ELECTION("election", ProtocolLevel.ELECTIONS_AND_LARGE_POOLS, List.of("elections"));
 
   /** The only item of an election. */
   public static final String LEAD = "leader";
 
   private final String singular;
-  private final long firstProtocol;
+  private final ProtocolLevel firstProtocol;
 
   @SuppressWarnings("ImmutableEnumChecker") // made by List.of
   private final List<String> tables;
 
-  PoolKind(String singular, long firstProtocol, List<String> tables) {
+  PoolKind(String singular, ProtocolLevel firstProtocol, List<String> tables) {
     this.tables = tables;
     this.singular = singular;
     this.firstProtocol = firstProtocol;
@@ -41,8 +42,8 @@ public enum PoolKind {
     return singular + "s";
   }
 
-  /** The first {@link io.ringdaemon.model.InstanceDesc#PROTOCOL} that knows this kind. */
-  long firstProtocol() {
+  /** The first level that knows this kind. */
+  ProtocolLevel firstProtocol() {
     return firstProtocol;
   }
 }
