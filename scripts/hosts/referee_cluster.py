@@ -5,6 +5,7 @@ import re
 import threading
 import time
 from collections.abc import Callable
+from datetime import datetime
 from typing import Any
 
 from network import FOLDER
@@ -24,7 +25,7 @@ WORKS = {
     "scheduler": Work(),  # job
     "lead": Work(lease=3, keeps_epoch=True),
     "backup": Work(period=10),  # job --every
-    "report": Work(period=10),  # once
+    "report": Work(period=10, has_due_times=True),  # once
     "daily": Work(period=86400),  # once, in each application at its start
 }
 JOBS = ("scheduler", "backup", "report", "daily")
@@ -183,7 +184,7 @@ class Cluster:
         problems = [it for it in problems_in(health) if not ("failing item" in it and any(map(self._is_blamed, self.items)))]
         if not health or problems:
             return f"{host.name} isn't healthy: {problems or 'no answer'}"
-        fault = self._lost_list(host) or self._lost_run(host) or self._absent_program(host)
+        fault = self._lost_list(host) or self._lost_run(host) or self._lost_due_time() or self._absent_program(host)
         return fault and f"on {host.name}, {fault}"
 
     def _lost_list(self, host: RefereeHost) -> str:
@@ -203,6 +204,11 @@ class Cluster:
             if not latest or not any(run["host"] == latest.host and latest.epoch in (0, run["epoch"]) for run in runs):
                 return f"the job {job} lacks its latest run, that of {latest}"
         return ""
+
+    def _lost_due_time(self) -> str:
+        with self._rules_lock:
+            lost = [time.strftime("%T", time.localtime(due)) for due in self.rules.unexplained("report")]
+        return f"the job report has neither a run nor a skip for {', '.join(lost)}" if lost else ""
 
     def _absent_program(self, host: RefereeHost) -> str:
         """Each program must take part again, or later faults would meet fewer and fewer."""
@@ -226,7 +232,11 @@ class Cluster:
                     ]
                     print(*(f"{time.strftime('%T')} {it}\n" for it in problems if it not in logged), sep="", end="", file=log)
                     logged = problems
+                    # A full table keeps only the last two runs, so the history must be read all the time.
+                    reports = [host.request("GET", "/jobs/report", timeout=1)[1] for host in self.hosts if answers.get(host.name, [0])[0]]
                     with self._rules_lock:
+                        for first, last in (it for report in reports for it in due_times_in(report)):
+                            self.rules.shown("report", first, last)
                         now = time.time()
                         *lines, unfinished = (unfinished + journal.read()).split("\n")
                         for line in lines:
@@ -241,3 +251,10 @@ def problems_in(health: Any) -> list[str]:
     parts = [health.get("node", {}), *health.get("rings", [])]
     warnings = [problem["what"] for part in parts for problem in part.get("problems", []) if problem["level"] in ("warning", "critical")]
     return [it for it in warnings if not LASTING.search(it)]
+
+
+def due_times_in(job: Any) -> list[tuple[float, float]]:
+    """The first and the last due time of each of a job's runs and skips."""
+    runs = [(run["dueAt"], run["dueAt"]) for run in job.get("runs", []) if run.get("dueAt") and not run["unstarted"]]
+    skips = [(skip["firstDueAt"], skip["lastDueAt"]) for skip in job.get("skips", []) if skip.get("firstDueAt")]
+    return [(datetime.fromisoformat(first).timestamp(), datetime.fromisoformat(last).timestamp()) for first, last in runs + skips]

@@ -125,10 +125,12 @@ class Events:
             return
         released = ROOT / "scripts/released"
         latest = subprocess.check_output([released, "--list"], text=True).split()[-1]
+        self._cluster.rules.older_daemons_start(time.time())
         for launcher in (subprocess.check_output([released, latest], text=True).strip(), PROGRAM):
             for host in self._rollout():
                 host.launcher = launcher
                 host.restart_daemon()
+        self._cluster.rules.older_daemons_end(time.time())
 
     def drain(self) -> None:
         host = self._victim()

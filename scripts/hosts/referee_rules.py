@@ -18,6 +18,8 @@ class Work(NamedTuple):
     period: float = 0
     # The command of "lead" has the epoch of its daemon, and so may start again with it.
     keeps_epoch: bool = False
+    # Whether the calls of a periodic job name their due times, which are the multiples of its period.
+    has_due_times: bool = False
 
     def max_rest(self) -> float:
         overdue = self.period * 7 / 6 + 60  # docs/jobs-reference.md, "Statuses"
@@ -29,6 +31,7 @@ class Line(NamedTuple):
 
     The event is "begin", "meet" (a begin at which another task had the file lock), "step" or "end". "serve" says that a process owns a key,
     which two may do at once. The epoch is 0 if the task has none. "asked" is when a periodic task asked for its turn.
+    If it has due times, it asks for the latest that has come.
     """
 
     at: float
@@ -47,11 +50,14 @@ class Line(NamedTuple):
     def task(self) -> tuple[int, int, float]:
         return self.pid, self.epoch, self.asked
 
+    def due(self, period: float) -> float:
+        return self.asked // period * period
+
     def __str__(self) -> str:
         return f"process {self.pid} on {self.host}" + (f" with epoch {self.epoch}" if self.epoch else "")
 
 
-class Freeze(NamedTuple):
+class Period(NamedTuple):
     began: float
     ended: float = float("inf")
 
@@ -64,6 +70,9 @@ class Progress:
     unfinished: list[Line] = field(default_factory=list)
     last_active: float = 0
     begins: int = 0
+    # Due times that a task has begun, and those of which a daemon has shown a run or a skip.
+    begun: set[float] = field(default_factory=set)
+    shown: set[float] = field(default_factory=set)
 
 
 class Rules:
@@ -76,8 +85,9 @@ class Rules:
         self.progress: dict[str, Progress] = {}
         self.expected: dict[str, float] = {}  # since when each work must be done
         self._works: dict[str, Work] = {}
-        self._freezes: dict[int, Freeze] = {}  # the latest of each process
+        self._freezes: dict[int, Period] = {}  # the latest of each process
         self._last_warning = 0.0
+        self._older_daemons: list[Period] = []
 
     def expect(self, name: str, work: Work, now: float) -> None:
         self._works[name] = work
@@ -88,10 +98,29 @@ class Rules:
         self.expected.pop(name, None)
 
     def frozen(self, pids: Iterable[int], now: float) -> None:
-        self._freezes |= {pid: Freeze(now) for pid in pids}
+        self._freezes |= {pid: Period(now) for pid in pids}
 
     def thawed(self, now: float) -> None:
-        self._freezes = {pid: Freeze(it.began, min(it.ended, now)) for pid, it in self._freezes.items()}
+        self._freezes = {pid: Period(it.began, min(it.ended, now)) for pid, it in self._freezes.items()}
+
+    def older_daemons_start(self, now: float) -> None:
+        """They measure turns between starts, so they may repeat or drop a due time."""
+        self._older_daemons.append(Period(now))
+
+    def older_daemons_end(self, now: float) -> None:
+        self._older_daemons.append(Period(self._older_daemons.pop().began, now))
+
+    def shown(self, name: str, first: float, last: float) -> None:
+        """A daemon shows a run or a skip for each due time from first to last."""
+        period = self._works[name].period
+        self.progress[name].shown.update(first + count * period for count in range(round((last - first) / period) + 1))
+
+    def unexplained(self, name: str) -> list[float]:
+        """The due times between the first run and the latest that have neither a run nor a skip."""
+        work, progress = self._works[name], self.progress[name]
+        first, last = min(progress.begun, default=0), max(progress.begun, default=0)
+        times = (first + count * work.period for count in range(round((last - first) / work.period)))
+        return [due for due in times if due not in progress.begun and due not in progress.shown and self._is_due_time_kept(work, due)]
 
     def read(self, line: Line) -> None:
         if line.work not in self._works:
@@ -125,6 +154,8 @@ class Rules:
     def _begin(self, line: Line, progress: Progress) -> None:
         work, before = self._works[line.work], progress.latest
         progress.begins += 1
+        if work.has_due_times:
+            self._count_due_time(line, progress, work)
         if self._is_waking(line.pid, line.at) and before and 0 < line.epoch < before.epoch:
             progress.unfinished.append(line)  # it was frozen between its grant and its first line
             return
@@ -137,10 +168,20 @@ class Rules:
             if line.epoch <= before.epoch and not restarted:
                 self._violate(line.work, f"{line} begins after {before}")
         # Each turn was granted between its request and its begin, so no delay explains two within less than a turn.
-        if before and work.period and line.at - min(before.asked, line.asked) < work.period * 5 / 6:
+        if before and work.period and not work.has_due_times and line.at - min(before.asked, line.asked) < work.period * 5 / 6:
             self._violate(line.work, f"{line} runs it {line.at - before.at:.1f} s after {before}, in the same period")
         progress.latest = line
         progress.unfinished.append(line)
+
+    def _count_due_time(self, line: Line, progress: Progress, work: Work) -> None:
+        due = line.due(work.period)
+        if due in progress.begun and self._is_due_time_kept(work, due):
+            self._violate(line.work, f"{line} runs it a second time for the due time {due:.0f}")
+        progress.begun.add(due)
+
+    def _is_due_time_kept(self, work: Work, due: float) -> bool:
+        """Older daemons also affect a due time that was under way when they started, and the first turn after them."""
+        return not any(it.began - 2 * work.period <= due <= it.ended + work.period for it in self._older_daemons)
 
     def _meet(self, line: Line, others: list[Line], work: Work) -> None:
         """The manual allows a meeting only with a frozen process whose lease has ended. A part of it may have passed before the freeze."""

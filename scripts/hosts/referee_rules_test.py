@@ -63,6 +63,27 @@ class RulesTest(unittest.TestCase):
         self.write(14, "begin", 0, pid=3, work="report", asked=12)
         self.assert_violated("in the same period")
 
+    def test_a_due_time_runs_once_however_late_unless_an_older_daemon_decides(self) -> None:
+        self.rules.expect("report", Work(period=10, has_due_times=True), 0)
+        self.write(19, "begin", 1, pid=1, work="report", asked=19)
+        self.write(20, "begin", 2, pid=2, work="report", asked=20)
+        self.rules.older_daemons_start(50)
+        self.write(60, "begin", 3, pid=1, work="report", asked=60)
+        self.write(69, "begin", 4, pid=2, work="report", asked=69)
+        self.rules.older_daemons_end(70)
+        self.write(90, "begin", 5, pid=1, work="report", asked=90)
+        self.assertEqual(self.rules.violations, [])
+        self.write(99, "begin", 6, pid=2, work="report", asked=99)
+        self.assert_violated("a second time")
+
+    def test_each_due_time_needs_a_run_or_a_skip(self) -> None:
+        self.rules.expect("report", Work(period=10, has_due_times=True), 0)
+        self.write(10, "begin", 1, pid=1, work="report", asked=10)
+        self.write(50, "begin", 2, pid=1, work="report", asked=50)
+        self.assertEqual(self.rules.unexplained("report"), [20, 30, 40])
+        self.rules.shown("report", 30, 40)
+        self.assertEqual(self.rules.unexplained("report"), [20])
+
     def test_work_may_rest_only_while_somebody_is_told(self) -> None:
         self.write(1, "begin", 1, pid=1)
         self.rules.health(False, 100)

@@ -12,6 +12,7 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -60,26 +61,31 @@ final class App {
 
   private static void schedule() {
     try {
-      runOnce("daily", Duration.ofDays(1));
+      runOnce("daily", Duration.ofDays(1), false);
       while (true) {
         Thread.sleep(10_000 - System.currentTimeMillis() % 10_000);
-        runOnce("report", Duration.ofSeconds(10));
+        Thread.sleep(Math.random() < 0.1 ? 9_000 : 0);
+        runOnce("report", Duration.ofSeconds(10), true);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private static void runOnce(String job, Duration period) throws InterruptedException {
+  private static void runOnce(String job, Duration period, boolean hasDueTimes)
+      throws InterruptedException {
     long asked = System.currentTimeMillis();
+    Once.Task<IOException> run =
+        () -> {
+          long end = System.currentTimeMillis() + 1000;
+          task(job, () -> System.currentTimeMillis() < end, Once.epoch(), asked);
+        };
     try {
-      Once.run(
-          job,
-          period,
-          () -> {
-            long end = System.currentTimeMillis() + 1000;
-            task(job, () -> System.currentTimeMillis() < end, 0, asked);
-          });
+      if (hasDueTimes) {
+        Once.of(job, period).run(Instant.ofEpochMilli(asked - asked % period.toMillis()), run);
+      } else {
+        Once.run(job, period, run);
+      }
     } catch (IOException e) {
       System.err.println(e.getMessage());
     }

@@ -4,11 +4,13 @@ import fcntl
 import importlib
 import logging
 import os
+import random
 import signal
 import struct
 import threading
 import time
 from collections.abc import Callable
+from datetime import datetime, timezone
 from typing import IO, Any
 
 ringdaemon: Any = importlib.import_module("ringdaemon")
@@ -42,24 +44,26 @@ def task(work: str, held: Callable[[], bool], epoch: int = 0, asked: int = 0) ->
         note("end", work, epoch, asked)
 
 
-def run_once(job: str, period: int) -> None:
+def run_once(job: str, period: int, has_due_times: bool = False) -> None:
     asked = millis()
+    due = datetime.fromtimestamp(asked // 1000 // period * period, timezone.utc) if has_due_times else None
 
     def run() -> None:
         end = time.monotonic() + 1
-        task(job, lambda: time.monotonic() < end, asked=asked)
+        task(job, lambda: time.monotonic() < end, ringdaemon.once_epoch(), asked)
 
     try:
-        ringdaemon.once(job, run, every=period)
+        ringdaemon.once(job, run, every=period, due=due)
     except ringdaemon.JobError as error:
         print(error, flush=True)
 
 
 def schedule() -> None:
+    """One call in ten is so late that a turn between starts would be over."""
     run_once("daily", 86400)
     while True:
-        time.sleep(10 - time.time() % 10)
-        run_once("report", 10)
+        time.sleep(10 - time.time() % 10 + (9 if random.random() < 0.1 else 0))
+        run_once("report", 10, has_due_times=True)
 
 
 def main() -> None:

@@ -8,6 +8,7 @@ import (
 	"context"
 	"fmt"
 	"log"
+	"math/rand"
 	"os"
 	"os/signal"
 	"strconv"
@@ -62,19 +63,28 @@ func forASecond() func() bool {
 	return func() bool { return time.Now().Before(end) }
 }
 
-func runOnce(ctx context.Context, job string, period time.Duration) {
-	asked := time.Now().UnixMilli()
-	run := func(context.Context) error { return task(job, forASecond(), 0, asked) }
-	if _, err := ringdaemon.Once(ctx, job, period, run, ringdaemon.OnceOptions{}); err != nil {
+func runOnce(job string, period time.Duration, hasDueTimes bool) {
+	asked := time.Now()
+	var options ringdaemon.OnceOptions
+	if hasDueTimes {
+		options.Due = asked.Truncate(period)
+	}
+	run := func(ctx context.Context) error {
+		return task(job, forASecond(), ringdaemon.OnceEpoch(ctx), asked.UnixMilli())
+	}
+	if _, err := ringdaemon.Once(context.Background(), job, period, run, options); err != nil {
 		log.Print(err)
 	}
 }
 
 func schedule() {
-	runOnce(context.Background(), "daily", 24*time.Hour)
+	runOnce("daily", 24*time.Hour, false)
 	for {
 		time.Sleep(time.Until(time.Now().Truncate(10 * time.Second).Add(10 * time.Second)))
-		runOnce(context.Background(), "report", 10*time.Second)
+		if rand.Intn(10) == 0 {
+			time.Sleep(9 * time.Second)
+		}
+		runOnce("report", 10*time.Second, true)
 	}
 }
 
