@@ -142,8 +142,10 @@ final class DueTimes {
     } else {
       skip =
           Skips.of(
-              Cause.MISSED,
-              "Nobody ran the job when it was due. No instance asked or started its task, all hosts were drained, or nobody led.");
+                  Cause.MISSED,
+                  "Nobody ran the job when it was due. No instance asked or started its task, all hosts were drained, or nobody led.")
+              // A gap that is too short to make the job overdue needs a warning of its own.
+              .setUnserved(due - first <= Turns.grace(request.getEvery()));
     }
     return Optional.of(
         skip.setEvery(request.getEvery())

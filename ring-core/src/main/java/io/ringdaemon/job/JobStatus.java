@@ -24,7 +24,7 @@ public enum JobStatus {
   UNKNOWN,
   /** A run has recently gone on beside a later one. */
   OVERLAPPED,
-  /** A caller that polls was refused recently, and then its period passed without a run. */
+  /** A period or a due time has recently passed without a run, and no caller was told. */
   SKIPPED;
 
   /** How long a turn that was given back may wait for another process. */

@@ -92,6 +92,17 @@ class DueTimesTest {
   }
 
   @Test
+  void aMissedDueTimeWarnsEvenIfTheNextComesBeforeTheJobIsOverdue() {
+    CronJob job = new CronJob(MINUTE);
+    job.once(START, job.call("a", START));
+    assertThat(job.status(START + 2 * MINUTE)).isEqualTo(JobStatus.HEALTHY);
+    job.once(START + 2 * MINUTE, job.call("a", START + 2 * MINUTE));
+    assertThat(job.status(job.now)).isEqualTo(JobStatus.SKIPPED);
+    job.once(START + 3 * MINUTE, job.call("a", START + 3 * MINUTE));
+    assertThat(job.status(job.now + 11 * SECOND)).isEqualTo(JobStatus.HEALTHY);
+  }
+
+  @Test
   void skipsOfAShortPeriodDoNotRenewARunAndAreCountedLater() {
     CronJob job = new CronJob(SECOND);
     JobRequest.Builder slow = job.call("a", START);

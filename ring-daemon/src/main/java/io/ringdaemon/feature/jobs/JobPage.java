@@ -18,7 +18,6 @@ import io.ringdaemon.web.page.Tile;
 import io.ringdaemon.web.page.Timeline;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -138,23 +137,20 @@ record JobPage(Feature.Summary summary, JobView job, boolean operator) {
     JobRun last = job.last();
     List<JobRun> all = job.job().getRunsList();
     long failed = runs(State.FAILED).count();
-    List<Tile> tiles =
-        new ArrayList<>(
-            List.of(
-                new Tile(
-                    job.running() ? "Runs on" : "Last ran on",
-                    Wording.shown(last.getNode()),
-                    "epoch " + last.getEpoch()),
-                new Tile(
-                    "Began", when(last.getBegan()).age() + " ago", when(last.getBegan()).utc()),
-                new Tile(
-                    "Failed runs",
-                    failed + " of " + all.size(),
-                    job.failing() ? job.failures() + " in a row" : "the latest are kept",
-                    job.failing() ? "alarm" : ""),
-                new Tile("Ring", job.ring().name(), job.ring().strength())));
-    job.nextDue().ifPresent(next -> tiles.add(2, new Tile("Next due", untilNext(job), utc(next))));
-    return tiles;
+    return List.of(
+        new Tile(
+            job.running() ? "Runs on" : "Last ran on",
+            Wording.shown(last.getNode()),
+            "epoch " + last.getEpoch()),
+        job.nextDue().isPresent()
+            ? new Tile("Next due", untilNext(job), utc(job.nextDue().getAsLong()))
+            : new Tile("Began", when(last.getBegan()).age() + " ago", when(last.getBegan()).utc()),
+        new Tile(
+            "Failed runs",
+            failed + " of " + all.size(),
+            job.failing() ? job.failures() + " in a row" : "the latest are kept",
+            job.failing() ? "alarm" : ""),
+        new Tile("Ring", job.ring().name(), job.ring().strength()));
   }
 
   private Event event(JobRun run) {

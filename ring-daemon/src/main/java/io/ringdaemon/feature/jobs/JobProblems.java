@@ -95,8 +95,8 @@ final class JobProblems {
               warning(
                   label,
                   what,
-                  "A call came too soon after a late run, and then its period passed without a run.",
-                  "Pass due times, or lower the period. See when: ring-daemon jobs NAME");
+                  "A period or a due time has passed without a run.",
+                  "See when and why: ring-daemon jobs NAME");
           case UNKNOWN ->
               warning(
                   label,

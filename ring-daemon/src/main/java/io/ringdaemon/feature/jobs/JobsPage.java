@@ -23,10 +23,12 @@ final class JobsPage {
             .status("Status", JobPage::level, it -> it.status().word(), JobsPage::lastRun)
             .time("Last run began", now, it -> Instant.ofEpochMilli(it.last().getBegan()))
             .text("Duration", it -> JobPage.duration(it.last(), it.now()))
-            .text("Next due", JobPage::untilNext, it -> JobPage.utc(it.nextDue().orElse(0)))
             .text("Ring", it -> it.ring().name(), it -> it.ring().strength())
             .warnIf(JobView::warns)
             .actions(JobPage::actions);
+    if (count(jobs, it -> it.nextDue().isPresent()) > 0) {
+      all.text("Next due", JobPage::untilNext, it -> JobPage.utc(it.nextDue().orElse(0)));
+    }
     return new FeaturePage(
         summary,
         "Cron jobs and services that run on one host at a time.",

@@ -45,9 +45,9 @@ class JobsCommandTest {
             + "'runs':[{'host':'h2','state':'succeeded','dueAt':'2027-01-01T03:00:00Z'}]}");
 
     assertThat(Outcome.of("jobs", "report", "--url=" + daemon.url()).out())
-        .endsWith(
-            "\n\nreport is next due at 2027-01-04T03:00:00Z.\n"
-                + "report was due at 2027-01-01T03:00:00Z: succeeded on h2.\n");
+        .contains(
+            "\n\nreport is next due at 2027-01-04T03:00:00Z.\n",
+            "report was due at 2027-01-01T03:00:00Z: succeeded on h2.\n");
   }
 
   @Test

@@ -108,8 +108,11 @@ final class Schedule {
 
   /** The last due time has a run, which records what was missed before. */
   private Event event(int index) {
-    int kinds = index <= DEPLOYED ? Event.LONG_RUN.ordinal() : Event.values().length;
-    return index >= TIMES - 2 ? Event.NOTHING : Event.values()[sim.chance().nextInt(kinds)];
+    List<Event> events =
+        index <= DEPLOYED
+            ? List.of(Event.NOTHING, Event.ALL_ARE_LATE, Event.LEADER_IS_KILLED)
+            : List.of(Event.values());
+    return index >= TIMES - 2 ? Event.NOTHING : events.get(sim.chance().nextInt(events.size()));
   }
 
   private void check(int index) {
