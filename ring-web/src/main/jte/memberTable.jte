@@ -18,7 +18,7 @@
 @if(zones)<td data-label="Zone"><bdi>${member.zone().isEmpty() ? "none" : member.zone()}</bdi></td>@endif
 <td data-label="Last contact">@if(member.self())–@else<span>@template.when(when = member.lastContact()) ago</span>@endif</td>
 <td data-label="Uptime">@template.when(when = member.life())</td>
-<td data-label="Version"><bdi>${member.release().isEmpty() ? "unknown" : member.release()}</bdi></td>
+<td data-label="Version"><span><bdi>${member.release().isEmpty() ? "unknown" : member.release()}</bdi>@if(!member.build().isEmpty())<span class="sub">${member.build()}</span>@endif</span></td>
 </tr>
 @endfor
 </tbody>

@@ -38,8 +38,8 @@ public enum ProtocolLevel {
   }
 
   /**
-   * @param announced the number of a daemon, which may be newer than this build; 0 for another
-   *     program
+   * Whether a daemon with the {@code announced} level understands this one. That level may be newer
+   * than this build, and is 0 for another program.
    */
   public boolean isSupportedBy(long announced) {
     return announced >= number;

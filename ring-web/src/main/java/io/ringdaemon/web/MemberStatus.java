@@ -17,7 +17,7 @@ public record MemberStatus(
     Instant since,
     Instant lastContact,
     String httpAddress,
-    String release,
+    Build build,
     boolean self) {
   /** Whether the node is up. A suspect one still is. */
   public boolean up() {

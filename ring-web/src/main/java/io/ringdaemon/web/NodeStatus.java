@@ -14,7 +14,7 @@ import java.util.List;
 public record NodeStatus(
     String name,
     Instant started,
-    String release,
+    Build build,
     String httpAddress,
     String gossipAddress,
     String clusterLabel,
@@ -22,6 +22,10 @@ public record NodeStatus(
     String secondDaemon,
     List<String> alerts,
     List<String> notReady) {
+  public String release() {
+    return build.version();
+  }
+
   /** Why this node isn't ready, without reasons that are also alerts. */
   public List<String> notReadyBesideAlerts() {
     return notReady.stream().filter(reason -> !alerts.contains(reason)).toList();

@@ -132,7 +132,7 @@ public final class Demo {
         Views.NOW.minus(Duration.ofSeconds(state.equals("alive") ? 10_000 : 190)),
         Views.NOW.minus(Duration.ofSeconds(state.equals("alive") ? 1 : 193)),
         "127.0.0.1:7980",
-        "0.1.0",
+        Build.parse("0.1.0"),
         self);
   }
 }

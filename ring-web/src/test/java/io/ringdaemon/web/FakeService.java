@@ -183,7 +183,7 @@ public final class FakeService implements Service {
     return new NodeStatus(
         "ring-1",
         Views.NOW.minus(Duration.ofHours(3)),
-        "0.1.0",
+        Build.parse("0.1.0"),
         "127.0.0.1:7980",
         "127.0.0.1:7946",
         "ring-daemon",

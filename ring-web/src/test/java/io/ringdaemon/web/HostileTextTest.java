@@ -58,7 +58,16 @@ final class HostileTextTest {
     for (String name : NAMES) {
       service.members.add(
           new MemberStatus(
-              name, Views.NOW, name, "dead", name, Views.NOW, Views.NOW, name, name, false));
+              name,
+              Views.NOW,
+              name,
+              "dead",
+              name,
+              Views.NOW,
+              Views.NOW,
+              name,
+              Build.parse(name),
+              false));
       service.keys.add(Views.key(name));
     }
     service.alerts.addAll(NAMES);

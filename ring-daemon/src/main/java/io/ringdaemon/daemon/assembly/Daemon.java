@@ -26,10 +26,14 @@ import io.ringdaemon.election.WorkLease;
 import io.ringdaemon.gossip.mesh.JoinResult;
 import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.gossip.mesh.security.WatchedFiles;
+import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.node.Courier;
+import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.partition.PartitionRingDesc;
 import io.ringdaemon.registration.Registrar;
+import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
+import io.ringdaemon.web.Build;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.GossipStatus;
@@ -45,6 +49,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -70,6 +75,7 @@ import java.util.stream.Stream;
  * <p><b>Threading:</b> any thread.
  */
 public final class Daemon implements Service {
+  private static final Build BUILD = Version.build();
   private static final System.Logger LOG = System.getLogger("io.ringdaemon");
   private static final Duration CHANGE_LIMIT = Duration.ofSeconds(4);
   private static final Duration GRACE_FOR_VOTERS = Duration.ofSeconds(30);
@@ -395,7 +401,7 @@ public final class Daemon implements Service {
     return new NodeStatus(
         node.self().name(),
         Instant.ofEpochMilli(node.self().life()),
-        Version.text(),
+        BUILD,
         node.httpAddress(),
         gossipAddress(),
         config().memberlist().clusterLabel(),
@@ -467,16 +473,40 @@ public final class Daemon implements Service {
   }
 
   private List<MemberStatus> members() {
+    Map<NodeLife, Long> levels = new HashMap<>();
     return node.gossip().map(Gossip::mesh).stream()
         .flatMap(
             mesh ->
                 Stream.concat(
-                    Stream.of(member(mesh.self(), true, node.world().now())),
-                    mesh.peers().stream().map(peer -> member(peer, false, peer.lastContact()))))
+                    Stream.of(member(mesh.self(), true, node.world().now(), BUILD)),
+                    mesh.peers().stream()
+                        .map(
+                            peer ->
+                                member(peer, false, peer.lastContact(), buildOf(peer, levels)))))
         .toList();
   }
 
-  private static MemberStatus member(Peer peer, boolean self, Instant lastContact) {
+  /**
+   * An older daemon announces its protocol level only in its instances.
+   *
+   * @param levels those of all instances; filled when the first such daemon is found
+   */
+  private Build buildOf(Peer peer, Map<NodeLife, Long> levels) {
+    Build build = Build.parse(peer.release());
+    if (build.protocolLevel().isPresent() || build.version().isEmpty()) {
+      return build;
+    }
+    if (levels.isEmpty()) {
+      rings.values().stream()
+          .flatMap(ring -> ring.member().ring().instances().stream())
+          .map(Instance::desc)
+          .filter(InstanceDesc::ofRingDaemon)
+          .forEach(entry -> levels.put(entry.origin().node(), entry.protocol()));
+    }
+    return build.withProtocolLevel(Optional.ofNullable(levels.get(peer.id())));
+  }
+
+  private static MemberStatus member(Peer peer, boolean self, Instant lastContact, Build build) {
     return new MemberStatus(
         peer.id().name(),
         Instant.ofEpochMilli(peer.id().life()),
@@ -486,7 +516,7 @@ public final class Daemon implements Service {
         peer.since(),
         lastContact,
         peer.httpAddress(),
-        peer.release(),
+        build,
         self);
   }
 

@@ -23,14 +23,17 @@ public final class MembersCommand extends ListCommand {
   @Override
   protected Shown look(DaemonClient daemon) {
     JsonNode body = daemon.get("/api/v1/members").orFail().body();
-    var table = new Table("NAME", "STATUS", "ZONE", "ADDRESS", "LAST CONTACT");
+    var table =
+        new Table("NAME", "STATUS", "ZONE", "ADDRESS", "LAST CONTACT", "LEVEL", "COMMITTED");
     for (JsonNode member : body.path("members")) {
       table.row(
           Table.field(member, "name"),
           Table.field(member, "status"),
           Table.field(member, "zone"),
           Table.field(member, "address"),
-          Ages.NOW.of(Table.field(member, "lastContactAt")));
+          Ages.NOW.of(Table.field(member, "lastContactAt")),
+          Table.field(member, "protocolLevel"),
+          Table.field(member, "committedAt").replaceFirst("T.*", ""));
     }
     return new Shown(body, table);
   }

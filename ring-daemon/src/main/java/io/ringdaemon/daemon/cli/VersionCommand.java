@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
 /** {@code version}: works without a daemon. */
 @Command(
     name = "version",
-    description = "Print the version",
+    description = "Print the version, the protocol level and the date of the commit",
     footer = {
       "",
       "Examples:",
@@ -22,9 +22,14 @@ final class VersionCommand extends CliCommand {
     return "ring-daemon " + Version.text() + " (Java " + System.getProperty("java.version") + ")";
   }
 
+  /** Scripts read the first line, so new facts go below it. */
+  static String text() {
+    return line() + System.lineSeparator() + Version.build().details();
+  }
+
   @Override
   public Integer call() {
-    out().println(line());
+    out().println(text());
     return ExitCode.OK;
   }
 }

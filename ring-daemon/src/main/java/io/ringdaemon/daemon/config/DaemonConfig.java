@@ -181,7 +181,7 @@ public record DaemonConfig(
             .findFirst()
             .orElse(""),
         httpAddress,
-        Version.text(),
+        Version.build().announced(),
         memberlist.rejoinInterval(),
         memberlist.pingInterval(),
         memberlist.security());

@@ -27,6 +27,8 @@ public final class AtomicFile {
   private AtomicFile() {}
 
   /**
+   * Writes the content to {@code temporary}, and renames that to {@code file}.
+   *
    * @param temporary an existing file in the same folder, with a mode that protects the content. It
    *     is gone afterwards, also after a failure.
    */

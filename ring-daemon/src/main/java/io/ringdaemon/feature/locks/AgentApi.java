@@ -55,7 +55,7 @@ final class AgentApi {
                 node.started(),
                 node.now(),
                 node.httpAddress(),
-                node.release(),
+                node.build(),
                 true))
         : now.members();
   }

@@ -24,6 +24,7 @@ import io.ringdaemon.pool.PoolKind;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.ring.RingOptions;
+import io.ringdaemon.web.Build;
 import io.ringdaemon.web.FakeService;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.GossipStatus;
@@ -137,7 +138,7 @@ final class OpenApiTest {
             Views.NOW,
             Views.NOW,
             "",
-            "",
+            Build.parse(""),
             true));
     service.keys.clear();
     service.keys.add(KEY);

@@ -116,7 +116,8 @@ class UsageTest {
 
   @Test
   void versionAsksNobody() {
-    assertThat(Outcome.of("version").out()).startsWith("ring-daemon ");
+    assertThat(Outcome.of("version").out())
+        .matches("ring-daemon \\S+ \\(Java \\S+\\)\nprotocol level \\d+(, committed \\S+Z)?\n");
   }
 
   @Test

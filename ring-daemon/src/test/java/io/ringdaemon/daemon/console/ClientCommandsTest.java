@@ -126,6 +126,18 @@ class ClientCommandsTest {
   }
 
   @Test
+  void membersShowWhatIsKnownOfTheirBuilds() {
+    daemon.answer(
+        "GET /api/v1/members",
+        200,
+        "{'members':[{'name':'new','protocolLevel':7,'committedAt':'2026-12-29T09:47:17Z'},"
+            + "{'name':'old','protocolLevel':5,'committedAt':null}]}");
+
+    assertThat(ask("members").out())
+        .isEqualTo("NAME  LEVEL  COMMITTED\nnew   7      2026-12-29\nold   5\n");
+  }
+
+  @Test
   void ownersOfSeveralKeysAreAskedOneByOne() {
     String body =
         "{'ring':'default','key':'k','token':7,'instances':[{'id':'b'},{'id':'a'}],'minSuccess':2,'maxErrors':0}";

@@ -204,6 +204,9 @@ class UpgradeIT {
           cluster.nodes.add(start(name, etcd, program));
           cluster.settled(cluster.nodes, LIMIT);
           epoch = awaitState(cluster, before, epoch, name + " has changed to " + program);
+          if (program.equals(PRESENT)) {
+            anUpgradedDaemonShowsTheLevelsOfAll(cluster, cluster.node(name));
+          }
           if (hasPoolsAndRegistrations) {
             pools.replace(name, program);
             pools.check();
@@ -269,6 +272,20 @@ class UpgradeIT {
   }
 
   /** Announces a restart if the release can, and then waits until all others have understood it. */
+  private static void anUpgradedDaemonShowsTheLevelsOfAll(Cluster cluster, DaemonProcess node) {
+    cluster.until(
+        LIMIT,
+        "every member has a protocol level and a plain version",
+        () ->
+            node.json("/api/v1/members")
+                    .path("members")
+                    .valueStream()
+                    .filter(member -> member.path("protocolLevel").isInt())
+                    .filter(member -> !member.path("version").asString().contains("+"))
+                    .count()
+                == HOSTS.size());
+  }
+
   private void stop(Cluster cluster, DaemonProcess node) throws Exception {
     node.signal(hasInitAndRestarts ? "USR1" : "TERM");
     assertThat(node.end()).isZero();

@@ -2,6 +2,7 @@ package io.ringdaemon.feature.locks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.web.Build;
 import io.ringdaemon.web.FakeService;
 import io.ringdaemon.web.MemberStatus;
 import io.ringdaemon.web.Site;
@@ -98,7 +99,16 @@ final class BlockingQueriesTest {
     assertThat(answer).as("the members are the same").isNotDone();
     service.members.add(
         new MemberStatus(
-            "b", Views.NOW, "b:1", "alive", "", Views.NOW, Views.NOW, "b:2", "", false));
+            "b",
+            Views.NOW,
+            "b:1",
+            "alive",
+            "",
+            Views.NOW,
+            Views.NOW,
+            "b:2",
+            Build.parse(""),
+            false));
     service.with(Views.ring("default", 3, "a:ACTIVE:1 b:ACTIVE:2"), "a");
     assertThat(answer).isCompleted();
     assertThat(answer.join().headers().get("X-Consul-Index")).isNotEqualTo(index);

@@ -2,6 +2,7 @@ package io.ringdaemon.feature.locks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.web.Build;
 import io.ringdaemon.web.FakeService;
 import io.ringdaemon.web.MemberStatus;
 import io.ringdaemon.web.Site;
@@ -24,7 +25,16 @@ final class NodeNamesTest {
   private void member(String name) {
     service.members.add(
         new MemberStatus(
-            name, Views.NOW, "", "alive", "", Views.NOW, Views.NOW, "", "0.1.0", false));
+            name,
+            Views.NOW,
+            "",
+            "alive",
+            "",
+            Views.NOW,
+            Views.NOW,
+            "",
+            Build.parse("0.1.0"),
+            false));
   }
 
   private TextResponse createSession(String node) {

@@ -31,7 +31,9 @@ final class NodeApi {
       String statusChangedAt,
       String startedAt,
       String version,
-      boolean isSelf) {
+      boolean isSelf,
+      @Nullable Long protocolLevel,
+      @Nullable String committedAt) {
     static Member of(MemberStatus member) {
       return new Member(
           member.name(),
@@ -42,8 +44,10 @@ final class NodeApi {
           Json.time(member.lastContact()),
           Json.time(member.since()),
           Json.time(member.life()),
-          member.release(),
-          member.self());
+          member.build().version(),
+          member.self(),
+          member.build().protocolLevel().orElse(null),
+          member.build().committedAt().map(Json::time).orElse(null));
     }
   }
 
@@ -68,7 +72,13 @@ final class NodeApi {
 
   private record Status(String status) {}
 
-  private record Version(String name, String version, String java, String node) {}
+  private record Version(
+      String name,
+      String version,
+      String java,
+      String node,
+      @Nullable Long protocolLevel,
+      @Nullable String committedAt) {}
 
   private final Service service;
 
@@ -158,7 +168,9 @@ final class NodeApi {
             "ring-daemon",
             node.release(),
             System.getProperty("java.vm.name") + " " + Runtime.version(),
-            node.name()));
+            node.name(),
+            node.build().protocolLevel().orElse(null),
+            node.build().committedAt().map(Json::time).orElse(null)));
   }
 
   /** Not on the event loop: the first call loads the JVM's management classes. */

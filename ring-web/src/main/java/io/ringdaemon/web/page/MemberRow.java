@@ -11,6 +11,7 @@ import java.util.List;
  *
  * @param state up, suspect, down or left
  * @param href its own pages; empty if this is the node itself, or its address isn't known
+ * @param build its protocol level and the date of its commit, as far as they are known
  * @param disagreements rings that list its instances differently
  */
 public record MemberRow(
@@ -25,6 +26,7 @@ public record MemberRow(
     When lastContact,
     When life,
     String release,
+    String build,
     List<String> disagreements) {
 
   /** The state as a table shows it. */
@@ -53,7 +55,8 @@ public record MemberRow(
         When.of(member.since(), now),
         When.of(member.lastContact(), now),
         When.of(member.life(), now),
-        Wording.shown(member.release()),
+        Wording.shown(member.build().version()),
+        member.build().details(),
         disagreements);
   }
 }

@@ -1,5 +1,6 @@
 package io.ringdaemon.web.page;
 
+import io.ringdaemon.web.Build;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.GossipStatus;
 import io.ringdaemon.web.NodeStatus;
@@ -57,7 +58,7 @@ public record OverviewPage(
             new Fact("Gossip", Wording.shown(node.gossipAddress())),
             new Fact("Cluster", Wording.shown(node.clusterLabel())),
             new Fact("Uptime", When.of(node.started(), node.now()).age()),
-            new Fact("Version", node.release())),
+            new Fact("Version", version(node.build()))),
         problems.stream().limit(MAX_PROBLEMS).toList(),
         Math.max(0, problems.size() - MAX_PROBLEMS),
         Stream.concat(
@@ -93,5 +94,9 @@ public record OverviewPage(
         verdict,
         status.leaderId().map(Wording::shown).orElse(""),
         Wording.number(all - down) + " of " + Wording.number(all) + " up");
+  }
+
+  private static String version(Build build) {
+    return build.version() + (build.details().isEmpty() ? "" : ", " + build.details());
   }
 }

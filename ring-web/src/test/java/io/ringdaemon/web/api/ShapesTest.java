@@ -2,6 +2,7 @@ package io.ringdaemon.web.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.web.Build;
 import io.ringdaemon.web.FakeService;
 import io.ringdaemon.web.MemberStatus;
 import io.ringdaemon.web.Predecessor;
@@ -297,7 +298,7 @@ final class ShapesTest {
             Views.NOW,
             Views.NOW,
             "127.0.0.1:7980",
-            "0.1.0",
+            Build.parse("0.1.0"),
             false));
 
     assertThat(site.get("/api/v1/members").body())

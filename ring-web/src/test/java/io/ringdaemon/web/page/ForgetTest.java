@@ -7,6 +7,7 @@ import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.text.PercentEncoding;
 import io.ringdaemon.token.Tokens;
+import io.ringdaemon.web.Build;
 import io.ringdaemon.web.FakeService;
 import io.ringdaemon.web.MemberStatus;
 import io.ringdaemon.web.RingStatus;
@@ -82,7 +83,7 @@ final class ForgetTest {
 
   private static MemberStatus member(String name, String http) {
     return new MemberStatus(
-        name, Views.NOW, "", "alive", "", Views.NOW, Views.NOW, http, "0.1.0", false);
+        name, Views.NOW, "", "alive", "", Views.NOW, Views.NOW, http, Build.parse("0.1.0"), false);
   }
 
   @Test

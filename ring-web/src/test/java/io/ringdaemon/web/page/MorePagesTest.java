@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.ring.Instance;
+import io.ringdaemon.web.Build;
 import io.ringdaemon.web.FakeService;
 import io.ringdaemon.web.GossipStatus;
 import io.ringdaemon.web.MemberStatus;
@@ -48,7 +49,8 @@ final class MorePagesTest {
   void slowGossipAndDisagreementsAreWrong() {
     service.gossip = Optional.of(new GossipStatus(9, 0.5, 7.5, 0, "", List.of()));
     service.members.add(
-        new MemberStatus("m", Views.NOW, "", "dead", "", Views.NOW, Views.NOW, "", "", false));
+        new MemberStatus(
+            "m", Views.NOW, "", "dead", "", Views.NOW, Views.NOW, "", Build.parse(""), false));
 
     assertThat(site.page("/health").body()).contains("more than 7.5 s", "m is down.");
   }

@@ -2,6 +2,7 @@ package io.ringdaemon.web.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.web.Build;
 import io.ringdaemon.web.FakeService;
 import io.ringdaemon.web.MemberStatus;
 import io.ringdaemon.web.Site;
@@ -69,7 +70,8 @@ final class PageStreamTest {
     service.with(Views.ring("other", 3, "a:ACTIVE:1 b:JOINING:2"), "a");
     assertThat(heard).hasSize(2);
     service.members.add(
-        new MemberStatus("m", Views.NOW, "", "dead", "", Views.NOW, Views.NOW, "", "", false));
+        new MemberStatus(
+            "m", Views.NOW, "", "dead", "", Views.NOW, Views.NOW, "", Build.parse(""), false));
     assertThat(PageStream.mark(service.snapshot())).isNotIn(before, heard.get(1).data());
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringdaemon.election.Majority.VoterStatus;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.ring.Instance;
+import io.ringdaemon.web.Build;
 import io.ringdaemon.web.FakeService;
 import io.ringdaemon.web.GossipStatus;
 import io.ringdaemon.web.MemberStatus;
@@ -196,7 +197,7 @@ final class PagesTest {
 
   private static MemberStatus member(String name, String state) {
     return new MemberStatus(
-        name, Views.NOW, name, state, name, Views.NOW, Views.NOW, name, name, false);
+        name, Views.NOW, name, state, name, Views.NOW, Views.NOW, name, Build.parse(name), false);
   }
 
   @Test
