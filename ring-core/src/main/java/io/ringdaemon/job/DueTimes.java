@@ -1,5 +1,6 @@
 package io.ringdaemon.job;
 
+import java.util.stream.Stream;
 import io.ringdaemon.proto.Job;
 import io.ringdaemon.proto.JobRequest;
 import io.ringdaemon.proto.JobRun;
@@ -124,7 +125,7 @@ final class DueTimes {
 
   /**
    * The due times between {@code last} and the request that have no skip yet. Only the first of
-   * them is known; the others are counted as if the schedule were regular.
+   * them is known. The others can be counted only if the schedule is regular.
    */
   static Optional<JobSkip.Builder> gap(Job job, JobRun last, JobRequest request) {
     long due = request.getRun().getDue();
@@ -147,14 +148,27 @@ final class DueTimes {
               // A gap that is too short to make the job overdue needs a warning of its own.
               .setUnserved(due - first <= Turns.grace(request.getEvery()));
     }
+    if (count > 1 && isUneven(job, request)) {
+      count = 1;
+      skip.setReason(
+          skip.getReason()
+              + " The schedule is uneven, so any further due times before %s aren't counted."
+                  .formatted(text(due)));
+    }
     return Optional.of(
         skip.setEvery(request.getEvery())
             .setFirst(first)
-            .setLast(latest)
+            .setLast(count == 1 ? first : latest)
             .setFirstDue(first)
             .setLastDue(latest)
             .setNext(due)
             .setCount(count));
+  }
+
+  /** Whether the request or a run in the history has named another pause than the shortest. */
+  private static boolean isUneven(Job job, JobRequest request) {
+    return Stream.concat(job.getRunsList().stream(), Stream.of(request.getRun()))
+        .anyMatch(run -> run.getDue() > 0 && run.getNext() - run.getDue() != request.getEvery());
   }
 
   static String text(long time) {

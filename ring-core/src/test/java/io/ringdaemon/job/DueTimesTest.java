@@ -51,6 +51,19 @@ class DueTimesTest {
   }
 
   @Test
+  void aGapInAnUnevenScheduleIsNotCountedByItsShortestPause() {
+    CronJob job = new CronJob(5 * MINUTE);
+    job.once(START - DAY + 5 * MINUTE, job.call("a", START - DAY + 5 * MINUTE, START));
+    job.once(START, job.call("a", START));
+    job.once(START + DAY, job.call("a", START + DAY));
+
+    assertThat(job.skips())
+        .extracting(JobSkip::getCause, JobSkip::getFirstDue, JobSkip::getCount)
+        .containsExactly(tuple(Cause.MISSED, START + 5 * MINUTE, 1L));
+    assertThat(job.skips().get(0).getReason()).contains("uneven");
+  }
+
+  @Test
   void aProcessThatAsksAgainIsToldEachTimeAndRecordedOnce() {
     daily.once(START, daily.call("a", START));
     for (int hour = 1; hour < 24; hour++) {

@@ -77,7 +77,7 @@ record JobNotes(DaemonClient daemon, PrintWriter to) {
         Table.field(job, "job"),
         count == 1 ? "a turn" : count + " turns, the last",
         Ages.NOW.of(Table.field(skip, "lastAt")),
-        skip.hasNonNull("lastDueAt") ? ", due at " + Table.field(skip, "lastDueAt") : "",
+        skip.hasNonNull("firstDueAt") ? ", first due at " + Table.field(skip, "firstDueAt") : "",
         Printable.text(Table.field(skip, "reason")));
   }
 
