@@ -1,6 +1,5 @@
 package io.ringdaemon.job;
 
-import java.util.stream.Stream;
 import io.ringdaemon.proto.Job;
 import io.ringdaemon.proto.JobRequest;
 import io.ringdaemon.proto.JobRun;
@@ -10,6 +9,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Measures a turn between the times for which two runs are due, so that it doesn't matter how late

@@ -138,7 +138,7 @@ public final class Main extends CliCommand {
     System.setProperty("jdk.http.auth.tunneling.disabledSchemes", "");
     System.setProperty("jdk.httpclient.disableRetryConnect", "true");
     if (args.length == 1 && (args[0].equals("version") || args[0].equals("--version"))) {
-      System.out.println(VersionCommand.text()); // without picocli: a third of the time
+      System.out.println(VersionCommand.line()); // without picocli: a third of the time
       return;
     }
     // Java puts this character in place of those that it can't read in the locale's character set.

@@ -18,18 +18,19 @@ import picocli.CommandLine.Command;
       "Exit codes: 0 success"
     })
 final class VersionCommand extends CliCommand {
+  /** One line, to which new facts are appended, because scripts cut its words out. */
   static String line() {
-    return "ring-daemon " + Version.text() + " (Java " + System.getProperty("java.version") + ")";
-  }
-
-  /** Scripts read the first line, so new facts go below it. */
-  static String text() {
-    return line() + System.lineSeparator() + Version.build().details();
+    return "ring-daemon "
+        + Version.text()
+        + " (Java "
+        + System.getProperty("java.version")
+        + ") "
+        + Version.build().details();
   }
 
   @Override
   public Integer call() {
-    out().println(text());
+    out().println(line());
     return ExitCode.OK;
   }
 }

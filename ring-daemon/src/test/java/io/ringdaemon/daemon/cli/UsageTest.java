@@ -117,7 +117,7 @@ class UsageTest {
   @Test
   void versionAsksNobody() {
     assertThat(Outcome.of("version").out())
-        .matches("ring-daemon \\S+ \\(Java \\S+\\)\nprotocol level \\d+(, committed \\S+Z)?\n");
+        .matches("ring-daemon \\S+ \\(Java \\S+\\) protocol level \\d+(, committed \\S+Z)?\n");
   }
 
   @Test
