@@ -46,7 +46,7 @@ class JobsCommandTest {
 
     assertThat(Outcome.of("jobs", "report", "--url=" + daemon.url()).out())
         .contains(
-            "\n\nreport is next due at 2027-01-04T03:00:00Z.\n",
+            "\n\nreport is next due at 2027-01-04T03:00:00Z.",
             "report was due at 2027-01-01T03:00:00Z: succeeded on h2.\n");
   }
 
