@@ -26,10 +26,9 @@ public @interface RunOnce {
   String value();
 
   /**
-   * The period, such as {@code 24h}, from 1 s to 366 days. After a run has begun, no other begins
-   * for five sixths of it, whatever the schedule says. By default the shortest pause of the
-   * method's {@code @Scheduled}, which a cron expression measures between its times. Can contain
-   * placeholders.
+   * The period, such as {@code 24h}, from 1 s to 366 days. If it is given, calls have no due time,
+   * and after a run has begun, no other begins for five sixths of it. By default the shortest pause
+   * of the method's {@code @Scheduled}. Can contain placeholders.
    */
   String every() default "";
 }
