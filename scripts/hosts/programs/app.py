@@ -10,7 +10,7 @@ import struct
 import threading
 import time
 from collections.abc import Callable
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from typing import IO, Any
 
 ringdaemon: Any = importlib.import_module("ringdaemon")
@@ -46,7 +46,7 @@ def task(work: str, held: Callable[[], bool], epoch: int = 0, asked: int = 0) ->
 
 def run_once(job: str, period: int, has_due_times: bool = False) -> None:
     asked = millis()
-    due = datetime.fromtimestamp(asked // 1000 // period * period, timezone.utc) if has_due_times else None
+    due = datetime.fromtimestamp(asked // 1000 // period * period, UTC) if has_due_times else None
 
     def run() -> None:
         end = time.monotonic() + 1
