@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
 /** {@code version}: works without a daemon. */
 @Command(
     name = "version",
-    description = "Print the version, the protocol level and the date of the commit",
+    description = "Print the version and the protocol level",
     footer = {
       "",
       "Examples:",
