@@ -43,15 +43,16 @@ class ReloadOnSignalTest {
     try {
       signal.started(daemon);
       signal.withDaemon(watch::check);
-      assertThat(daemon.snapshot().toString()).doesNotContain("not reloaded");
+      assertThat(daemon.snapshot().featureProblems().toString()).doesNotContain("not reloaded");
 
       Files.createFile(file);
       signal.withDaemon(watch::check);
-      assertThat(daemon.snapshot().toString()).contains("was changed, but not reloaded");
+      assertThat(daemon.snapshot().featureProblems().toString())
+          .contains("was changed, but not reloaded");
 
       signal.reload();
       signal.withDaemon(watch::check);
-      assertThat(daemon.snapshot().toString()).doesNotContain("not reloaded");
+      assertThat(daemon.snapshot().featureProblems().toString()).doesNotContain("not reloaded");
     } finally {
       daemon.leave();
       daemon.awaitStop();
