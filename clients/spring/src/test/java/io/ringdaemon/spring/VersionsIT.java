@@ -191,6 +191,14 @@ final class VersionsIT {
     return service.output().lines().filter(line -> line.startsWith(start)).distinct().toList();
   }
 
+  /** One of the two may have done all of that work. */
+  private static void assertNothingInBoth(Service one, Service two, String work)
+      throws IOException {
+    List<String> lines = new ArrayList<>(distinctLines(one, work));
+    lines.addAll(distinctLines(two, work));
+    assertThat(lines).isNotEmpty().doesNotHaveDuplicates();
+  }
+
   private static boolean runsAllTasks(Service service) throws IOException {
     return service.count("began") > service.count("ended")
         && service.count("billing") > 0
@@ -243,7 +251,7 @@ final class VersionsIT {
     assertThat(leader.count("ended")).as(leader.output()).isEqualTo(leader.count("began"));
     cluster.until(SOON, "the other takes over", () -> reports(other, true) && runsAllTasks(other));
     for (String work : List.of("billing", "sending", "began", "importing", "invoicing")) {
-      assertThat(distinctLines(one, work)).doesNotContainAnyElementsOf(distinctLines(two, work));
+      assertNothingInBoth(one, two, work);
     }
 
     daemon.kill();
@@ -273,8 +281,7 @@ final class VersionsIT {
     second.awaitEnd();
 
     assertThat(second.process.exitValue()).isZero();
-    assertThat(distinctLines(first, "sending"))
-        .doesNotContainAnyElementsOf(distinctLines(second, "sending"));
+    assertNothingInBoth(first, second, "sending");
     for (Service service : List.of(first, second)) {
       assertThat(service.output()).contains("has left its ring").doesNotContain("still runs");
     }
