@@ -8,14 +8,17 @@ import json
 import os
 import socket
 import ssl
+import time
 import urllib.parse
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
 from ._daemon import _Daemon
 from ._errors import _describe
 from ._forks import _after_forks
 from ._passwords import _masked
+
+_MIN_STEP_TIMEOUT = 0.25  # seconds; a name's second address may be the one that works, after the first has used up the time
 
 
 class _RequestError(Exception):
@@ -29,6 +32,9 @@ class _RequestError(Exception):
         self.id_taken = status == 409 and problem_type == "/problems/id-taken"
         self.temporary = (status in (0, 408, 429) or status >= 500) and problem_type != "/problems/too-many-registrations"
 
+    def is_timeout(self) -> bool:
+        return isinstance(self.__cause__, socket.timeout)
+
 
 class _Connection:
     """Sends one thread's requests to a daemon, and keeps the socket open between them. Any thread may abort it."""
@@ -39,13 +45,21 @@ class _Connection:
         self._socket: socket.socket | None = None  # http.client forgets it while it reads a response without a length
         self._response: http.client.HTTPResponse | None = None
         self.aborted = False
+        self.secured = False  # whether the last socket has used TLS
         _after_forks(self._after_fork)
 
     def request(
-        self, method: str, path: str, timeout: float, body: bytes | None = None, accept: str = "application/json"
+        self, method: str, path: str, timeout: float, body: bytes | None = None, accept: str = "application/json", within: float | None = None
     ) -> http.client.HTTPResponse:
-        """Returns a successful response, whose body is still to be read. Raises _RequestError for any other."""
-        daemon = self._daemon
+        """Returns a successful response, whose body is still to be read. Raises _RequestError for any other.
+
+        The timeout is that of each step. `within` replaces it by a time for all steps until the response begins.
+        """
+        daemon, began = self._daemon, time.monotonic()
+
+        def step_timeout() -> float:
+            return timeout if within is None else max(_MIN_STEP_TIMEOUT, began + within - time.monotonic())
+
         token, secured, token_renewed = daemon.token, daemon.https or daemon.upgraded, False
         while True:
             headers = {"Accept": accept}
@@ -55,10 +69,12 @@ class _Connection:
                 headers["Content-Type"] = "application/json"
             with self.failing_as_request():
                 if not self._http.sock:
-                    self._connect(secured, timeout)
-                self._http.sock.settimeout(timeout)
+                    self._connect(secured, step_timeout)
+                current = self._http.sock
+                current.settimeout(step_timeout())
                 self._http.request(method, daemon.path + path, body, headers)
                 response = self._response = self._http.getresponse()
+                current.settimeout(timeout)
             if 200 <= response.status < 300:
                 return response
             refusal = self._refusal(response)
@@ -85,19 +101,20 @@ class _Connection:
             self.close()
             raise _RequestError(f"{self._daemon.url}: {_describe(error)}") from error
 
-    def _connect(self, secured: bool, timeout: float) -> None:
+    def _connect(self, secured: bool, timeout: Callable[[], float]) -> None:
         daemon = self._daemon
         daemon.upgraded = False  # unless the handshake works: the daemon may have been restarted without TLS
-        self._socket = socket.create_connection((daemon.host, daemon.port), timeout)
+        self._socket = socket.create_connection((daemon.host, daemon.port), timeout())
         self._socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         if secured:
             self._socket = daemon.tls().wrap_socket(self._socket, server_hostname=daemon.host, do_handshake_on_connect=False)
         if self.aborted:
             raise ConnectionAbortedError("the client is closed")
         if isinstance(self._socket, ssl.SSLSocket):
+            self._socket.settimeout(timeout())
             self._socket.do_handshake()
             daemon.upgraded = True
-        self._http.sock = self._socket
+        self._http.sock, self.secured = self._socket, secured
 
     def _refusal(self, response: http.client.HTTPResponse) -> _RequestError:
         detail, problem = response.reason, None

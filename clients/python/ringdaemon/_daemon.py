@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import copy
 import ipaddress
 import os
 import re
@@ -21,6 +22,23 @@ class _Daemon:
     def __init__(self, url: str | None, token: str, ca_file: str | None):
         usual = _whole_url(os.environ.get("RING_DAEMON_URL", ""))
         whole = _whole_url(url) if url else usual
+        self.locate(whole)
+        self._is_usual = self.loopback or whole == usual  # then the environment describes this daemon
+        # Another port of this host may be a tunnel, or another user's program.
+        self._is_default = bool(re.fullmatch(r"(?i)https?://(127\.0\.0\.1|localhost):7980", self.url))
+        self._ca_file = ca_file
+        self._usual_ca_file = os.environ.get("RING_DAEMON_CA_FILE")
+        self._cert_file = os.environ.get("RING_DAEMON_CERT_FILE")
+        self._key_file = os.environ.get("RING_DAEMON_KEY_FILE")
+        self._token_file = os.environ.get("RING_DAEMON_TOKEN_FILE")
+        self._given_token = token.strip() if token else ""
+        if self._given_token and not re.fullmatch("[ -~]+", self._given_token):
+            raise ValueError("the token must be one line of ASCII text")
+        self.token = self.read_token()
+        self.tls()  # reports files that can't be used
+
+    def locate(self, whole: str) -> None:
+        """Sets all that depends on the address."""
         self.url = _without_secrets(whole)  # for messages
         try:
             bare = re.sub("://[^/]*@", "://", whole, count=1)  # a user and a password are ignored
@@ -36,25 +54,20 @@ class _Daemon:
         self.path = parts.path
         self.https = parts.scheme == "https"
         self.loopback = _is_loopback(self.host)
-        self._is_usual = self.loopback or whole == usual  # then the environment describes this daemon
-        self._ca_file = ca_file
-        self._usual_ca_file = os.environ.get("RING_DAEMON_CA_FILE")
-        self._cert_file = os.environ.get("RING_DAEMON_CERT_FILE")
-        self._key_file = os.environ.get("RING_DAEMON_KEY_FILE")
-        self._token_file = os.environ.get("RING_DAEMON_TOKEN_FILE")
-        self._given_token = token.strip() if token else ""
-        if self._given_token and not re.fullmatch("[ -~]+", self._given_token):
-            raise ValueError("the token must be one line of ASCII text")
-        self.token = self.read_token()
-        self._tls = self._tls_context()
         self.upgraded = False  # whether the daemon has asked for https, although the URL says http
+        self._tls: ssl.SSLContext | None = None
+
+    def fallback(self, url: str) -> _Daemon:
+        """Another daemon, which gets the token and the certificates of this one. Raises ValueError for a malformed URL."""
+        other = copy.copy(self)
+        other.locate(url.rstrip("/"))
+        return other
 
     def read_token(self) -> str:
         if self._given_token or not self._is_usual:
             return self._given_token
         file = self._token_file
-        # Only for the default address: another port of this host may be a tunnel, or another user's program.
-        if not file and not self._cert_file and re.fullmatch(r"(?i)https?://(127\.0\.0\.1|localhost):7980", self.url):
+        if not file and not self._cert_file and self._is_default:
             file = next((one for one in _DEFAULT_TOKEN_FILES if os.access(one, os.R_OK)), None)
         if not file:
             return ""
@@ -65,7 +78,7 @@ class _Daemon:
         return text.decode()
 
     def tls(self) -> ssl.SSLContext:
-        if not isinstance(self._tls, ssl.SSLContext):  # gevent has patched since; this context's sockets would block all greenlets
+        if not isinstance(self._tls, ssl.SSLContext):  # also once gevent has patched, as the old one's sockets would block all greenlets
             self._tls = self._tls_context()
         return self._tls
 

@@ -44,11 +44,16 @@ class _Exits:
     def remove(self, leaver: _Leaver) -> None:
         self._running.discard(leaver)
 
-    def _leave(self, **_: object) -> None:
-        began, leavers = time.monotonic(), list(self._running)
+    def begin_leaving(self) -> list[_Leaver]:
+        """The process is about to end. Returns those that have been told."""
+        leavers = list(self._running)
         for one in leavers:
             one.begin_leaving()
-        for one in leavers:
+        return leavers
+
+    def _leave(self, **_: object) -> None:
+        began = time.monotonic()
+        for one in self.begin_leaving():
             one.await_exit(began)
 
     def _leave_unless_threads_remain(self) -> None:

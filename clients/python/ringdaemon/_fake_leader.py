@@ -60,7 +60,7 @@ class _FakeCandidate:
             election.candidates.append(self)
             election.decide()
 
-    def prepare(self) -> None:
+    def prepare(self, waits: bool) -> None:
         self._aborted.clear()
 
     def ask(self, request: _PoolRequest, proof: object) -> _PoolAnswer:

@@ -269,7 +269,7 @@ class _FakeRegistrar:
     def stop_renewing(self) -> None:
         pass
 
-    def candidate_link(self, id: str, fields: Mapping[str, Any], function: _Function) -> _PoolLink:
+    def candidate_link(self, id: str, fields: Mapping[str, Any], function: _Function, serves_until: Callable[[], float]) -> _PoolLink:
         self.leader_function = function
         return _FakeCandidate(self._election, self._instance["id"], self._is_active, _candidate_refusal(fields))
 

@@ -54,7 +54,7 @@ class _Follower:
         self._view_problem = self.problem
         self._confirmed = time.monotonic()  # the view in use, which may be a kept one
         self._restart_grace = 0.0
-        self._fresh_until = -math.inf  # until then, the daemon's view is young enough for is_mine and holds
+        self.fresh_until = -math.inf  # until then, the daemon's view is young enough for is_mine and holds
         self.incarnation = ""  # of the registration that this client belongs to, if any
         self._is_confirmed: Callable[[], bool] = lambda: True  # asks that registration
         self._listener_failure = ""
@@ -117,7 +117,7 @@ class _Follower:
 
     def close(self) -> None:
         with self.changed:
-            self.closed, self._fresh_until = True, -math.inf
+            self.closed, self.fresh_until = True, -math.inf
             if self._stream:
                 self._stream.abort()
             self._report("the client is closed")
@@ -129,7 +129,7 @@ class _Follower:
 
     def _is_current(self) -> bool:
         """Call it before reading the view, so that an old view is never judged by the age of a newer one."""
-        return self._is_confirmed() and time.monotonic() < self._fresh_until
+        return self._is_confirmed() and time.monotonic() < self.fresh_until
 
     def _is_self(self, instance: Instance) -> bool:
         return instance.id == self.self_id and self.incarnation in ("", instance.incarnation)
@@ -278,7 +278,7 @@ class _Follower:
             older = self._quorums_keeper.update(self.sent, self._failing, first_of_connection, now)
             self.ring, self._confirmed = (kept.ring, kept.confirmed) if kept else (self.sent, now)
             self._for_quorums = older = older if older and older.ring.key_hash == self.ring.key_hash else None
-            self._fresh_until = now + self._restart_grace + _MAX_SILENCE
+            self.fresh_until = now + self._restart_grace + _MAX_SILENCE
             self._report(_NO_OWNERS if kept else _NO_QUORUM if older and older.needed else "")
 
     def announce(self, before: Ring) -> None:

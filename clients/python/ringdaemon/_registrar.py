@@ -43,8 +43,8 @@ class _Registrar(Protocol):
     def stop_renewing(self) -> None:
         """Ends the renewal that is waiting."""
 
-    def candidate_link(self, id: str, fields: Mapping[str, Any], function: _Function) -> _PoolLink:
-        """For a candidate of this instance in the election of its ring's leader."""
+    def candidate_link(self, id: str, fields: Mapping[str, Any], function: _Function, serves_until: Callable[[], float]) -> _PoolLink:
+        """For a candidate of this instance in the election of its ring's leader. See _HttpPoolLink for serves_until."""
 
 
 class _HttpRegistrar:
@@ -92,5 +92,5 @@ class _HttpRegistrar:
     def stop_renewing(self) -> None:
         self.renewals.abort()
 
-    def candidate_link(self, id: str, fields: Mapping[str, Any], function: _Function) -> _PoolLink:
-        return _HttpPoolLink(self._daemon, "elections", self._ring, id, {**fields, "instance": self._id})
+    def candidate_link(self, id: str, fields: Mapping[str, Any], function: _Function, serves_until: Callable[[], float]) -> _PoolLink:
+        return _HttpPoolLink(self._daemon, "elections", self._ring, id, {**fields, "instance": self._id}, serves_until=serves_until)

@@ -15,6 +15,7 @@ from ._calls import _Function
 from ._checks import _check_listener, _check_seconds
 from ._connection import _RequestError
 from ._errors import PoolError, RegistrationError, _logger
+from ._exits import _exits
 from ._follower import _Follower
 from ._forks import _Process, _spawn, _Thread
 from ._handover import _Listener
@@ -76,6 +77,7 @@ class Registration:
         self._was_ready = False
         self._leaver: threading.Thread | None = None  # the thread that has called leave() first
         self._has_left = False
+        self._delays_stop = False  # whether a signal to stop the process waits until it has left
         self._renewer: _Thread | None = None
         self._sharing = self._share(_new_registrar) if _new_registrar else None
         self._joined = True  # false while a shared registration is left to other processes
@@ -167,7 +169,7 @@ class Registration:
             return f"{re.sub('[^!-~]', '_', self.id)[:100]}-{_Process().id}"  # a restarted process needn't wait for the last one's lease
 
         def new_link(id: str, called: _Function) -> _PoolLink:
-            return self._registrar.candidate_link(id, fields, called)
+            return self._registrar.candidate_link(id, fields, called, lambda: min(self._valid_until, self._client.fresh_until))
 
         with self._client.changed:
             self._check_not_leaving()
@@ -194,17 +196,24 @@ class Registration:
         """On SIGTERM or Ctrl-C, leaves the ring while the server's port is still open. Call it in the main thread, after signal.signal().
 
         The earlier handler gets the signal after the pause, in which the peers learn of the change. Lookups and route() go on.
+        If the daemon is away, the process's workers and candidates leave at once, because the process may be killed during the wait.
         """
         self._check_not_forked()
         _check_seconds("pause", pause)
         _SignalDelay(lambda: self._leave_before_stop(pause, timeout))
 
     def _leave_before_stop(self, pause: float, timeout: float) -> None:
+        self._delays_stop = True
         try:
             self._leave(timeout, keep_following=True)
         except TimeoutError as error:
             _logger.error("%s", error)
         time.sleep(pause)
+
+    def _hurry_workers(self) -> None:
+        """Comes after a failed request. A stop that waits for the daemon must not keep the process's items and leads from moving."""
+        if self._delays_stop:
+            _exits.begin_leaving()
 
     async def ready_async(self, timeout: float = 60.0) -> None:
         """Like ready(), without blocking the event loop."""
@@ -277,7 +286,7 @@ class Registration:
         finally:
             not_removed = self._remove(deadline, keep_following)
         if not_removed:
-            problems.append(f"couldn't remove its registration, which will expire: {not_removed}")
+            problems.append(f"couldn't remove its registration, so its keys move when that expires: {not_removed}")
         if problems:
             raise TimeoutError(f"{self.id} has left ring {client.name}, but " + "; and ".join(problems))
 
@@ -368,7 +377,8 @@ class Registration:
                 if error.id_taken:
                     return ""
                 if not error.temporary or time.monotonic() >= deadline:
-                    return str(error)
+                    return f"its daemon is away: {error}" if error.temporary else str(error)
+            self._hurry_workers()
             time.sleep(random.uniform(0.1, 0.3))
 
     def _end(self, reason: str) -> bool:
@@ -404,6 +414,7 @@ class Registration:
             with client.changed:
                 self._failure = f"the registration isn't confirmed: {error}"
                 client.changed.notify_all()
+            self._hurry_workers()
             return False
         with client.changed:
             self._failure = ""

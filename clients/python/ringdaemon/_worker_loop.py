@@ -18,7 +18,7 @@ from ._exits import _exits
 from ._forks import _Process, _spawn, _uses_gevent
 from ._item import Item, _Grant, _lease_clock
 from ._passwords import _masked
-from ._pool_link import _PoolLink
+from ._pool_link import _PoolLink, _StillAwayError
 from ._proof import _ProofConnection
 from ._worker_rules import _PoolRequest, _WorkerRules
 
@@ -237,8 +237,8 @@ class _WorkerLoop:
             while not self._rules.is_over():
                 pause = math.inf if self._fatal and self._refusals else self._rules.request_at() - _lease_clock()
                 if pause <= 0:
-                    self._link.prepare()
                     self._request = self._rules.request(_lease_clock())
+                    self._link.prepare(self._request.waits)
                     return self._request
                 self._changed.wait(min(0.5, pause))
         return None
@@ -268,7 +268,9 @@ class _WorkerLoop:
         with self._changed:
             if self._request is None and not error.status:  # _advance() has aborted it
                 return
-            self._request, self._failures, self.problem = None, 0 if refused else self._failures + 1, str(error)
+            self._request = None
+            if not isinstance(error, _StillAwayError):
+                self._failures, self.problem = 0 if refused else self._failures + 1, str(error)
             if refused:
                 self._note_refusal(final=error.status == 400 or self._waiters > 0)
             else:

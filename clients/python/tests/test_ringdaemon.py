@@ -1081,7 +1081,7 @@ class Working(HttpCase):
         self.assertFalse(item.held())
         first, path = self.daemon.requests[0], f"/api/v1/pools/cameras/workers/{socket.gethostname()}-{os.getpid()}"
         incarnation = first.body.pop("incarnation")
-        self.assertEqual((first.path, first.body), (path + "?wait=3s", {"seen": 0, "max": 3, "port": 80, "lease": "15000ms", "stopTime": "60000ms"}))
+        self.assertEqual((first.path, first.body), (path + "?wait=3s&canFallBack=true", {"seen": 0, "max": 3, "port": 80, "lease": "15000ms", "stopTime": "60000ms"}))
         self.assertEqual([one.path for one in self.daemon.sent("DELETE")], [f"{path}?incarnation={incarnation}"])
 
     def test_a_release_does_not_wait_for_the_request_that_is_under_way(self) -> None:
@@ -1089,7 +1089,7 @@ class Working(HttpCase):
         self.addCleanup(answer.set)
 
         def delay(request: Request) -> None:
-            if request.body.get("seen") and request.path.endswith("wait=3s"):
+            if request.body.get("seen") and "wait=3s" in request.path:
                 waiting.set()
                 answer.wait(PATIENCE)
 

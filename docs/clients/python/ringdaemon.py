@@ -22,6 +22,7 @@ import atexit
 import concurrent.futures
 import contextlib
 import contextvars
+import copy
 import enum
 import functools
 import heapq
@@ -750,6 +751,23 @@ class _Daemon:
     def __init__(self, url: str | None, token: str, ca_file: str | None):
         usual = _whole_url(os.environ.get("RING_DAEMON_URL", ""))
         whole = _whole_url(url) if url else usual
+        self.locate(whole)
+        self._is_usual = self.loopback or whole == usual  # then the environment describes this daemon
+        # Another port of this host may be a tunnel, or another user's program.
+        self._is_default = bool(re.fullmatch(r"(?i)https?://(127\.0\.0\.1|localhost):7980", self.url))
+        self._ca_file = ca_file
+        self._usual_ca_file = os.environ.get("RING_DAEMON_CA_FILE")
+        self._cert_file = os.environ.get("RING_DAEMON_CERT_FILE")
+        self._key_file = os.environ.get("RING_DAEMON_KEY_FILE")
+        self._token_file = os.environ.get("RING_DAEMON_TOKEN_FILE")
+        self._given_token = token.strip() if token else ""
+        if self._given_token and not re.fullmatch("[ -~]+", self._given_token):
+            raise ValueError("the token must be one line of ASCII text")
+        self.token = self.read_token()
+        self.tls()  # reports files that can't be used
+
+    def locate(self, whole: str) -> None:
+        """Sets all that depends on the address."""
         self.url = _without_secrets(whole)  # for messages
         try:
             bare = re.sub("://[^/]*@", "://", whole, count=1)  # a user and a password are ignored
@@ -765,25 +783,20 @@ class _Daemon:
         self.path = parts.path
         self.https = parts.scheme == "https"
         self.loopback = _is_loopback(self.host)
-        self._is_usual = self.loopback or whole == usual  # then the environment describes this daemon
-        self._ca_file = ca_file
-        self._usual_ca_file = os.environ.get("RING_DAEMON_CA_FILE")
-        self._cert_file = os.environ.get("RING_DAEMON_CERT_FILE")
-        self._key_file = os.environ.get("RING_DAEMON_KEY_FILE")
-        self._token_file = os.environ.get("RING_DAEMON_TOKEN_FILE")
-        self._given_token = token.strip() if token else ""
-        if self._given_token and not re.fullmatch("[ -~]+", self._given_token):
-            raise ValueError("the token must be one line of ASCII text")
-        self.token = self.read_token()
-        self._tls = self._tls_context()
         self.upgraded = False  # whether the daemon has asked for https, although the URL says http
+        self._tls: ssl.SSLContext | None = None
+
+    def fallback(self, url: str) -> _Daemon:
+        """Another daemon, which gets the token and the certificates of this one. Raises ValueError for a malformed URL."""
+        other = copy.copy(self)
+        other.locate(url.rstrip("/"))
+        return other
 
     def read_token(self) -> str:
         if self._given_token or not self._is_usual:
             return self._given_token
         file = self._token_file
-        # Only for the default address: another port of this host may be a tunnel, or another user's program.
-        if not file and not self._cert_file and re.fullmatch(r"(?i)https?://(127\.0\.0\.1|localhost):7980", self.url):
+        if not file and not self._cert_file and self._is_default:
             file = next((one for one in _DEFAULT_TOKEN_FILES if os.access(one, os.R_OK)), None)
         if not file:
             return ""
@@ -794,7 +807,7 @@ class _Daemon:
         return text.decode()
 
     def tls(self) -> ssl.SSLContext:
-        if not isinstance(self._tls, ssl.SSLContext):  # gevent has patched since; this context's sockets would block all greenlets
+        if not isinstance(self._tls, ssl.SSLContext):  # also once gevent has patched, as the old one's sockets would block all greenlets
             self._tls = self._tls_context()
         return self._tls
 
@@ -857,6 +870,9 @@ def _naming(file: str) -> Iterator[None]:
 
 # ---- HTTP requests to a daemon.
 
+_MIN_STEP_TIMEOUT = 0.25  # seconds; a name's second address may be the one that works, after the first has used up the time
+
+
 class _RequestError(Exception):
     """A request has failed. The status is 0 if there was no usable answer."""
 
@@ -868,6 +884,9 @@ class _RequestError(Exception):
         self.id_taken = status == 409 and problem_type == "/problems/id-taken"
         self.temporary = (status in (0, 408, 429) or status >= 500) and problem_type != "/problems/too-many-registrations"
 
+    def is_timeout(self) -> bool:
+        return isinstance(self.__cause__, socket.timeout)
+
 
 class _Connection:
     """Sends one thread's requests to a daemon, and keeps the socket open between them. Any thread may abort it."""
@@ -878,13 +897,21 @@ class _Connection:
         self._socket: socket.socket | None = None  # http.client forgets it while it reads a response without a length
         self._response: http.client.HTTPResponse | None = None
         self.aborted = False
+        self.secured = False  # whether the last socket has used TLS
         _after_forks(self._after_fork)
 
     def request(
-        self, method: str, path: str, timeout: float, body: bytes | None = None, accept: str = "application/json"
+        self, method: str, path: str, timeout: float, body: bytes | None = None, accept: str = "application/json", within: float | None = None
     ) -> http.client.HTTPResponse:
-        """Returns a successful response, whose body is still to be read. Raises _RequestError for any other."""
-        daemon = self._daemon
+        """Returns a successful response, whose body is still to be read. Raises _RequestError for any other.
+
+        The timeout is that of each step. `within` replaces it by a time for all steps until the response begins.
+        """
+        daemon, began = self._daemon, time.monotonic()
+
+        def step_timeout() -> float:
+            return timeout if within is None else max(_MIN_STEP_TIMEOUT, began + within - time.monotonic())
+
         token, secured, token_renewed = daemon.token, daemon.https or daemon.upgraded, False
         while True:
             headers = {"Accept": accept}
@@ -894,10 +921,12 @@ class _Connection:
                 headers["Content-Type"] = "application/json"
             with self.failing_as_request():
                 if not self._http.sock:
-                    self._connect(secured, timeout)
-                self._http.sock.settimeout(timeout)
+                    self._connect(secured, step_timeout)
+                current = self._http.sock
+                current.settimeout(step_timeout())
                 self._http.request(method, daemon.path + path, body, headers)
                 response = self._response = self._http.getresponse()
+                current.settimeout(timeout)
             if 200 <= response.status < 300:
                 return response
             refusal = self._refusal(response)
@@ -924,19 +953,20 @@ class _Connection:
             self.close()
             raise _RequestError(f"{self._daemon.url}: {_describe(error)}") from error
 
-    def _connect(self, secured: bool, timeout: float) -> None:
+    def _connect(self, secured: bool, timeout: Callable[[], float]) -> None:
         daemon = self._daemon
         daemon.upgraded = False  # unless the handshake works: the daemon may have been restarted without TLS
-        self._socket = socket.create_connection((daemon.host, daemon.port), timeout)
+        self._socket = socket.create_connection((daemon.host, daemon.port), timeout())
         self._socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         if secured:
             self._socket = daemon.tls().wrap_socket(self._socket, server_hostname=daemon.host, do_handshake_on_connect=False)
         if self.aborted:
             raise ConnectionAbortedError("the client is closed")
         if isinstance(self._socket, ssl.SSLSocket):
+            self._socket.settimeout(timeout())
             self._socket.do_handshake()
             daemon.upgraded = True
-        self._http.sock = self._socket
+        self._http.sock, self.secured = self._socket, secured
 
     def _refusal(self, response: http.client.HTTPResponse) -> _RequestError:
         detail, problem = response.reason, None
@@ -1070,6 +1100,63 @@ class _Grant(Generic[_ItemType]):
         self.call = stop.call = _Call(function, self.item)
         self.stop = stop.send
         self.began = _lease_clock()
+
+
+# ---- The rule for which daemon a worker asks, without sockets or a clock.
+
+_MAX_HOLD = 2.0  # seconds for which a daemon holds a request that waits
+_RETURN_PAUSE = 5.0  # seconds between attempts to return to the own daemon
+_MAX_LATE = 14
+_MAX_OVERDUE = 8.0  # seconds
+
+
+class _Attempt(NamedTuple):
+    """Where a request goes, and how."""
+
+    fallback: str  # a URL; empty for the own daemon
+    waits: bool
+    overdue_after: float | None  # the seconds within which the answer must begin; None if there is nobody else to ask
+    is_return: bool = False  # it tries the own daemon while a fallback answers, so a miss is no problem
+
+
+class _DaemonChoice:
+    """Chooses between a worker's own daemon and the fallbacks that it has named (docs/pool-protocol.md).
+
+    After misses the order is: own, fallback, fallback, own, and so on. While a fallback answers, the worker stays with it, and tries
+    its own daemon every few seconds. An attempt that the worker itself aborts has no result.
+    """
+
+    def __init__(self) -> None:
+        self.fallbacks: Sequence[str] = ()
+        self.is_away = False  # whether the last answer came from a fallback
+        self._next_fallback = 0  # modulo their number
+        self._misses = 0  # attempts in a row without an answer
+        self._late = 0  # grows with each overdue attempt and shrinks with each answer, so that a slow cluster still gets through
+        self._return_at = -math.inf
+
+    def attempt(self, waits: bool, now: float) -> _Attempt:
+        if not self.fallbacks:
+            return _Attempt("", waits, None)
+        stays = self.is_away and not self._misses
+        is_return = stays and now >= self._return_at
+        own = self._misses % 3 == 0 and (is_return or not stays)
+        if own:
+            self._return_at = now + _RETURN_PAUSE
+        waits = waits and not self._misses and not is_return
+        overdue_after = min(_MAX_OVERDUE, (_MAX_HOLD if waits else 0) + 1 + 0.5 * self._late)
+        return _Attempt("" if own else self.fallbacks[self._next_fallback % len(self.fallbacks)], waits, overdue_after, is_return)
+
+    def answered(self, attempt: _Attempt) -> None:
+        self.is_away, self._misses, self._late = bool(attempt.fallback), 0, max(0, self._late - 1)
+
+    def missed(self, attempt: _Attempt, overdue: bool, now: float) -> None:
+        self._misses += 1
+        if overdue:
+            self._late = min(_MAX_LATE, self._late + 1)
+        if attempt.fallback:
+            self._next_fallback += 1
+        else:  # counted from its end, or attempts that take longer than the pause would crowd out the renewals
+            self._return_at = now + _RETURN_PAUSE
 
 
 # ---- Lets the daemon notice that this process has ended, so that its work moves at once (docs/pool-protocol.md).
@@ -1368,13 +1455,15 @@ class _WorkerRules:
 _MAX_POOL_ANSWER = 16 << 20  # bytes
 _POOL_TIMEOUT = 8  # seconds; without a leader, a daemon answers after about 4
 _LIST_TIMEOUT = 60  # seconds; the voters store a list of up to 4 MiB before the daemon answers
+_MAX_FALLBACKS = 8
+_MAX_DELETES = 4  # attempts, if there are fallbacks
 
 
 class _PoolLink(Protocol):
     """Where a worker asks for items: at a daemon, or in a FakeRing. Failures are raised as _RequestError."""
 
-    def prepare(self) -> None:
-        """Comes before each ask(). From then on, abort() ends that request."""
+    def prepare(self, waits: bool) -> None:
+        """Comes before each ask(), with that field of its request. From then on, abort() ends that request."""
 
     def ask(self, request: _PoolRequest, proof: _ProofConnection) -> _PoolAnswer:
         """Renews the lease."""
@@ -1389,66 +1478,180 @@ class _PoolLink(Protocol):
         """No request follows."""
 
 
-class _HttpPoolLink:
-    """The requests about one worker. kind is "pools" or "elections". With new_pool, it first creates the pool if there is none."""
+class _StillAwayError(_RequestError):
+    """The own daemon doesn't answer yet, while a fallback does. That is no problem."""
 
-    def __init__(self, daemon: _Daemon, kind: str, name: str, id: str, fields: Mapping[str, Any], new_pool: Mapping[str, Any] | None = None):
+
+class _HttpPoolLink:
+    """The requests about one worker. kind is "pools" or "elections". With new_pool, it first creates the pool if there is none.
+
+    While the worker's own daemon doesn't answer, they go to the fallbacks that it has named. A ring's candidate asks those for the
+    lead only until serves_until(), on the monotonic clock.
+    """
+
+    def __init__(
+        self,
+        daemon: _Daemon,
+        kind: str,
+        name: str,
+        id: str,
+        fields: Mapping[str, Any],
+        new_pool: Mapping[str, Any] | None = None,
+        serves_until: Callable[[], float] = lambda: math.inf,
+    ):
         self._daemon = daemon
         self._kind = kind
+        self._title = f"{id} in {kind[:-1]} {name}"  # for messages
         self._pool_path = _api_path(kind, name)
         self._path = _api_path(kind, name, "workers" if kind == "pools" else "candidates", id)
         self._fields = {field: value for field, value in fields.items() if value is not None}
         self._new_pool = new_pool  # None once it exists, so that a pool which an operator deletes stays deleted
-        self._connection = _Connection(daemon)
+        self._serves_until = serves_until
         self._known = _PoolAnswer(0, 0, {}, {})  # the last answer that listed the items
         self._digest = ""  # of that answer; empty if the daemon is older
+        self._choice = _DaemonChoice()
+        self._attempt = _Attempt("", False, None)  # the latest
+        self._host = ""  # what the own daemon calls its host
+        self._offer: tuple[list[str], bool] = [], False  # the URLs that it has named, and whether it has used TLS
+        self._daemons = {"": daemon}  # by _Attempt.fallback
+        self._connections = {"": _Connection(daemon)}  # likewise; at most one is to a fallback
+        self._connection = self._connections[""]  # of the latest attempt
+        self._own_failure = self._fallback_failure = ""  # the last of each, until that side answers
 
-    def prepare(self) -> None:
+    def prepare(self, waits: bool) -> None:
         if self._connection.aborted:
-            self._connection.close()
-            self._connection = _Connection(self._daemon)
+            self._disconnect(self._attempt.fallback)
+        attempt = self._attempt = self._choice.attempt(waits, time.monotonic())
+        if attempt.fallback not in self._connections:
+            self._connections[attempt.fallback] = _Connection(self._daemons[attempt.fallback])
+        self._connection = self._connections[attempt.fallback]
 
     def ask(self, request: _PoolRequest, proof: _ProofConnection) -> _PoolAnswer:
-        query = {"wait": "3s" if request.waits else "0s", "known": self._digest, "proof": proof.mode, "proofKey": proof.key}
+        attempt, fields = self._attempt, {**self._fields, **request.fields}
+        query = {"wait": "3s" if attempt.waits else "0s", "canFallBack": "true", "known": self._digest}
+        if attempt.fallback:
+            fields["fallback"], serves_for = self._host, self._serves_until() - time.monotonic()
+            if serves_for <= 0:
+                fields["max"] = 0
+            elif serves_for < _MAX_HOLD:
+                query["wait"] = "0s"
+        else:
+            query.update(proof=proof.mode, proofKey=proof.key)
         path = self._path + "?" + urllib.parse.urlencode({name: value for name, value in query.items() if value})
-        try:
-            if self._new_pool:
-                self._post(self._pool_path, self._new_pool, _LIST_TIMEOUT)
-                self._new_pool = None
-            text = self._post(path, {**self._fields, **request.fields}, _POOL_TIMEOUT)
-        except _RequestError as error:
-            if error.status == 403:  # the connection does this only after a 401
-                with contextlib.suppress(OSError, ValueError):  # the 403 is reported
-                    self._daemon.token = self._daemon.read_token()
-            raise _explained(error, "items=" if self._new_pool else self._kind) from None
-        with self._connection.failing_as_request():
-            answer = json.loads(text)
-            version, lease = int(answer["version"]), answer["leaseMillis"] / 1000
-            proof.offered(answer.get("proofSocket") or "")
-            if not answer.get("unchanged"):
-                hold, release, data = (dict(answer.get(name) or {}) for name in ("hold", "release", "data"))
-                self._known, self._digest = _PoolAnswer(version, lease, hold, release, data), answer.get("digest") or ""
-            elif not self._digest:
-                raise ValueError("the answer lacks the items")
+        with self._noting_result():
+            try:
+                if self._new_pool:  # so no fallback is known yet
+                    self._send("POST", self._pool_path, _json_body(self._new_pool), _LIST_TIMEOUT)
+                    self._new_pool = None
+                text = self._send("POST", path, _json_body(fields), _POOL_TIMEOUT)
+            except _RequestError as error:
+                raise error if attempt.fallback else _explained(error, "items=" if self._new_pool else self._kind)
+            with self._connection.failing_as_request():
+                answer = json.loads(text)
+                version, lease = int(answer["version"]), answer["leaseMillis"] / 1000
+                if not attempt.fallback:
+                    self._learn(answer.get("fallback") or {})
+                    proof.offered(answer.get("proofSocket") or "")
+                if not answer.get("unchanged"):
+                    hold, release, data = (dict(answer.get(name) or {}) for name in ("hold", "release", "data"))
+                    self._known, self._digest = _PoolAnswer(version, lease, hold, release, data), answer.get("digest") or ""
+                elif not self._digest:
+                    raise ValueError("the answer lacks the items")
         return self._known._replace(version=version, lease=lease, obstacle=answer.get("obstacle") or "")
 
-    def _post(self, path: str, body: Mapping[str, Any], timeout: float) -> bytes:
-        response = self._connection.request("POST", path, timeout, _json_body(body))
+    def _send(self, method: str, path: str, body: bytes | None, timeout: float) -> bytes:
+        response = self._connection.request(method, path, timeout, body, within=self._attempt.overdue_after)
         with self._connection.failing_as_request():
+            if self._attempt.fallback and response.status != (200 if body else 204):
+                raise ValueError(f"no daemon answers with the status {response.status}")
             text = response.read(_MAX_POOL_ANSWER)
         if not response.isclosed():  # the rest of the answer would be in the way of the next one
             self._connection.close()
         return text
 
+    def _learn(self, named: Mapping[str, Any]) -> None:
+        """Takes the fallbacks from an answer of the own daemon."""
+        offer = named.get("urls", [])[:_MAX_FALLBACKS], self._connection.secured
+        self._host = named.get("host", "")
+        if offer == self._offer:
+            return
+        self._offer, self._daemons = offer, {"": self._daemon}
+        for url in offer[0]:
+            try:
+                fallback = self._daemon.fallback(url)
+                if self._connection.secured and not fallback.https:
+                    raise ValueError(f"{fallback.url} lacks https, which its own daemon has")
+                self._daemons[url] = fallback
+            except ValueError as error:
+                _logger.warning("%s ignores one of pools.fallback_urls: %s", self._title, error)
+        self._choice.fallbacks = [url for url in self._daemons if url]
+
+    @contextlib.contextmanager
+    def _noting_result(self) -> Iterator[None]:
+        """Tells the choice how the attempt has ended. A fallback's failure loses its status, so that it is never a refusal."""
+        attempt = self._attempt
+        try:
+            yield
+        except _RequestError as error:
+            if error.status == 403:  # the connection does this only after a 401
+                with contextlib.suppress(OSError, ValueError):  # the 403 is reported
+                    self._daemons[attempt.fallback].token = self._daemon.read_token()
+            ended = error.status == 410 and error.problem_type == "/problems/worker-ended"
+            if ended or (not attempt.fallback and 0 < error.status < 500):
+                self._note_answer()
+                raise
+            if not self._choice.fallbacks:
+                raise
+            if self._connection.aborted:
+                raise _RequestError(str(error)) from None
+            self._note_miss(error)
+            kind = _StillAwayError if attempt.is_return else _RequestError
+            raise kind("; ".join(filter(None, [self._own_failure, self._fallback_failure]))) from None
+        self._note_answer()
+
+    def _note_answer(self) -> None:
+        fallback = self._attempt.fallback
+        if fallback and not self._choice.is_away:
+            _logger.warning("%s uses the fallback %s until its own daemon answers: %s", self._title, self._daemons[fallback].url, self._own_failure)
+        elif not fallback and self._choice.is_away:
+            _logger.info("%s uses its own daemon again", self._title)
+        self._choice.answered(self._attempt)
+        self._own_failure, self._fallback_failure = self._own_failure if fallback else "", ""
+        for other in self._connections.keys() - {fallback}:
+            self._disconnect(other)
+
+    def _note_miss(self, error: _RequestError) -> None:
+        self._choice.missed(self._attempt, error.is_timeout(), time.monotonic())
+        self._disconnect(self._attempt.fallback)  # behind a service, the next connection may reach another daemon
+        if self._attempt.fallback:
+            self._fallback_failure = f"the fallback {error}"
+        else:
+            self._own_failure = str(error)
+
+    def _disconnect(self, fallback: str) -> None:
+        if fallback in self._connections:
+            self._connections.pop(fallback).close()
+
     def abort(self) -> None:
         self._connection.abort()
 
     def delete(self, incarnation: str) -> None:
-        with contextlib.closing(_Connection(self._daemon)) as connection:
-            connection.request("DELETE", f"{self._path}?incarnation={incarnation}", _POOL_TIMEOUT)
+        self._disconnect("")  # the daemon may have closed it, and without fallbacks there is only one attempt
+        for remaining in reversed(range(_MAX_DELETES if self._choice.fallbacks else 1)):
+            self.prepare(waits=False)
+            query = f"?incarnation={incarnation}" + ("&fallback=true" if self._attempt.fallback else "")
+            try:
+                with self._noting_result():
+                    self._send("DELETE", self._path + query, None, _POOL_TIMEOUT)
+                return
+            except _RequestError as error:
+                if error.status or not remaining:
+                    raise
+            time.sleep(0.25)
 
     def close(self) -> None:
-        self._connection.close()
+        for fallback in list(self._connections):
+            self._disconnect(fallback)
 
 
 def _json_body(fields: Mapping[str, object]) -> bytes:
@@ -2028,7 +2231,7 @@ class _FakeCandidate:
             election.candidates.append(self)
             election.decide()
 
-    def prepare(self) -> None:
+    def prepare(self, waits: bool) -> None:
         self._aborted.clear()
 
     def ask(self, request: _PoolRequest, proof: object) -> _PoolAnswer:
@@ -2577,7 +2780,7 @@ class _Follower:
         self._view_problem = self.problem
         self._confirmed = time.monotonic()  # the view in use, which may be a kept one
         self._restart_grace = 0.0
-        self._fresh_until = -math.inf  # until then, the daemon's view is young enough for is_mine and holds
+        self.fresh_until = -math.inf  # until then, the daemon's view is young enough for is_mine and holds
         self.incarnation = ""  # of the registration that this client belongs to, if any
         self._is_confirmed: Callable[[], bool] = lambda: True  # asks that registration
         self._listener_failure = ""
@@ -2640,7 +2843,7 @@ class _Follower:
 
     def close(self) -> None:
         with self.changed:
-            self.closed, self._fresh_until = True, -math.inf
+            self.closed, self.fresh_until = True, -math.inf
             if self._stream:
                 self._stream.abort()
             self._report("the client is closed")
@@ -2652,7 +2855,7 @@ class _Follower:
 
     def _is_current(self) -> bool:
         """Call it before reading the view, so that an old view is never judged by the age of a newer one."""
-        return self._is_confirmed() and time.monotonic() < self._fresh_until
+        return self._is_confirmed() and time.monotonic() < self.fresh_until
 
     def _is_self(self, instance: Instance) -> bool:
         return instance.id == self.self_id and self.incarnation in ("", instance.incarnation)
@@ -2801,7 +3004,7 @@ class _Follower:
             older = self._quorums_keeper.update(self.sent, self._failing, first_of_connection, now)
             self.ring, self._confirmed = (kept.ring, kept.confirmed) if kept else (self.sent, now)
             self._for_quorums = older = older if older and older.ring.key_hash == self.ring.key_hash else None
-            self._fresh_until = now + self._restart_grace + _MAX_SILENCE
+            self.fresh_until = now + self._restart_grace + _MAX_SILENCE
             self._report(_NO_OWNERS if kept else _NO_QUORUM if older and older.needed else "")
 
     def announce(self, before: Ring) -> None:
@@ -2965,8 +3168,8 @@ class _Registrar(Protocol):
     def stop_renewing(self) -> None:
         """Ends the renewal that is waiting."""
 
-    def candidate_link(self, id: str, fields: Mapping[str, Any], function: _Function) -> _PoolLink:
-        """For a candidate of this instance in the election of its ring's leader."""
+    def candidate_link(self, id: str, fields: Mapping[str, Any], function: _Function, serves_until: Callable[[], float]) -> _PoolLink:
+        """For a candidate of this instance in the election of its ring's leader. See _HttpPoolLink for serves_until."""
 
 
 class _HttpRegistrar:
@@ -3014,98 +3217,8 @@ class _HttpRegistrar:
     def stop_renewing(self) -> None:
         self.renewals.abort()
 
-    def candidate_link(self, id: str, fields: Mapping[str, Any], function: _Function) -> _PoolLink:
-        return _HttpPoolLink(self._daemon, "elections", self._ring, id, {**fields, "instance": self._id})
-
-
-# ---- Passes a shared registration, or a candidate without a function, on to forked children, such as the workers of a web server.
-
-class _Shared(NamedTuple):
-    """The steps of what is passed on. _Sharing decides when they are taken."""
-
-    title: str
-    is_over: Callable[[], bool]
-    serve: Callable[[bool], None]  # this process begins to serve; the argument says whether it is a fork
-    take_over: Callable[[], None]  # another child of the master serves
-    withdraw: Callable[[], None]
-    forked: Callable[[bool], None]  # this process is a new child; the argument says whether its parent may be a master
-
-
-class _Sharing:
-    """Decides which processes of a family renew a shared registration, or are a candidate without a function.
-
-    A fork doesn't tell a server's worker from a helper of multiprocessing, so use decides. A process *serves* once it has asked
-    is_mine, held or the like.
-
-    - A process that forks before it serves may be a master. Its children join the instance at once, because a worker that waits for
-      requests must keep the instance alive. When one of them serves, the master withdraws, and they take over its candidacy.
-    - The children of a process that serves are helpers. They don't join, and are no candidates.
-    - Any process that hasn't joined, or has withdrawn, joins when it begins to serve.
-    - A process that is known to be only a supervisor never serves.
-    """
-
-    def __init__(self, shared: _Shared):
-        self._shared = shared
-        self._lock = threading.RLock()  # held while this process joins or withdraws
-        self._serves = False
-        self._may_be_master = True
-        self._child_serves = mmap.mmap(-1, 1)  # memory that forks share; a descendant sets it to 1
-        self._masters: list[mmap.mmap] = []  # the same flag of each ancestor that may be a master
-        self._watching = False
-        self._process = _Process()
-        _after_forks(self._after_fork)
-        _after_forks(self._watch, in_parent=True)
-
-    def serve(self) -> None:
-        """Comes before each question of the program."""
-        if self._serves or _supervisor():
-            return
-        with self._lock:
-            if self._serves:
-                return
-            self._may_be_master = False
-            self._shared.serve(not self._process.is_current())
-            self._serves = True
-            self.release_masters()
-
-    def take_part(self, joined: bool) -> None:
-        """Comes before ready() and lead().
-
-        A master that preloads the program calls these too, and must still withdraw later. So they count as serving only where no
-        master calls them: in a forked child, on an event loop, or after a withdrawal.
-        """
-        if not self._process.is_current() or not joined or _running_loop():
-            self.serve()
-
-    def release_masters(self) -> None:
-        """Makes them withdraw. A worker also calls it when it leaves, because it may never have served."""
-        for flag in self._masters:
-            flag[0] = 1
-
-    def _watch(self) -> None:
-        if self._may_be_master and not self._watching and not self._shared.is_over():
-            self._watching = True
-            _spawn("ring-sharing", self._follow_family)
-
-    def _follow_family(self) -> None:
-        while True:
-            with self._lock:
-                if self._serves or self._shared.is_over():
-                    return
-                if self._child_serves[0]:
-                    _logger.info("The children of process %d take over %s", _Process().id, self._shared.title)
-                    self._shared.withdraw()
-                    return
-                if any(flag[0] for flag in self._masters):
-                    self._shared.take_over()
-            time.sleep(0.05)
-
-    def _after_fork(self) -> None:
-        self._lock, self._serves, self._watching = threading.RLock(), False, False
-        self._masters = [*self._masters, self._child_serves] if self._may_be_master else []
-        self._child_serves = mmap.mmap(-1, 1)
-        self._shared.forked(self._may_be_master)
-        self._watch()
+    def candidate_link(self, id: str, fields: Mapping[str, Any], function: _Function, serves_until: Callable[[], float]) -> _PoolLink:
+        return _HttpPoolLink(self._daemon, "elections", self._ring, id, {**fields, "instance": self._id}, serves_until=serves_until)
 
 
 # ---- Leaves a pool, an election or a ring when the process is told to stop.
@@ -3247,11 +3360,16 @@ class _Exits:
     def remove(self, leaver: _Leaver) -> None:
         self._running.discard(leaver)
 
-    def _leave(self, **_: object) -> None:
-        began, leavers = time.monotonic(), list(self._running)
+    def begin_leaving(self) -> list[_Leaver]:
+        """The process is about to end. Returns those that have been told."""
+        leavers = list(self._running)
         for one in leavers:
             one.begin_leaving()
-        for one in leavers:
+        return leavers
+
+    def _leave(self, **_: object) -> None:
+        began = time.monotonic()
+        for one in self.begin_leaving():
             one.await_exit(began)
 
     def _leave_unless_threads_remain(self) -> None:
@@ -3274,6 +3392,96 @@ def _ended_by_ctrl_c() -> bool:
 
 
 _exits = _Exits()
+
+
+# ---- Passes a shared registration, or a candidate without a function, on to forked children, such as the workers of a web server.
+
+class _Shared(NamedTuple):
+    """The steps of what is passed on. _Sharing decides when they are taken."""
+
+    title: str
+    is_over: Callable[[], bool]
+    serve: Callable[[bool], None]  # this process begins to serve; the argument says whether it is a fork
+    take_over: Callable[[], None]  # another child of the master serves
+    withdraw: Callable[[], None]
+    forked: Callable[[bool], None]  # this process is a new child; the argument says whether its parent may be a master
+
+
+class _Sharing:
+    """Decides which processes of a family renew a shared registration, or are a candidate without a function.
+
+    A fork doesn't tell a server's worker from a helper of multiprocessing, so use decides. A process *serves* once it has asked
+    is_mine, held or the like.
+
+    - A process that forks before it serves may be a master. Its children join the instance at once, because a worker that waits for
+      requests must keep the instance alive. When one of them serves, the master withdraws, and they take over its candidacy.
+    - The children of a process that serves are helpers. They don't join, and are no candidates.
+    - Any process that hasn't joined, or has withdrawn, joins when it begins to serve.
+    - A process that is known to be only a supervisor never serves.
+    """
+
+    def __init__(self, shared: _Shared):
+        self._shared = shared
+        self._lock = threading.RLock()  # held while this process joins or withdraws
+        self._serves = False
+        self._may_be_master = True
+        self._child_serves = mmap.mmap(-1, 1)  # memory that forks share; a descendant sets it to 1
+        self._masters: list[mmap.mmap] = []  # the same flag of each ancestor that may be a master
+        self._watching = False
+        self._process = _Process()
+        _after_forks(self._after_fork)
+        _after_forks(self._watch, in_parent=True)
+
+    def serve(self) -> None:
+        """Comes before each question of the program."""
+        if self._serves or _supervisor():
+            return
+        with self._lock:
+            if self._serves:
+                return
+            self._may_be_master = False
+            self._shared.serve(not self._process.is_current())
+            self._serves = True
+            self.release_masters()
+
+    def take_part(self, joined: bool) -> None:
+        """Comes before ready() and lead().
+
+        A master that preloads the program calls these too, and must still withdraw later. So they count as serving only where no
+        master calls them: in a forked child, on an event loop, or after a withdrawal.
+        """
+        if not self._process.is_current() or not joined or _running_loop():
+            self.serve()
+
+    def release_masters(self) -> None:
+        """Makes them withdraw. A worker also calls it when it leaves, because it may never have served."""
+        for flag in self._masters:
+            flag[0] = 1
+
+    def _watch(self) -> None:
+        if self._may_be_master and not self._watching and not self._shared.is_over():
+            self._watching = True
+            _spawn("ring-sharing", self._follow_family)
+
+    def _follow_family(self) -> None:
+        while True:
+            with self._lock:
+                if self._serves or self._shared.is_over():
+                    return
+                if self._child_serves[0]:
+                    _logger.info("The children of process %d take over %s", _Process().id, self._shared.title)
+                    self._shared.withdraw()
+                    return
+                if any(flag[0] for flag in self._masters):
+                    self._shared.take_over()
+            time.sleep(0.05)
+
+    def _after_fork(self) -> None:
+        self._lock, self._serves, self._watching = threading.RLock(), False, False
+        self._masters = [*self._masters, self._child_serves] if self._may_be_master else []
+        self._child_serves = mmap.mmap(-1, 1)
+        self._shared.forked(self._may_be_master)
+        self._watch()
 
 
 # ---- Renews a worker's lease, and calls its function for each item. An election's candidate runs the same loop.
@@ -3493,8 +3701,8 @@ class _WorkerLoop:
             while not self._rules.is_over():
                 pause = math.inf if self._fatal and self._refusals else self._rules.request_at() - _lease_clock()
                 if pause <= 0:
-                    self._link.prepare()
                     self._request = self._rules.request(_lease_clock())
+                    self._link.prepare(self._request.waits)
                     return self._request
                 self._changed.wait(min(0.5, pause))
         return None
@@ -3524,7 +3732,9 @@ class _WorkerLoop:
         with self._changed:
             if self._request is None and not error.status:  # _advance() has aborted it
                 return
-            self._request, self._failures, self.problem = None, 0 if refused else self._failures + 1, str(error)
+            self._request = None
+            if not isinstance(error, _StillAwayError):
+                self._failures, self.problem = 0 if refused else self._failures + 1, str(error)
             if refused:
                 self._note_refusal(final=error.status == 400 or self._waiters > 0)
             else:
@@ -4373,6 +4583,7 @@ class Registration:
         self._was_ready = False
         self._leaver: threading.Thread | None = None  # the thread that has called leave() first
         self._has_left = False
+        self._delays_stop = False  # whether a signal to stop the process waits until it has left
         self._renewer: _Thread | None = None
         self._sharing = self._share(_new_registrar) if _new_registrar else None
         self._joined = True  # false while a shared registration is left to other processes
@@ -4464,7 +4675,7 @@ class Registration:
             return f"{re.sub('[^!-~]', '_', self.id)[:100]}-{_Process().id}"  # a restarted process needn't wait for the last one's lease
 
         def new_link(id: str, called: _Function) -> _PoolLink:
-            return self._registrar.candidate_link(id, fields, called)
+            return self._registrar.candidate_link(id, fields, called, lambda: min(self._valid_until, self._client.fresh_until))
 
         with self._client.changed:
             self._check_not_leaving()
@@ -4491,17 +4702,24 @@ class Registration:
         """On SIGTERM or Ctrl-C, leaves the ring while the server's port is still open. Call it in the main thread, after signal.signal().
 
         The earlier handler gets the signal after the pause, in which the peers learn of the change. Lookups and route() go on.
+        If the daemon is away, the process's workers and candidates leave at once, because the process may be killed during the wait.
         """
         self._check_not_forked()
         _check_seconds("pause", pause)
         _SignalDelay(lambda: self._leave_before_stop(pause, timeout))
 
     def _leave_before_stop(self, pause: float, timeout: float) -> None:
+        self._delays_stop = True
         try:
             self._leave(timeout, keep_following=True)
         except TimeoutError as error:
             _logger.error("%s", error)
         time.sleep(pause)
+
+    def _hurry_workers(self) -> None:
+        """Comes after a failed request. A stop that waits for the daemon must not keep the process's items and leads from moving."""
+        if self._delays_stop:
+            _exits.begin_leaving()
 
     async def ready_async(self, timeout: float = 60.0) -> None:
         """Like ready(), without blocking the event loop."""
@@ -4574,7 +4792,7 @@ class Registration:
         finally:
             not_removed = self._remove(deadline, keep_following)
         if not_removed:
-            problems.append(f"couldn't remove its registration, which will expire: {not_removed}")
+            problems.append(f"couldn't remove its registration, so its keys move when that expires: {not_removed}")
         if problems:
             raise TimeoutError(f"{self.id} has left ring {client.name}, but " + "; and ".join(problems))
 
@@ -4665,7 +4883,8 @@ class Registration:
                 if error.id_taken:
                     return ""
                 if not error.temporary or time.monotonic() >= deadline:
-                    return str(error)
+                    return f"its daemon is away: {error}" if error.temporary else str(error)
+            self._hurry_workers()
             time.sleep(random.uniform(0.1, 0.3))
 
     def _end(self, reason: str) -> bool:
@@ -4701,6 +4920,7 @@ class Registration:
             with client.changed:
                 self._failure = f"the registration isn't confirmed: {error}"
                 client.changed.notify_all()
+            self._hurry_workers()
             return False
         with client.changed:
             self._failure = ""
@@ -5051,7 +5271,7 @@ class _FakeRegistrar:
     def stop_renewing(self) -> None:
         pass
 
-    def candidate_link(self, id: str, fields: Mapping[str, Any], function: _Function) -> _PoolLink:
+    def candidate_link(self, id: str, fields: Mapping[str, Any], function: _Function, serves_until: Callable[[], float]) -> _PoolLink:
         self.leader_function = function
         return _FakeCandidate(self._election, self._instance["id"], self._is_active, _candidate_refusal(fields))
 
