@@ -19,7 +19,9 @@ public enum ProtocolLevel {
   /** Lists of voters have stamps, and only the leader changes them. */
   STAMPED_VOTERS(6),
   /** Elections of applications, large pools, data for items, and pools that programs create. */
-  ELECTIONS_AND_LARGE_POOLS(7);
+  ELECTIONS_AND_LARGE_POOLS(7),
+  /** Another daemon can stand in for that of a worker or candidate. */
+  STAND_INS(8);
 
   private final long number;
 

@@ -132,6 +132,7 @@ public final class RingMember {
   private int instances; // at the last check
   private String failingCheck = "";
   private volatile boolean drained;
+  private volatile boolean departed;
   private final Set<String> reportedDue = new HashSet<>(); // in a dry run
 
   /**
@@ -428,7 +429,17 @@ public final class RingMember {
         election == null ? CompletableFuture.completedFuture(null) : election.leave();
     CompletionStage<Void> left =
         lifecycler == null ? CompletableFuture.completedFuture(null) : how.apply(lifecycler);
-    return handedOver.runAfterBoth(left, () -> {});
+    return handedOver.runAfterBoth(left, () -> departed = true);
+  }
+
+  /** Whether {@link #leave} or {@link #restart} has completed. The node then leaves the mesh. */
+  public boolean hasDeparted() {
+    return departed;
+  }
+
+  /** See {@link Liveness#hasLeft}. On the loop. */
+  public boolean hasLeft(String node) {
+    return liveness.hasLeft(node);
   }
 
   /** Stops all timers and watches, once this node has left. The last view remains. */

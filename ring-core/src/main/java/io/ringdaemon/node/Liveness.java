@@ -29,6 +29,11 @@ public interface Liveness {
   /** The state of a node; {@link Report#UNKNOWN} if it was never seen. */
   Report of(NodeLife node);
 
+  /** Whether this node has seen the latest known process of a node leave in order. */
+  default boolean hasLeft(String node) {
+    return false;
+  }
+
   /**
    * Whether an instance is alive as long as its node is, so that heartbeats of ring-daemons don't
    * count.

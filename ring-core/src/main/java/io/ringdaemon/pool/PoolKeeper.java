@@ -43,6 +43,7 @@ final class PoolKeeper implements CommandForwarder.Executor<LeaderRequest, PoolR
   private final PoolStore store;
   private final VersionNumbers versions = new VersionNumbers(MAX_POOLS);
   private final Map<String, PoolWriter> writers = new HashMap<>();
+  private final ReportedLeads reportedLeads;
   private long ticks;
   private boolean awake;
   private boolean stopped;
@@ -58,12 +59,14 @@ final class PoolKeeper implements CommandForwarder.Executor<LeaderRequest, PoolR
     this.policy = policy;
     this.world = context.world();
     this.member = member;
+    this.reportedLeads = new ReportedLeads(MAX_POOLS, member::hasLeft);
     this.store =
         new PoolStore(kind, context, member.config().key(), courier, disks, this::onLeading);
   }
 
   private void onLeading() {
     writers.values().forEach(PoolWriter::restart);
+    reportedLeads.countAnew();
   }
 
   PoolStore store() {
@@ -112,10 +115,33 @@ final class PoolKeeper implements CommandForwarder.Executor<LeaderRequest, PoolR
   private CompletionStage<PoolResult> submit(PoolRequest request) {
     Pool pool = store.latest().pool(request.getPool());
     Optional<String> unavailable =
-        store.whyUnavailable(pool.name()).or(() -> silentVoter(request, pool));
+        store
+            .whyUnavailable(pool.name())
+            .or(() -> silentVoter(request, pool))
+            .or(() -> reportedLead(request, pool));
     return unavailable.isPresent()
         ? CompletableFuture.completedFuture(Decisions.of(Decision.WAIT, unavailable.get()))
-        : store.receive(request, whole -> writerOf(pool).submit(whole, pool));
+        : store.receive(
+            request, whole -> writerOf(pool).submit(withStoredDrain(whole, pool), pool));
+  }
+
+  /**
+   * Only a worker's own daemon knows whether its host is drained, so a stand-in changes nothing.
+   */
+  static PoolRequest withStoredDrain(PoolRequest request, Pool pool) {
+    if (!request.getStandIn()) {
+      return request;
+    }
+    PoolRequest.Builder kept = request.toBuilder();
+    pool.incarnationOf(request.getRenewal().getWorker())
+        .ifPresent(it -> kept.getRenewalBuilder().getWorkerBuilder().setDrained(it.getDrained()));
+    return kept.build();
+  }
+
+  private Optional<String> reportedLead(PoolRequest request, Pool pool) {
+    return kind == PoolKind.ELECTION
+        ? reportedLeads.onRequest(request, pool, world.nanoTime() / 1_000_000)
+        : Optional.empty();
   }
 
   private Optional<String> silentVoter(PoolRequest request, Pool pool) {

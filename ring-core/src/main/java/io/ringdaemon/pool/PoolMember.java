@@ -9,6 +9,7 @@ import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.pool.PoolCodec.LeaderRequest;
 import io.ringdaemon.proto.PoolEdit;
 import io.ringdaemon.proto.PoolEpochs;
+import io.ringdaemon.proto.PoolRenewal;
 import io.ringdaemon.proto.PoolRequest;
 import io.ringdaemon.proto.PoolResult;
 import io.ringdaemon.proto.PoolResult.Decision;
@@ -37,6 +38,9 @@ import java.util.stream.Stream;
  * <p>A renewal that changes nothing waits here for up to two seconds before it is passed on. If
  * gossip shows a change for that worker meanwhile, it is passed on at once. So workers ask seldom,
  * and still hear of a change quickly.
+ *
+ * <p>As a <i>stand-in</i> for the daemon of another host, it passes a request on as it is: the
+ * worker keeps its host, and a lead isn't reported here.
  *
  * <p><b>Threading:</b> confined to the loop, except for methods that say otherwise. <b>Bounds:</b>
  * one entry for each request that waits.
@@ -101,13 +105,11 @@ public final class PoolMember {
 
     private PoolRequest request() {
       PoolRequest.Builder request = asked.toBuilder();
-      request
-          .getRenewalBuilder()
-          .getWorkerBuilder()
-          .setNode(self.name())
-          .setDrained(member.drained());
-      request.getRenewalBuilder().setReadsPieces(true);
-      return request.build();
+      PoolRenewal.Builder renewal = request.getRenewalBuilder().setReadsPieces(true);
+      if (!asked.getStandIn()) {
+        renewal.getWorkerBuilder().setNode(self.name()).setDrained(member.drained());
+      }
+      return PoolKeeper.withStoredDrain(request.build(), table.pool(asked.getPool()));
     }
 
     /** The last version that changed this worker's items, as far as this node knows. */
@@ -230,9 +232,14 @@ public final class PoolMember {
     listeners.add(listener);
   }
 
-  /** The leader of an election, if it has its lease from this daemon. Any thread. */
+  /**
+   * The leader of an election, if it has its lease from this daemon. Empty once this daemon has
+   * departed, which {@link ReportedLeads} relies on. Any thread.
+   */
   public Optional<Holder> localLeader(String election) {
-    return leads.flatMap(it -> it.of(table.pool(election), millis()));
+    return leads
+        .filter(any -> !member.hasDeparted())
+        .flatMap(it -> it.of(table.pool(election), millis()));
   }
 
   public void stop() {
@@ -261,6 +268,13 @@ public final class PoolMember {
   }
 
   /**
+   * Whether every daemon that could lead tells a stand-in from a worker's own daemon. Any thread.
+   */
+  public boolean allowsStandIns() {
+    return older.before(ProtocolLevel.STAND_INS).isEmpty();
+  }
+
+  /**
    * The large pools of which this node lacks a part, and which {@link #table} therefore lacks. Any
    * thread.
    */
@@ -270,6 +284,10 @@ public final class PoolMember {
 
   /** Refuses to create what some daemon couldn't keep if it led. */
   private Optional<PoolResult> refusal(PoolRequest request) {
+    if (request.getStandIn() && !allowsStandIns()) {
+      return Optional.of(
+          Decisions.of(Decision.WAIT, "No daemon stands in for another while an older one runs."));
+    }
     Pool pool = table.pool(request.getPool());
     Optional<PoolResult> unstorable = keeper.store().refusalOfEdit(request, pool);
     if (unstorable.isPresent() || !pool.isRemoved() || !policy.creates(request)) {
@@ -323,8 +341,10 @@ public final class PoolMember {
   }
 
   private void answer(Renewal renewal, PoolResult result) {
-    changeLeads(
-        renewal.asked.getPool(), it -> it.onAnswer(renewal.request(), result, renewal.arrived));
+    if (!renewal.asked.getStandIn()) {
+      changeLeads(
+          renewal.asked.getPool(), it -> it.onAnswer(renewal.request(), result, renewal.arrived));
+    }
     renewal.answer.complete(result);
   }
 

@@ -38,6 +38,7 @@ public final class ConfigCheck {
     var problems = new ArrayList<String>();
     addStores(config, problems);
     addExposed(config, problems);
+    addPlainFallbacks(config, problems);
     config.features().forEach(feature -> feature.check(config, problems));
     addIsland(config.memberlist(), problems);
     addMesh(config, problems);
@@ -181,6 +182,15 @@ public final class ConfigCheck {
               + " is beyond loopback, and gossip has neither TLS nor keys: set"
               + " memberlist.tls_enabled or memberlist.encryption_keys_file, bind to 127.0.0.1, or"
               + " accept that with memberlist.allow_insecure: true");
+    }
+  }
+
+  /** A client never changes from HTTPS to HTTP, so it would have no fallback. */
+  private static void addPlainFallbacks(DaemonConfig config, List<String> problems) {
+    for (String url : config.pools().fallbackUrls()) {
+      if (config.server().tls() && !url.startsWith("https:")) {
+        problems.add("pools.fallback_urls: " + url + " has no TLS, unlike this daemon: use https");
+      }
     }
   }
 

@@ -2,6 +2,7 @@ package io.ringdaemon.feature.elections;
 
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.Labels;
+import io.ringdaemon.daemon.config.PoolsConfig;
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.feature.workers.PoolRing;
 import io.ringdaemon.feature.workers.PoolView;
@@ -22,7 +23,6 @@ import io.ringdaemon.web.http.HttpProblem;
 import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Response;
 import io.ringdaemon.web.http.Router;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -42,15 +42,15 @@ public final class ApplicationElections implements Feature {
       String self,
       Supplier<String> host,
       Executor answers,
-      Duration minLease) {
+      PoolsConfig config) {
     this.source = source;
     this.self = self;
-    this.candidates = new WorkerApi(new Candidates(), source, host, answers, minLease);
+    this.candidates = new WorkerApi(new Candidates(), source, self, host, answers, config);
   }
 
   public static Feature of(NodeContext node, PoolRing.Source source) {
     return new ApplicationElections(
-        source, node.self().name(), node::host, node.answers(), node.config().pools().minLease());
+        source, node.self().name(), node::host, node.answers(), node.config().pools());
   }
 
   private PoolRing ring() {

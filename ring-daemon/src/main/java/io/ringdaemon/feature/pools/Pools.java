@@ -46,7 +46,7 @@ public final class Pools implements Feature {
       GuardWatch guards) {
     this.source = source;
     this.self = self;
-    this.workers = new WorkerApi(new PoolWorkers(), source, host, answers, config.minLease());
+    this.workers = new WorkerApi(new PoolWorkers(), source, self, host, answers, config);
     this.guards = guards;
     this.api = new PoolApi(source, workers, config.workersMayCreate());
   }
@@ -108,8 +108,10 @@ public final class Pools implements Feature {
   /** A renewal of {@code ring-daemon work} names a guard, which gives proof if that crashes. */
   private CompletionStage<Response> renew(Request request) {
     PoolRenewal renewal = workers.renewal(request);
-    CrashReport report = workers.crashReport(request, renewal);
-    guards.watch(request.query(), report.subject(), report.attempt());
+    if (!WorkerApi.standsIn(renewal)) {
+      CrashReport report = workers.crashReport(request, renewal);
+      guards.watch(request.query(), report.subject(), report.attempt());
+    }
     return workers.renew(request, renewal);
   }
 

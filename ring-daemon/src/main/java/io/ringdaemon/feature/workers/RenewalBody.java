@@ -33,7 +33,8 @@ final class RenewalBody {
           "lease",
           "stopTime",
           "port",
-          "address");
+          "address",
+          "fallback");
 
   /** As for the ID of a registration. */
   private static final int MAX_INSTANCE = 256;
@@ -63,6 +64,7 @@ final class RenewalBody {
     return text;
   }
 
+  /** The worker has a node only if this daemon stands in for that node's. */
   static PoolRenewal read(
       WorkerKind kind, String id, String json, Supplier<String> defaultHost, Duration minLease) {
     JsonBody body =
@@ -81,6 +83,12 @@ final class RenewalBody {
     if (!Printable.text(worker.getInstance(), MAX_INSTANCE, '?').equals(worker.getInstance())) {
       throw body.wrong("instance", "the ID of an instance");
     }
+    body.text("fallback")
+        .map(
+            text ->
+                OwnHost.parse(text)
+                    .orElseThrow(() -> body.wrong("fallback", "the \"host\" of the last answer")))
+        .ifPresent(host -> host.addTo(worker));
     body.number("max", 0, Integer.MAX_VALUE).ifPresent(max -> worker.setMax(max.intValue()));
     PoolRenewal.Builder renewal = PoolRenewal.newBuilder().setWorker(worker);
     body.text("previous").ifPresent(text -> renewal.setPrevious(incarnation("previous", text)));

@@ -2,6 +2,7 @@ package io.ringdaemon.feature.workers;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ringdaemon.daemon.config.HostPort;
+import io.ringdaemon.daemon.config.PoolsConfig;
 import io.ringdaemon.daemon.proof.CrashReport;
 import io.ringdaemon.pool.PoolLimits;
 import io.ringdaemon.pool.PoolMember;
@@ -17,7 +18,9 @@ import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Response;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -39,33 +42,40 @@ public final class WorkerApi {
       @JsonInclude(JsonInclude.Include.NON_EMPTY) String digest,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> data,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) String proofSocket,
-      @JsonInclude(JsonInclude.Include.NON_EMPTY) String obstacle) {}
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) String obstacle,
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<FallbackJson> fallback) {}
 
   private record UnchangedJson(
       long version,
       long leaseMillis,
       String digest,
       boolean unchanged,
-      @JsonInclude(JsonInclude.Include.NON_EMPTY) String proofSocket) {}
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) String proofSocket,
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<FallbackJson> fallback) {}
+
+  private record FallbackJson(List<String> urls, String host) {}
 
   private final WorkerKind kind;
   private final Supplier<PoolRing> ring;
+  private final String self;
   private final Supplier<String> host;
   private final Executor answers;
-  private final Duration minLease;
+  private final PoolsConfig config;
 
   /** {@code ring} throws a problem if this node has no table of that kind. */
   public WorkerApi(
       WorkerKind kind,
       Supplier<PoolRing> ring,
+      String self,
       Supplier<String> host,
       Executor answers,
-      Duration minLease) {
+      PoolsConfig config) {
     this.kind = kind;
     this.ring = ring;
     this.host = host;
     this.answers = answers;
-    this.minLease = minLease;
+    this.self = self;
+    this.config = config;
   }
 
   /** Reads the body of a renewal. */
@@ -76,7 +86,32 @@ public final class WorkerApi {
         request.pathParam("id"),
         request.body().text(),
         HostPort.isLoopback(caller) ? host : () -> caller,
-        minLease);
+        minLease(request));
+  }
+
+  private Duration minLease(Request request) {
+    boolean isSkipped =
+        config.fallbackSkipsMinLease()
+            && request.query().text("canFallBack").equals("true")
+            && offersFallbacks();
+    return isSkipped ? Duration.ZERO : config.minLease();
+  }
+
+  private boolean offersFallbacks() {
+    return !config.fallbackUrls().isEmpty() && ring.get().member().allowsStandIns();
+  }
+
+  /** Whether this daemon stands in for the worker's own, and so can't prove that it has ended. */
+  public static boolean standsIn(PoolRenewal renewal) {
+    return !renewal.getWorker().getNode().isEmpty();
+  }
+
+  private Optional<FallbackJson> fallback(PoolRenewal renewal) {
+    if (standsIn(renewal) || !offersFallbacks()) {
+      return Optional.empty();
+    }
+    var own = new OwnHost(self, renewal.getWorker().getAddress(), ring.get().ring().drained());
+    return Optional.of(new FallbackJson(config.fallbackUrls(), own.text()));
   }
 
   public CompletionStage<Response> renew(Request request, PoolRenewal renewal) {
@@ -96,12 +131,21 @@ public final class WorkerApi {
             .filter(it -> it.matches("\\p{XDigit}{16}"))
             .map(HexFormat::fromHexDigitsToLong)
             .orElse(0L);
-    PoolRequest asked = about(request).setRenewal(renewal.toBuilder().setKnown(known)).build();
+    PoolRequest asked =
+        about(request)
+            .setRenewal(renewal.toBuilder().setKnown(known))
+            .setStandIn(standsIn(renewal))
+            .build();
     String socket =
-        ring.get().crashes().onRenewal(request.query(), crashReport(request, renewal)).orElse("");
+        standsIn(renewal)
+            ? ""
+            : ring.get()
+                .crashes()
+                .onRenewal(request.query(), crashReport(request, renewal))
+                .orElse("");
     return ask(
         (member, answer) -> member.renew(asked, wait, answer),
-        result -> lease(done(result), socket, obstacle.apply(result)));
+        result -> lease(done(result), socket, obstacle.apply(result), fallback(renewal)));
   }
 
   /**
@@ -119,7 +163,8 @@ public final class WorkerApi {
         () -> decide(leave).thenApply(result -> result.getDecision() != PoolResult.Decision.WAIT));
   }
 
-  private static Response lease(PoolResult result, String socket, String obstacle) {
+  private static Response lease(
+      PoolResult result, String socket, String obstacle, Optional<FallbackJson> fallback) {
     String digest =
         result.getDigest() == 0
             ? ""
@@ -127,7 +172,8 @@ public final class WorkerApi {
     return Json.response(
         200,
         result.getUnchanged()
-            ? new UnchangedJson(result.getVersion(), result.getLease(), digest, true, socket)
+            ? new UnchangedJson(
+                result.getVersion(), result.getLease(), digest, true, socket, fallback)
             : new LeaseJson(
                 result.getVersion(),
                 result.getLease(),
@@ -136,14 +182,18 @@ public final class WorkerApi {
                 digest,
                 result.getDataMap(),
                 socket,
-                obstacle));
+                obstacle,
+                fallback));
   }
 
   public CompletionStage<Response> leave(Request request) {
     PoolWorker.Builder worker =
         RenewalBody.worker(request.pathParam("id"), request.query().text("incarnation"));
     return submit(
-        about(request).setLeave(worker).setCrashed(request.query().text("crashed").equals("true")),
+        about(request)
+            .setLeave(worker)
+            .setCrashed(request.query().text("crashed").equals("true"))
+            .setStandIn(request.query().text("fallback").equals("true")),
         result -> Response.empty(204));
   }
 

@@ -466,6 +466,14 @@ pools:
   # then outlasts a slow restart of the daemon, but moves that much later after a crash.
   min_lease: 0s
 
+  # Other ways to the cluster, such as the URL of another daemon or of a load balancer; at most 8. Workers and candidates
+  # renew their leases there while their own daemon is away. They send their token there, too.
+  fallback_urls: []
+
+  # Whether min_lease leaves out the workers and candidates that can use fallback_urls. Their work then moves sooner after
+  # a crash, but stops if the cluster has no leader for longer than their own lease.
+  fallback_skips_min_lease: false
+
 # Sessions and locks with Consul's HTTP API, so that Consul clients can elect a leader. See docs/locks.md.
 locks:
   # Whether this node serves Consul's lock API below /v1/ on its HTTP port. All nodes of the ring must agree.

@@ -152,7 +152,7 @@ class ConfigValuesTest {
       auto_forget_discovered: [distributor, 'loki-*']
       auto_forget_dry_run: true
       quick_failover: true
-      pools: {workers_may_create: true, min_lease: 1m}
+      pools: {workers_may_create: true, min_lease: 1m, fallback_urls: ['https://a:1'], fallback_skips_min_lease: true}
       jobs:
         on_failure: [{name: a, command: [sh], webhook: "", format: auto, timeout: 1s, retries: 0}]
         on_overdue: [{name: b, command: [], webhook: "http://h", format: teams, timeout: 2s, retries: 1}]

@@ -8,6 +8,7 @@ import io.ringdaemon.LoneMember;
 import io.ringdaemon.LoneNode;
 import io.ringdaemon.client.Candidate;
 import io.ringdaemon.client.LeaderTask;
+import io.ringdaemon.daemon.config.PoolsConfig;
 import io.ringdaemon.feature.workers.LonePools;
 import io.ringdaemon.web.FakeService;
 import io.ringdaemon.web.Feature;
@@ -43,7 +44,7 @@ public class ElectionsTest {
         LoneMember.NODE.name(),
         () -> "192.0.2.1",
         Runnable::run,
-        Duration.ZERO);
+        new PoolsConfig(false, Duration.ZERO, List.of(), false));
   }
 
   @BeforeEach

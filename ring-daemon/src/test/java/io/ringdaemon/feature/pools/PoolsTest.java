@@ -44,7 +44,7 @@ public class PoolsTest {
         LoneMember.NODE.name(),
         () -> "192.0.2.1",
         Runnable::run,
-        new PoolsConfig(false, Duration.ZERO),
+        new PoolsConfig(false, Duration.ZERO, List.of(), false),
         new GuardWatch(false, (pause, task) -> {}));
   }
 

@@ -12,6 +12,7 @@ import io.ringdaemon.time.World;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -83,6 +84,15 @@ final class MeshLiveness implements Liveness {
       }
     }
     return false;
+  }
+
+  @Override
+  public boolean hasLeft(String node) {
+    return !mesh.self().id().name().equals(node)
+        && processes(node).stream()
+            .max(Comparator.comparing(Peer::id))
+            .filter(latest -> latest.state() == PeerState.LEFT)
+            .isPresent();
   }
 
   /** All processes with this node name. The mesh sorts peers by name. */
