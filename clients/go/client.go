@@ -126,6 +126,11 @@ func (c *Client) current() (*Ring, string) {
 	return view, c.self.idIn(view)
 }
 
+// freshFor is how much longer the latest view counts for IsMine, unless the daemon confirms it.
+func (c *Client) freshFor() time.Duration {
+	return c.latest.Load().restartGrace + ageBeyondGrace - time.Since(*c.heard.Load())
+}
+
 // Problem says why the view may be old, or why a hand-over listener fails.
 // It is nil while a daemon is connected, lookups use its view, and listeners succeed.
 func (c *Client) Problem() error {

@@ -33,6 +33,7 @@ var (
 	oneToken   = regexp.MustCompile(`^[!-~]+$`)
 
 	errNoDaemon = setupError{errors.New("this server isn't ring-daemon: check the URL")}
+	errOverdue  = errors.New("no answer")
 
 	// defaultTokenFiles are those that "ring-daemon init" writes.
 	defaultTokenFiles = []string{"/etc/ring-daemon/worker.token", "/etc/ring-daemon/operator.token"}
@@ -82,6 +83,8 @@ type daemon struct {
 	tls       tlsSource
 	http      http.Client
 	upgraded  atomic.Bool            // it has asked for https, although the URL says http
+	secured   atomic.Bool            // whether its last answer has used TLS
+	standsIn  bool                   // it is a worker's fallback
 	readToken func() (string, error) // returns "" if there is none
 	token     atomic.Pointer[string] // nil until it is read
 }
@@ -95,13 +98,7 @@ func daemonsOf(options Options) []*daemon {
 	var daemons []*daemon
 	for _, given := range urls {
 		whole := wholeURL(given)
-		d := &daemon{url: withoutPassword(whole), tls: tlsSourceOf(options.TLS)}
-		d.http.Transport = &http.Transport{DialTLSContext: d.dialTLS, DisableCompression: true, IdleConnTimeout: 30 * time.Second}
-		if d.base = parseURL(whole); d.base == nil {
-			d.invalid, d.base = setupError{errors.New("invalid URL of a daemon: use http://HOST:PORT")}, &url.URL{}
-			d.url, _, _ = strings.Cut(d.url, "?") // a query may contain a token
-		}
-		d.loopback = isLoopback(d.base.Hostname())
+		d := daemonAt(whole, tlsSourceOf(options.TLS))
 		switch file := os.Getenv("RING_DAEMON_TOKEN_FILE"); {
 		case options.Token == "" && d.base.User == nil && file != "" && (d.loopback || whole == wholeURL(fromEnvironment)):
 			d.readToken = func() (string, error) { return tokenIn(file) }
@@ -114,6 +111,29 @@ func daemonsOf(options Options) []*daemon {
 		daemons = append(daemons, d)
 	}
 	return daemons
+}
+
+// daemonAt returns a daemon that still needs its readToken.
+func daemonAt(whole string, tls tlsSource) *daemon {
+	d := &daemon{url: withoutPassword(whole), tls: tls}
+	d.http.Transport = &http.Transport{DialTLSContext: d.dialTLS, DisableCompression: true, IdleConnTimeout: 30 * time.Second}
+	if d.base = parseURL(whole); d.base == nil {
+		d.invalid, d.base = setupError{errors.New("invalid URL of a daemon: use http://HOST:PORT")}, &url.URL{}
+		d.url, _, _ = strings.Cut(d.url, "?") // a query may contain a token
+	}
+	d.loopback = isLoopback(d.base.Hostname())
+	return d
+}
+
+// fallback returns another daemon, which gets the token and the certificates of this one.
+func (d *daemon) fallback(given string) (*daemon, error) {
+	other := daemonAt(strings.TrimRight(given, "/"), d.tls)
+	if other.invalid == nil && other.base.Scheme == "http" && d.secured.Load() {
+		return nil, errors.New("it lacks https, which the own daemon has")
+	}
+	other.standsIn, other.readToken, other.base.User = true, d.readToken, d.base.User
+	other.http.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
+	return other, other.invalid
 }
 
 // daemonWait is how long to wait for a daemon that is away or starting.
@@ -196,10 +216,34 @@ func (d *daemon) ask(ctx context.Context, method, path string, body []byte, answ
 	return d.askWithin(ctx, leaderTimeout, method, path, body, answer)
 }
 
+// askPromptly is like ask, but fails with errOverdue unless the answer begins in time. A time of 0 adds no limit.
+func (d *daemon) askPromptly(ctx context.Context, overdueAfter time.Duration, method, path string, body []byte, answer any) error {
+	if overdueAfter == 0 {
+		return d.ask(ctx, method, path, body, answer)
+	}
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	timer := time.AfterFunc(overdueAfter, func() { cancel(errOverdue) })
+	response, err := d.send(ctx, method, path, "application/json", body)
+	if timer.Stop() {
+		timer.Reset(leaderTimeout) // for the body
+	}
+	defer timer.Stop()
+	if err = d.read(response, err, answer); err != nil && context.Cause(ctx) == errOverdue {
+		return fmt.Errorf("%s: %w within %v", d.url, errOverdue, overdueAfter)
+	}
+	return err
+}
+
 func (d *daemon) askWithin(ctx context.Context, limit time.Duration, method, path string, body []byte, answer any) error {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	response, err := d.send(ctx, method, path, "application/json", body)
+	return d.read(response, err, answer)
+}
+
+// read takes the results of send.
+func (d *daemon) read(response io.ReadCloser, err error, answer any) error {
 	var text []byte
 	if err == nil {
 		defer response.Close()
@@ -287,7 +331,9 @@ func (d *daemon) sendOnce(ctx context.Context, method, path, accept string, body
 		}
 		return nil, err
 	}
-	if response.StatusCode/100 == 2 {
+	d.secured.Store(request.URL.Scheme == "https")
+	expected := method == "POST" && response.StatusCode == http.StatusOK || method == "DELETE" && response.StatusCode == http.StatusNoContent
+	if expected || response.StatusCode/100 == 2 && !d.standsIn {
 		return response.Body, nil
 	}
 	defer response.Body.Close()

@@ -103,8 +103,9 @@ func newCandidacy(election string, function func(context.Context, *Term) error, 
 
 func electionPath(election string) string { return "/api/v1/elections/" + url.PathEscape(election) }
 
-func electionAt(d *daemon, election, candidate string) grantor {
-	return &daemonGrantor{daemon: d, feature: "elections", path: electionPath(election) + "/candidates/" + url.PathEscape(candidate)}
+func electionAt(d *daemon, election, candidate string) *daemonGrantor {
+	path := electionPath(election) + "/candidates/" + url.PathEscape(candidate)
+	return &daemonGrantor{daemon: d, feature: "elections", path: path, log: slog.With("election", election, "id", candidate)}
 }
 
 // Candidate takes part in an election in the background. Any goroutine can use it.

@@ -82,8 +82,10 @@ func (d daemonRegistrar) feed(client *Client) { go stream{client, d.daemons, max
 
 func (daemonRegistrar) handoverDelay() time.Duration { return handoverDelay }
 
-func (d daemonRegistrar) election(candidate string, _ *Registration) grantor {
-	return electionAt(d.daemons[0], d.ring, candidate)
+func (d daemonRegistrar) election(candidate string, of *Registration) grantor {
+	at := electionAt(d.daemons[0], d.ring, candidate)
+	at.servesFor = func() time.Duration { return min(time.Until(*of.validUntil.Load()), of.client.freshFor()) }
+	return at
 }
 
 func (d daemonRegistrar) send(ctx context.Context, method, id, query string, body []byte, wait time.Duration) (text []byte, err error) {

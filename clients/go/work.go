@@ -104,8 +104,9 @@ func Work(ctx context.Context, pool string, function func(context.Context, *Item
 	if err != nil {
 		return logged(err)
 	}
-	at := &daemonGrantor{daemon: daemonsOf(options.Options)[0], feature: "pools", path: poolPath(pool) + "/workers/" + url.PathEscape(w.id)}
-	if w.grantor, w.log = at, slog.With("pool", pool, "id", w.id); options.Items != nil || options.ItemsWithData != nil {
+	w.log = slog.With("pool", pool, "id", w.id)
+	at := &daemonGrantor{daemon: daemonsOf(options.Options)[0], feature: "pools", path: poolPath(pool) + "/workers/" + url.PathEscape(w.id), log: w.log}
+	if w.grantor = at; options.Items != nil || options.ItemsWithData != nil {
 		w.grantor = &poolCreator{at, poolPath(pool), itemsBody("items", options.Items, options.ItemsWithData)}
 	}
 	w.run(ctx)

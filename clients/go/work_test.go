@@ -159,7 +159,7 @@ func TestAWorkerSendsItsSettingsAndLeavesWithoutWaitingForAnAnswer(t *testing.T)
 	defer leave()
 	items, result := s.work(ctx, WorkOptions{ID: "me", Max: 3, Port: 80})
 	first := next(t, s.renewals)
-	expect(t, first.line, "POST /api/v1/pools/cameras/workers/me?wait=3s")
+	expect(t, first.line, "POST /api/v1/pools/cameras/workers/me?wait=3s&canFallBack=true")
 	expect(t, first.body, `{"incarnation":"`+first.sent.Incarnation+`","seen":0,"max":3,"lease":"15000ms","stopTime":"2000ms","port":80}`)
 	first.grantDoor(600_000)
 	item := next(t, items)
@@ -179,7 +179,7 @@ func TestAnUnchangedAnswerKeepsTheItemsAndTheirData(t *testing.T) {
 	items, result := s.work(ctx, WorkOptions{ID: "me"})
 	answer := func(query, fields string) {
 		request := next(t, s.renewals)
-		expect(t, request.line, "POST /api/v1/pools/cameras/workers/me?wait=3s"+query)
+		expect(t, request.line, "POST /api/v1/pools/cameras/workers/me?wait=3s&canFallBack=true"+query)
 		request.answer <- func(response http.ResponseWriter) {
 			fmt.Fprintf(response, `{"version": 1, "leaseMillis": 600000, %s}`, fields)
 		}

@@ -3,12 +3,10 @@ package ringdaemon
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"log/slog"
 	"net/http"
-	"net/url"
 	"os"
 	"sync/atomic"
 	"time"
@@ -19,56 +17,6 @@ const (
 	defaultStopTime = 2 * time.Second
 	maxWorkerSleep  = 500 * time.Millisecond // timers don't count the time for which the host is suspended
 )
-
-// grantor gives a worker its items: a pool or an election at a daemon, or the election of a [FakeRing].
-type grantor interface {
-	// renew may take a few seconds if the request waits. A worker has one renewal under way at a time.
-	renew(ctx context.Context, request workRequest) (workAnswer, error)
-	leave(ctx context.Context, incarnation string) error
-	close()
-}
-
-type daemonGrantor struct {
-	daemon  *daemon
-	feature string       // "pools" or "elections"
-	path    string       // of the worker
-	known   daemonAnswer // the last answer that listed the items
-}
-
-type daemonAnswer struct {
-	workAnswer
-	Digest    string // empty if the daemon is older
-	Unchanged bool   // the items are those of the digest that the request has sent
-}
-
-func (g *daemonGrantor) renew(ctx context.Context, request workRequest) (workAnswer, error) {
-	query := "?wait=0s"
-	if request.waits {
-		query = "?wait=3s"
-	}
-	if g.known.Digest != "" {
-		query += "&known=" + url.QueryEscape(g.known.Digest)
-	}
-	body, _ := json.Marshal(request) // strings and numbers can't fail
-	var answer daemonAnswer
-	switch err := g.daemon.ask(ctx, "POST", g.path+query+request.proof, body, &answer); {
-	case err != nil:
-		return workAnswer{}, explainTooOld(err, g.feature)
-	case answer.Unchanged && g.known.Digest != "":
-		answer.Hold, answer.Release, answer.Data = g.known.Hold, g.known.Release, g.known.Data
-	case answer.Unchanged, answer.Hold == nil && answer.LeaseMillis == 0:
-		return workAnswer{}, fmt.Errorf("%s: %w", g.daemon.url, errNoDaemon)
-	default:
-		g.known = answer
-	}
-	return answer.workAnswer, nil
-}
-
-func (g *daemonGrantor) leave(ctx context.Context, incarnation string) error {
-	return g.daemon.ask(ctx, "DELETE", g.path+"?incarnation="+incarnation, nil, nil)
-}
-
-func (g *daemonGrantor) close() { g.daemon.http.CloseIdleConnections() }
 
 // worker does what its rules say, in a pool or in an election. Only the goroutine of run changes it; others send events.
 type worker struct {
@@ -265,8 +213,8 @@ func (w *worker) noteObstacle(obstacle string) {
 
 func (w *worker) noteFailure(request workRequest, err error) {
 	status := refusalIn(err).code
-	if status == http.StatusGone {
-		w.rules.failed(request, true, leaseClock())
+	if status == http.StatusGone || errors.Is(err, errStillAway) {
+		w.rules.failed(request, status == http.StatusGone, leaseClock())
 		return
 	}
 	problem := fmt.Errorf("ringdaemon: %q can't take part in %s: %w", w.id, w.place, err)

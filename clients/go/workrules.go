@@ -131,6 +131,7 @@ type workRequest struct {
 	Port        int               `json:"port,omitempty"`
 	Address     string            `json:"address,omitempty"`
 	Instance    string            `json:"instance,omitempty"` // only in elections
+	Fallback    string            `json:"fallback,omitempty"` // only to a fallback: the host that the own daemon has named
 }
 
 type workAnswer struct {

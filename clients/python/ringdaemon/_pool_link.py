@@ -21,7 +21,7 @@ _MAX_POOL_ANSWER = 16 << 20  # bytes
 _POOL_TIMEOUT = 8  # seconds; without a leader, a daemon answers after about 4
 _LIST_TIMEOUT = 60  # seconds; the voters store a list of up to 4 MiB before the daemon answers
 _MAX_FALLBACKS = 8
-_MAX_DELETES = 4  # attempts, if there are fallbacks
+_MAX_DELETES = 4  # attempts if there are fallbacks, without overdue ones
 
 
 class _PoolLink(Protocol):
@@ -171,7 +171,7 @@ class _HttpPoolLink:
                 raise _RequestError(str(error)) from None
             self._note_miss(error)
             kind = _StillAwayError if attempt.is_return else _RequestError
-            raise kind("; ".join(filter(None, [self._own_failure, self._fallback_failure]))) from None
+            raise kind("; ".join(filter(None, [self._own_failure, self._fallback_failure]))) from error.__cause__
         self._note_answer()
 
     def _note_answer(self) -> None:
@@ -202,7 +202,8 @@ class _HttpPoolLink:
 
     def delete(self, incarnation: str) -> None:
         self._disconnect("")  # the daemon may have closed it, and without fallbacks there is only one attempt
-        for remaining in reversed(range(_MAX_DELETES if self._choice.fallbacks else 1)):
+        remaining, deadline = _MAX_DELETES, time.monotonic() + _POOL_TIMEOUT
+        while True:
             self.prepare(waits=False)
             query = f"?incarnation={incarnation}" + ("&fallback=true" if self._attempt.fallback else "")
             try:
@@ -210,7 +211,8 @@ class _HttpPoolLink:
                     self._send("DELETE", self._path + query, None, _POOL_TIMEOUT)
                 return
             except _RequestError as error:
-                if error.status or not remaining:
+                remaining -= not error.is_timeout()  # the daemons may be electing their leader
+                if error.status or not (self._choice.fallbacks and remaining) or time.monotonic() >= deadline:
                     raise
             time.sleep(0.25)
 
