@@ -9,7 +9,8 @@ from typing import NamedTuple
 _MAX_HOLD = 2.0  # seconds for which a daemon holds a request that waits
 _RETURN_PAUSE = 5.0  # seconds between attempts to return to the own daemon
 _MAX_LATE = 14
-_MAX_OVERDUE = 8.0  # seconds
+_OVERDUE = 1.0  # seconds
+_MAX_OVERDUE = 8.0
 
 
 class _Attempt(NamedTuple):
@@ -45,7 +46,7 @@ class _DaemonChoice:
         if own:
             self._return_at = now + _RETURN_PAUSE
         waits = waits and not self._misses and not is_return
-        overdue_after = min(_MAX_OVERDUE, (_MAX_HOLD if waits else 0) + 1 + 0.5 * self._late)
+        overdue_after = min(_MAX_OVERDUE, (_MAX_HOLD if waits else 0) + _OVERDUE + 0.5 * self._late)
         return _Attempt("" if own else self.fallbacks[self._next_fallback % len(self.fallbacks)], waits, overdue_after, is_return)
 
     def answered(self, attempt: _Attempt) -> None:

@@ -612,6 +612,14 @@ class HttpCase(Case):
         self.addCleanup(client.close)
         return client
 
+    def certificate(self, name: str) -> str:
+        """Makes one that is self-signed and for another address, with its key in the same file."""
+        key, certificate, both = self.folder / "key", self.folder / "certificate", self.folder / name
+        command = f"openssl req -x509 -nodes -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -subj /CN={name}".split()
+        subprocess.run([*command, "-keyout", str(key), "-out", str(certificate)], check=True, capture_output=True, timeout=PATIENCE)
+        both.write_text(key.read_text() + certificate.read_text())
+        return str(both)
+
     def refuse_first(self, *refusals: Refusal) -> None:
         remaining = iter(refusals)
         self.daemon.refuse = lambda _: next(remaining, None)
@@ -875,14 +883,6 @@ class Connecting(HttpCase):
                 with self.subTest(names=names, file=file), self.assertRaises((OSError, ValueError)) as raised:
                     self.follow()
                 self.assertIn(path, str(raised.exception))
-
-    def certificate(self, name: str) -> str:
-        """Makes one that is self-signed and for another address, with its key in the same file."""
-        key, certificate, both = self.folder / "key", self.folder / "certificate", self.folder / name
-        command = f"openssl req -x509 -nodes -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -subj /CN={name}".split()
-        subprocess.run([*command, "-keyout", str(key), "-out", str(certificate)], check=True, capture_output=True, timeout=PATIENCE)
-        both.write_text(key.read_text() + certificate.read_text())
-        return str(both)
 
     @unittest.skipUnless(shutil.which("openssl"), "needs openssl")
     def test_a_daemon_on_loopback_can_ask_for_https(self) -> None:
