@@ -103,6 +103,7 @@ public final class Candidate implements AutoCloseable {
   public static final class Builder implements ConnectionOptions<Builder> {
     private final Worker.Builder options;
     private BooleanSupplier eligible = () -> true;
+    private BooleanSupplier eligibleThroughFallback = () -> true;
     private boolean keepsJvmAlive = true;
 
     private Builder(String election) {
@@ -201,8 +202,12 @@ public final class Candidate implements AutoCloseable {
       return this;
     }
 
-    /** Uses the daemon of a registration, and like it doesn't keep the JVM from ending. */
-    Builder ofRegistration(Supplier<DaemonCaller> daemon) {
+    /**
+     * Uses the daemon of a registration, and like it doesn't keep the JVM from ending. Through a
+     * fallback it leads only while the registration {@code hasKeys}.
+     */
+    Builder ofRegistration(Supplier<DaemonCaller> daemon, BooleanSupplier hasKeys) {
+      eligibleThroughFallback = hasKeys;
       options.connect(daemon);
       keepsJvmAlive = false;
       return this;
@@ -237,7 +242,13 @@ public final class Candidate implements AutoCloseable {
             latest.set(lead);
             task.run(lead);
           };
-      return new Candidate(options.start(noted, eligible, stop, keepsJvmAlive), latest);
+      return new Candidate(
+          options.start(
+              noted,
+              new WorkerLoop.Eligibility(eligible, eligibleThroughFallback),
+              stop,
+              keepsJvmAlive),
+          latest);
     }
 
     /**

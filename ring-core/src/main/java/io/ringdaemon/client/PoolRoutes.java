@@ -1,22 +1,27 @@
 package io.ringdaemon.client;
 
+import io.ringdaemon.client.DaemonChoice.Fallbacks;
+import io.ringdaemon.client.DaemonChoice.Target;
 import io.ringdaemon.client.internal.DaemonCaller;
 import io.ringdaemon.client.internal.Json;
 import io.ringdaemon.client.internal.RefusedException;
+import io.ringdaemon.client.internal.StandIns;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.text.Passwords;
 import io.ringdaemon.text.PercentEncoding;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
-/** Sends the requests about one pool or election to a daemon. Any thread. */
+/** Sends the requests about one pool or election to a daemon, or to its stand-ins. Any thread. */
 final class PoolRoutes implements AutoCloseable {
-  /** Without a leader, a daemon answers after up to 6 s. */
-  private static final Duration TIMEOUT = Duration.ofSeconds(8);
+  private static final Duration TIMEOUT = Duration.ofMillis(DaemonChoice.TIMEOUT);
+  private static final int MAX_FALLBACKS = 8;
 
   /** The voters store a list of up to 4 MiB before the daemon answers. */
   private static final Duration LIST_TIMEOUT = Duration.ofSeconds(60);
@@ -42,16 +47,24 @@ final class PoolRoutes implements AutoCloseable {
   /** An answer that lists the items. {@code digest} is empty if the daemon is older. */
   private record FullAnswer(String digest, WorkerSession.Answer answer) {}
 
+  /** {@code fallbacks}: those that can be used; a stand-in names none. */
+  record Renewed(WorkerSession.Answer answer, Fallbacks fallbacks) {}
+
   private final Kind kind;
   private final String name;
   private final PoolTransport transport;
+  private final Optional<StandIns> standIns;
+
+  /** The callers of the fallbacks that were named last, by URL. */
+  private final Map<String, DaemonCaller> fallbacks = new ConcurrentHashMap<>();
+
   private final Runnable onClose;
   private volatile FullAnswer latest =
       new FullAnswer("", new WorkerSession.Answer(0, 0, Map.of(), Map.of()));
   private volatile String obstacle = "";
 
   PoolRoutes(Kind kind, String name, PoolTransport transport) {
-    this(kind, name, transport, () -> {});
+    this(kind, name, transport, standInsOf(transport), () -> {});
   }
 
   /** Closes {@code daemon} at the end. */
@@ -61,10 +74,22 @@ final class PoolRoutes implements AutoCloseable {
         name,
         (method, path, json, timeout) ->
             new PoolTransport.Response(200, daemon.call(method, path, json, timeout)),
+        standInsOf(daemon),
         daemon::close);
   }
 
-  private PoolRoutes(Kind kind, String name, PoolTransport transport, Runnable onClose) {
+  /** A user's transport and the stand-ins for tests can't reach a URL. */
+  private static Optional<StandIns> standInsOf(Object transport) {
+    return transport instanceof StandIns it ? Optional.of(it) : Optional.empty();
+  }
+
+  private PoolRoutes(
+      Kind kind,
+      String name,
+      PoolTransport transport,
+      Optional<StandIns> standIns,
+      Runnable onClose) {
+    this.standIns = standIns;
     this.kind = kind;
     this.name = name;
     this.transport = transport;
@@ -75,17 +100,48 @@ final class PoolRoutes implements AutoCloseable {
     return kind;
   }
 
-  WorkerSession.Answer renew(
-      String id, boolean waits, Map<String, Object> request, ProofConnection proof)
+  Renewed renew(String id, Target target, Map<String, Object> request, ProofConnection proof)
       throws IOException {
     FullAnswer known = latest; // another request may replace it before this one is answered
     String query =
-        (waits ? "?wait=3s" : "?wait=0s")
+        (target.waits() ? "?wait=3s" : "?wait=0s")
             + (known.digest.isEmpty() ? "" : "&known=" + PercentEncoding.encode(known.digest))
-            + proof.query();
-    Json.Fields body = Json.object(call("POST", pathOf(id) + query, Json.write(request), TIMEOUT));
-    proof.onOffer(body.optional("proofSocket"));
+            + (standIns.isPresent() ? "&canFallBack=true" : "")
+            + (target.isOwn() ? proof.query() : "");
+    Map<String, Object> fields = new HashMap<>(request);
+    if (!target.isOwn()) {
+      fields.put("fallback", target.host());
+    }
+    Json.Fields body = Json.object(call(target, "POST", pathOf(id) + query, Json.write(fields)));
     obstacle = body.optional("obstacle");
+    if (!target.isOwn()) {
+      return new Renewed(answer(body, known), Fallbacks.NONE);
+    }
+    proof.onOffer(body.optional("proofSocket"));
+    return new Renewed(answer(body, known), usableFallbacks(body));
+  }
+
+  private synchronized Fallbacks usableFallbacks(Json.Fields body) throws IOException {
+    if (standIns.isEmpty() || !body.has("fallback")) {
+      return Fallbacks.NONE;
+    }
+    Json.Fields named = body.object("fallback");
+    List<String> urls =
+        named.list("urls").stream().map(String::valueOf).limit(MAX_FALLBACKS).toList();
+    for (String url : List.copyOf(fallbacks.keySet())) {
+      if (!urls.contains(url)) {
+        Objects.requireNonNull(fallbacks.remove(url)).close();
+      }
+    }
+    for (String url : urls) {
+      if (!fallbacks.containsKey(url)) {
+        standIns.get().standIn(url).ifPresent(caller -> fallbacks.put(url, caller));
+      }
+    }
+    return new Fallbacks(urls.stream().filter(fallbacks::containsKey).toList(), named.text("host"));
+  }
+
+  private WorkerSession.Answer answer(Json.Fields body, FullAnswer known) throws IOException {
     long version = body.number("version");
     long lease = body.millis("leaseMillis").toMillis();
     if (!known.digest.isEmpty() && body.has("unchanged") && body.flag("unchanged")) {
@@ -108,8 +164,9 @@ final class PoolRoutes implements AutoCloseable {
     return Optional.of(obstacle).filter(it -> !it.isEmpty());
   }
 
-  void leave(String id, String incarnation) throws IOException {
-    call("DELETE", pathOf(id) + "?incarnation=" + incarnation, "", TIMEOUT);
+  void leave(String id, String incarnation, Target target) throws IOException {
+    String query = "?incarnation=" + incarnation + (target.isOwn() ? "" : "&fallback=true");
+    call(target, "DELETE", pathOf(id) + query, "");
   }
 
   private String pathOf(String id) {
@@ -137,6 +194,36 @@ final class PoolRoutes implements AutoCloseable {
     call(method, "", Json.write(Map.of(field, items)), LIST_TIMEOUT);
   }
 
+  /** A fallback can't refuse a worker: it may be older, or belong to another cluster. */
+  private String call(Target target, String method, String path, String json) throws IOException {
+    Duration timeout = Duration.ofMillis(target.timeout());
+    if (target.isOwn()) {
+      return call(method, path, json, timeout);
+    }
+    DaemonCaller standIn = fallbacks.get(target.url());
+    if (standIn == null) {
+      throw new IOException(target.url() + " is no longer a fallback");
+    }
+    try {
+      return standIn.call(method, root() + path, json, timeout);
+    } catch (RefusedException e) {
+      if (e.status() == 410 && e.type().equals("/problems/worker-ended")) {
+        throw e;
+      }
+      // Behind a load balancer, a new connection may reach another daemon.
+      standIns.orElseThrow().standIn(target.url()).ifPresent(next -> replace(target.url(), next));
+      throw new IOException(Passwords.masked(Failures.message(e)), e);
+    }
+  }
+
+  private synchronized void replace(String url, DaemonCaller next) {
+    Objects.requireNonNullElse(fallbacks.replace(url, next), next).close();
+  }
+
+  private String root() {
+    return "/api/v1/" + kind.noun + "s/" + PercentEncoding.encode(name);
+  }
+
   /**
    * Returns the body of a success. A user's transport returns a refusal, and a {@link DaemonCaller}
    * throws it.
@@ -144,12 +231,7 @@ final class PoolRoutes implements AutoCloseable {
   private String call(String method, String path, String json, Duration timeout)
       throws IOException {
     try {
-      PoolTransport.Response response =
-          transport.send(
-              method,
-              "/api/v1/" + kind.noun + "s/" + PercentEncoding.encode(name) + path,
-              json,
-              timeout);
+      PoolTransport.Response response = transport.send(method, root() + path, json, timeout);
       if (response.status() / 100 == 2) {
         return response.json();
       }
@@ -170,6 +252,7 @@ final class PoolRoutes implements AutoCloseable {
 
   @Override
   public void close() {
+    fallbacks.values().forEach(DaemonCaller::close);
     onClose.run();
   }
 

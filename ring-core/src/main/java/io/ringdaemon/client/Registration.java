@@ -283,7 +283,7 @@ public class Registration implements AutoCloseable {
                 .id(candidateId())
                 .instance(id())
                 .onlyWhile(() -> renewer.request().state() == InstanceState.ACTIVE)
-                .ofRegistration(daemon));
+                .ofRegistration(daemon, () -> isCurrent(views.latest())));
     candidate = Optional.of(started);
     return started;
   }

@@ -21,7 +21,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSocketFactory;
 
@@ -304,12 +303,12 @@ public final class Worker implements AutoCloseable {
      * no such pool yet, it logs that and keeps trying.
      */
     public Worker start(ItemTask task) throws IOException {
-      return start(task, () -> true, WorkerLoop.Stop.AFTER_STOP_TIME, true);
+      return start(task, WorkerLoop.Eligibility.ALWAYS, WorkerLoop.Stop.AFTER_STOP_TIME, true);
     }
 
     /** {@code keepsJvmAlive}: whether the JVM goes on running for the worker's sake. */
     Worker start(
-        ItemTask task, BooleanSupplier eligible, WorkerLoop.Stop stop, boolean keepsJvmAlive)
+        ItemTask task, WorkerLoop.Eligibility eligible, WorkerLoop.Stop stop, boolean keepsJvmAlive)
         throws IOException {
       Map<String, Object> all = new HashMap<>(fields);
       all.put("stopTime", stopTime.toMillis() + "ms");

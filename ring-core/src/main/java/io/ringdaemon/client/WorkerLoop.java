@@ -1,5 +1,6 @@
 package io.ringdaemon.client;
 
+import io.ringdaemon.client.DaemonChoice.Target;
 import io.ringdaemon.client.PoolRoutes.Kind;
 import io.ringdaemon.client.WorkerSession.Action;
 import io.ringdaemon.client.WorkerSession.Request;
@@ -40,19 +41,30 @@ final class WorkerLoop {
   /** Timers don't count the time for which the host is suspended. */
   private static final long MAX_SLEEP = 500;
 
+  /** With fallbacks: enough to ask the own daemon twice. */
+  private static final int LEAVE_ATTEMPTS = 4;
+
   /**
    * @param fields are sent with each request
    * @param items the list with which to create the pool if there is none
-   * @param eligible whether it takes items at the moment
    */
   record Settings(
       String id,
       Duration stopTime,
       Map<String, Object> fields,
       Optional<List<?>> items,
-      BooleanSupplier eligible,
+      Eligibility eligibility,
       Stop stop,
       ProofConnection.Mode proof) {}
+
+  /** Whether a worker takes items at the moment. Through a fallback, both must be true. */
+  record Eligibility(BooleanSupplier always, BooleanSupplier throughFallback) {
+    static final Eligibility ALWAYS = new Eligibility(() -> true, () -> true);
+
+    boolean holds(boolean atOwnDaemon) {
+      return always.getAsBoolean() && (atOwnDaemon || throughFallback.getAsBoolean());
+    }
+  }
 
   /** When the thread of a task that must stop is interrupted. */
   enum Stop {
@@ -71,6 +83,7 @@ final class WorkerLoop {
   private final BiConsumer<Level, String> log;
   private final LeaseClock clock = new LeaseClock(System::nanoTime, System::currentTimeMillis);
   private final WorkerSession session;
+  private final DaemonChoice choice = new DaemonChoice();
   private final ProofConnection proof;
   private final BlockingQueue<Runnable> events = new LinkedBlockingQueue<>();
   private final ExecutorService requests =
@@ -84,6 +97,9 @@ final class WorkerLoop {
   private volatile String problem = ""; // of the last request
   private boolean accepted; // a request has succeeded
   private boolean eligible; // as the last request said
+  private boolean askedOwn = true; // whether the last request went to the own daemon
+  private boolean usesFallback; // a fallback has given the last answer
+  private String ownFailure = ""; // why the own daemon hasn't answered last time
   private @Nullable RefusedException refusal; // why the worker can't go on
 
   WorkerLoop(Settings settings, PoolRoutes routes, ItemTask task, BiConsumer<Level, String> log) {
@@ -187,16 +203,29 @@ final class WorkerLoop {
   }
 
   private void delete() {
-    try {
-      routes.leave(settings.id, session.incarnation());
-    } catch (IOException e) {
-      if (accepted) {
-        log.accept(
-            Level.WARNING,
-            "Can't leave %s, so others take over when the lease ends: %s"
-                .formatted(routes, Failures.message(e)));
+    for (int attempt = 1; ; attempt++) {
+      long sent = clock.millis();
+      Target target = choice.next(false, sent);
+      try {
+        routes.leave(settings.id, session.incarnation(), target);
+        return;
+      } catch (IOException e) {
+        choice.onMiss(target, clock.millis() - sent);
+        if (attempt == LEAVE_ATTEMPTS || !choice.hasFallbacks() || isAnswer(e)) {
+          if (accepted) {
+            log.accept(
+                Level.WARNING,
+                "Can't leave %s, so others take over when the lease ends: %s"
+                    .formatted(routes, Failures.message(e)));
+          }
+          return;
+        }
       }
     }
+  }
+
+  private static boolean isAnswer(Exception failure) {
+    return failure instanceof RefusedException refused && refused.status() < 500;
   }
 
   private void advance() {
@@ -288,7 +317,7 @@ final class WorkerLoop {
    * request for seconds, so a release is sent in a second request beside it.
    */
   private long askIfDue() {
-    if (eligible != settings.eligible.getAsBoolean() && accepted) {
+    if (eligible != settings.eligibility.holds(askedOwn) && accepted) {
       session.onNews();
     }
     boolean mayAsk =
@@ -301,24 +330,27 @@ final class WorkerLoop {
       return session.requestAt();
     }
     Request request = session.request(clock.millis());
+    Target target =
+        underWay.isEmpty() ? choice.next(request.waits(), request.sent()) : choice.beside();
     underWay.add(request);
-    eligible = settings.eligible.getAsBoolean();
+    askedOwn = target.isOwn();
+    eligible = settings.eligibility.holds(askedOwn);
     Map<String, Object> body = body(request);
-    requests.execute(() -> events.add(exchange(request, body)));
+    requests.execute(() -> events.add(exchange(request, target, body)));
     return WorkerSession.NEVER;
   }
 
   /** Sends a request, and returns the event of its outcome. */
-  private Runnable exchange(Request request, Map<String, Object> body) {
+  private Runnable exchange(Request request, Target target, Map<String, Object> body) {
     try {
       if (!created && settings.items.isPresent()) {
         routes.sendItems("POST", "items", settings.items.get());
         created = true;
       }
-      WorkerSession.Answer answer = routes.renew(settings.id, request.waits(), body, proof);
-      return () -> onAnswer(request, answer);
+      PoolRoutes.Renewed renewed = routes.renew(settings.id, target, body, proof);
+      return () -> onAnswer(request, target, renewed);
     } catch (IOException | RuntimeException e) {
-      return () -> onFailure(request, e);
+      return () -> onFailure(request, target, e);
     }
   }
 
@@ -343,30 +375,52 @@ final class WorkerLoop {
     return body;
   }
 
-  private void onAnswer(Request request, WorkerSession.Answer answer) {
+  private void onAnswer(Request request, Target target, PoolRoutes.Renewed renewed) {
     underWay.remove(request);
-    if (!accepted || !problem.isEmpty()) {
+    choice.onAnswer(target);
+    if (target.isOwn()) {
+      choice.onNamed(renewed.fallbacks());
+    }
+    if (!target.isOwn() && !usesFallback) {
+      log.accept(
+          Level.WARNING,
+          "%s renews its lease in %s at %s, because its own daemon doesn't: %s"
+              .formatted(settings.id, routes, target.url(), ownFailure));
+    } else if (target.isOwn() && usesFallback) {
+      log.accept(Level.INFO, "%s uses its own daemon again in %s.".formatted(settings.id, routes));
+    } else if (!accepted || !problem.isEmpty()) {
       log.accept(
           Level.INFO, "%s is a %s in %s.".formatted(settings.id, routes.kind().member(), routes));
     }
+    usesFallback = !target.isOwn();
     accepted = true;
     problem = "";
-    session.onAnswer(request, answer, clock.millis());
+    session.onAnswer(request, renewed.answer(), clock.millis());
   }
 
-  private void onFailure(Request request, Exception failure) {
+  private void onFailure(Request request, Target target, Exception failure) {
     underWay.remove(request);
+    if (isAnswer(failure)) {
+      choice.onAnswer(target);
+    } else {
+      choice.onMiss(target, clock.millis() - request.sent());
+    }
     if (failure instanceof RefusedException refused && isRefusal(refused)) {
       onRefusal(request, refused);
       return;
     }
     boolean ended = failure instanceof RefusedException refused && refused.status() == 410;
     session.onFailure(request, ended, clock.millis());
-    if (!ended && problem.isEmpty()) {
+    String why = Failures.message(failure);
+    ownFailure = target.isOwn() ? why : ownFailure;
+    boolean asksFallback = target.isOwn() && choice.hasFallbacks() && !isAnswer(failure);
+    if (!ended && !asksFallback && problem.isEmpty()) {
       problem =
           "Can't %s %s, and will keep trying: %s"
               .formatted(
-                  accepted ? "renew the lease in" : "join", routes, Failures.message(failure));
+                  accepted ? "renew the lease in" : "join",
+                  routes,
+                  target.isOwn() ? why : ownFailure + " Nor at a fallback: " + why);
       log.accept(Level.WARNING, problem);
     }
   }

@@ -44,6 +44,13 @@ public final class DaemonAddress {
     return upgraded ? url.withTls() : url;
   }
 
+  /** See {@link StandIns#standIn}. */
+  Optional<DaemonAddress> standIn(String text) {
+    return DaemonUrl.parse(text)
+        .filter(other -> !text.isBlank() && (other.secured() || !url().secured()))
+        .map(other -> new DaemonAddress(kind, other, token, tls));
+  }
+
   public AccessToken token() {
     return token;
   }

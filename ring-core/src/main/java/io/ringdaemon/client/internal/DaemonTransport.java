@@ -12,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threading:</b> any thread. <b>Bounds:</b> a connection for each request under way.
  */
-public final class DaemonTransport implements DaemonCaller {
+public final class DaemonTransport implements DaemonCaller, StandIns {
   public static final String HEADER = "X-Ring-Daemon";
   public static final String JSON = "application/json";
   private static final String EVENTS = "text/event-stream";
@@ -106,6 +107,11 @@ public final class DaemonTransport implements DaemonCaller {
       throw refusal(response, daemon + ": ");
     }
     return new String(response.body, StandardCharsets.UTF_8);
+  }
+
+  @Override
+  public Optional<DaemonCaller> standIn(String url) {
+    return daemon.standIn(url).map(DaemonTransport::new);
   }
 
   /** Requests a stream of events. Closing this transport ends it. */

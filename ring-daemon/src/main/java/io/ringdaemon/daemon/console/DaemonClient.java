@@ -7,6 +7,7 @@ import io.ringdaemon.client.internal.DaemonTransport;
 import io.ringdaemon.client.internal.DaemonTransport.Call;
 import io.ringdaemon.client.internal.DaemonTransport.Response;
 import io.ringdaemon.client.internal.RefusedException;
+import io.ringdaemon.client.internal.StandIns;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.nio.charset.StandardCharsets;
@@ -33,7 +34,7 @@ import tools.jackson.databind.node.MissingNode;
  *
  * <p><b>Threading:</b> any thread.
  */
-public final class DaemonClient implements DaemonCaller {
+public final class DaemonClient implements DaemonCaller, StandIns {
   /** What our own side of a TLS handshake may take on a busy host: not the daemon's silence. */
   private static final Duration HANDSHAKE = Duration.ofSeconds(3);
 
@@ -126,6 +127,11 @@ public final class DaemonClient implements DaemonCaller {
     } catch (CommandFailure unreachable) {
       throw new IOException(unreachable.getMessage(), unreachable);
     }
+  }
+
+  @Override
+  public Optional<DaemonCaller> standIn(String url) {
+    return transport.standIn(url);
   }
 
   @Override

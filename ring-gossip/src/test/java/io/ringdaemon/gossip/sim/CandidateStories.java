@@ -38,7 +38,7 @@ final class CandidateStories {
   private CandidateStories() {}
 
   /** One candidate on each host, those with the lowest tokens first. Returns once one leads. */
-  private static List<SimWorker> team(Simulation sim, SimPool election, int count) {
+  static List<SimWorker> team(Simulation sim, SimPool election, int count) {
     election.fastStops = true;
     List<SimWorker> team = new ArrayList<>();
     Simulation.names(count).forEach(host -> team.add(election.hire("at-" + host, host)));

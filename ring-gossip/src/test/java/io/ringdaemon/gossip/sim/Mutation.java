@@ -621,6 +621,24 @@ record Mutation(String name, String source, String text, String replacement, Str
               "",
               "candidates-cut-off"),
           new Mutation(
+              "fallbacks: a release doesn't wait for the own daemon's lease",
+              CORE + "pool/ReportedLeads.java",
+              "now - lead.passedOn <= holder.getLease()",
+              "false",
+              "fallback-leader-cut-off"),
+          new Mutation(
+              "fallbacks: a release waits for a daemon that has stopped",
+              CORE + "pool/ReportedLeads.java",
+              "!hasStopped.test(holder.getNode())",
+              "true",
+              "fallback-host-shuts-down"),
+          new Mutation(
+              "fallbacks: a stand-in ends a drain",
+              CORE + "pool/PoolKeeper.java",
+              "if (!request.getStandIn())",
+              "if (true)",
+              "fallback-keeps-the-drain"),
+          new Mutation(
               "elections: every vacancy waits for more candidates",
               CORE + "pool/PoolDraft.java",
               "return lastEpoch == 0",

@@ -84,9 +84,14 @@ final class PoolStories {
    * end is checked: one worker for each item, evenly.
    */
   static void storm(Simulation sim, int count, boolean voters, PoolKind kind) {
+    storm(sim, count, voters, kind, false);
+  }
+
+  static void storm(Simulation sim, int count, boolean voters, PoolKind kind, boolean fallsBack) {
     boolean election = kind == PoolKind.ELECTION;
     SimPool pool = election ? started(sim, count, voters, kind) : created(sim, count, voters, 8);
     pool.exclusive = voters;
+    pool.fallbacks = fallsBack ? Simulation.names(count) : List.of();
     pool.proves = sim.chance().nextBoolean();
     boolean withData = sim.chance().nextBoolean();
     pool.hangs = item -> sim.chance().nextInt(10) == 0 ? sim.chance().nextInt(40_000) : 0;

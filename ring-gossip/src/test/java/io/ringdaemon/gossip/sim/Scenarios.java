@@ -65,6 +65,7 @@ public final class Scenarios {
             PoolStories.ALL,
             ItemStories.ALL,
             CandidateStories.ALL,
+            FallbackStories.ALL,
             RegistrationStories.ALL)
         .flatMap(List::stream)
         .toList();

@@ -3,6 +3,7 @@ package io.ringdaemon.gossip.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.client.Candidates;
+import io.ringdaemon.client.Route;
 import io.ringdaemon.client.WorkerSession;
 import io.ringdaemon.client.WorkerSession.Action;
 import io.ringdaemon.pool.Holder;
@@ -81,6 +82,9 @@ final class SimPool {
 
   /** For how many milliseconds the work on an item ignores a stop; 0 if it stops in time. */
   ToLongFunction<String> hangs = item -> 0;
+
+  /** The hosts behind the one fallback that daemons name. Each request reaches any of them. */
+  List<String> fallbacks = List.of();
 
   /** One call for an item. */
   private static final class Work {
@@ -190,6 +194,8 @@ final class SimPool {
     private final Map<String, Work> running = new TreeMap<>();
     private final List<WorkerSession.Request> underWay = new ArrayList<>();
     private PoolResult full = PoolResult.getDefaultInstance(); // the last answer that named items
+    private final Route route = new Route();
+    private boolean drained; // as its own daemon's last answer said
     private long wakeAt = -1;
     private long frozenUntil;
     private boolean dead;
@@ -198,6 +204,9 @@ final class SimPool {
 
     /** The share of its requests and answers that are late by seconds. */
     double lateness;
+
+    /** Whether a fallback has given the last answer. */
+    boolean usesFallback;
 
     /** Why the leader has refused it for good. */
     Optional<Decision> refusal = Optional.empty();
@@ -283,7 +292,7 @@ final class SimPool {
           .forEach(work -> work.until = session.leaseEnd() + stopTime);
       if (session.hasLeft()) {
         dead = true;
-        var unused = submit(host, PoolRequest.newBuilder().setLeave(worker(session.incarnation())));
+        delete(fallbacks.isEmpty() ? 1 : 4);
         return;
       }
       long wake = session.advanceAt();
@@ -299,6 +308,28 @@ final class SimPool {
         wakeAt = wake;
         later(Math.max(0, wake - now()), () -> {});
       }
+    }
+
+    private void delete(int attempts) {
+      Route.Attempt attempt = route.next(false, now());
+      var leave = PoolRequest.newBuilder().setLeave(worker(session.incarnation()));
+      String to = hostOf(attempt);
+      long takes = sim.node(to).running() ? attempt.timeout() : 0;
+      var answer = submit(to, leave.setStandIn(!attempt.isOwn()));
+      if (attempts > 1) {
+        sim.at(
+            Duration.ofMillis(takes),
+            () -> {
+              if (!answer.isDone() || answer.join().getDecision() == Decision.WAIT) {
+                attempt.onMiss(takes);
+                delete(attempts - 1);
+              }
+            });
+      }
+    }
+
+    private String hostOf(Route.Attempt attempt) {
+      return attempt.isOwn() ? host : fallbacks.get(sim.chance().nextInt(fallbacks.size()));
     }
 
     private void execute(Action action) {
@@ -379,12 +410,20 @@ final class SimPool {
 
     private void ask(WorkerSession.Request request) {
       PoolResult known = full;
+      Route.Attempt attempt =
+          underWay.isEmpty() ? route.next(request.waits(), now()) : route.beside();
+      String to = hostOf(attempt);
       PoolRequest renewal =
           PoolRequest.newBuilder()
               .setPool(POOL)
+              .setStandIn(!attempt.isOwn())
               .setRenewal(
                   PoolRenewal.newBuilder()
-                      .setWorker(worker(request.incarnation()).setMax(request.leaving() ? 0 : max))
+                      .setWorker(
+                          worker(request.incarnation())
+                              .setMax(request.leaving() ? 0 : max)
+                              .setNode(host)
+                              .setDrained(drained))
                       .setPrevious(request.previous())
                       .setSeen(request.seen())
                       .setKnown(known.getDigest())
@@ -398,14 +437,17 @@ final class SimPool {
               result ->
                   sim.at(
                       Duration.ZERO,
-                      () -> later(delay(), () -> onResult(request, completed(result, known)))));
-      sim.at(Duration.ofMillis(delay()), () -> deliver(request, renewal, answer));
+                      () ->
+                          later(
+                              delay(),
+                              () -> onResult(request, attempt, completed(result, known)))));
+      sim.at(Duration.ofMillis(delay()), () -> deliver(to, attempt, renewal, answer));
       if (sim.chance().nextDouble() < lateness) { // a proxy repeats it
         sim.at(
             Duration.ofMillis(sim.chance().nextInt(12_000)),
-            () -> deliver(request, renewal, new CompletableFuture<>()));
+            () -> deliver(to, attempt, renewal, new CompletableFuture<>()));
       }
-      later(8_000, () -> onResult(request, PoolResult.getDefaultInstance()));
+      later(attempt.timeout(), () -> onResult(request, attempt, PoolResult.getDefaultInstance()));
     }
 
     private static PoolResult completed(PoolResult result, PoolResult known) {
@@ -415,8 +457,11 @@ final class SimPool {
     }
 
     private void deliver(
-        WorkerSession.Request request, PoolRequest renewal, CompletableFuture<PoolResult> answer) {
-      SimNode daemon = sim.node(host);
+        String to,
+        Route.Attempt attempt,
+        PoolRequest renewal,
+        CompletableFuture<PoolResult> answer) {
+      SimNode daemon = sim.node(to);
       if (!daemon.running()) {
         answer.complete(PoolResult.getDefaultInstance());
         return;
@@ -424,7 +469,7 @@ final class SimPool {
       PoolMember pools = daemon.pools(kind);
       daemon
           .loop()
-          .execute(() -> pools.renew(renewal, Duration.ofSeconds(request.waits() ? 3 : 0), answer));
+          .execute(() -> pools.renew(renewal, Duration.ofSeconds(attempt.waits() ? 3 : 0), answer));
       watchConnection(daemon, answer);
     }
 
@@ -438,12 +483,25 @@ final class SimPool {
     }
 
     @SuppressWarnings("ReferenceEquality") // two requests can be equal
-    private void onResult(WorkerSession.Request request, PoolResult result) {
+    private void onResult(WorkerSession.Request request, Route.Attempt attempt, PoolResult result) {
       if (!underWay.removeIf(it -> it == request)) {
         return;
       }
       Decision decision = deafUntil > now() ? Decision.WAIT : result.getDecision();
+      if (decision != Decision.DONE && decision != Decision.ENDED && !attempt.isOwn()) {
+        decision = Decision.WAIT; // a fallback can't refuse
+      }
+      if (decision == Decision.WAIT) {
+        attempt.onMiss(now() - request.sent());
+      } else {
+        attempt.onAnswer();
+      }
       if (decision == Decision.DONE) {
+        usesFallback = !attempt.isOwn();
+        if (attempt.isOwn() && !fallbacks.isEmpty()) {
+          route.nameFallback();
+          drained = sim.node(host).member().drained();
+        }
         full = result.getVersion() >= full.getVersion() ? result : full;
         session.onAnswer(
             request,

@@ -1,6 +1,5 @@
 package io.ringdaemon.feature.pools.commands;
 
-import io.ringdaemon.client.PoolTransport;
 import io.ringdaemon.client.Worker;
 import io.ringdaemon.daemon.console.CliCommand;
 import io.ringdaemon.daemon.console.ClientCommand;
@@ -133,7 +132,7 @@ public final class WorkCommand extends CliCommand {
     try (Guard guard = Guard.start(mode, grace, Guard.Elsewhere.NOWHERE, this::say)) {
       ChildTask task = new ChildTask(pool, command, grace, guard, prefix, this::say);
       task.rehearse();
-      Worker worker = options.transport(transport(client, guard)).start(task);
+      Worker worker = options.transport(new GuardedTransport(client, guard)).start(task);
       Signals.handle(signal -> worker.leave(), "TERM", "INT", "HUP");
       worker.await();
       return ExitCode.OK;
@@ -173,15 +172,6 @@ public final class WorkCommand extends CliCommand {
       }
     }
     return false;
-  }
-
-  /** Each renewal names the guard, so the daemon knows it for the incarnation that gets items. */
-  private static PoolTransport transport(DaemonClient client, Guard guard) {
-    return (method, path, json, timeout) -> {
-      boolean renewal = method.equals("POST") && path.contains("?");
-      String target = renewal ? path + guard.parameters() : path;
-      return new PoolTransport.Response(200, client.call(method, target, json, timeout));
-    };
   }
 
   private static Duration duration(String option, String text, Duration min, Duration max) {
