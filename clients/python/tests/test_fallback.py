@@ -194,17 +194,19 @@ class Fallbacks(HttpCase):
             with mock.patch(f"{owner}.{limit}", mock.PropertyMock(return_value=0), create=True):
                 self.assertFalse(me.is_mine("key"))
                 until(lambda: self.other.requests[-1].body.get("max") == 0)
+                asked = len(self.daemon.sent("POST"))
+                until(lambda: len(self.daemon.sent("POST")) > asked)  # noqa: B023
+            self.assertEqual({one.body.get("max") for one in self.daemon.sent("POST")[asked:]}, {None})
             leader.leave()
-            self.assertEqual({one.body.get("max") for one in self.daemon.sent("POST")}, {None})
             me._end("the case has ended")
-            self.daemon.requests = []
 
     def test_a_leave_without_its_daemon_hands_over_the_lead_and_names_the_cause(self) -> None:
+        os.environ["RING_DAEMON_WAIT"] = "1m"
         me = self.register(id="me", ttl=1)
         me.ready(PATIENCE)
         until(me.lead(work_while_held).held)
         self.take_away()
-        with self.assertRaisesRegex(TimeoutError, "its keys move when that expires: its daemon is away: .* 503"):
+        with self.assertRaisesRegex(TimeoutError, f"its keys move when that expires: its daemon is away: {self.daemon.url}"):
             me.leave()
         self.assertEqual(len(self.other.sent("DELETE")), 1)
 

@@ -73,7 +73,7 @@ class PoolClientsIT {
       assumeTrue(
           programs.run(node, "which python3 go curl").startsWith("0 "),
           "needs Python, Go and curl");
-      buildGo(programs, node, folder);
+      buildGo(programs, node, folder, GO);
       String create =
           "curl -fsS -X PUT -H 'Content-Type: application/json' -d '{\"items\": [\"%s\", {\"name\": \"f\", \"data\": \"north\"}]}' "
                   .formatted(String.join("\", \"", DEVICES.subList(0, 5)))
@@ -149,9 +149,10 @@ class PoolClientsIT {
     return server;
   }
 
-  private static void buildGo(Programs programs, DaemonProcess node, Path folder)
+  /** Makes the program {@code worker} in the folder. */
+  static void buildGo(Programs programs, DaemonProcess node, Path folder, String source)
       throws IOException {
-    Files.writeString(folder.resolve("main.go"), GO);
+    Files.writeString(folder.resolve("main.go"), source);
     String get =
         Docs.block("clients.md", "shell").replace("../ring-daemon", "'" + Programs.ROOT + "'");
     assertThat(
