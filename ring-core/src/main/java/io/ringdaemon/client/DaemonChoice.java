@@ -37,12 +37,16 @@ final class DaemonChoice {
     boolean isOwn() {
       return url.isEmpty();
     }
+
+    boolean isOverdue(long millis) {
+      return millis >= timeout;
+    }
   }
 
   private Fallbacks fallbacks = Fallbacks.NONE;
   private int position; // of the fallback that is asked next
   private boolean ownIsAway; // its last request had no answer
-  private long ownAskedAt;
+  private long ownMissedAt;
   private int fallbackMisses; // in a row, since the own daemon's last
   private boolean missed; // the last request had no answer
   private String lastUrl = "";
@@ -58,10 +62,7 @@ final class DaemonChoice {
     boolean asksOwn =
         !ownIsAway
             || fallbackMisses >= FALLBACK_ATTEMPTS
-            || (!missed && now - ownAskedAt >= RETURN_INTERVAL);
-    if (asksOwn) {
-      ownAskedAt = now;
-    }
+            || (!missed && now - ownMissedAt >= RETURN_INTERVAL);
     lastUrl = asksOwn ? "" : fallbacks.urls.get(position % fallbacks.urls.size());
     return target(waits && !missed && !(asksOwn && ownIsAway));
   }
@@ -92,17 +93,18 @@ final class DaemonChoice {
     lateness = Math.max(0, lateness - 1);
   }
 
-  /** A request has had no answer, and has taken {@code millis}. */
-  void onMiss(Target target, long millis) {
+  /** A request has had no answer. */
+  void onMiss(Target target, long sent, long now) {
     missed = true;
     if (target.isOwn()) {
       ownIsAway = true;
+      ownMissedAt = now;
       fallbackMisses = 0;
     } else {
       fallbackMisses++;
       position = (position + 1) % Math.max(1, fallbacks.urls.size());
     }
-    if (millis >= target.timeout) {
+    if (target.isOverdue(now - sent)) {
       lateness = Math.min(MAX_LATENESS, lateness + 1);
     }
   }

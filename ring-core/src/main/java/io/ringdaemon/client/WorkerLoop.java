@@ -203,15 +203,19 @@ final class WorkerLoop {
   }
 
   private void delete() {
-    for (int attempt = 1; ; attempt++) {
+    long began = clock.millis();
+    for (int attempts = 0; ; ) {
       long sent = clock.millis();
       Target target = choice.next(false, sent);
       try {
         routes.leave(settings.id, session.incarnation(), target);
         return;
       } catch (IOException e) {
-        choice.onMiss(target, clock.millis() - sent);
-        if (attempt == LEAVE_ATTEMPTS || !choice.hasFallbacks() || isAnswer(e)) {
+        long now = clock.millis();
+        choice.onMiss(target, sent, now);
+        // At first an overdue request doesn't count: the daemons may be electing their leader.
+        attempts += target.isOverdue(now - sent) && now - began < DaemonChoice.TIMEOUT ? 0 : 1;
+        if (attempts == LEAVE_ATTEMPTS || !choice.hasFallbacks() || isAnswer(e)) {
           if (accepted) {
             log.accept(
                 Level.WARNING,
@@ -403,7 +407,7 @@ final class WorkerLoop {
     if (isAnswer(failure)) {
       choice.onAnswer(target);
     } else {
-      choice.onMiss(target, clock.millis() - request.sent());
+      choice.onMiss(target, request.sent(), clock.millis());
     }
     if (failure instanceof RefusedException refused && isRefusal(refused)) {
       onRefusal(request, refused);

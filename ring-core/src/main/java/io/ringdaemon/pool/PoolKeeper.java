@@ -114,15 +114,16 @@ final class PoolKeeper implements CommandForwarder.Executor<LeaderRequest, PoolR
 
   private CompletionStage<PoolResult> submit(PoolRequest request) {
     Pool pool = store.latest().pool(request.getPool());
-    Optional<String> unavailable =
-        store
-            .whyUnavailable(pool.name())
-            .or(() -> silentVoter(request, pool))
-            .or(() -> reportedLead(request, pool));
-    return unavailable.isPresent()
-        ? CompletableFuture.completedFuture(Decisions.of(Decision.WAIT, unavailable.get()))
-        : store.receive(
-            request, whole -> writerOf(pool).submit(withStoredDrain(whole, pool), pool));
+    return store
+        .whyUnavailable(pool.name())
+        .or(() -> silentVoter(request, pool))
+        .map(why -> Decisions.of(Decision.WAIT, why))
+        .or(() -> postponed(request, pool))
+        .<CompletionStage<PoolResult>>map(CompletableFuture::completedFuture)
+        .orElseGet(
+            () ->
+                store.receive(
+                    request, whole -> writerOf(pool).submit(withStoredDrain(whole, pool), pool)));
   }
 
   /**
@@ -138,9 +139,9 @@ final class PoolKeeper implements CommandForwarder.Executor<LeaderRequest, PoolR
     return kept.build();
   }
 
-  private Optional<String> reportedLead(PoolRequest request, Pool pool) {
+  private Optional<PoolResult> postponed(PoolRequest request, Pool pool) {
     return kind == PoolKind.ELECTION
-        ? reportedLeads.onRequest(request, pool, world.nanoTime() / 1_000_000)
+        ? reportedLeads.onRequest(request, pool, millis())
         : Optional.empty();
   }
 
@@ -182,6 +183,7 @@ final class PoolKeeper implements CommandForwarder.Executor<LeaderRequest, PoolR
         .removeIf(it -> it.getValue().isIdle() && latest.pool(it.getKey()).isRemoved());
     for (Pool pool : latest.pools()) {
       if (leads && store.whyUnavailable(pool.name()).isEmpty()) {
+        var unused = reportedLeads.takeDueLeave(pool, millis()).map(this::submit);
         writerOf(pool).tick(pool);
       } else {
         writerOf(pool).see(pool);
@@ -194,5 +196,9 @@ final class PoolKeeper implements CommandForwarder.Executor<LeaderRequest, PoolR
               || member.ring().instances().stream().noneMatch(one -> one.health().down());
       store.sweep(writers::containsKey, complete);
     }
+  }
+
+  private long millis() {
+    return world.nanoTime() / 1_000_000;
   }
 }

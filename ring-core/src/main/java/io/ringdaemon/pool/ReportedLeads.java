@@ -3,6 +3,8 @@ package io.ringdaemon.pool;
 import io.ringdaemon.collect.BoundedMap;
 import io.ringdaemon.proto.PoolRenewal;
 import io.ringdaemon.proto.PoolRequest;
+import io.ringdaemon.proto.PoolResult;
+import io.ringdaemon.proto.PoolResult.Decision;
 import io.ringdaemon.proto.PoolWorker;
 import java.util.Map;
 import java.util.Optional;
@@ -12,7 +14,8 @@ import java.util.function.Predicate;
  * The leader's side of {@link LocalLeads}. A candidate's own daemon reports the lead until the last
  * lease that it has passed on ends, and may never hear that the candidate has given the lead up
  * through a stand-in. So such a request waits until that lease has ended, or that daemon has
- * stopped in order.
+ * stopped in order. A candidate that leaves can't wait, so its request is kept and executed then.
+ * If the leader changes before, its lease runs out instead.
  *
  * <p>Pure; times are elapsed milliseconds. <b>Bounds:</b> one entry for each election.
  */
@@ -25,6 +28,8 @@ final class ReportedLeads {
 
     /** Whether a stand-in has asked to give it up. It is then never confirmed to the own daemon. */
     private boolean givenUp;
+
+    private Optional<PoolRequest> postponedLeave = Optional.empty();
 
     /** An earlier leader, or a request before the grant, may have just renewed the lease. */
     private Lead(long epoch, long now) {
@@ -47,8 +52,8 @@ final class ReportedLeads {
     leads.clear();
   }
 
-  /** Notes a request. Returns why it can't be executed yet; empty if it can. */
-  Optional<String> onRequest(PoolRequest request, Pool election, long now) {
+  /** Notes a request. Returns the answer if it can't be executed yet. */
+  Optional<PoolResult> onRequest(PoolRequest request, Pool election, long now) {
     Grant grant = election.grants().get(PoolKind.LEAD);
     if (grant == null) {
       return Optional.empty();
@@ -60,25 +65,56 @@ final class ReportedLeads {
             new Lead(grant.epoch(), now),
             (known, next) -> known.epoch == next.epoch ? known : next);
     if (givesUp(request, holder, grant.epoch())) {
-      lead.givenUp |= request.getStandIn();
-      boolean mayBeReported =
-          request.getStandIn()
-              && now - lead.passedOn <= holder.getLease()
-              && !hasStopped.test(holder.getNode());
-      return mayBeReported
-          ? Optional.of(
-              "The daemon on %s may still report that %s leads. Another candidate takes over when the lease that it has passed on ends."
-                  .formatted(holder.getNode(), holder.getId()))
-          : Optional.empty();
+      return request.getStandIn() ? postponed(request, lead, holder, now) : Optional.empty();
     }
     if (request.getStandIn() || !isOf(holder, request.getRenewal().getWorker())) {
       return Optional.empty();
     }
     if (lead.givenUp) {
-      return Optional.of("A later request of %s has given up the lead.".formatted(holder.getId()));
+      return Optional.of(Decisions.of(Decision.WAIT, "A later request has given up the lead."));
     }
     lead.passedOn = now;
     return Optional.empty();
+  }
+
+  private Optional<PoolResult> postponed(
+      PoolRequest request, Lead lead, PoolWorker holder, long now) {
+    lead.givenUp = true;
+    if (!mayBeReported(lead, holder, now)) {
+      return Optional.empty();
+    }
+    if (request.hasLeave()) {
+      lead.postponedLeave = Optional.of(request);
+      return Optional.of(Decisions.DONE);
+    }
+    return Optional.of(
+        Decisions.of(
+            Decision.WAIT,
+            "The daemon on %s may still report that %s leads. Another candidate takes over when the lease that it has passed on ends."
+                .formatted(holder.getNode(), holder.getId())));
+  }
+
+  /** The request of a leader that has left, once it can be executed. */
+  Optional<PoolRequest> takeDueLeave(Pool election, long now) {
+    Lead lead = leads.get(election.name());
+    if (lead == null) {
+      return Optional.empty();
+    }
+    Optional<PoolRequest> due =
+        lead.postponedLeave.filter(
+            leave ->
+                election
+                    .incarnationOf(leave.getLeave())
+                    .filter(holder -> !mayBeReported(lead, holder, now))
+                    .isPresent());
+    if (due.isPresent()) {
+      lead.postponedLeave = Optional.empty();
+    }
+    return due;
+  }
+
+  private boolean mayBeReported(Lead lead, PoolWorker holder, long now) {
+    return now - lead.passedOn <= holder.getLease() && !hasStopped.test(holder.getNode());
   }
 
   private static boolean givesUp(PoolRequest request, PoolWorker holder, long epoch) {

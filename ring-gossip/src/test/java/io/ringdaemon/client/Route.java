@@ -32,8 +32,8 @@ public final class Route {
       choice.onAnswer(target);
     }
 
-    public void onMiss(long millis) {
-      choice.onMiss(target, millis);
+    public void onMiss(long sent, long now) {
+      choice.onMiss(target, sent, now);
     }
   }
 

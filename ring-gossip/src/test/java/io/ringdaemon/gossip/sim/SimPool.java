@@ -321,7 +321,7 @@ final class SimPool {
             Duration.ofMillis(takes),
             () -> {
               if (!answer.isDone() || answer.join().getDecision() == Decision.WAIT) {
-                attempt.onMiss(takes);
+                attempt.onMiss(now() - takes, now());
                 delete(attempts - 1);
               }
             });
@@ -492,7 +492,7 @@ final class SimPool {
         decision = Decision.WAIT; // a fallback can't refuse
       }
       if (decision == Decision.WAIT) {
-        attempt.onMiss(now() - request.sent());
+        attempt.onMiss(request.sent(), now());
       } else {
         attempt.onAnswer();
       }
