@@ -88,11 +88,11 @@ class ClientFallbacksIT {
   private static void attempt(Path folder) throws Exception {
     try (Cluster cluster = new Cluster(folder);
         Programs programs = new Programs(cluster, folder)) {
-      startVoters(cluster, folder);
+      startDaemons(cluster, folder);
       Files.writeString(folder.resolve("main.py"), PYTHON);
       PoolClientsIT.buildGo(programs, cluster.nodes.get(0), folder, GO);
       cluster.settled(cluster.nodes, SOON);
-      DaemonProcess leader = cluster.leader();
+      DaemonProcess leader = cluster.lastingLeader(SOON);
       DaemonProcess own = cluster.nodes.get((cluster.nodes.indexOf(leader) + 1) % 3);
       DaemonProcess standIn = cluster.nodes.get((cluster.nodes.indexOf(leader) + 2) % 3);
       List<Process> first = start(programs, own);
@@ -120,17 +120,14 @@ class ClientFallbacksIT {
   }
 
   /** Each names the next as its fallback, after a URL that answers 404. */
-  private static void startVoters(Cluster cluster, Path folder) throws IOException {
+  private static void startDaemons(Cluster cluster, Path folder) throws IOException {
     int gossip = FreePorts.run(6);
     int http = gossip + 3;
-    String voters =
-        "127.0.0.1:%d,127.0.0.1:%d,127.0.0.1:%d".formatted(gossip, gossip + 1, gossip + 2);
     for (int i = 0; i < 3; i++) {
       String next = "http://127.0.0.1:" + (http + (i + 1) % 3);
       List<String> options =
           List.of(
               "--join=127.0.0.1:" + (gossip + (i + 1) % 3),
-              "--set=rings.default.leader_election.voters=[%s]".formatted(voters),
               "--set=pools.workers_may_create=true",
               "--set=pools.fallback_urls=[\"%s/nowhere\",\"%s\"]".formatted(next, next));
       cluster.nodes.add(new DaemonProcess("ring-" + i, http + i, gossip + i, folder, options));
