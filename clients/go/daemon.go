@@ -23,7 +23,8 @@ import (
 const (
 	maxAnswer       = 64 << 10 // of a registration or a refusal
 	maxLeaderAnswer = 16 << 20
-	leaderTimeout   = 8 * time.Second // without a leader, a daemon answers after about 4 s
+	leaderTimeout   = 8 * time.Second  // without a leader, a daemon answers after about 4 s
+	tokenSettled    = 11 * time.Second // a daemon reads changed accounts within 10 s
 )
 
 var (
@@ -76,17 +77,18 @@ func explainTooOld(err error, feature string) error {
 
 // daemon sends requests to one daemon. What the program didn't set, it finds as the commands of ring-daemon do.
 type daemon struct {
-	url       string   // for messages, so without a password
-	base      *url.URL // where requests go
-	invalid   error    // why the URL can't be used
-	loopback  bool
-	tls       tlsSource
-	http      http.Client
-	upgraded  atomic.Bool            // it has asked for https, although the URL says http
-	secured   atomic.Bool            // whether its last answer has used TLS
-	standsIn  bool                   // it is a worker's fallback
-	readToken func() (string, error) // returns "" if there is none
-	token     atomic.Pointer[string] // nil until it is read
+	url        string   // for messages, so without a password
+	base       *url.URL // where requests go
+	invalid    error    // why the URL can't be used
+	loopback   bool
+	tls        tlsSource
+	http       http.Client
+	upgraded   atomic.Bool            // it has asked for https, although the URL says http
+	secured    atomic.Bool            // whether its last answer has used TLS
+	standsIn   bool                   // it is a worker's fallback
+	readToken  func() (string, error) // returns "" if there is none
+	tokenFiles []string               // where readToken looks
+	token      atomic.Pointer[string] // nil until it is read
 }
 
 func daemonsOf(options Options) []*daemon {
@@ -101,10 +103,10 @@ func daemonsOf(options Options) []*daemon {
 		d := daemonAt(whole, tlsSourceOf(options.TLS))
 		switch file := os.Getenv("RING_DAEMON_TOKEN_FILE"); {
 		case options.Token == "" && d.base.User == nil && file != "" && (d.loopback || whole == wholeURL(fromEnvironment)):
-			d.readToken = func() (string, error) { return tokenIn(file) }
+			d.tokenFiles, d.readToken = []string{file}, func() (string, error) { return tokenIn(file) }
 		case options.Token == "" && defaultURL.MatchString(whole) && !d.tls.hasCertificate():
 			// Another port of this host may be a tunnel, or another user's program.
-			d.readToken = defaultToken
+			d.tokenFiles, d.readToken = defaultTokenFiles, defaultToken
 		default:
 			d.readToken = func() (string, error) { return strings.TrimSpace(options.Token), nil }
 		}
@@ -131,7 +133,7 @@ func (d *daemon) fallback(given string) (*daemon, error) {
 	if other.invalid == nil && other.base.Scheme == "http" && d.secured.Load() {
 		return nil, errors.New("it lacks https, which the own daemon has")
 	}
-	other.standsIn, other.readToken, other.base.User = true, d.readToken, d.base.User
+	other.standsIn, other.readToken, other.tokenFiles, other.base.User = true, d.readToken, d.tokenFiles, d.base.User
 	other.http.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
 	return other, other.invalid
 }
@@ -211,6 +213,19 @@ func defaultToken() (string, error) {
 	return "", nil
 }
 
+// refreshToken changes to a new token before the old one is refused. A file that is unusable leaves the last one in use.
+func (d *daemon) refreshToken() {
+	for _, file := range d.tokenFiles {
+		info, err := os.Stat(file)
+		if err == nil && (!info.Mode().IsRegular() || time.Since(info.ModTime()) <= tokenSettled) { // a pipe can be read only once
+			return
+		}
+	}
+	if token, err := d.readToken(); err == nil && token != "" {
+		d.token.Store(&token)
+	}
+}
+
 // ask sends a request about a pool, an election or a job, and reads its JSON into answer unless that is nil.
 func (d *daemon) ask(ctx context.Context, method, path string, body []byte, answer any) error {
 	return d.askWithin(ctx, leaderTimeout, method, path, body, answer)
@@ -250,7 +265,7 @@ func (d *daemon) read(response io.ReadCloser, err error, answer any) error {
 		text, err = io.ReadAll(io.LimitReader(response, maxLeaderAnswer))
 	}
 	if refusalIn(err).code == http.StatusForbidden {
-		d.token.Store(nil) // send reads it again only after a 401
+		d.token.Store(nil) // send reads a new file at once only after a 401
 	}
 	if err == nil && answer != nil && json.Unmarshal(text, answer) != nil {
 		err = errNoDaemon
@@ -267,6 +282,7 @@ func (d *daemon) send(ctx context.Context, method, path, accept string, body []b
 	if d.invalid != nil {
 		return nil, d.invalid
 	}
+	d.refreshToken()
 	token := d.token.Load()
 	if token == nil {
 		read, err := d.readToken()

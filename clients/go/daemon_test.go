@@ -123,6 +123,29 @@ func TestATokenIsReadAgainAfterA401(t *testing.T) {
 	check(t, askOf(daemon))
 }
 
+func TestANewTokenIsUsedWithoutA401OnceDaemonsHaveHadTimeToReadIt(t *testing.T) {
+	var sent atomic.Value
+	server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, request *http.Request) {
+		sent.Store(request.Header.Get("Authorization"))
+	}))
+	defer server.Close()
+	file := writeFile(t, filepath.Join(t.TempDir(), "token"), "old")
+	t.Setenv("RING_DAEMON_URL", server.URL)
+	t.Setenv("RING_DAEMON_TOKEN_FILE", file)
+	daemon := daemonsOf(Options{})[0]
+	check(t, askOf(daemon))
+	for _, one := range []struct {
+		text string
+		age  time.Duration
+		want string
+	}{{"new", -time.Hour, "old"}, {"", time.Hour, "old"}, {"new", time.Hour, "new"}} {
+		writeFile(t, file, one.text)
+		check(t, os.Chtimes(file, time.Time{}, time.Now().Add(-one.age)))
+		check(t, askOf(daemon))
+		expect(t, sent.Load(), "Bearer "+one.want)
+	}
+}
+
 func TestUnusableSettingsAreNamedAndFailAtOnce(t *testing.T) {
 	server := httptest.NewTLSServer(http.NotFoundHandler())
 	defer server.Close()

@@ -60,7 +60,7 @@ class _Connection:
         def step_timeout() -> float:
             return timeout if within is None else max(_MIN_STEP_TIMEOUT, began + within - time.monotonic())
 
-        token, secured, token_renewed = daemon.token, daemon.https or daemon.upgraded, False
+        token, secured, token_renewed = daemon.current_token(), daemon.https or daemon.upgraded, False
         while True:
             headers = {"Accept": accept}
             if token:

@@ -8,11 +8,13 @@ import ipaddress
 import os
 import re
 import ssl
+import time
 import urllib.parse
 from collections.abc import Iterator
 
 _DEFAULT_URL = "http://127.0.0.1:7980"
 _DEFAULT_TOKEN_FILES = ("/etc/ring-daemon/worker.token", "/etc/ring-daemon/operator.token")
+_TOKEN_SETTLED = 11  # seconds; a daemon reads changed accounts within 10
 _SECONDS_OF_UNIT = {"ms": 0.001, "s": 1, "m": 60, "h": 3600}
 
 
@@ -63,14 +65,25 @@ class _Daemon:
         other.locate(url.rstrip("/"))
         return other
 
-    def read_token(self) -> str:
+    def _find_token_file(self) -> str | None:
         if self._given_token or not self._is_usual:
-            return self._given_token
-        file = self._token_file
-        if not file and not self._cert_file and self._is_default:
-            file = next((one for one in _DEFAULT_TOKEN_FILES if os.access(one, os.R_OK)), None)
+            return None
+        if not self._token_file and not self._cert_file and self._is_default:
+            return next((one for one in _DEFAULT_TOKEN_FILES if os.access(one, os.R_OK)), None)
+        return self._token_file
+
+    def current_token(self) -> str:
+        """Changes to a new token before the old one is refused. A file that is unusable leaves the last one in use."""
+        file = self._find_token_file()
+        with contextlib.suppress(OSError, ValueError):
+            if file and os.path.isfile(file) and time.time() - os.path.getmtime(file) > _TOKEN_SETTLED:  # a pipe can be read only once
+                self.token = self.read_token()
+        return self.token
+
+    def read_token(self) -> str:
+        file = self._find_token_file()
         if not file:
-            return ""
+            return self._given_token
         with _naming(file), open(file, "rb") as source:
             text = source.read(10_000).strip()
         if not re.fullmatch(b"[!-~]+", text):

@@ -840,6 +840,20 @@ class Connecting(HttpCase):
         self.register(id="a").ready(PATIENCE)
         self.assertEqual([one.token for one in self.daemon.requests[:3]], ["old", "new", "new"])
 
+    def test_a_new_token_is_used_without_a_401_once_daemons_have_had_time_to_read_it(self) -> None:
+        file = self.folder / "token"
+        file.write_text("old\n")
+        os.environ["RING_DAEMON_TOKEN_FILE"] = str(file)
+        connection = ringdaemon._connection._Connection(ringdaemon._daemon._Daemon(self.daemon.url, "", None))
+        self.addCleanup(connection.close)
+        self.daemon.refuse = lambda _: Refusal(503)
+        for text, age in (("new", -3600), ("", 3600), ("new", 3600)):
+            file.write_text(text)
+            os.utime(file, (time.time() - age,) * 2)
+            with self.assertRaises(ringdaemon._connection._RequestError):
+                connection.request("GET", "/rings/cache", PATIENCE)
+        self.assertEqual([one.token for one in self.daemon.requests], ["old", "old", "new"])
+
     def test_the_urls_of_all_clients(self) -> None:
         cases = re.findall(r'(?m)^"(.*)" = (.*)$', VECTORS.with_name("urls.txt").read_text(encoding="utf-8"))
         self.assertGreater(len(cases), 60)

@@ -742,6 +742,7 @@ def _candidate_refusal(fields: Mapping[str, Any]) -> str:
 
 _DEFAULT_URL = "http://127.0.0.1:7980"
 _DEFAULT_TOKEN_FILES = ("/etc/ring-daemon/worker.token", "/etc/ring-daemon/operator.token")
+_TOKEN_SETTLED = 11  # seconds; a daemon reads changed accounts within 10
 _SECONDS_OF_UNIT = {"ms": 0.001, "s": 1, "m": 60, "h": 3600}
 
 
@@ -792,14 +793,25 @@ class _Daemon:
         other.locate(url.rstrip("/"))
         return other
 
-    def read_token(self) -> str:
+    def _find_token_file(self) -> str | None:
         if self._given_token or not self._is_usual:
-            return self._given_token
-        file = self._token_file
-        if not file and not self._cert_file and self._is_default:
-            file = next((one for one in _DEFAULT_TOKEN_FILES if os.access(one, os.R_OK)), None)
+            return None
+        if not self._token_file and not self._cert_file and self._is_default:
+            return next((one for one in _DEFAULT_TOKEN_FILES if os.access(one, os.R_OK)), None)
+        return self._token_file
+
+    def current_token(self) -> str:
+        """Changes to a new token before the old one is refused. A file that is unusable leaves the last one in use."""
+        file = self._find_token_file()
+        with contextlib.suppress(OSError, ValueError):
+            if file and os.path.isfile(file) and time.time() - os.path.getmtime(file) > _TOKEN_SETTLED:  # a pipe can be read only once
+                self.token = self.read_token()
+        return self.token
+
+    def read_token(self) -> str:
+        file = self._find_token_file()
         if not file:
-            return ""
+            return self._given_token
         with _naming(file), open(file, "rb") as source:
             text = source.read(10_000).strip()
         if not re.fullmatch(b"[!-~]+", text):
@@ -912,7 +924,7 @@ class _Connection:
         def step_timeout() -> float:
             return timeout if within is None else max(_MIN_STEP_TIMEOUT, began + within - time.monotonic())
 
-        token, secured, token_renewed = daemon.token, daemon.https or daemon.upgraded, False
+        token, secured, token_renewed = daemon.current_token(), daemon.https or daemon.upgraded, False
         while True:
             headers = {"Accept": accept}
             if token:
