@@ -154,6 +154,7 @@ class WorkerTest {
             .iterator();
     List<String> queries = new ArrayList<>();
     var proof = new ProofConnection(ProofConnection.Mode.OFF);
+    DaemonChoice.Target own = new DaemonChoice().next(false, 0);
     PoolRoutes[] routes = new PoolRoutes[1];
     routes[0] =
         new PoolRoutes(
@@ -163,16 +164,16 @@ class WorkerTest {
                 (method, path, json, timeout) -> {
                   queries.add(path.replaceFirst(".*wait=0s", ""));
                   if (queries.size() == 2) { // a later request overtakes this one
-                    routes[0].renew("w", false, Map.of(), proof);
+                    routes[0].renew("w", own, Map.of(), proof);
                   }
                   return new PoolTransport.Response(200, answers.next());
                 });
-    routes[0].renew("w", false, Map.of(), proof);
-    assertThat(routes[0].renew("w", false, Map.of(), proof))
+    routes[0].renew("w", own, Map.of(), proof);
+    assertThat(routes[0].renew("w", own, Map.of(), proof).answer())
         .isEqualTo(
             new WorkerSession.Answer(2, 8, Map.of("door", 1L), Map.of(), Map.of("door", "x")));
-    routes[0].renew("w", false, Map.of(), proof);
-    routes[0].renew("w", false, Map.of(), proof);
+    routes[0].renew("w", own, Map.of(), proof);
+    routes[0].renew("w", own, Map.of(), proof);
     assertThat(queries).containsExactly("", "&known=d1", "&known=d1", "&known=d2", "");
   }
 

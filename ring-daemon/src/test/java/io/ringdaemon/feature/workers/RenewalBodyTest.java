@@ -50,9 +50,22 @@ class RenewalBodyTest {
       'seen': -1                         | isn't negative
       'lease': [5]                       | from 5s to 10m
       'instance': 'a'                    | Unknown field
+      'fallback': 'host-1'               | of the last answer
       """)
   void aRefusalSaysWhatToUse(String fields, String message) {
     assertThatThrownBy(() -> read(new PoolWorkers(), fields)).hasMessageContaining(message);
+  }
+
+  @Test
+  void throughAStandInAWorkerKeepsItsOwnHost() {
+    String host = new OwnHost("rack/7", "[fd00::5]:80", true).text();
+
+    PoolRenewal renewal = read(new PoolWorkers(), "'port': 80, 'fallback': '" + host + "'");
+
+    assertThat(WorkerApi.standsIn(renewal)).isTrue();
+    assertThat(renewal.getWorker().getNode()).isEqualTo("rack/7");
+    assertThat(renewal.getWorker().getAddress()).isEqualTo("[fd00::5]:80");
+    assertThat(renewal.getWorker().getDrained()).isTrue();
   }
 
   @Test
