@@ -41,8 +41,9 @@ class BrokenPromise(Exception):
 
 
 class Cluster:
-    def __init__(self, patience: int) -> None:
+    def __init__(self, patience: int, has_fallbacks: bool) -> None:
         self._patience = patience
+        self._has_fallbacks = has_fallbacks
         self.hosts: list[RefereeHost] = []
         self.items: Items = {}
         self.added_rings: list[str] = []
@@ -81,6 +82,8 @@ class Cluster:
 
     def _run_daemon(self, host: RefereeHost) -> None:
         host.set_patience(self._patience)
+        if self._has_fallbacks:
+            host.set_fallbacks([it.ip for it in self.hosts])
         for ring in self.added_rings:
             host.add_ring(ring)
         host.run_daemon()

@@ -47,6 +47,7 @@ class RefereeHost(Host):
         self.run("tc", "qdisc", "add", "dev", "eth0", "root", "tbf", "rate", "100mbit", "burst", "256k", "latency", "50ms")
         self.config = self.folder / "ring-daemon.yaml"
         self.launcher = PROGRAM
+        self._options: list[str] = []
         self._stopped: set[subprocess.Popen[bytes]] = set()  # by the referee
         # Only this thread enters the host's network, because "init" lets the daemon serve HTTP on loopback alone.
         self._inside = ThreadPoolExecutor(1, initializer=self._enter_network)
@@ -60,7 +61,7 @@ class RefereeHost(Host):
         return ["env", f"RING_DAEMON_TOKEN_FILE={self.folder}/{role}.token", f"REFEREE_FOLDER={FOLDER}", f"REFEREE_HOST={self.name}"]
 
     def run_daemon(self) -> None:
-        self.start("daemon", "env", f"RUNTIME_DIRECTORY={self.folder}", self.launcher, "run", f"--config.file={self.config}")
+        self.start("daemon", "env", f"RUNTIME_DIRECTORY={self.folder}", self.launcher, "run", f"--config.file={self.config}", *self._options)
 
     def run_program(self, name: str, command: list[str]) -> None:
         self.start(name, *self._environment("worker"), "RING_DAEMON_WAIT=10m", *command)
@@ -96,6 +97,10 @@ class RefereeHost(Host):
 
     def set_patience(self, patience: int) -> None:
         self.config.write_text(self.config.read_text().replace("    leader_election:\n", f"    leader_election:\n      patience: {patience}\n"))
+
+    def set_fallbacks(self, addresses: list[str]) -> None:
+        urls = json.dumps([f"http://{address}:7980" for address in addresses])
+        self._options = ["--set=server.http_listen_address=0.0.0.0", f"--set=pools.fallback_urls={urls}"]
 
     def is_ready(self) -> bool:
         return self.request("GET", "/ready", prefix="")[0] == 200
