@@ -36,7 +36,7 @@ type daemonGrantor struct {
 	feature string // "pools" or "elections"
 	path    string // of the worker
 	log     *slog.Logger
-	// servesFor is nil except for a ring's candidate, which asks a fallback for the lead only for so much longer.
+	// servesFor is nil except for a ring's candidate, which leads through a fallback only for so much longer.
 	servesFor func() time.Duration
 
 	mutex           sync.Mutex   // guards the next fields for a whole request: an aborted renewal may still run when the worker leaves
@@ -66,13 +66,13 @@ func (g *daemonGrantor) renew(ctx context.Context, request workRequest) (workAns
 	next := g.choice.attempt(request.waits, leaseClock())
 	if next.fallback != nil {
 		request.Fallback, request.proof = g.offer.Host, ""
-		if g.servesFor != nil {
-			left := g.servesFor()
-			if left <= 0 {
-				request.Max = new(int)
-			}
-			next.waits = next.waits && (left <= 0 || left >= maxHold)
+	}
+	if g.servesFor != nil && (next.fallback != nil || g.choice.away) {
+		left := g.servesFor()
+		if left <= 0 {
+			request.Max = new(int)
 		}
+		next.waits = next.waits && (left <= 0 || left >= maxHold)
 	}
 	query := "?wait=0s&canFallBack=true"
 	if next.waits {
@@ -99,8 +99,11 @@ func (g *daemonGrantor) renew(ctx context.Context, request workRequest) (workAns
 	}
 	if next.fallback == nil {
 		g.learn(answer.Fallback)
-	} else {
-		answer.ProofSocket = ""
+		return answer.workAnswer, nil
+	}
+	answer.ProofSocket = ""
+	if len(answer.Hold) > 0 && g.servesFor != nil && g.servesFor() <= 0 { // a daemon that thaws passes on old requests for the lead
+		answer.Hold, answer.Release = nil, answer.Hold
 	}
 	return answer.workAnswer, nil
 }

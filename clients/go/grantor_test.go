@@ -203,7 +203,7 @@ func TestACandidateOutlastsAFrozenDaemonAndLeavesThroughAFallback(t *testing.T) 
 	expect(t, other.deletes.Load() > 0, "true")
 }
 
-func TestACandidateOfARingAsksAFallbackForTheLeadOnlyWhileItHasKeys(t *testing.T) {
+func TestACandidateOfARingLeadsThroughAFallbackOnlyWhileItHasKeys(t *testing.T) {
 	other := newSwitchable(t, httptest.NewServer)
 	own := newSwitchable(t, httptest.NewServer, other.URL)
 	past := time.Now().Add(-time.Hour)
@@ -215,9 +215,13 @@ func TestACandidateOfARingAsksAFallbackForTheLeadOnlyWhileItHasKeys(t *testing.T
 		expect(t, []any{err, asksForNone(other)}, "[<nil> false]")
 		eventually(t, "it has no keys", func() bool { expire(me); return !me.IsMine("key") })
 		g.choice.returnAt = never
-		renewOnce(t, g)
+		answer, _ := renewOnce(t, g)
+		expect(t, []any{asksForNone(other), answer.Hold, answer.Release}, "[true map[] map[leader:7]]")
+		own.handler.Store(nil)
 		g.choice.returnAt = 0
-		renewOnce(t, g)
-		expect(t, []bool{asksForNone(other), asksForNone(own)}, "[true false]")
+		for _, want := range []string{"true", "false"} { // once it is back, the registration is left to that daemon
+			renewOnce(t, g)
+			expect(t, asksForNone(own), want)
+		}
 	}
 }

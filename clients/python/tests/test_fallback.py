@@ -182,7 +182,7 @@ class Fallbacks(HttpCase):
             self.assertEqual([len(one.sent("DELETE")) for one in (self.daemon, self.other)], expected)
             self.assertRegex(self.other.requests[0].path, r"/me\?incarnation=\w+&fallback=true$")
 
-    def test_a_candidate_of_a_ring_asks_a_fallback_for_the_lead_only_while_it_has_keys(self) -> None:
+    def test_a_candidate_of_a_ring_leads_through_a_fallback_only_while_it_has_keys(self) -> None:
         for owner, limit in ("ringdaemon._registration.Registration", "_valid_until"), ("ringdaemon._follower._Follower", "fresh_until"):
             self.daemon.refuse = lambda _: None
             me = self.register(id="me")
@@ -193,10 +193,12 @@ class Fallbacks(HttpCase):
             self.assertEqual({one.body.get("max") for one in self.await_requests(self.other)}, {None})
             with mock.patch(f"{owner}.{limit}", mock.PropertyMock(return_value=0), create=True):
                 self.assertFalse(me.is_mine("key"))
-                until(lambda: self.other.requests[-1].body.get("max") == 0)
-                asked = len(self.daemon.sent("POST"))
-                until(lambda: len(self.daemon.sent("POST")) > asked)  # noqa: B023
-            self.assertEqual({one.body.get("max") for one in self.daemon.sent("POST")[asked:]}, {None})
+                for daemon in self.other, self.daemon:
+                    until(lambda: daemon.sent("POST")[-1].body.get("max") == 0)  # noqa: B023
+                until(lambda: self.other.requests[-1].body.get("released"))  # although the fallback still grants the lead
+                self.assertFalse(leader.held())
+                self.daemon.refuse = lambda _: None
+                until(lambda: "max" not in self.daemon.sent("POST")[-1].body)
             leader.leave()
             me._end("the case has ended")
 

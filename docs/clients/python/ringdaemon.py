@@ -1498,8 +1498,8 @@ class _StillAwayError(_RequestError):
 class _HttpPoolLink:
     """The requests about one worker. kind is "pools" or "elections". With new_pool, it first creates the pool if there is none.
 
-    While the worker's own daemon doesn't answer, they go to the fallbacks that it has named. A ring's candidate asks those for the
-    lead only until serves_until(), on the monotonic clock.
+    While the worker's own daemon doesn't answer, they go to the fallbacks that it has named. A ring's candidate leads through
+    those only until serves_until(), on the monotonic clock.
     """
 
     def __init__(
@@ -1543,13 +1543,14 @@ class _HttpPoolLink:
         attempt, fields = self._attempt, {**self._fields, **request.fields}
         query = {"wait": "3s" if attempt.waits else "0s", "canFallBack": "true", "known": self._digest}
         if attempt.fallback:
-            fields["fallback"], serves_for = self._host, self._serves_until() - time.monotonic()
-            if serves_for <= 0:
-                fields["max"] = 0
-            elif serves_for < _MAX_HOLD:
-                query["wait"] = "0s"
+            fields["fallback"] = self._host
         else:
             query.update(proof=proof.mode, proofKey=proof.key)
+        serves_for = self._serves_until() - time.monotonic() if attempt.fallback or self._choice.is_away else math.inf
+        if serves_for <= 0:
+            fields["max"] = 0
+        elif serves_for < _MAX_HOLD:
+            query["wait"] = "0s"
         path = self._path + "?" + urllib.parse.urlencode({name: value for name, value in query.items() if value})
         with self._noting_result():
             try:
@@ -1570,7 +1571,10 @@ class _HttpPoolLink:
                     self._known, self._digest = _PoolAnswer(version, lease, hold, release, data), answer.get("digest") or ""
                 elif not self._digest:
                     raise ValueError("the answer lacks the items")
-        return self._known._replace(version=version, lease=lease, obstacle=answer.get("obstacle") or "")
+        known = self._known._replace(version=version, lease=lease, obstacle=answer.get("obstacle") or "")
+        if attempt.fallback and time.monotonic() >= self._serves_until():  # a daemon that thaws passes on old requests for the lead
+            return known._replace(hold={}, release={**known.release, **known.hold})
+        return known
 
     def _send(self, method: str, path: str, body: bytes | None, timeout: float) -> bytes:
         response = self._connection.request(method, path, timeout, body, within=self._attempt.overdue_after)

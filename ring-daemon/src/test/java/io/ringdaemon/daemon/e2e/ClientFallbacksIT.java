@@ -101,7 +101,7 @@ class ClientFallbacksIT {
       List<Process> next = start(programs, leader);
 
       own.signal("STOP");
-      assertThat(programs.run(standIn, "ring-daemon drain")).startsWith("0 ");
+      assertThat(programs.run(standIn, "ring-daemon drain")).contains("is drained");
       cluster.always(BEYOND_THE_LEASE, "no task stops", () -> all(programs, first, works));
       assertThat(all(programs, first, log -> fallbacksInUse(log) == 2)).as(cluster.logs()).isTrue();
 
