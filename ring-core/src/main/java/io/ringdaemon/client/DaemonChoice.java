@@ -17,8 +17,11 @@ final class DaemonChoice {
   private static final long LATENESS_STEP = 500;
   private static final int MAX_LATENESS = 14;
 
-  /** More than one, because a load balancer may have chosen the daemon that is away. */
-  private static final int FALLBACK_ATTEMPTS = 2;
+  /**
+   * One for the own daemon, and two for fallbacks: a load balancer may choose a daemon that is
+   * away.
+   */
+  private static final int ROUND = 3;
 
   private static final long RETURN_INTERVAL = 5_000;
 
@@ -45,10 +48,9 @@ final class DaemonChoice {
 
   private Fallbacks fallbacks = Fallbacks.NONE;
   private int position; // of the fallback that is asked next
-  private boolean ownIsAway; // its last request had no answer
-  private long ownMissedAt;
-  private int fallbackMisses; // in a row, since the own daemon's last
-  private boolean missed; // the last request had no answer
+  private boolean usesFallback; // one has given the last answer
+  private int misses; // requests in a row without an answer
+  private long returnAt; // when to try the own daemon while a fallback answers
   private String lastUrl = "";
 
   /** Lengthens the timeout, so that a cluster that is slow everywhere still gets through. */
@@ -59,12 +61,14 @@ final class DaemonChoice {
     if (fallbacks.urls.isEmpty()) {
       return new Target("", "", waits, TIMEOUT);
     }
-    boolean asksOwn =
-        !ownIsAway
-            || fallbackMisses >= FALLBACK_ATTEMPTS
-            || (!missed && now - ownMissedAt >= RETURN_INTERVAL);
+    boolean stays = usesFallback && misses == 0;
+    boolean returns = stays && now >= returnAt;
+    boolean asksOwn = returns || (!stays && misses % ROUND == 0);
+    if (asksOwn) {
+      returnAt = now + RETURN_INTERVAL;
+    }
     lastUrl = asksOwn ? "" : fallbacks.urls.get(position % fallbacks.urls.size());
-    return target(waits && !missed && !(asksOwn && ownIsAway));
+    return target(waits && misses == 0 && !returns);
   }
 
   /** For a request beside one that is held. Only the same daemon can keep the two in order. */
@@ -77,6 +81,10 @@ final class DaemonChoice {
     return new Target(lastUrl, fallbacks.host, waits, Math.min(timeout, TIMEOUT));
   }
 
+  boolean usesFallback() {
+    return usesFallback;
+  }
+
   boolean hasFallbacks() {
     return !fallbacks.urls.isEmpty();
   }
@@ -87,24 +95,21 @@ final class DaemonChoice {
   }
 
   void onAnswer(Target target) {
-    ownIsAway &= !target.isOwn();
-    fallbackMisses = 0;
-    missed = false;
+    usesFallback = !target.isOwn();
+    misses = 0;
     lateness = Math.max(0, lateness - 1);
   }
 
   /** A request has had no answer. */
-  void onMiss(Target target, long sent, long now) {
-    missed = true;
+  void onMiss(Target target, boolean wasOverdue, long now) {
+    misses++;
     if (target.isOwn()) {
-      ownIsAway = true;
-      ownMissedAt = now;
-      fallbackMisses = 0;
+      // Counted from its end, or slow requests to the own daemon would crowd out the renewals.
+      returnAt = now + RETURN_INTERVAL;
     } else {
-      fallbackMisses++;
       position = (position + 1) % Math.max(1, fallbacks.urls.size());
     }
-    if (target.isOverdue(now - sent)) {
+    if (wasOverdue) {
       lateness = Math.min(MAX_LATENESS, lateness + 1);
     }
   }

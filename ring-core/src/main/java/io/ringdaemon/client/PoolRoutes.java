@@ -194,7 +194,7 @@ final class PoolRoutes implements AutoCloseable {
     call(method, "", Json.write(Map.of(field, items)), LIST_TIMEOUT);
   }
 
-  /** A fallback can't refuse a worker: it may be older, or belong to another cluster. */
+  /** A fallback can't refuse a worker: it may be older, or not know the token yet. */
   private String call(Target target, String method, String path, String json) throws IOException {
     Duration timeout = Duration.ofMillis(target.timeout());
     if (target.isOwn()) {

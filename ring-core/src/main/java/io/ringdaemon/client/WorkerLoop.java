@@ -97,8 +97,7 @@ final class WorkerLoop {
   private volatile String problem = ""; // of the last request
   private boolean accepted; // a request has succeeded
   private boolean eligible; // as the last request said
-  private boolean askedOwn = true; // whether the last request went to the own daemon
-  private boolean usesFallback; // a fallback has given the last answer
+  private boolean atOwnDaemon = true; // it has given the last answer, and got the last request
   private String ownFailure = ""; // why the own daemon hasn't answered last time
   private @Nullable RefusedException refusal; // why the worker can't go on
 
@@ -212,9 +211,10 @@ final class WorkerLoop {
         return;
       } catch (IOException e) {
         long now = clock.millis();
-        choice.onMiss(target, sent, now);
+        boolean overdue = target.isOverdue(now - sent);
+        choice.onMiss(target, overdue, now);
         // At first an overdue request doesn't count: the daemons may be electing their leader.
-        attempts += target.isOverdue(now - sent) && now - began < DaemonChoice.TIMEOUT ? 0 : 1;
+        attempts += overdue && now - began < DaemonChoice.TIMEOUT ? 0 : 1;
         if (attempts == LEAVE_ATTEMPTS || !choice.hasFallbacks() || isAnswer(e)) {
           if (accepted) {
             log.accept(
@@ -321,7 +321,7 @@ final class WorkerLoop {
    * request for seconds, so a release is sent in a second request beside it.
    */
   private long askIfDue() {
-    if (eligible != settings.eligibility.holds(askedOwn) && accepted) {
+    if (eligible != settings.eligibility.holds(atOwnDaemon) && accepted) {
       session.onNews();
     }
     boolean mayAsk =
@@ -337,8 +337,8 @@ final class WorkerLoop {
     Target target =
         underWay.isEmpty() ? choice.next(request.waits(), request.sent()) : choice.beside();
     underWay.add(request);
-    askedOwn = target.isOwn();
-    eligible = settings.eligibility.holds(askedOwn);
+    atOwnDaemon = target.isOwn() && !choice.usesFallback();
+    eligible = settings.eligibility.holds(atOwnDaemon);
     Map<String, Object> body = body(request);
     requests.execute(() -> events.add(exchange(request, target, body)));
     return WorkerSession.NEVER;
@@ -381,25 +381,34 @@ final class WorkerLoop {
 
   private void onAnswer(Request request, Target target, PoolRoutes.Renewed renewed) {
     underWay.remove(request);
+    boolean usedFallback = choice.usesFallback();
     choice.onAnswer(target);
     if (target.isOwn()) {
       choice.onNamed(renewed.fallbacks());
     }
-    if (!target.isOwn() && !usesFallback) {
+    if (!target.isOwn() && !usedFallback) {
       log.accept(
           Level.WARNING,
           "%s renews its lease in %s at %s, because its own daemon doesn't: %s"
               .formatted(settings.id, routes, target.url(), ownFailure));
-    } else if (target.isOwn() && usesFallback) {
+    } else if (target.isOwn() && usedFallback) {
       log.accept(Level.INFO, "%s uses its own daemon again in %s.".formatted(settings.id, routes));
     } else if (!accepted || !problem.isEmpty()) {
       log.accept(
           Level.INFO, "%s is a %s in %s.".formatted(settings.id, routes.kind().member(), routes));
     }
-    usesFallback = !target.isOwn();
     accepted = true;
     problem = "";
-    session.onAnswer(request, renewed.answer(), clock.millis());
+    boolean mayHold = target.isOwn() || settings.eligibility.throughFallback.getAsBoolean();
+    session.onAnswer(
+        request, mayHold ? renewed.answer() : recalled(renewed.answer()), clock.millis());
+  }
+
+  /** A daemon that wakes up passes on old requests, which may still ask for items. */
+  private static WorkerSession.Answer recalled(WorkerSession.Answer answer) {
+    Map<String, Long> all = new HashMap<>(answer.release());
+    all.putAll(answer.hold());
+    return new WorkerSession.Answer(answer.version(), answer.lease(), Map.of(), all);
   }
 
   private void onFailure(Request request, Target target, Exception failure) {
@@ -407,7 +416,8 @@ final class WorkerLoop {
     if (isAnswer(failure)) {
       choice.onAnswer(target);
     } else {
-      choice.onMiss(target, request.sent(), clock.millis());
+      long now = clock.millis();
+      choice.onMiss(target, target.isOverdue(now - request.sent()), now);
     }
     if (failure instanceof RefusedException refused && isRefusal(refused)) {
       onRefusal(request, refused);

@@ -4,85 +4,50 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.client.DaemonChoice.Fallbacks;
 import io.ringdaemon.client.DaemonChoice.Target;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
+/** The cases are shared with the clients for Python and Go. */
 class DaemonChoiceTest {
-  private final DaemonChoice choice = new DaemonChoice();
-  private long now;
-
-  @BeforeEach
-  void nameTwoFallbacks() {
-    choice.onNamed(new Fallbacks(List.of("a", "b"), "host"));
-  }
-
-  private Target refused() {
-    Target target = choice.next(true, now);
-    choice.onMiss(target, now, now);
-    return target;
-  }
-
-  private Target overdue() {
-    Target target = choice.next(true, now);
-    choice.onMiss(target, now, now += target.timeout());
-    return target;
-  }
-
-  private Target answered() {
-    Target target = choice.next(true, now);
-    choice.onAnswer(target);
-    now += 2_000;
-    return target;
-  }
-
-  @Test
-  void withoutFallbacksOnlyTheOwnDaemonIsAskedAndHasAllTheTime() {
-    choice.onNamed(Fallbacks.NONE);
-
-    assertThat(List.of(overdue(), overdue(), answered()))
-        .containsOnly(new Target("", "", true, 8_000));
-  }
-
-  @Test
-  void whileNobodyAnswersTheOwnDaemonHasEveryThirdRequest() {
-    List<Target> asked = Stream.generate(this::refused).limit(7).toList();
-
-    assertThat(asked).extracting(Target::url).containsExactly("", "a", "b", "", "a", "b", "");
-    assertThat(asked.subList(1, 7)).noneMatch(Target::waits);
-  }
-
-  @Test
-  void aFallbackThatAnswersIsKeptUntilTheOwnDaemonAnswersAgain() {
-    refused();
-    refused();
-
-    assertThat(List.of(answered(), answered(), answered(), refused(), answered(), answered()))
-        .extracting(it -> it.url() + (it.waits() ? " waits" : ""))
-        .containsExactly("b", "b waits", "b waits", "", "b", "b waits");
-    assertThat(choice.beside().url()).isEqualTo("b");
-    now += 5_000;
-    assertThat(List.of(answered(), answered())).allMatch(Target::isOwn);
-  }
-
-  @Test
-  void aClusterThatIsSlowEverywhereGetsMoreTime() {
-    assertThat(List.of(overdue(), overdue(), overdue()))
-        .extracting(Target::timeout)
-        .containsExactly(3_000L, 1_500L, 2_000L);
-    assertThat(Stream.generate(this::overdue).limit(20).toList().get(19).timeout())
-        .isEqualTo(8_000);
-  }
-
-  @Test
-  void aFrozenOwnDaemonDoesNotKeepTheTimeoutsLong() {
-    Stream.generate(this::overdue).limit(19).forEach(any -> {});
-
-    for (int i = 0; i < 60; i++) {
-      var unused = choice.next(true, now).isOwn() ? overdue() : answered();
+  static Stream<String> cases() throws IOException {
+    try (InputStream in = DaemonChoiceTest.class.getResourceAsStream("/client/choice.txt")) {
+      String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
+      return Stream.of(text.split("(?m)^case", -1)).skip(1);
     }
+  }
 
-    assertThat(choice.next(false, now).timeout()).isLessThanOrEqualTo(1_500);
+  @ParameterizedTest
+  @MethodSource("cases")
+  void followsTheProtocol(String text) {
+    List<String> lines = text.lines().toList();
+    List<String> urls = Stream.of(lines.get(0).split(" ", -1)).filter(it -> !it.isEmpty()).toList();
+    var choice = new DaemonChoice();
+    choice.onNamed(new Fallbacks(urls, "host"));
+
+    for (String line : lines.stream().skip(1).filter(it -> it.contains(" = ")).toList()) {
+      String[] words = line.split(" ", -1);
+      Target target = choice.next(words[2].equals("waits"), millis(words[0]));
+
+      long timeout = words[7].equals("0") ? DaemonChoice.TIMEOUT : millis(words[7]);
+      assertThat(List.of(target.isOwn() ? "own" : target.url(), target.waits(), target.timeout()))
+          .as(line)
+          .isEqualTo(List.of(words[5], words[6].equals("3s"), timeout));
+      assertThat(choice.beside().url()).as(line).isEqualTo(target.url());
+      switch (words[3]) {
+        case "answer" -> choice.onAnswer(target);
+        case "miss", "overdue" ->
+            choice.onMiss(target, words[3].equals("overdue"), millis(words[1]));
+        default -> {} // aborted
+      }
+    }
+  }
+
+  private static long millis(String seconds) {
+    return Math.round(Double.parseDouble(seconds) * 1_000);
   }
 }

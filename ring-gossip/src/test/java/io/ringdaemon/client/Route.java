@@ -33,7 +33,7 @@ public final class Route {
     }
 
     public void onMiss(long sent, long now) {
-      choice.onMiss(target, sent, now);
+      choice.onMiss(target, target.isOverdue(now - sent), now);
     }
   }
 

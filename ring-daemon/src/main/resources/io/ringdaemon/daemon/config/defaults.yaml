@@ -466,7 +466,7 @@ pools:
   # then outlasts a slow restart of the daemon, but moves that much later after a crash.
   min_lease: 0s
 
-  # Other ways to the cluster, such as the URL of another daemon or of a load balancer; at most 8. Workers and candidates
+  # Other ways to this same cluster, such as the URL of another daemon or of a load balancer; at most 8. Workers and candidates
   # renew their leases there while their own daemon is away. They send their token there, too.
   fallback_urls: []
 
