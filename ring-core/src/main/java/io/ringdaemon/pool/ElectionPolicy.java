@@ -1,6 +1,7 @@
 package io.ringdaemon.pool;
 
 import io.ringdaemon.pool.internal.elections.Succession;
+import io.ringdaemon.proto.PoolEventRecord.Kind;
 import io.ringdaemon.proto.PoolRequest;
 import io.ringdaemon.proto.PoolResult;
 import io.ringdaemon.proto.PoolWorker;
@@ -9,6 +10,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * An election is a pool with the one item {@link PoolKind#LEAD}, whose workers are called
@@ -79,6 +81,11 @@ final class ElectionPolicy implements Policy {
   @Override
   public boolean omitsKnownItems() {
     return false;
+  }
+
+  @Override
+  public Set<Kind> eventKinds() {
+    return Set.of(Kind.ELECTED, Kind.ENDED);
   }
 
   @Override

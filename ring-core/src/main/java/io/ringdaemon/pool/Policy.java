@@ -1,11 +1,13 @@
 package io.ringdaemon.pool;
 
+import io.ringdaemon.proto.PoolEventRecord.Kind;
 import io.ringdaemon.proto.PoolRequest;
 import io.ringdaemon.proto.PoolResult;
 import io.ringdaemon.proto.PoolWorker;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * All that differs between a pool ({@link PoolPolicy}) and an election ({@link ElectionPolicy}).
@@ -50,6 +52,9 @@ interface Policy {
 
   /** Whether an answer may leave out the items if the worker has them already. */
   boolean omitsKnownItems();
+
+  /** The kinds of events that its timeline keeps. */
+  Set<Kind> eventKinds();
 
   /** What a daemon remembers of the leases that it passes on; empty if it needs nothing. */
   Optional<LocalLeads> newLocalLeads();

@@ -2,6 +2,7 @@ package io.ringdaemon.pool;
 
 import com.google.protobuf.ByteString;
 import io.ringdaemon.kv.Hashes;
+import io.ringdaemon.pool.internal.Timeline;
 import io.ringdaemon.pool.internal.WorkerState;
 import io.ringdaemon.pool.internal.elections.Succession;
 import io.ringdaemon.proto.PoolFailure;
@@ -143,7 +144,7 @@ public final class Pool {
    * The inverse of the constructors. {@code head} has the fields that aren't given here, and names
    * the items or their pieces.
    */
-  static Pool of(
+  static PoolRecord recordOf(
       PoolRecord.Builder head,
       Items items,
       Collection<PoolWorker> workers,
@@ -175,14 +176,12 @@ public final class Pool {
             .addFailedOn(positions.getOrDefault(history.failedOn(), 0));
       }
     }
-    return new Pool(
-        head.setListed(listed)
-            .setRecalled(ByteString.copyFrom(recalled.toByteArray()))
-            .setFailing(ByteString.copyFrom(failed.toByteArray()))
-            .setStuck(ByteString.copyFrom(overdue.toByteArray()))
-            .addAllWorkers(workers)
-            .build(),
-        items);
+    return head.setListed(listed)
+        .setRecalled(ByteString.copyFrom(recalled.toByteArray()))
+        .setFailing(ByteString.copyFrom(failed.toByteArray()))
+        .setStuck(ByteString.copyFrom(overdue.toByteArray()))
+        .addAllWorkers(workers)
+        .build();
   }
 
   /** Whether its items are kept in pieces. */
@@ -331,6 +330,11 @@ public final class Pool {
   /** Why some of the {@link #failing} items were given up; the latest first. */
   public List<PoolFailure> failures() {
     return record.getFailuresList();
+  }
+
+  /** What has happened so far. This is no stable API. */
+  public Timeline timeline() {
+    return new Timeline(record);
   }
 
   /** The size that counts towards the limits. */

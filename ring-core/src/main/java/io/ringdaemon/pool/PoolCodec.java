@@ -25,7 +25,10 @@ public final class PoolCodec implements Codec<PoolTable> {
   public static final PoolCodec INSTANCE = new PoolCodec();
 
   /** Leaves room for fields of later releases. */
-  private static final int MAX_BYTES = 512 << 10;
+  static final int MAX_BYTES = 512 << 10;
+
+  /** What the first release with pools reads. It has no large ones. */
+  static final int MAX_BYTES_OF_FIRST_RELEASE = 256 << 10;
 
   /** Of one list. Only names that were chosen for their hashes make that many. */
   static final int MAX_PIECES = 1_000;

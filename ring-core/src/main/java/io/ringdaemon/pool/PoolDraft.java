@@ -1,5 +1,6 @@
 package io.ringdaemon.pool;
 
+import io.ringdaemon.pool.internal.Cause;
 import io.ringdaemon.pool.internal.WorkerState;
 import io.ringdaemon.proto.PoolEdit;
 import io.ringdaemon.proto.PoolFailure;
@@ -50,6 +51,7 @@ final class PoolDraft {
   private final Map<String, PoolWorker> workers = new TreeMap<>();
   private final Map<String, Grant> grants;
   private final Setbacks setbacks;
+  private final TimelineDraft timeline;
   private final Set<String> stuck; // counts only for items whose grant is still recalled
   private Items items;
   private boolean exists;
@@ -67,6 +69,7 @@ final class PoolDraft {
     before.workers().forEach(worker -> workers.put(worker.getId(), worker));
     this.grants = new LinkedHashMap<>(before.grants());
     this.setbacks = new Setbacks(before, version);
+    this.timeline = new TimelineDraft(policy.eventKinds(), room, version);
     this.stuck = new HashSet<>(before.stuck());
     this.items = before.known();
     this.exists = !before.isRemoved();
@@ -114,16 +117,34 @@ final class PoolDraft {
 
   private void onReleased(String item, Grant grant, PoolRenewal renewal) {
     boolean byItself = !grant.recalled() && Pool.capacity(renewal.getWorker()) > 0;
+    PoolWorker worker = worker(grant.worker());
+    Cause cause;
     if (renewal.containsFailed(item)) {
       setbacks.onFailed(item, grant, renewal.getFailedOrThrow(item));
+      cause = Cause.FAILED;
     } else if (byItself) {
       setbacks.onEnded(item, grant);
+      cause = Cause.FINISHED;
     } else {
       setbacks.onStopped(item, grant);
+      cause = grant.recalled() ? timeline.whyRecalled(item) : whyTooMany(worker);
     }
+    timeline.onFreed(item, worker, grant.epoch(), cause);
     if (byItself) {
       workers.computeIfPresent(grant.worker(), (id, it) -> policy.onReleasedByItself(it, version));
     }
+  }
+
+  private PoolWorker worker(String id) {
+    return Objects.requireNonNull(workers.get(id));
+  }
+
+  /** Why a worker may not keep a listed item. */
+  private static Cause whyTooMany(PoolWorker worker) {
+    if (worker.getDrained()) {
+      return Cause.DRAINED;
+    }
+    return WorkerState.wantsNoItems(worker) ? Cause.LEFT : Cause.BALANCED;
   }
 
   private static PoolWorker renewed(PoolWorker stored, PoolRenewal renewal) {
@@ -149,7 +170,7 @@ final class PoolDraft {
   private PoolResult join(PoolRenewal renewal, @Nullable PoolWorker holder) {
     PoolWorker asking = renewal.getWorker();
     if (holder != null && holder.getIncarnation().equals(renewal.getPrevious())) {
-      drop(holder.getId());
+      drop(holder.getId(), Cause.LEASE_ENDED);
     }
     Optional<PoolResult> missing =
         exists && !closing ? Optional.empty() : policy.refusalWhileMissing(before.name());
@@ -184,6 +205,7 @@ final class PoolDraft {
     workers.put(
         asking.getId(),
         asking.toBuilder().setPaused(former.getPaused()).setPause(former.getPause()).build());
+    timeline.onJoined(asking);
     return Decisions.DONE;
   }
 
@@ -193,7 +215,7 @@ final class PoolDraft {
       if (crashed) {
         onCrash(leaving.getId(), version);
       }
-      drop(leaving.getId());
+      drop(leaving.getId(), crashed ? Cause.CRASHED : Cause.LEFT);
     }
     return Decisions.DONE;
   }
@@ -214,7 +236,7 @@ final class PoolDraft {
   private PoolResult resign(long epoch) {
     Grant lead = grants.get(PoolKind.LEAD);
     if (lead != null && lead.epoch() == epoch) {
-      recall(PoolKind.LEAD);
+      recall(PoolKind.LEAD, Cause.RESIGNED);
       change(lead.worker(), worker -> worker.setPassedOver(true));
     }
     return Decisions.DONE;
@@ -224,12 +246,17 @@ final class PoolDraft {
   private PoolResult recallBelow(Map<String, Long> epochs) {
     List.copyOf(grants.entrySet()).stream()
         .filter(grant -> grant.getValue().epoch() < epochs.getOrDefault(grant.getKey(), 0L))
-        .forEach(grant -> recall(grant.getKey()));
+        .forEach(grant -> recall(grant.getKey(), Cause.OUTDATED));
     return Decisions.DONE;
   }
 
-  private void recall(String item) {
-    grants.computeIfPresent(item, (same, grant) -> new Grant(grant.worker(), grant.epoch(), true));
+  /** Of several causes, the first counts. */
+  private void recall(String item, Cause cause) {
+    Grant grant = grants.get(item);
+    if (grant != null && !grant.recalled()) {
+      grants.put(item, new Grant(grant.worker(), grant.epoch(), true));
+      timeline.onRecalled(item, cause);
+    }
   }
 
   private PoolResult edit(PoolEdit edit) {
@@ -251,13 +278,16 @@ final class PoolDraft {
     }
     Predicate<String> differs =
         item -> !list.contains(item) || !list.data(item).equals(old.data(item));
-    List.copyOf(grants.keySet()).stream().filter(differs).forEach(this::recall);
+    for (String item : grants.keySet().stream().filter(differs).toList()) {
+      recall(item, list.contains(item) ? Cause.DATA_CHANGED : Cause.REMOVED);
+    }
     setbacks.forget(differs);
     items = next;
     edited |= !list.names().equals(old.names());
     exists = true;
     closing = false;
     int kept = (int) list.names().stream().filter(old::contains).count();
+    timeline.onListChanged(list.names().size() - kept, old.names().size() - kept);
     return PoolResult.newBuilder()
         .setDecision(Decision.DONE)
         .setAdded(list.names().size() - kept)
@@ -302,6 +332,7 @@ final class PoolDraft {
     items = ListEdits.unlisting(ItemList.EMPTY, items);
     setbacks.forget(item -> true);
     closing = true;
+    timeline.onListChanged(0, removed);
     return PoolResult.newBuilder().setDecision(Decision.DONE).setRemoved(removed).build();
   }
 
@@ -314,7 +345,7 @@ final class PoolDraft {
     if (WorkerState.of(worker) == WorkerState.SILENT) {
       onCrash(worker.getId(), worker.getMark() - LeaseTimes.SILENT.toMillis());
     }
-    drop(worker.getId());
+    drop(worker.getId(), Cause.LEASE_ENDED);
   }
 
   private void onCrash(String id, long died) {
@@ -329,8 +360,17 @@ final class PoolDraft {
   }
 
   /** Frees a worker's items. Only for an incarnation whose work has certainly stopped. */
-  private void drop(String id) {
-    workers.remove(id);
+  private void drop(String id, Cause cause) {
+    PoolWorker worker = Objects.requireNonNull(workers.remove(id));
+    Cause why = worker.getEvicted() ? Cause.EVICTED : cause;
+    grants.forEach(
+        (item, grant) -> {
+          if (grant.worker().equals(id)) {
+            // A worker that leaves may release its last items this way.
+            boolean asked = why == Cause.LEFT && grant.recalled();
+            timeline.onFreed(item, worker, grant.epoch(), asked ? timeline.whyRecalled(item) : why);
+          }
+        });
     grants.values().removeIf(grant -> grant.worker().equals(id));
   }
 
@@ -404,7 +444,11 @@ final class PoolDraft {
             new Policy.Standing(room, items.listed(), edited, workers.values(), grants, setbacks));
     moves.grants().forEach((item, worker) -> grants.put(item, new Grant(worker, version, false)));
     moves.grants().keySet().forEach(setbacks::resume);
-    moves.recalls().forEach(this::recall);
+    moves.grants().values().stream().findFirst().map(this::worker).ifPresent(timeline::onGranted);
+    for (String item : moves.recalls()) {
+      PoolWorker holder = worker(Objects.requireNonNull(grants.get(item)).worker());
+      recall(item, items.listed().contains(item) ? whyTooMany(holder) : Cause.REMOVED);
+    }
     if (!moves.grants().isEmpty()) {
       lastEpoch = version;
       workers.replaceAll((id, worker) -> worker.toBuilder().clearPassedOver().build());
@@ -432,14 +476,16 @@ final class PoolDraft {
       }
     }
     Items kept = items();
-    return Pool.of(
-        room.addItems(head.setClosing(closing).setGranted(lastEpoch), kept),
-        kept,
-        workers.values(),
-        grants,
-        setbacks.histories(),
-        setbacks.failing(),
-        stuck);
+    PoolRecord record =
+        Pool.recordOf(
+            room.addItems(head.setClosing(closing).setGranted(lastEpoch), kept),
+            kept,
+            workers.values(),
+            grants,
+            setbacks.histories(),
+            setbacks.failing(),
+            stuck);
+    return new Pool(timeline.addTo(record, kept), kept);
   }
 
   private Set<String> changedWorkers() {

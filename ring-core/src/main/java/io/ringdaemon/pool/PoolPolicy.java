@@ -1,6 +1,7 @@
 package io.ringdaemon.pool;
 
 import io.ringdaemon.kv.Hashes;
+import io.ringdaemon.proto.PoolEventRecord.Kind;
 import io.ringdaemon.proto.PoolRequest;
 import io.ringdaemon.proto.PoolResult;
 import io.ringdaemon.proto.PoolWorker;
@@ -11,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -117,6 +119,11 @@ final class PoolPolicy implements Policy {
   @Override
   public boolean omitsKnownItems() {
     return true;
+  }
+
+  @Override
+  public Set<Kind> eventKinds() {
+    return Set.of(Kind.LIST, Kind.JOINED, Kind.RELEASED);
   }
 
   @Override

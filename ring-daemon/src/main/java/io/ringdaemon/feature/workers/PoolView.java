@@ -2,11 +2,14 @@ package io.ringdaemon.feature.workers;
 
 import io.ringdaemon.pool.Grant;
 import io.ringdaemon.pool.Pool;
+import io.ringdaemon.pool.internal.PoolEvent;
+import io.ringdaemon.pool.internal.Term;
 import io.ringdaemon.pool.internal.WorkerState;
 import io.ringdaemon.proto.PoolFailure;
 import io.ringdaemon.proto.PoolWorker;
 import io.ringdaemon.text.Passwords;
 import io.ringdaemon.web.Finding;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -17,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** A pool as people see it: the status of each item and worker. Immutable. */
 public final class PoolView {
@@ -58,6 +62,11 @@ public final class PoolView {
       long epoch,
       int restarts,
       Optional<PoolFailure> failure) {
+    /** When its worker got it. */
+    public Optional<Instant> since() {
+      return worker.map(any -> Instant.ofEpochMilli(epoch));
+    }
+
     /** For people, without a password. */
     public String shown() {
       return Passwords.masked(name);
@@ -74,6 +83,7 @@ public final class PoolView {
   private final Set<String> stuck = new HashSet<>();
   private final Map<String, ItemView> items = new LinkedHashMap<>();
   private final Map<Status, List<String>> byStatus = new EnumMap<>(Status.class);
+  private volatile @Nullable Map<String, List<Term>> terms; // null until they are needed
 
   public PoolView(Pool pool) {
     this.pool = pool;
@@ -131,6 +141,21 @@ public final class PoolView {
 
   public Optional<ItemView> item(String name) {
     return Optional.ofNullable(items.get(name));
+  }
+
+  /** An item's terms that have ended, the latest first, as far as they are known. */
+  public List<Term> formerTerms(String item) {
+    Map<String, List<Term>> known = terms;
+    if (known == null) {
+      known = pool.timeline().terms(pool.items());
+      terms = known;
+    }
+    return List.copyOf(known.getOrDefault(item, List.of()));
+  }
+
+  /** The latest first. */
+  public List<PoolEvent> events() {
+    return pool.timeline().events();
   }
 
   /** The names of the items with a status. */

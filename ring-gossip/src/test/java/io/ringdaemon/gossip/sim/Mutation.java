@@ -485,8 +485,8 @@ record Mutation(String name, String source, String text, String replacement, Str
           new Mutation(
               "pools: a removed item is free at once",
               CORE + "pool/PoolDraft.java",
-              "filter(differs).forEach(this::recall);",
-              "filter(differs).forEach(grants::remove);",
+              "recall(item, list.contains(item) ? Cause.DATA_CHANGED : Cause.REMOVED);",
+              "grants.remove(item);",
               "pool-storm-with-voters"),
           new Mutation(
               "pools: a removed pool doesn't wait for its workers",

@@ -1,0 +1,161 @@
+package io.ringdaemon.pool.internal;
+
+import io.ringdaemon.proto.PoolEventRecord;
+import io.ringdaemon.text.Printable;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * What has happened in a pool or an election. An event takes in later ones of its {@linkplain
+ * #subject subject}, so a mass move is one event, and so is work that keeps failing. It has neither
+ * error lines nor data, because all readers see it.
+ */
+public record PoolEvent(PoolEventRecord stored) {
+  /** Longer than the steps of one mass move are apart. */
+  private static final Duration BURST = Duration.ofSeconds(15);
+
+  /** Longer than a failing item pauses. */
+  private static final Duration SERIES = Duration.ofMinutes(6);
+
+  private static final int MAX_WORKERS = 3;
+
+  /** The first three happen in pools, the others in elections. */
+  public enum Kind {
+    LIST,
+    JOINED,
+    RELEASED,
+    ELECTED,
+    ENDED;
+
+    public String word() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  public Kind kind() {
+    return switch (stored.getKind()) {
+      case LIST -> Kind.LIST;
+      case JOINED -> Kind.JOINED;
+      case RELEASED -> Kind.RELEASED;
+      case ELECTED -> Kind.ELECTED;
+      case ENDED -> Kind.ENDED;
+      case UNKNOWN, UNRECOGNIZED -> throw new IllegalStateException("Timeline drops such events");
+    };
+  }
+
+  private Cause storedCause() {
+    return Cause.of(stored.getCauseValue());
+  }
+
+  /** Why items were released, or a term has ended. */
+  public Optional<Cause> cause() {
+    return Optional.of(storedCause())
+        .filter(any -> kind() == Kind.RELEASED || kind() == Kind.ENDED);
+  }
+
+  public Instant since() {
+    return Instant.ofEpochMilli(stored.getFirst());
+  }
+
+  /** When it last grew. */
+  public Instant at() {
+    return Instant.ofEpochMilli(stored.getLast());
+  }
+
+  /** Of edits, joins, grants or releases. */
+  public long count() {
+    return stored.getCount();
+  }
+
+  /** The IDs of the latest three. */
+  public List<String> workers() {
+    return stored.getWorkersList();
+  }
+
+  /** Empty if there are several. */
+  public String host() {
+    return stored.getHost();
+  }
+
+  /** Together with {@link #since}, it identifies an event of a pool while that grows. */
+  public String subject() {
+    return kind() + " " + storedCause() + " " + (storedCause().isOfWorker() ? host() : "");
+  }
+
+  /** For how long after {@link #at} it takes in later events. Terms are otherwise told apart. */
+  public Duration openFor() {
+    if (storedCause().isOfWork()) {
+      return SERIES;
+    }
+    return kind() == Kind.ELECTED || kind() == Kind.ENDED ? Duration.ZERO : BURST;
+  }
+
+  public boolean takesIn(PoolEvent later) {
+    return later.at().isBefore(at().plus(openFor())) && subject().equals(later.subject());
+  }
+
+  /** {@code again}: whether {@code later} is about an item that this event has counted. */
+  public PoolEvent with(PoolEvent later, boolean again) {
+    List<String> all =
+        Stream.concat(later.workers().stream(), workers().stream()).distinct().toList();
+    return new PoolEvent(
+        later.stored.toBuilder()
+            .setFirst(stored.getFirst())
+            .setCount(count() + later.count())
+            .clearWorkers()
+            .addAllWorkers(all.subList(0, Math.min(all.size(), MAX_WORKERS)))
+            .setMoreWorkers(stored.getMoreWorkers() || all.size() > MAX_WORKERS)
+            .setHost(host().equals(later.host()) ? host() : "")
+            .setAgain(stored.getAgain() || again)
+            .setAdded(stored.getAdded() + later.stored.getAdded())
+            .setRemoved(stored.getRemoved() + later.stored.getRemoved())
+            .build());
+  }
+
+  /** One line. The cause comes first, because a terminal cuts off the end. */
+  public String text() {
+    String cause = storedCause().word();
+    String times = number(count()) + " times since " + since().truncatedTo(ChronoUnit.SECONDS);
+    String latest = workers().isEmpty() ? "" : workers().get(0);
+    return Printable.text(
+        switch (kind()) {
+          case LIST ->
+              "the list changed: %s added, %s removed"
+                  .formatted(number(stored.getAdded()), number(stored.getRemoved()));
+          case JOINED -> who() + " joined";
+          case RELEASED ->
+              stored.getAgain()
+                  ? "%s: items taken %s from %s, last %s"
+                      .formatted(cause, times, who(), stored.getItem())
+                  : "%s: %s taken from %s".formatted(cause, items(), who());
+          case ELECTED ->
+              count() == 1
+                  ? "%s became the leader (epoch %s)".formatted(who(), stored.getLast())
+                  : "a leader was elected %s, last %s (epoch %s)"
+                      .formatted(times, latest, stored.getLast());
+          case ENDED ->
+              count() == 1
+                  ? "%s: the term of %s ended".formatted(cause, who())
+                  : "%s: a term ended %s, last that of %s".formatted(cause, times, latest);
+        });
+  }
+
+  private String items() {
+    return count() == 1 ? "the item " + stored.getItem() : number(count()) + " items";
+  }
+
+  private String who() {
+    return String.join(", ", workers())
+        + (stored.getMoreWorkers() ? " and others" : "")
+        + (host().isEmpty() ? "" : " on " + host());
+  }
+
+  private static String number(long number) {
+    return String.format(Locale.ROOT, "%,d", number);
+  }
+}
