@@ -1,11 +1,11 @@
 package io.ringdaemon.pool;
 
 import io.ringdaemon.kv.Hashes;
+import io.ringdaemon.pool.internal.Lists;
 import io.ringdaemon.proto.PoolEdit;
 import io.ringdaemon.proto.PoolRecord;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -76,12 +76,14 @@ final class ItemList {
     return data.values().stream().anyMatch(text -> !text.isEmpty());
   }
 
-  /** An item that is here already keeps its place, and its data unless {@code more} has some. */
-  ItemList with(ItemList more) {
-    Map<String, String> items = new LinkedHashMap<>(data);
-    more.data.forEach(
-        (name, text) -> items.merge(name, text, (old, given) -> given.isEmpty() ? old : given));
-    return new ItemList(items);
+  /** From names to data. */
+  Map<String, String> asMap() {
+    return Collections.unmodifiableMap(data);
+  }
+
+  ItemList edited(PoolEdit edit) {
+    ItemList given = of(edit.getItemsList(), edit.getDataList());
+    return new ItemList(Lists.edited(data, edit.getVerb(), given.data));
   }
 
   ItemList without(ItemList others) {
@@ -136,11 +138,6 @@ final class ItemList {
   }
 
   static String idOf(PoolEdit piece) {
-    try {
-      return HexFormat.of()
-          .formatHex(MessageDigest.getInstance("SHA-256").digest(piece.toByteArray()), 0, ID_BYTES);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
-    }
+    return HexFormat.of().formatHex(Lists.sha256().digest(piece.toByteArray()), 0, ID_BYTES);
   }
 }

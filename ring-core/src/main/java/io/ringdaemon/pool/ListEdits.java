@@ -1,10 +1,25 @@
 package io.ringdaemon.pool;
 
+import io.ringdaemon.internal.ProtocolLevel;
+import io.ringdaemon.pool.internal.Lists;
 import io.ringdaemon.proto.PoolEdit;
+import io.ringdaemon.proto.PoolRequest;
+import io.ringdaemon.proto.PoolResult;
+import io.ringdaemon.proto.PoolResult.Decision;
+import io.ringdaemon.text.Passwords;
 import java.util.List;
+import java.util.Optional;
 
-/** What an edit makes of a pool's items. Pure. */
+/** When an edit is allowed, and what it makes of a pool's items. Pure. */
 final class ListEdits {
+  static final PoolResult STALE =
+      PoolResult.newBuilder()
+          .setDecision(Decision.REFUSED)
+          .setStale(true)
+          .setReason(
+              "The list has been changed or removed since it had this ETag. Read it again, and repeat your change if it is still needed.")
+          .build();
+
   private ListEdits() {}
 
   static boolean replaces(PoolEdit edit) {
@@ -13,17 +28,54 @@ final class ListEdits {
 
   /** All items that are taken off the list become unlisted, whether they are held or not. */
   static Items apply(PoolEdit edit, Items before) {
-    ItemList given = ItemList.of(edit.getItemsList(), edit.getDataList());
-    ItemList listed =
-        replaces(edit)
-            ? given
-            : edit.getVerb() == PoolEdit.Verb.ADD
-                ? before.listed().with(given)
-                : before.listed().without(given);
-    return unlisting(listed, before);
+    return unlisting(before.listed().edited(edit), before);
   }
 
   static Items unlisting(ItemList listed, Items before) {
     return new Items(listed, ItemList.of(before.all(), List.of()).without(listed));
+  }
+
+  /** Whether the request has no condition, or one that holds. */
+  static boolean matches(PoolRequest request, boolean poolIsOpen, ItemList list) {
+    List<String> tags = request.getIfMatchList();
+    return tags.isEmpty()
+        || (poolIsOpen && (tags.contains("*") || tags.contains(Lists.tag(list.asMap()))));
+  }
+
+  static Optional<PoolResult> refusalOfRestart(PoolEdit restart, ItemList list) {
+    return restart.getItemsList().stream()
+        .filter(item -> !list.contains(item))
+        .findFirst()
+        .map(
+            item ->
+                Decisions.of(
+                    Decision.REFUSED,
+                    "The item \"%s\" isn't on the list, so nothing is restarted. Check its name."
+                        .formatted(Passwords.masked(item))));
+  }
+
+  private static boolean needsRecentLeader(PoolRequest request) {
+    return request.getIfMatchCount() > 0 || request.getEdit().getVerb() == PoolEdit.Verb.RESTART;
+  }
+
+  /** Refuses a request that some daemon wouldn't understand if it led. */
+  static Optional<PoolResult> refusal(PoolRequest request, OlderDaemons older) {
+    return needsRecentLeader(request)
+        ? older.refusal(ProtocolLevel.latest(), "If-Match for lists, and restarts of items")
+        : Optional.empty();
+  }
+
+  /**
+   * The form in which a request travels. An older daemon may begin to lead after {@link #refusal}
+   * has been asked, and must not execute an edit without its condition.
+   */
+  static PoolRequest wrapped(PoolRequest request) {
+    return needsRecentLeader(request)
+        ? PoolRequest.newBuilder().setPool(request.getPool()).setWrapped(request).build()
+        : request;
+  }
+
+  static PoolRequest unwrapped(PoolRequest received) {
+    return received.hasWrapped() ? received.getWrapped() : received;
   }
 }

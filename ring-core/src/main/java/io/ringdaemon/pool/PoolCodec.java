@@ -180,13 +180,14 @@ public final class PoolCodec implements Codec<PoolTable> {
   static final class Commands extends CommandCodec<LeaderRequest, PoolResult> {
     @Override
     protected void encode(LeaderRequest command, ChangeRequest.Builder into) {
-      into.setPool(command.request());
+      into.setPool(ListEdits.wrapped(command.request()));
     }
 
     @Override
     protected LeaderRequest command(ChangeRequest from) {
-      check(isValid(from.getPool()));
-      return new LeaderRequest(from.getPool());
+      PoolRequest request = ListEdits.unwrapped(from.getPool());
+      check(isValid(request));
+      return new LeaderRequest(request);
     }
 
     @Override

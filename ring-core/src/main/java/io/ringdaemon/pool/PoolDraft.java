@@ -1,6 +1,7 @@
 package io.ringdaemon.pool;
 
 import io.ringdaemon.pool.internal.Cause;
+import io.ringdaemon.pool.internal.Lists;
 import io.ringdaemon.pool.internal.WorkerState;
 import io.ringdaemon.proto.PoolEdit;
 import io.ringdaemon.proto.PoolFailure;
@@ -79,6 +80,9 @@ final class PoolDraft {
 
   /** A renewal that is DONE must be answered with {@link Answers}. */
   PoolResult apply(PoolRequest request) {
+    if (!ListEdits.matches(request, exists && !closing, items.listed())) {
+      return ListEdits.STALE;
+    }
     return switch (request.getKindCase()) {
       case RENEWAL -> renew(request.getRenewal());
       case LEAVE -> leave(request.getLeave(), request.getCrashed());
@@ -267,6 +271,9 @@ final class PoolDraft {
     if (open && edit.getVerb() == PoolEdit.Verb.CREATE) {
       return Decisions.DONE;
     }
+    if (edit.getVerb() == PoolEdit.Verb.RESTART) {
+      return ListEdits.refusalOfRestart(edit, items.listed()).orElseGet(() -> restart(edit));
+    }
     ItemList old = items.listed();
     Items next = ListEdits.apply(edit, items);
     ItemList list = next.listed();
@@ -286,13 +293,16 @@ final class PoolDraft {
     edited |= !list.names().equals(old.names());
     exists = true;
     closing = false;
-    int kept = (int) list.names().stream().filter(old::contains).count();
-    timeline.onListChanged(list.names().size() - kept, old.names().size() - kept);
-    return PoolResult.newBuilder()
-        .setDecision(Decision.DONE)
-        .setAdded(list.names().size() - kept)
-        .setRemoved(old.names().size() - kept)
-        .build();
+    PoolResult result = Lists.difference(old.asMap(), list.asMap());
+    timeline.onListChanged(result.getAdded(), result.getRemoved(), result.getChange().getChanged());
+    return result;
+  }
+
+  /** Stops the work on these items, or ends their pause, so that they are assigned anew. */
+  private PoolResult restart(PoolEdit edit) {
+    edit.getItemsList().forEach(item -> recall(item, Cause.RESTARTED));
+    setbacks.forget(Set.copyOf(edit.getItemsList())::contains);
+    return Lists.difference(items.listed().asMap(), items.listed().asMap());
   }
 
   private Optional<PoolResult> refusal(Items next, boolean force) {
@@ -332,7 +342,7 @@ final class PoolDraft {
     items = ListEdits.unlisting(ItemList.EMPTY, items);
     setbacks.forget(item -> true);
     closing = true;
-    timeline.onListChanged(0, removed);
+    timeline.onListChanged(0, removed, 0);
     return PoolResult.newBuilder().setDecision(Decision.DONE).setRemoved(removed).build();
   }
 

@@ -267,11 +267,11 @@ final class PoolStore {
     return CompletableFuture.completedFuture(Decisions.of(Decision.REFUSED, why));
   }
 
-  /** Refuses an edit of {@code pool} that some daemon couldn't store if it led. */
+  /** Refuses an edit of {@code pool} that some daemon couldn't execute or store if it led. */
   Optional<PoolResult> refusalOfEdit(PoolRequest request, Pool pool) {
     return !pool.isLarge() && (request.getEdit().getDataCount() > 0 || Uploads.isNeeded(request))
-        ? older.refusalOfLargePool()
-        : Optional.empty();
+        ? older.refusalOfLargePool().or(() -> ListEdits.refusal(request, older))
+        : ListEdits.refusal(request, older);
   }
 
   /** Keeps the version in the leader's answer. The parts of a large pool come by gossip instead. */

@@ -1,5 +1,6 @@
 package io.ringdaemon.pool;
 
+import io.ringdaemon.pool.internal.FailureReasons;
 import io.ringdaemon.proto.PoolFailure;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -157,7 +158,7 @@ final class Setbacks {
                 .suspected(Suspicion.BLAMED.firstLevel(), history.lasted())
                 .ended(history.lasted())
                 .paused(pause, version, ""));
-        fail(item, worker, "its workers crash, one after the other");
+        fail(item, worker, FailureReasons.CRASHES);
       } else if (i % 2 == 1) {
         // A crash during this pause clears the paused half. Without one, the paused half has the
         // cause, so it gets the higher level.
@@ -166,7 +167,7 @@ final class Setbacks {
             history
                 .suspected(Suspicion.SEARCHED.firstLevel() + 1, history.lasted())
                 .paused(DETECTION + 2 * history.lasted(), version, ""));
-        fail(item, worker, "paused to find out which item crashes its workers");
+        fail(item, worker, FailureReasons.SUSPECTED);
       } else {
         put(item, history.suspected(Suspicion.SEARCHED.firstLevel(), history.lasted()));
       }

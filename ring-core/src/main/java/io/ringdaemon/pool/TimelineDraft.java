@@ -78,9 +78,9 @@ final class TimelineDraft {
     }
   }
 
-  void onListChanged(int added, int removed) {
-    if (added + removed > 0) {
-      arrivals.add(event(Kind.LIST).setAdded(added).setRemoved(removed));
+  void onListChanged(int added, int removed, int changed) {
+    if (added + removed + changed > 0) {
+      arrivals.add(event(Kind.LIST).setAdded(added).setRemoved(removed).setChanged(changed));
     }
   }
 

@@ -114,6 +114,7 @@ public record PoolEvent(PoolEventRecord stored) {
             .setAgain(stored.getAgain() || again)
             .setAdded(stored.getAdded() + later.stored.getAdded())
             .setRemoved(stored.getRemoved() + later.stored.getRemoved())
+            .setChanged(stored.getChanged() + later.stored.getChanged())
             .build());
   }
 
@@ -125,8 +126,11 @@ public record PoolEvent(PoolEventRecord stored) {
     return Printable.text(
         switch (kind()) {
           case LIST ->
-              "the list changed: %s added, %s removed"
-                  .formatted(number(stored.getAdded()), number(stored.getRemoved()));
+              "the list changed: %s added, %s removed, %s with other data"
+                  .formatted(
+                      number(stored.getAdded()),
+                      number(stored.getRemoved()),
+                      number(stored.getChanged()));
           case JOINED -> who() + " joined";
           case RELEASED ->
               stored.getAgain()

@@ -2,6 +2,7 @@ package io.ringdaemon.feature.workers;
 
 import io.ringdaemon.pool.Grant;
 import io.ringdaemon.pool.Pool;
+import io.ringdaemon.pool.internal.FailureReasons;
 import io.ringdaemon.pool.internal.PoolEvent;
 import io.ringdaemon.pool.internal.Term;
 import io.ringdaemon.pool.internal.WorkerState;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -72,9 +74,15 @@ public final class PoolView {
       return Passwords.masked(name);
     }
 
-    /** Empty unless the item is failing. */
+    /** For everybody, so without the worker's own words. Empty unless the item is failing. */
     public String reason() {
-      return failure.map(it -> it.getWorker() + ": " + Passwords.masked(it.getReason())).orElse("");
+      return reason(false);
+    }
+
+    /** {@code forOperator}: whether it has the worker's own words, which may contain secrets. */
+    public String reason(boolean forOperator) {
+      UnaryOperator<String> shown = forOperator ? Passwords::masked : FailureReasons::forReaders;
+      return failure.map(it -> it.getWorker() + ": " + shown.apply(it.getReason())).orElse("");
     }
   }
 

@@ -1,0 +1,133 @@
+package io.ringdaemon.pool.internal;
+
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Compares the data of items as JSON (RFC 8259): the order of fields, spaces, escapes and the
+ * spelling of numbers don't count. Data that isn't an object or array, or that repeats a field, is
+ * compared as text. Pure.
+ */
+final class JsonData {
+  private static final int MAX_DEPTH = 64;
+  private static final Pattern NUMBER =
+      Pattern.compile("-?(0|[1-9]\\d*)(\\.\\d+)?([eE][+-]?\\d{1,4})?");
+
+  private enum Word {
+    TRUE,
+    FALSE,
+    NULL
+  }
+
+  private static final Map<String, Word> WORDS =
+      Map.of("true", Word.TRUE, "false", Word.FALSE, "null", Word.NULL);
+
+  private final String text;
+  private int at;
+
+  private JsonData(String text) {
+    this.text = text;
+  }
+
+  static boolean same(String one, String other) {
+    return one.equals(other) || meaning(one).equals(meaning(other));
+  }
+
+  /** A map, a list, or else the text itself. */
+  private static Object meaning(String text) {
+    JsonData json = new JsonData(text);
+    try {
+      Object value = json.value(0);
+      json.skipSpaces();
+      return json.at == text.length() && (value instanceof Map || value instanceof List)
+          ? value
+          : text;
+    } catch (IllegalArgumentException notJson) {
+      return text;
+    }
+  }
+
+  private Object value(int depth) {
+    require(depth < MAX_DEPTH);
+    if (takes("{")) {
+      Map<String, Object> fields = new HashMap<>();
+      while (!takes("}")) {
+        require((fields.isEmpty() || takes(",")) && takes("\""));
+        String name = string();
+        require(takes(":") && fields.put(name, value(depth + 1)) == null);
+      }
+      return fields;
+    }
+    if (takes("[")) {
+      List<Object> values = new ArrayList<>();
+      while (!takes("]")) {
+        require(values.isEmpty() || takes(","));
+        values.add(value(depth + 1));
+      }
+      return values;
+    }
+    return takes("\"") ? string() : wordOrNumber();
+  }
+
+  private Object wordOrNumber() {
+    for (Map.Entry<String, Word> word : WORDS.entrySet()) {
+      if (takes(word.getKey())) {
+        return word.getValue();
+      }
+    }
+    Matcher number = NUMBER.matcher(text).region(at, text.length());
+    require(number.lookingAt());
+    at = number.end();
+    return new BigDecimal(number.group()).stripTrailingZeros();
+  }
+
+  /** After its first quote. */
+  private String string() {
+    StringBuilder string = new StringBuilder();
+    for (char c = next(); c != '"'; c = next()) {
+      require(c >= ' ');
+      string.append(c == '\\' ? escaped() : c);
+    }
+    return string.toString();
+  }
+
+  private char escaped() {
+    char c = next();
+    if (c == 'u') {
+      return (char) HexFormat.fromHexDigits("" + next() + next() + next() + next());
+    }
+    int known = "\"\\/bfnrt".indexOf(c);
+    require(known >= 0);
+    return "\"\\/\b\f\n\r\t".charAt(known);
+  }
+
+  private char next() {
+    require(at < text.length());
+    return text.charAt(at++);
+  }
+
+  private boolean takes(String token) {
+    skipSpaces();
+    boolean found = text.startsWith(token, at);
+    at += found ? token.length() : 0;
+    return found;
+  }
+
+  private void skipSpaces() {
+    while (at < text.length() && " \t\r\n".indexOf(text.charAt(at)) >= 0) {
+      at++;
+    }
+  }
+
+  private static void require(boolean valid) {
+    if (!valid) {
+      throw new IllegalArgumentException("not JSON");
+    }
+  }
+}

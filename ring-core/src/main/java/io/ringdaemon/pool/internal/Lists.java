@@ -1,0 +1,97 @@
+package io.ringdaemon.pool.internal;
+
+import io.ringdaemon.proto.PoolChange;
+import io.ringdaemon.proto.PoolEdit;
+import io.ringdaemon.proto.PoolResult;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/**
+ * What an edit makes of a pool's list, and what it changes. The leader and a dry run use the same
+ * rules. A list is a map from names to data, in its order. Pure.
+ */
+public final class Lists {
+  /** Of each kind of change, so many items are named. */
+  private static final int MAX_NAMES = 5;
+
+  private static final int TAG_BYTES = 8;
+
+  private Lists() {}
+
+  /** An item whose data means the same as before keeps its text, so that it doesn't restart. */
+  public static Map<String, String> edited(
+      Map<String, String> before, PoolEdit.Verb verb, Map<String, String> given) {
+    boolean replaces = verb == PoolEdit.Verb.SET || verb == PoolEdit.Verb.CREATE;
+    Map<String, String> after = new LinkedHashMap<>(replaces ? Map.of() : before);
+    if (verb == PoolEdit.Verb.REMOVE) {
+      given.keySet().forEach(after::remove);
+    } else if (replaces || verb == PoolEdit.Verb.ADD) {
+      given.forEach(
+          (name, data) -> {
+            String stored = before.getOrDefault(name, data);
+            boolean keeps = (!replaces && data.isEmpty()) || JsonData.same(stored, data);
+            after.put(name, keeps ? stored : data);
+          });
+    }
+    return after;
+  }
+
+  /** The answer to an edit that has made {@code after} of {@code before}. */
+  public static PoolResult difference(Map<String, String> before, Map<String, String> after) {
+    List<String> added = names(after, name -> !before.containsKey(name));
+    List<String> removed = names(before, name -> !after.containsKey(name));
+    List<String> changed =
+        names(after, name -> before.containsKey(name) && !before.get(name).equals(after.get(name)));
+    List<String> bare =
+        names(after, name -> "".equals(after.get(name)) && !"".equals(before.get(name)));
+    boolean hadData = before.values().stream().anyMatch(data -> !data.isEmpty());
+    return PoolResult.newBuilder()
+        .setDecision(PoolResult.Decision.DONE)
+        .setAdded(added.size())
+        .setRemoved(removed.size())
+        .setChange(
+            PoolChange.newBuilder()
+                .setChanged(changed.size())
+                .setWithoutData(hadData ? bare.size() : 0)
+                .addAllFirstAdded(first(added))
+                .addAllFirstRemoved(first(removed))
+                .addAllFirstChanged(first(changed))
+                .setTag(tag(after)))
+        .build();
+  }
+
+  private static List<String> names(Map<String, String> list, Predicate<String> which) {
+    return list.keySet().stream().filter(which).toList();
+  }
+
+  private static List<String> first(List<String> names) {
+    return names.subList(0, Math.min(names.size(), MAX_NAMES));
+  }
+
+  /**
+   * The list's ETag, without quotes. It depends on names and data alone, so it also notices the
+   * edits of older leaders. It is for operators only, because it can confirm a guessed password.
+   */
+  public static String tag(Map<String, String> list) {
+    MessageDigest digest = sha256();
+    // Neither names nor data contain NUL.
+    list.forEach(
+        (name, data) ->
+            digest.update((name + '\0' + data + '\0').getBytes(StandardCharsets.UTF_8)));
+    return HexFormat.of().formatHex(digest.digest(), 0, TAG_BYTES);
+  }
+
+  public static MessageDigest sha256() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java has SHA-256", e);
+    }
+  }
+}
