@@ -485,7 +485,7 @@ final class Candidacy {
                 "caretaker",
                 "decides on jobs (epoch %d), because no instance can lead".formatted(epoch))
             : new Directive.Report(
-                "claim", "became the leader (epoch %d): %s".formatted(epoch, claiming.cause())));
+                "claim", "took over as leader (epoch %d): %s".formatted(epoch, claiming.cause())));
     eligibility.endProbation();
     if (eligibility.abstention(config.instanceId(), view).isPresent()) {
       // Withdraw it. Otherwise this node would stop leading as soon as another one can lead.

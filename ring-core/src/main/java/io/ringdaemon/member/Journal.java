@@ -1,5 +1,6 @@
 package io.ringdaemon.member;
 
+import io.ringdaemon.collect.BoundedMap;
 import io.ringdaemon.election.Leadership.Leader;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.ring.Health;
@@ -10,6 +11,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -22,6 +24,7 @@ final class Journal {
 
   private final Consumer<Event> log;
   private final Deque<Event> newestFirst = new ArrayDeque<>();
+  private final Map<Long, String> leaders = BoundedMap.lru(MAX_EVENTS); // by epoch
   private volatile List<Event> events = List.of();
 
   /** {@code log} receives each event once. */
@@ -92,19 +95,18 @@ final class Journal {
     return health.well() ? "is healthy again" : "is " + health.status() + ": " + health.detail();
   }
 
+  /** Under load a node can lose sight of the leader again and again. That is no new election. */
   void leader(Optional<Leader> before, Optional<Leader> after, Instant now) {
     if (before.equals(after)) {
       return;
     }
-    add(
-        after
-            .map(
-                leader ->
-                    new Event(
-                        now,
-                        "leader",
-                        leader.instanceId(),
-                        "became the leader (epoch " + leader.epoch() + ")"))
-            .orElseGet(() -> new Event(now, "leader", "", "There is no leader")));
+    if (after.isEmpty()) {
+      add(new Event(now, "leader", "", "There is no leader"));
+      return;
+    }
+    Leader leader = after.get();
+    boolean known = leader.instanceId().equals(leaders.put(leader.epoch(), leader.instanceId()));
+    String what = known ? "is still the leader" : "became the leader";
+    add(new Event(now, "leader", leader.instanceId(), what + " (epoch " + leader.epoch() + ")"));
   }
 }

@@ -4,6 +4,7 @@ import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.ringdaemon.daemon.config.PoolsConfig;
 import io.ringdaemon.daemon.runtime.NodeContext;
+import io.ringdaemon.feature.workers.EventsJson;
 import io.ringdaemon.feature.workers.PoolRing;
 import io.ringdaemon.feature.workers.PoolView;
 import io.ringdaemon.feature.workers.RingProblems;
@@ -99,6 +100,9 @@ public final class ApplicationElections implements Feature {
             "/api/v1/elections",
             HttpHandler.now(request -> ElectionReports.list(elections(), strength())))
         .get(election, HttpHandler.now(request -> one(request, state)))
+        .get(
+            election + "/events",
+            HttpHandler.now(request -> EventsJson.response(ring(), request.pathParam("election"))))
         .on("POST", election + "/candidates/{id}/evict", candidates::evict)
         .on("POST", election + "/candidates/{id}", Access.WORK, request -> renew(request, state))
         .on("DELETE", election + "/candidates/{id}", Access.WORK, candidates::leave);

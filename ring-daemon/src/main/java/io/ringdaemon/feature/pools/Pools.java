@@ -6,6 +6,7 @@ import io.ringdaemon.daemon.config.PoolsConfig;
 import io.ringdaemon.daemon.proof.CrashReport;
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.work.GuardWatch;
+import io.ringdaemon.feature.workers.EventsJson;
 import io.ringdaemon.feature.workers.PoolRing;
 import io.ringdaemon.feature.workers.PoolView;
 import io.ringdaemon.feature.workers.PoolView.Status;
@@ -95,6 +96,9 @@ public final class Pools implements Feature {
         .get("/pools/{pool}", HttpHandler.now(request -> page(request).render(state, request)))
         .get("/api/v1/pools", HttpHandler.now(request -> api.list(pools())))
         .get(pool, HttpHandler.now(api::one))
+        .get(
+            pool + "/events",
+            HttpHandler.now(request -> EventsJson.response(ring(), request.pathParam("pool"))))
         .get(pool + "/items/{item}", HttpHandler.now(api::item))
         .on("POST", pool, Access.WORK, api::create)
         .on("PUT", pool, api::put)

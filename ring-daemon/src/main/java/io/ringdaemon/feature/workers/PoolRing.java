@@ -14,10 +14,12 @@ import io.ringdaemon.pool.PoolCodec;
 import io.ringdaemon.pool.PoolKind;
 import io.ringdaemon.pool.PoolMember;
 import io.ringdaemon.pool.PoolTable;
+import io.ringdaemon.pool.internal.PoolEvent;
 import io.ringdaemon.table.TableDisk;
 import io.ringdaemon.text.Printable;
 import io.ringdaemon.time.World;
 import io.ringdaemon.web.health.Wording;
+import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
@@ -36,6 +38,8 @@ import java.util.function.Supplier;
  * <p><b>Threading:</b> any thread. <b>Bounds:</b> one view for each pool.
  */
 public final class PoolRing {
+  private static final System.Logger LOG = System.getLogger(PoolRing.class.getName());
+
   /** The only table that the first release with pools has. */
   private static final String FIRST_TABLE = "pools";
 
@@ -58,6 +62,7 @@ public final class PoolRing {
   private final PoolMember member;
   private final List<TableFile<PoolTable>> files;
   private final CrashedClients crashes;
+  private final EventLog events; // confined to the loop
   private volatile Views views = new Views(PoolTable.EMPTY, List.of());
 
   PoolRing(
@@ -73,6 +78,29 @@ public final class PoolRing {
     this.member = member;
     this.files = files;
     this.crashes = crashes;
+    List<Pool> saved =
+        files.stream()
+            .flatMap(file -> file.atStart().stream())
+            .flatMap(copy -> copy.table().pools().stream())
+            .filter(pool -> !pool.timeline().events().isEmpty())
+            .toList();
+    this.events = new EventLog(world, saved, (name, event) -> log(kind.poolKind(), name, event));
+  }
+
+  private static void log(PoolKind kind, String name, PoolEvent event) {
+    LOG.log(
+        Level.INFO,
+        "{0} {1}={2} at={3} {4}",
+        event.kind().word(),
+        kind.singular(),
+        name,
+        event.at(),
+        event.text());
+  }
+
+  private void logEvents() {
+    member.table().pools().forEach(events::see);
+    member.listen(changed -> changed.forEach(name -> events.see(member.table().pool(name))));
   }
 
   /** Why a daemon can't have pools or elections in this ring; empty if it can. */
@@ -131,8 +159,16 @@ public final class PoolRing {
                     ring,
                     courier,
                     disks));
-    return new PoolRing(
-        kind, place.world(), ring, member, List.copyOf(files.values()), crashedClients(kind, node));
+    PoolRing started =
+        new PoolRing(
+            kind,
+            place.world(),
+            ring,
+            member,
+            List.copyOf(files.values()),
+            crashedClients(kind, node));
+    place.world().loop().execute(started::logEvents);
+    return started;
   }
 
   private static CrashedClients crashedClients(WorkerKind kind, NodeContext node) {
@@ -227,6 +263,7 @@ public final class PoolRing {
     return CompletableFuture.runAsync(
         () -> {
           member.stop();
+          events.flush();
           files.forEach(TableFile::stop);
         },
         world.loop());
