@@ -2,19 +2,19 @@
 @import io.ringdaemon.web.page.FeaturePage
 @import io.ringdaemon.web.health.Wording
 @param FeaturePage.View view
-!{var page = view.page(); var findings = page.findings(); var mayChange = view.frame().visitor().mayChange();}
+!{var page = view.page(); var findings = page.findings(); var mayChange = view.frame().visitor().mayChange(); var parent = page.item().flatMap(FeaturePage.Item::parent);}
 @template.layout(frame = view.frame(), content = @`
 <div class="feature" data-every-beat>
-<div class="title" data-live="title"><h1>@if(page.item().isPresent())<a href="${page.feature().path()}">${page.feature().title()}</a> / @endif<bdi>${view.frame().heading()}</bdi></h1><p>${page.subject()}</p></div>
+<div class="title" data-live="title"><h1>@if(page.item().isPresent())<a href="${page.feature().path()}">${page.feature().title()}</a> / @endif@if(parent.isPresent())<a href="${parent.get().address().href()}"><bdi>${parent.get().name()}</bdi></a> / @endif<bdi>${view.frame().heading()}</bdi></h1><p>${page.subject()}</p></div>
 <div data-live="verdict">
 @if(!findings.isEmpty())
 !{var first = findings.get(0);}
 <section class="verdict ${first.level().style()}" aria-label="Health">
 <p class="what"><span class="sign" aria-hidden="true">${first.level().sign()}</span> <span class="vh">${first.level().word()}: </span><bdi>${first.what()}</bdi></p>
-@if(!(first.effect() + first.action()).isEmpty())<p><bdi>${first.effect()}</bdi> ${first.action()}</p>@endif
+@if(!(first.effect() + first.action()).isEmpty())<p><bdi>${first.effect()}</bdi> ${first.action()}@template.details(href = view.details(first))</p>@endif
 @if(!view.actions().isEmpty() && !mayChange)@template.signIn(purpose = "make changes")
-@elseif(!view.actions().isEmpty())<div class="act">@template.buttons(actions = view.actions(), address = view.address(), size = "")</div>@endif
-@if(findings.size() > 1)<ul class="findings">@for(var other : findings.subList(1, findings.size()))@template.finding(finding = other)@endfor</ul>@endif
+@elseif(!view.actions().isEmpty())<div class="act">@template.buttons(actions = view.actions(), address = view.address().href(), size = "")</div>@endif
+@if(findings.size() > 1)<ul class="findings">@for(var other : findings.subList(1, findings.size()))@template.finding(finding = other, details = view.details(other))@endfor</ul>@endif
 </section>
 @endif
 </div>
@@ -22,12 +22,11 @@
 @if(page.item().isPresent())
 !{var item = page.item().get();}
 <div data-live="output">
-@if(item.output().isPresent())
-!{var output = item.output().get();}
+@for(var output : item.outputs())
 <h2>${output.title()}</h2>
 <p class="sub"><bdi>${output.note()}</bdi></p>
 @if(!output.text().isEmpty())<pre class="text" tabindex="0" role="region" aria-label="${output.title()}">${Wording.lines(output.text())}</pre>@endif
-@endif
+@endfor
 </div>
 @if(!item.timeline().equals(Timeline.NONE))
 <h2>Time line</h2>
@@ -35,14 +34,15 @@
 @endif
 @endif
 @if(view.search().isPresent())
-<form method="get" action="${view.address()}" class="filter" role="search">
+<form method="get" action="${view.address().path()}" class="filter" role="search">
+@for(var field : view.address().query().entrySet())<input type="hidden" name="${field.getKey()}" value="${field.getValue()}">@endfor
 <label for="q">Search by name</label>
 <input id="q" name="q" value="${view.search().get()}" autocomplete="off" spellcheck="false">
 <button>Search</button>
 </form>
 @endif
 @for(var table : view.tables())
-<section aria-label="${table.title()}" data-live="table ${table.title()}">
+<section id="${table.id()}" aria-label="${table.title()}" data-live="table ${table.title()}">
 <h2>${table.title()}</h2>
 @if(table.rows().isEmpty())
 <p>${table.empty()}</p>
@@ -58,13 +58,20 @@
 !{var column = table.columns().get(i); var cell = row.cells().get(i);}
 <td data-label="${brief ? null : column.name()}" class="${column.number() ? "number " : ""}${!brief ? "" : cell.style().isEmpty() ? "wide-only" : "status"}">@template.cell(cell = cell)</td>
 @endfor
-@if(actions)<td class="actions ${brief ? "wide-only" : ""}">@template.buttons(actions = row.actions(), address = view.address(), size = "small")</td>@endif
+@if(actions)<td class="actions ${brief ? "wide-only" : ""}">@template.buttons(actions = row.actions(), address = view.address().href(), size = "small")</td>@endif
 </tr>
 @endfor
 </tbody>
 </table>
 @if(table.hasActions() && !mayChange)@template.signIn(purpose = "make changes")@endif
-@if(table.more() > 0)<p>${table.more()} more. Search to find them.</p>@endif
+@if(table.pages().isPresent())
+!{var pages = table.pages().get();}
+<nav class="pages" aria-label="Pages of ${table.title()}">
+@if(!pages.first().isEmpty())<a href="${pages.first()}">First</a> <a rel="prev" href="${pages.previous()}">‹ Previous</a>@endif
+<span>${pages.range()}</span>
+@if(!pages.last().isEmpty())<a rel="next" href="${pages.next()}">Next ›</a> <a href="${pages.last()}">Last</a>@endif
+</nav>
+@endif
 @endif
 </section>
 @endfor

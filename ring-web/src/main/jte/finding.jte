@@ -1,3 +1,4 @@
 @import io.ringdaemon.web.Finding
 @param Finding finding
-<li class="${finding.level().style()}"><span class="sign" aria-hidden="true">${finding.level().sign()}</span><span class="vh">${finding.level().word()}: </span> <b><bdi>${finding.what()}</bdi></b> <bdi>${finding.effect()}</bdi> @if(!finding.command().isEmpty())<code>${finding.command()}</code> @endif${finding.action()}</li>
+@param String details = ""
+<li class="${finding.level().style()}"><span class="sign" aria-hidden="true">${finding.level().sign()}</span><span class="vh">${finding.level().word()}: </span> <b><bdi>${finding.what()}</bdi></b> <bdi>${finding.effect()}</bdi> @if(!finding.command().isEmpty())<code>${finding.command()}</code> @endif${finding.action()}@template.details(href = details)</li>

@@ -7,6 +7,7 @@
 @if(!page.worst().effect().isEmpty() || !page.worst().action().isEmpty())
 <p>${page.worst().effect()} ${page.worst().action()}</p>
 @endif
+@if(!page.consequences().isEmpty())@template.problems(problems = page.consequences(), whole = true)@endif
 @if(page.wrong() > 1)<p>${page.wrong()} problems found. This is the most serious one.</p>@endif
 </section>
 <div data-live="parts">
@@ -15,7 +16,7 @@
 <h2><a href="${part.href()}"><bdi>${part.name()}</bdi></a></h2>
 <ul class="findings">
 @for(var finding : part.findings())
-@template.finding(finding = finding)
+@template.finding(finding = finding, details = finding.details().href())
 @endfor
 </ul>
 </section>

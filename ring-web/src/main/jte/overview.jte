@@ -8,14 +8,26 @@
 !{var worst = page.problems().get(0).finding().level();}
 <section class="verdict ${worst.style()}" aria-label="Health">
 <p class="what"><span class="sign" aria-hidden="true">${worst.sign()}</span> <span class="vh">${worst.word()}: </span>${Wording.count(page.problems().size() + page.otherProblems(), "problem", "problems")}</p>
-<ul class="findings">
-@for(var problem : page.problems())
-!{var level = problem.finding().level();}
-<li class="${level.style()}"><span class="sign" aria-hidden="true">${level.sign()}</span><span class="vh">${level.word()}: </span> <a href="${problem.part().href()}"><bdi>${problem.part().name()}</bdi></a>: <bdi>${problem.finding().what()}</bdi></li>
-@endfor
-</ul>
+@template.problems(problems = page.problems(), whole = false)
 <p><a href="${"/health"}">@if(page.otherProblems() > 0)${page.otherProblems()} more, and what to do@else What to do@endif</a></p>
 </section>
+@endif
+</div>
+<div data-live="features">
+@if(!page.features().isEmpty())
+<h2>Work</h2>
+<ul class="ring-lines">
+@for(var card : page.features())
+<li class="card ${card.verdict().level().style()}">
+<h3><a href="${card.href()}">${card.title()}</a></h3>
+<p class="what"><span class="sign" aria-hidden="true">${card.verdict().level().sign()}</span> <span class="vh">${card.verdict().level().word()}: </span><bdi>${card.verdict().what()}</bdi></p>
+@for(var line : card.lines())
+<p class="line"><a href="${line.href()}"><bdi>${Wording.shown(line.name())}</bdi></a> <span class="sub"><span class="health ${line.level().style()}">${Wording.capital(line.status())}</span> · <bdi>${Wording.shown(line.note())}</bdi></span></p>
+@endfor
+@if(card.more() > 0)<p class="sub"><a href="${card.href()}">and ${Wording.number(card.more())} more</a></p>@endif
+</li>
+@endfor
+</ul>
 @endif
 </div>
 <section aria-labelledby="rings-title" data-live="rings">

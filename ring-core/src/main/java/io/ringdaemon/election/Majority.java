@@ -6,6 +6,7 @@ import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -105,7 +106,13 @@ public interface Majority extends LeaderLock {
    * @param node the last that answered at the address; empty if none has
    * @param problem why it couldn't elect a new leader; empty if nothing is known against it
    */
-  record VoterStatus(String address, String node, String problem) {}
+  record VoterStatus(String address, String node, String problem) {
+    /** Its name, address and problem, as in {@link #problems}. */
+    public String text() {
+      String who = node.isEmpty() || node.equals(address) ? address : node + " at " + address;
+      return who + " " + problem;
+    }
+  }
 
   /** All voters of the list. Any thread. */
   default List<VoterStatus> statuses() {
@@ -184,12 +191,7 @@ public interface Majority extends LeaderLock {
             .filter(one -> one.desc().origin().restart().isPresent() && !one.health().down())
             .map(one -> one.desc().origin().node().name())
             .collect(Collectors.toSet());
-    problemsExcept(restarting)
-        .forEach(
-            problem ->
-                alerts.add(
-                    "Voter %s. A leader needs %d voters. Start or repair it. If it is gone for good, replace it with \"ring-daemon voters\", see docs/voters.md."
-                        .formatted(problem, needed())));
+    problemsExcept(restarting).forEach(problem -> alerts.add(alert(problem)));
     changeObstacle()
         .map("The new list of voters isn't in use yet: %s. See docs/voters.md."::formatted)
         .ifPresent(alerts::add);
@@ -201,5 +203,17 @@ public interface Majority extends LeaderLock {
               .formatted(others.get(0), others.size()));
     }
     return alerts;
+  }
+
+  /** The voter that each of the {@link #alerts} is about, if any. Any thread. */
+  default Map<String, VoterStatus> votersByAlert() {
+    return statuses().stream()
+        .filter(voter -> !voter.problem.isEmpty())
+        .collect(Collectors.toMap(voter -> alert(voter.text()), voter -> voter, (a, b) -> a));
+  }
+
+  private String alert(String problem) {
+    return "Voter %s. A leader needs %d voters. Start or repair it. If it is gone for good, replace it with \"ring-daemon voters\", see docs/voters.md."
+        .formatted(problem, needed());
   }
 }

@@ -627,14 +627,11 @@ public final class Vote implements Majority {
               if (problem.isEmpty() && contact.answer.getBlank()) {
                 problem = BLANK; // it stays ready for a change of voters, which sends it the tables
               }
+              VoterStatus status = new VoterStatus(address, contact.name, problem);
               if (!problem.isEmpty()) {
-                String who =
-                    contact.name.isEmpty() || contact.name.equals(address)
-                        ? address
-                        : contact.name + " at " + address;
-                found.add(new Problem(contact.name, who + " " + problem, refusal.isEmpty()));
+                found.add(new Problem(contact.name, status.text(), refusal.isEmpty()));
               }
-              all.add(new VoterStatus(address, contact.name, problem));
+              all.add(status);
             });
     problems = List.copyOf(found);
     statuses = List.copyOf(all);

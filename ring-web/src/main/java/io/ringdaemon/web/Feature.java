@@ -5,6 +5,7 @@ import io.ringdaemon.web.http.Router;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /**
  * A capability that lives in a folder of its own (docs/dev/contributing.md, "Add a feature"). The
@@ -13,8 +14,20 @@ import java.util.concurrent.CompletionStage;
  * <p><b>Threading:</b> any thread; nothing blocks.
  */
 public interface Feature {
-  /** How a feature appears in the menu, on the health page, in {@code status} and in alerts. */
-  record Summary(String title, String path, List<Finding> problems) {}
+  /**
+   * How a feature appears in the menu, on the health page, in {@code status} and in alerts.
+   *
+   * @param card only the overview asks for it; empty if the feature has none
+   */
+  record Summary(String title, String path, List<Finding> problems, Optional<Supplier<Card>> card) {
+    public Summary(String title, String path, List<Finding> problems) {
+      this(title, path, problems, Optional.empty());
+    }
+
+    public Summary withCard(Supplier<Card> source) {
+      return new Summary(title, path, problems, Optional.of(source));
+    }
+  }
 
   /** Empty while there is nothing to show. Called for every page, so it must be cheap. */
   Optional<Summary> summary();

@@ -1,6 +1,8 @@
 package io.ringdaemon.web;
 
+import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Something an operator should know: what is wrong, its effect, and what to do.
@@ -8,6 +10,8 @@ import java.util.List;
  * @param tag short form for titles and menus, such as "1 down"; empty if it isn't a problem
  * @param forget ids of instances that can be forgotten, if that helps
  * @param command a command that helps; may be empty
+ * @param hosts the nodes that it is about. If all of them are down, pages show it as a consequence
+ *     of that. An empty name stands for a cause on no known node
  */
 public record Finding(
     Level level,
@@ -16,7 +20,14 @@ public record Finding(
     String effect,
     String action,
     List<String> forget,
-    String command) {
+    String command,
+    Set<String> hosts,
+    Details details) {
+  /** Where to learn more: a page for browsers, and a command for terminals. Either may be empty. */
+  public record Details(String href, String command) {
+    static final Details NONE = new Details("", "");
+  }
+
   /** How bad. */
   public enum Level {
     WELL("✓", "Healthy"),
@@ -49,5 +60,32 @@ public record Finding(
 
   public Finding(Level level, String tag, String what, String effect, String action) {
     this(level, tag, what, effect, action, List.of(), "");
+  }
+
+  public Finding(
+      Level level,
+      String tag,
+      String what,
+      String effect,
+      String action,
+      List<String> forget,
+      String command) {
+    this(level, tag, what, effect, action, forget, command, Set.of(), Details.NONE);
+  }
+
+  public Finding about(Collection<String> nodes) {
+    return new Finding(
+        level, tag, what, effect, action, forget, command, Set.copyOf(nodes), details);
+  }
+
+  public Finding with(Details more) {
+    return new Finding(level, tag, what, effect, action, forget, command, hosts, more);
+  }
+
+  /** What to do, for a reader who can't follow a link. */
+  public String actionInTerminal() {
+    return details.command.isEmpty()
+        ? action
+        : (action + " See where and why: " + details.command).strip();
   }
 }

@@ -7,6 +7,7 @@ import io.ringdaemon.ring.Ring;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -30,6 +31,7 @@ import java.util.Optional;
  * @param lastContact when this node last heard from the instances
  * @param events newest first, at most 50
  * @param alerts problems that need attention
+ * @param votersByAlert the voter that an alert is about, if any
  * @param own what has failed for this node's instance
  */
 public record RingStatus(
@@ -50,7 +52,50 @@ public record RingStatus(
     LastContact lastContact,
     List<Event> events,
     List<String> alerts,
+    Map<String, VoterStatus> votersByAlert,
     OwnFailures own) {
+
+  /** Without alerts about voters. */
+  public RingStatus(
+      Ring ring,
+      Instant now,
+      Optional<Leadership> leadership,
+      Optional<Leadership.Leader> leader,
+      Optional<Predecessor> predecessor,
+      List<VoterStatus> voters,
+      String selfId,
+      String nodeName,
+      Duration restartGrace,
+      Optional<String> phase,
+      long index,
+      Duration observePeriod,
+      String store,
+      Optional<String> gossipKey,
+      LastContact lastContact,
+      List<Event> events,
+      List<String> alerts,
+      OwnFailures own) {
+    this(
+        ring,
+        now,
+        leadership,
+        leader,
+        predecessor,
+        voters,
+        selfId,
+        nodeName,
+        restartGrace,
+        phase,
+        index,
+        observePeriod,
+        store,
+        gossipKey,
+        lastContact,
+        events,
+        alerts,
+        Map.of(),
+        own);
+  }
 
   /**
    * What has failed for this node's instance.

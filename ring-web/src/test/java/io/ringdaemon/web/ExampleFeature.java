@@ -4,6 +4,7 @@ import io.ringdaemon.web.Finding.Level;
 import io.ringdaemon.web.http.HttpHandler;
 import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Router;
+import io.ringdaemon.web.page.Address;
 import io.ringdaemon.web.page.FeaturePage;
 import io.ringdaemon.web.page.Table;
 import io.ringdaemon.web.page.Tile;
@@ -64,9 +65,10 @@ final class ExampleFeature implements Feature {
     var item =
         new FeaturePage.Item(
             "first",
-            "/example?thing=first",
+            new Address("/example").with("thing", "first"),
+            Optional.of(new FeaturePage.Item("all", new Address("/example"))),
             actions("first"),
-            Optional.of(new FeaturePage.Output("Error", "A note.", "<b>" + "long".repeat(99))),
+            List.of(new FeaturePage.Output("Error", "A note.", "<b>" + "long".repeat(99))),
             Timeline.of(spans, Views.NOW));
     return new FeaturePage(
         SUMMARY,

@@ -7,6 +7,7 @@ import io.ringdaemon.proto.PoolWorker;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.api.Json;
+import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Response;
 import io.ringdaemon.web.page.FeaturePage;
 import io.ringdaemon.web.page.Table;
@@ -53,6 +54,14 @@ final class ElectionReports {
   }
 
   private ElectionReports() {}
+
+  static Response list(List<ApplicationElection> elections, String strength, Request request) {
+    return list(elections, strength);
+  }
+
+  static Response one(ApplicationElection election, String strength, Request request) {
+    return one(election, strength);
+  }
 
   static Response list(List<ApplicationElection> elections, String strength) {
     return Json.response(

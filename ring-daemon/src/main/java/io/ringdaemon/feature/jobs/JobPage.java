@@ -5,12 +5,12 @@ import io.ringdaemon.proto.JobRun;
 import io.ringdaemon.proto.JobRun.State;
 import io.ringdaemon.proto.JobSkip;
 import io.ringdaemon.text.Failures;
-import io.ringdaemon.text.PercentEncoding;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.Finding.Level;
 import io.ringdaemon.web.health.When;
 import io.ringdaemon.web.health.Wording;
+import io.ringdaemon.web.page.Address;
 import io.ringdaemon.web.page.FeaturePage;
 import io.ringdaemon.web.page.FeaturePage.Output;
 import io.ringdaemon.web.page.Table;
@@ -104,7 +104,13 @@ record JobPage(Feature.Summary summary, JobView job, boolean operator) {
         tiles(),
         List.of(history),
         Optional.of(
-            new FeaturePage.Item(job.name(), address(job), actions(job), output, timeline)));
+            new FeaturePage.Item(
+                job.name(),
+                address(job),
+                Optional.empty(),
+                actions(job),
+                output.stream().toList(),
+                timeline)));
   }
 
   private Finding verdict() {
@@ -168,7 +174,7 @@ record JobPage(Feature.Summary summary, JobView job, boolean operator) {
         job.state(run) + (run.getOverlapped() ? ", overlapped" : ""),
         cause(run),
         duration(run, job.now()),
-        run.getState() == State.FAILED ? address(job) + "&run=" + run.getEpoch() : "");
+        run.getState() == State.FAILED ? address(job).with("run", "" + run.getEpoch()).href() : "");
   }
 
   private static Event event(JobSkip skip) {
@@ -228,8 +234,8 @@ record JobPage(Feature.Summary summary, JobView job, boolean operator) {
     return left.isNegative() ? Wording.age(left.negated()) + " ago" : "in " + Wording.age(left);
   }
 
-  static String address(JobView job) {
-    return "/jobs?job=" + PercentEncoding.encode(job.name());
+  static Address address(JobView job) {
+    return new Address("/jobs").with("job", job.name());
   }
 
   static String schedule(JobView job) {

@@ -3,6 +3,7 @@ package io.ringdaemon.feature.jobs;
 import io.ringdaemon.daemon.disk.TableFile;
 import io.ringdaemon.job.JobMember;
 import io.ringdaemon.job.JobStatus;
+import io.ringdaemon.proto.JobRun;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.health.Wording;
 import java.util.ArrayList;
@@ -62,13 +63,14 @@ final class JobProblems {
   }
 
   private static Optional<Finding> of(Stream<JobView> jobs, JobStatus status) {
-    List<String> names = jobs.map(JobView::name).toList();
+    List<JobView> all = jobs.toList();
+    List<String> names = all.stream().map(JobView::name).toList();
     if (names.isEmpty()) {
       return Optional.empty();
     }
     String label = names.size() + " " + adjective(status);
     String what = "Jobs that are %s: %s.".formatted(adjective(status), Wording.names(names));
-    return Optional.of(
+    Finding problem =
         switch (status) {
           case OVERDUE ->
               warning(
@@ -104,7 +106,13 @@ final class JobProblems {
                   "This node has heard no leader for longer than their leases. Unless one leads out of its reach, they have stopped.",
                   "Check the ring's leader and its voters, and this host's network.");
           default -> warning(label, what, "Their last run may not have finished its work.", LOOK);
-        });
+        };
+    return Optional.of(problem.about(all.stream().map(JobProblems::lostOn).toList()));
+  }
+
+  /** Empty unless the job's last run was lost. */
+  private static String lostOn(JobView job) {
+    return job.last().getState() == JobRun.State.LOST ? job.last().getNode() : "";
   }
 
   /** {@code cause}: why this node's last attempt failed; empty if it has made none. */

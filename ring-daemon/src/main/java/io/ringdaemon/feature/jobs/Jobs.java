@@ -82,7 +82,7 @@ public final class Jobs implements Feature {
     errors.failure().map(JobProblems::errorsNotSaved).ifPresent(problems::add);
     JobProblems.undelivered(jobs, hooks.retrying()).ifPresent(problems::add);
     hooks.failures().forEach(failure -> problems.add(JobProblems.hookFailed(failure)));
-    return new Summary("Jobs", "/jobs", problems);
+    return new Summary("Jobs", "/jobs", problems).withCard(() -> JobsPage.card(jobs));
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.ringdaemon.feature.jobs;
 
 import io.ringdaemon.job.JobStatus;
+import io.ringdaemon.web.Card;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.health.When;
 import io.ringdaemon.web.health.Wording;
@@ -19,7 +20,7 @@ final class JobsPage {
   static FeaturePage of(Feature.Summary summary, List<JobView> jobs, Instant now) {
     Table<JobView> all =
         new Table<>("All jobs", "Start one with \"ring-daemon job NAME -- COMMAND\".", jobs)
-            .link("Job", JobView::name, JobPage::schedule, JobPage::address)
+            .link("Job", JobView::name, JobPage::schedule, it -> JobPage.address(it).href())
             .status("Status", JobPage::level, it -> it.status().word(), JobsPage::lastRun)
             .time("Last run began", now, it -> Instant.ofEpochMilli(it.last().getBegan()))
             .text("Duration", it -> JobPage.duration(it.last(), it.now()))
@@ -32,10 +33,29 @@ final class JobsPage {
     return new FeaturePage(
         summary,
         "Cron jobs and services that run on one host at a time.",
-        FeaturePage.problemsOr(
-            summary, jobs.isEmpty() ? "No job has run yet." : "No job is failing or overdue."),
+        FeaturePage.problemsOr(summary, well(jobs)),
         jobs.isEmpty() ? List.of() : tiles(jobs, now),
         List.of(all));
+  }
+
+  static Card card(List<JobView> jobs) {
+    return new Card(
+        well(jobs),
+        jobs.stream()
+            .map(
+                it ->
+                    new Card.Line(
+                        it.name(),
+                        JobPage.address(it).href(),
+                        JobPage.level(it),
+                        it.status().word(),
+                        lastRun(it)))
+            .toList(),
+        List.of());
+  }
+
+  private static String well(List<JobView> jobs) {
+    return jobs.isEmpty() ? "No job has run yet." : "No job is failing or overdue.";
   }
 
   private static String lastRun(JobView job) {

@@ -6,21 +6,59 @@ import io.ringdaemon.feature.workers.PoolView.ItemView;
 import io.ringdaemon.feature.workers.PoolView.Status;
 import io.ringdaemon.pool.internal.WorkerState;
 import io.ringdaemon.proto.PoolWorker;
-import io.ringdaemon.text.PercentEncoding;
+import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.health.Wording;
+import io.ringdaemon.web.http.HttpHandler;
+import io.ringdaemon.web.http.Request;
+import io.ringdaemon.web.http.Router;
 import io.ringdaemon.web.page.FeaturePage;
 import io.ringdaemon.web.page.Table;
 import io.ringdaemon.web.page.Tile;
-import io.ringdaemon.web.page.Timeline;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Optional;
 
 /** The page that lists all pools, and the page of one pool. */
 final class PoolPages {
-  private PoolPages() {}
+  private final PoolRing.Source source;
+
+  PoolPages(PoolRing.Source source) {
+    this.source = source;
+  }
+
+  private List<PoolView> pools() {
+    return source.shown().map(PoolRing::pools).orElse(List.of());
+  }
+
+  /** Empty while there is nothing to show. */
+  Optional<Feature.Summary> summary() {
+    List<PoolView> pools = pools();
+    return source
+        .shown()
+        .filter(ring -> !pools.isEmpty() || !ring.member().incomplete().isEmpty())
+        .map(ring -> summary(PoolProblems.of(ring, pools)));
+  }
+
+  private static Feature.Summary summary(List<Finding> problems) {
+    return new Feature.Summary("Pools", "/pools", problems);
+  }
+
+  void routes(Router router, DaemonState state) {
+    router
+        .get(
+            "/pools",
+            HttpHandler.now(
+                request ->
+                    all(summary().orElse(summary(List.of())), pools()).render(state, request)))
+        .get("/pools/{pool}", HttpHandler.now(request -> one(request).render(state, request)));
+  }
+
+  private FeaturePage one(Request request) {
+    PoolRing ring = source.shown().orElseGet(source);
+    return one(summary(List.of()), ring, ring.named(request.pathParam("pool")));
+  }
 
   static FeaturePage all(Feature.Summary summary, List<PoolView> pools) {
     Table<PoolView> table =
@@ -60,9 +98,7 @@ final class PoolPages {
             "Every item has a worker."),
         tiles(pool),
         List.of(workers(pool), items(pool)),
-        Optional.of(
-            new FeaturePage.Item(
-                pool.name(), address(pool), List.of(), Optional.empty(), Timeline.NONE)));
+        Optional.of(new FeaturePage.Item(pool.name(), new PoolLinks(pool).pool())));
   }
 
   private static List<Tile> tiles(PoolView pool) {
@@ -125,6 +161,6 @@ final class PoolPages {
   }
 
   private static String address(PoolView pool) {
-    return "/pools/" + PercentEncoding.encode(pool.name());
+    return new PoolLinks(pool).pool().href();
   }
 }

@@ -80,7 +80,7 @@ final class HealthApi {
                     level(finding.level()),
                     finding.what(),
                     Json.orNull(finding.effect()),
-                    Json.orNull(finding.action())))
+                    Json.orNull(finding.actionInTerminal())))
         .toList();
   }
 

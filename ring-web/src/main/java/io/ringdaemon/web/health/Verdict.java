@@ -4,6 +4,8 @@ import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
 
 import io.ringdaemon.election.Leadership;
+import io.ringdaemon.election.Majority.VoterStatus;
+import io.ringdaemon.election.Obstacle;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.ring.Health;
 import io.ringdaemon.ring.Instance;
@@ -20,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Whether a ring is healthy. If it isn't: what is wrong, worst first, with cause, effect and what
@@ -173,13 +176,14 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
       }
       findings.add(
           new Finding(
-              Level.ALARM,
-              down.size() + " down",
-              whatIsDown(zone),
-              since() + newLeader() + keys() + partition(),
-              zone.isEmpty() ? action : "Check " + place() + " " + zone + ". " + action,
-              forget ? down.stream().map(Instance::id).toList() : List.of(),
-              ""));
+                  Level.ALARM,
+                  down.size() + " down",
+                  whatIsDown(zone),
+                  since() + newLeader() + keys() + partition(),
+                  zone.isEmpty() ? action : "Check " + place() + " " + zone + ". " + action,
+                  forget ? down.stream().map(Instance::id).toList() : List.of(),
+                  "")
+              .about(down.stream().map(Instance::host).toList()));
     }
 
     /** What the zones of the instances stand for. */
@@ -327,20 +331,43 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
               .obstacle()
               .map(it -> " This node can't lead: " + Wording.sentence(it.text()) + ".")
               .orElse("");
-      add(
-          candidates && !electing ? Level.ALARM : Level.WARNING,
-          "no leader",
-          "No leader for " + Wording.age(age) + ".",
-          "Work that only the leader does has stopped.",
-          (!candidates
-                  ? "No instance is ready to lead yet."
-                      + (with(Status.FAILING).isEmpty()
-                          ? ""
-                          : " If the health check tests a program that only the leader runs, use \"ring-daemon job --check\" instead.")
-                  : electing
-                      ? "A new leader usually takes over within seconds."
-                      : "Check the ring's events.")
-              + obstacle);
+      findings.add(
+          new Finding(
+                  candidates && !electing ? Level.ALARM : Level.WARNING,
+                  "no leader",
+                  "No leader for " + Wording.age(age) + ".",
+                  "Work that only the leader does has stopped.",
+                  (!candidates
+                          ? "No instance is ready to lead yet."
+                              + (with(Status.FAILING).isEmpty()
+                                  ? ""
+                                  : " If the health check tests a program that only the leader runs, use \"ring-daemon job --check\" instead.")
+                          : electing
+                              ? "A new leader usually takes over within seconds."
+                              : "Check the ring's events.")
+                      + obstacle)
+              .about(hostsThatCostTheLeader(leadership)));
+    }
+
+    private List<String> hostsThatCostTheLeader(Leadership leadership) {
+      if (leadership.obstacle().filter(it -> it.kind() == Obstacle.Kind.NO_MAJORITY).isPresent()) {
+        return status.voters().stream()
+            .filter(voter -> !voter.problem().isEmpty())
+            .map(this::host)
+            .toList();
+      }
+      return status.predecessor().flatMap(before -> down(before.leaderId())).stream()
+          .map(Instance::host)
+          .toList();
+    }
+
+    /** A voter that hasn't answered since this node started is only known by its address. */
+    private String host(VoterStatus voter) {
+      return down.stream()
+          .filter(one -> voter.node().isEmpty() && one.address().equals(voter.address()))
+          .map(Instance::host)
+          .findFirst()
+          .orElse(voter.node());
     }
 
     private boolean starting() {
@@ -575,7 +602,10 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
 
     private void alerts() {
       for (String alert : status.alerts()) {
-        add(Level.ALARM, "alert", Wording.stop(Wording.sentence(alert)), "", "");
+        findings.add(
+            new Finding(Level.ALARM, "alert", Wording.stop(Wording.sentence(alert)), "", "")
+                .about(
+                    Stream.ofNullable(status.votersByAlert().get(alert)).map(this::host).toList()));
       }
       for (String alert : node.alerts()) {
         add(

@@ -12,7 +12,7 @@ public final class Wording {
 
   private static final int MAX_NAME = 160;
   private static final int MAX_SENTENCE = 600;
-  private static final int MAX_LINE = 600;
+  private static final int MAX_LINE = 1_024;
 
   private Wording() {}
 

@@ -3,8 +3,10 @@ package io.ringdaemon.web.page;
 import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.health.Wording;
 import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Response;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -30,27 +32,46 @@ public record FeaturePage(
   /**
    * What the page of one item has besides.
    *
-   * @param address of its page; one with a query has no search
+   * @param parent the item that it belongs to
    * @param actions only operators see them
    */
   public record Item(
       String name,
-      String address,
+      Address address,
+      Optional<Item> parent,
       List<Table.Action> actions,
-      Optional<Output> output,
-      Timeline timeline) {}
+      List<Output> outputs,
+      Timeline timeline) {
+    public Item(String name, Address address) {
+      this(name, address, Optional.empty(), List.of(), List.of(), Timeline.NONE);
+    }
 
-  /** What a program has printed. {@code text} may be empty; then {@code note} says why. */
+    /** An item that belongs to this one. */
+    public Item child(String name, Address address, List<Output> outputs) {
+      return new Item(name, address, Optional.of(this), List.of(), outputs, Timeline.NONE);
+    }
+  }
+
+  /**
+   * Text as it is, such as what a program has printed. {@code text} may be empty; then {@code note}
+   * says why.
+   */
   public record Output(String title, String note, String text) {}
 
   /** What the template shows. {@code search} is empty if the page offers none. */
   public record View(
       Frame frame,
       FeaturePage page,
-      String address,
+      Address address,
       List<Table.Action> actions,
       Optional<String> search,
-      List<Table.View> tables) {}
+      List<Table.View> tables) {
+    /** The page that says more about a finding; empty if there is none, or it is this one. */
+    public String details(Finding finding) {
+      String href = finding.details().href();
+      return href.equals(address.href()) ? "" : href;
+    }
+  }
 
   public FeaturePage {
     findings = findings.stream().sorted(Comparator.comparing(Finding::level).reversed()).toList();
@@ -72,25 +93,31 @@ public record FeaturePage(
         : feature.problems();
   }
 
-  /** Renders the page; with {@code ?q=} only the rows whose name contains a text. */
+  /** Renders the page; with {@code ?q=} only the rows that contain a text. */
   public Response render(DaemonState state, Request request) {
     PageData data = PageData.of(state.snapshot(), request);
     String search = request.query().text("q");
     String alarm = findings.isEmpty() ? "" : findings.get(0).tag();
-    String heading = item.map(Item::name).orElse(feature.title());
-    Frame frame = Frame.of(data, feature.path(), heading, alarm);
-    // The search form would replace a query in the page's address.
+    String heading = item.map(it -> Wording.shown(it.name)).orElse(feature.title());
+    Address address = item.map(Item::address).orElse(new Address(feature.path()));
+    Address shown = address.with("q", search);
+    for (Table<?> table : tables) {
+      shown = shown.with(table.pageField(), request.query().text(table.pageField()));
+    }
+    List<Table.View> views = new ArrayList<>();
+    for (Table<?> table : tables) {
+      views.add(table.view(shown));
+    }
     boolean searchable =
-        item.filter(it -> it.address.contains("?")).isEmpty()
-            && (!search.isEmpty() || tables.stream().anyMatch(it -> it.size() >= SEARCH_FROM));
+        !search.isEmpty() || tables.stream().anyMatch(it -> it.size() >= SEARCH_FROM);
     View view =
         new View(
-            item.map(it -> frame.at(it.address)).orElse(frame),
+            Frame.of(data, feature.path(), heading, alarm).at(shown.href()),
             this,
-            item.map(Item::address).orElse(feature.path()),
+            address,
             item.map(Item::actions).orElse(List.of()),
             searchable ? Optional.of(search) : Optional.empty(),
-            tables.stream().map(table -> table.view(search)).toList());
+            views);
     return PageRoutes.renewed(request, Response.html(200, Templates.render(data, "feature", view)));
   }
 

@@ -6,7 +6,6 @@ import io.ringdaemon.web.NodeStatus;
 import io.ringdaemon.web.PartitionRingStatus;
 import io.ringdaemon.web.RingStatus;
 import io.ringdaemon.web.health.PartitionFindings;
-import io.ringdaemon.web.health.Verdict;
 import io.ringdaemon.web.health.When;
 import io.ringdaemon.web.health.Wording;
 import java.util.ArrayList;
@@ -40,6 +39,10 @@ public record Frame(
     Visitor visitor) {
   private static final int SOON = 5;
   private static final int LATER = 20;
+
+  /** So many rings and features fit into the header. With more, one link stands for all rings. */
+  private static final int MAX_ENTRIES = 4;
+
   private static final String[][] PAGES = {
     {"Members", "/memberlist"}, {"Health", "/health"}, {"Config", "/config"}, {"API", "/api"}
   };
@@ -50,34 +53,35 @@ public record Frame(
   /** Who looks at the page. {@code account} is empty if they haven't signed in. */
   public record Visitor(String account, boolean mayChange) {}
 
+  private record RingEntry(String name, String path, Finding worst) {
+    boolean warns() {
+      return !worst.tag().isEmpty();
+    }
+
+    Link link(String here) {
+      return new Link(
+          Wording.shown(name), path, worst.level().style(), worst.tag(), here.equals(path));
+    }
+  }
+
   static Frame of(PageData data, String here, String heading, String alarm) {
     NodeStatus node = data.node();
     List<Link> links = new ArrayList<>();
     links.add(new Link("Overview", "/", "", "", here.equals("/")));
-    boolean anyAlarm = false;
+    List<RingEntry> rings = new ArrayList<>();
     for (RingStatus ring : data.rings()) {
-      Verdict verdict = data.verdict(ring);
-      String path = Paths.ring(ring.name());
-      anyAlarm |= !verdict.first().tag().isEmpty();
-      links.add(
-          new Link(
-              Wording.shown(ring.name()),
-              path,
-              verdict.first().level().style(),
-              verdict.first().tag(),
-              here.equals(path)));
+      rings.add(new RingEntry(ring.name(), Paths.ring(ring.name()), data.verdict(ring).first()));
     }
     for (PartitionRingStatus ring : data.partitionRings()) {
-      Finding worst = PartitionFindings.of(ring).get(0);
-      String path = Paths.partitionRing(ring.name());
-      anyAlarm |= !worst.tag().isEmpty();
-      links.add(
-          new Link(
-              Wording.shown(ring.name()),
-              path,
-              worst.level().style(),
-              worst.tag(),
-              here.equals(path)));
+      rings.add(
+          new RingEntry(
+              ring.name(), Paths.partitionRing(ring.name()), PartitionFindings.of(ring).get(0)));
+    }
+    boolean anyAlarm = rings.stream().anyMatch(RingEntry::warns);
+    if (rings.size() > 1 && rings.size() + data.snapshot().features().size() > MAX_ENTRIES) {
+      links.add(allRings(rings, here));
+    } else {
+      rings.forEach(ring -> links.add(ring.link(here)));
     }
     for (Feature.Summary feature : data.snapshot().features()) {
       Optional<Finding> worst = feature.problems().stream().findFirst();
@@ -108,6 +112,20 @@ public record Frame(
         new Visitor(Wording.shown(data.account()), data.mayChange()));
   }
 
+  private static Link allRings(List<RingEntry> rings, String here) {
+    List<Finding> problems = rings.stream().filter(RingEntry::warns).map(it -> it.worst).toList();
+    return new Link(
+        "Rings",
+        "/#rings-title",
+        problems.stream()
+            .map(Finding::level)
+            .max(Enum::compareTo)
+            .map(Finding.Level::style)
+            .orElse(""),
+        problems.isEmpty() ? "" : problems.size() + " affected",
+        rings.stream().anyMatch(ring -> ring.path.equals(here)));
+  }
+
   /** The page follows this ring alone. */
   Frame following(RingStatus status) {
     return new Frame(
@@ -125,7 +143,7 @@ public record Frame(
         visitor);
   }
 
-  /** The page has this address, with a query. */
+  /** The page has this address. */
   Frame at(String address) {
     return new Frame(
         title,
@@ -144,7 +162,10 @@ public record Frame(
 
   /** The address at which a browser without scripts loads it again and again. */
   public String reloadOften() {
-    return reload + (reload.endsWith("?") ? "" : "&") + "refresh=" + refreshSeconds;
+    return reload
+        + (reload.endsWith("?") ? "" : reload.contains("?") ? "&" : "?")
+        + "refresh="
+        + refreshSeconds;
   }
 
   /** Where somebody reads an answer, a browser without scripts doesn't load the page again. */

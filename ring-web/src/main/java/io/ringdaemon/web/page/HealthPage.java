@@ -1,8 +1,10 @@
 package io.ringdaemon.web.page;
 
+import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.Finding.Level;
 import io.ringdaemon.web.GossipStatus;
+import io.ringdaemon.web.MemberStatus;
 import io.ringdaemon.web.NodeStatus;
 import io.ringdaemon.web.PartitionRingStatus;
 import io.ringdaemon.web.RingStatus;
@@ -14,11 +16,15 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** All problems that this node knows of, with effect and remedy, and what it found healthy. */
-public record HealthPage(Frame frame, Finding worst, int wrong, List<Part> parts) {
+public record HealthPage(
+    Frame frame, Finding worst, List<Problem> consequences, int wrong, List<Part> parts) {
   /** Seconds that changes may take to arrive before that counts as a problem. */
   private static final double SLOW_GOSSIP = 2;
+
+  private static final String MEMBERS = "Members";
 
   /** A part of the system and what was found there. */
   public record Part(String name, String href, List<Finding> findings) {}
@@ -27,17 +33,32 @@ public record HealthPage(Frame frame, Finding worst, int wrong, List<Part> parts
     return Templates.render(data, "health", of(data, gossip));
   }
 
-  /** A warning or worse, and where it was found. */
-  public record Problem(Part part, Finding finding) {}
+  /** A finding, where it was found, and what it has caused elsewhere. */
+  public record Problem(Part part, Finding finding, List<Problem> consequences) {
+    /** The page that says most about it. */
+    public String href() {
+      return finding.details().href().isEmpty() ? part.href : finding.details().href();
+    }
+  }
 
   static HealthPage of(PageData data, Optional<GossipStatus> gossip) {
     List<Part> parts = parts(data, gossip);
-    List<Problem> problems = problems(parts);
+    List<Problem> problems = problems(data, parts);
+    Outage outage = Outage.of(data);
     return new HealthPage(
         Frame.of(data, "/health", "Health", alarm(problems)),
         problems.isEmpty() ? well("No problems found.") : named(problems.get(0)),
+        problems.isEmpty() ? List.of() : problems.get(0).consequences,
         problems.size(),
-        parts);
+        parts.stream()
+            .map(
+                part ->
+                    new Part(
+                        part.name,
+                        part.href,
+                        part.findings.stream().filter(it -> !outage.explains(it)).toList()))
+            .filter(part -> !part.findings.isEmpty())
+            .toList());
   }
 
   static List<Part> parts(PageData data, Optional<GossipStatus> gossip) {
@@ -61,18 +82,38 @@ public record HealthPage(Frame frame, Finding worst, int wrong, List<Part> parts
         .filter(feature -> !feature.problems().isEmpty())
         .forEach(
             feature -> parts.add(new Part(feature.title(), feature.path(), feature.problems())));
-    parts.add(new Part("Members", "/memberlist", members(data)));
+    parts.add(new Part(MEMBERS, "/memberlist", members(data)));
     gossip.ifPresent(status -> parts.add(new Part("Gossip", "/memberlist", gossip(status))));
     return parts;
   }
 
-  /** The worst comes first. */
-  static List<Problem> problems(List<Part> parts) {
-    return parts.stream()
-        .flatMap(part -> part.findings().stream().map(finding -> new Problem(part, finding)))
+  /** The warnings and worse. Hosts that are down come first, as one problem; then the worst. */
+  static List<Problem> problems(PageData data, List<Part> parts) {
+    Outage outage = Outage.of(data);
+    List<Problem> problems = new ArrayList<>();
+    List<Problem> consequences = new ArrayList<>();
+    parts.stream()
+        .flatMap(HealthPage::each)
         .filter(problem -> problem.finding.level().compareTo(Level.WARNING) >= 0)
         .sorted(Comparator.comparing((Problem problem) -> problem.finding.level()).reversed())
-        .toList();
+        .forEach(it -> (outage.explains(it.finding) ? consequences : problems).add(it));
+    if (outage.hosts().isEmpty()) {
+      return problems;
+    }
+    consequences.removeIf(it -> it.part.name.equals(MEMBERS)); // it says the same as the outage
+    for (Feature.Summary feature : data.snapshot().features()) {
+      feature.card().stream()
+          .flatMap(card -> each(new Part(feature.title(), feature.path(), card.get().takeovers())))
+          .filter(it -> outage.explains(it.finding))
+          .forEach(consequences::add);
+    }
+    Part members = new Part(MEMBERS, "/memberlist", List.of());
+    problems.add(0, new Problem(members, outage.finding(data.now()), consequences));
+    return problems;
+  }
+
+  private static Stream<Problem> each(Part part) {
+    return part.findings.stream().map(finding -> new Problem(part, finding, List.of()));
   }
 
   static String alarm(List<Problem> problems) {
@@ -116,7 +157,13 @@ public record HealthPage(Frame frame, Finding worst, int wrong, List<Part> parts
       findings.add(well("No ring on this node uses gossip."));
       return findings;
     }
-    findings.add(MembersPage.verdict(members));
+    findings.add(
+        MembersPage.verdict(members)
+            .about(
+                data.members().stream()
+                    .filter(member -> member.state().equals("dead"))
+                    .map(MemberStatus::name)
+                    .toList()));
     for (MemberRow member : members) {
       for (String other : member.disagreements()) {
         findings.add(

@@ -1,6 +1,8 @@
 package io.ringdaemon.web.page;
 
 import io.ringdaemon.web.Build;
+import io.ringdaemon.web.Card;
+import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.GossipStatus;
 import io.ringdaemon.web.NodeStatus;
@@ -17,22 +19,31 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The problems of {@link HealthPage}, all rings, this node, the members and recent events. */
+/**
+ * The problems of {@link HealthPage}, cards of features and rings, this node, the members and
+ * recent events.
+ */
 public record OverviewPage(
     Frame frame,
     List<Fact> facts,
     List<HealthPage.Problem> problems,
     int otherProblems,
+    List<FeatureCard> features,
     List<RingLine> rings,
     List<MemberRow> members,
     int otherMembers,
     List<EventRow> events) {
   private static final int MAX_PROBLEMS = 5;
+  private static final int MAX_CARD_LINES = 5;
   private static final int MAX_MEMBERS = 20;
   private static final int MAX_EVENTS = 15;
 
   /** A ring in short; {@code leader} is empty if there is none. */
   public record RingLine(String name, String href, Finding verdict, String leader, String up) {}
+
+  /** A feature in short; {@code more} lines are left out. */
+  public record FeatureCard(
+      String title, String href, Finding verdict, List<Card.Line> lines, int more) {}
 
   static String render(PageData data, Optional<GossipStatus> gossip) {
     return Templates.render(data, "overview", of(data, gossip));
@@ -41,7 +52,7 @@ public record OverviewPage(
   static OverviewPage of(PageData data, Optional<GossipStatus> gossip) {
     NodeStatus node = data.node();
     List<MemberRow> members = MembersPage.rows(data);
-    List<HealthPage.Problem> problems = HealthPage.problems(HealthPage.parts(data, gossip));
+    List<HealthPage.Problem> problems = HealthPage.problems(data, HealthPage.parts(data, gossip));
     String alarm =
         String.join(
             ", ",
@@ -61,6 +72,9 @@ public record OverviewPage(
             new Fact("Version", version(node.build()))),
         problems.stream().limit(MAX_PROBLEMS).toList(),
         Math.max(0, problems.size() - MAX_PROBLEMS),
+        data.snapshot().features().stream()
+            .flatMap(feature -> feature.card().map(it -> card(feature, it.get())).stream())
+            .toList(),
         Stream.concat(
                 data.rings().stream().map(ring -> line(ring, data.verdict(ring).first())),
                 data.partitionRings().stream().map(OverviewPage::line))
@@ -72,6 +86,15 @@ public record OverviewPage(
             .sorted(Comparator.comparing((EventRow event) -> event.at().machine()).reversed())
             .limit(MAX_EVENTS)
             .toList());
+  }
+
+  private static FeatureCard card(Feature.Summary feature, Card card) {
+    return new FeatureCard(
+        feature.title(),
+        feature.path(),
+        FeaturePage.problemsOr(feature, card.well()).get(0),
+        card.lines().stream().limit(MAX_CARD_LINES).toList(),
+        Math.max(0, card.lines().size() - MAX_CARD_LINES));
   }
 
   private static RingLine line(PartitionRingStatus status) {

@@ -9,16 +9,18 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
  * A table of a {@link FeaturePage}, with a row for each item. The first column names the row, and
- * is searched. Text from elsewhere is safe in every cell.
+ * is searched. A long table has pages. Text from elsewhere is safe in every cell.
  */
 public final class Table<T> {
-  private static final int MAX_ROWS = 500;
+  private static final int PAGE_ROWS = 50;
 
   /**
    * A cell.
@@ -40,8 +42,17 @@ public final class Table<T> {
 
   public record Row(boolean warning, List<Cell> cells, List<Action> actions) {}
 
-  /** What the template shows; {@code more} rows are left out. */
-  public record View(String title, String empty, List<Column> columns, List<Row> rows, int more) {
+  /** Which rows a page has, and the addresses of other pages; empty where there is none. */
+  public record Pages(String range, String first, String previous, String next, String last) {}
+
+  /** What the template shows; {@code pages} is empty if all rows fit on one. */
+  public record View(
+      String id,
+      String title,
+      String empty,
+      List<Column> columns,
+      List<Row> rows,
+      Optional<Pages> pages) {
     public boolean hasActions() {
       return rows.stream().anyMatch(row -> !row.actions.isEmpty());
     }
@@ -58,6 +69,8 @@ public final class Table<T> {
   private final Map<Column, Function<T, Cell>> columns = new LinkedHashMap<>();
   private Function<T, List<Action>> actions = item -> List.of();
   private Predicate<T> warning = item -> false;
+  private Function<T, String> keywords = item -> "";
+  private int pageRows = PAGE_ROWS;
 
   /** {@code empty} is shown instead of a table without items. */
   public Table(String title, String empty, List<T> items) {
@@ -75,7 +88,7 @@ public final class Table<T> {
     return this;
   }
 
-  /** A column of links to the items' own pages. */
+  /** A column of links to other pages. */
   public Table<T> link(
       String column, Function<T, String> text, Function<T, String> note, Function<T, String> href) {
     columns.put(
@@ -125,28 +138,72 @@ public final class Table<T> {
     return this;
   }
 
+  /** A search also finds rows by this text. It must hold nothing that the reader may not see. */
+  public Table<T> searchAlso(Function<T, String> text) {
+    keywords = text;
+    return this;
+  }
+
+  /** Shorter pages, for a table that stands above a more important one. */
+  public Table<T> pagesOf(int rows) {
+    pageRows = rows;
+    return this;
+  }
+
+  /** Its anchor on the page. */
+  private String id() {
+    return title.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-");
+  }
+
+  /** The field of the query that has the number of its page. */
+  String pageField() {
+    return id() + "-page";
+  }
+
   int size() {
     return items.size();
   }
 
-  View view(String search) {
-    String wanted = search.strip().toLowerCase(Locale.ROOT);
-    Function<T, String> name =
-        columns.values().iterator().next().andThen(cell -> cell.note + "/" + cell.text);
+  /** {@code address} has the search, and the number of each table's page. */
+  View view(Address address) {
+    String wanted = address.query().getOrDefault("q", "").strip().toLowerCase(Locale.ROOT);
     List<T> found =
         items.stream()
-            .filter(
-                item ->
-                    wanted.isEmpty() || name.apply(item).toLowerCase(Locale.ROOT).contains(wanted))
+            .filter(item -> wanted.isEmpty() || searched(item).contains(wanted))
             .sorted(Comparator.comparing(item -> !warning.test(item)))
             .toList();
-    List<Row> rows = found.stream().limit(MAX_ROWS).map(this::row).toList();
+    int last = Math.max(1, (found.size() + pageRows - 1) / pageRows);
+    String asked = address.query().getOrDefault(pageField(), "");
+    // The table may have shrunk since the link was made.
+    int page = asked.matches("[1-9][0-9]{0,8}") ? Math.min(last, Integer.parseInt(asked)) : 1;
+    int from = (page - 1) * pageRows;
+    int to = Math.min(found.size(), from + pageRows);
+    IntFunction<String> href =
+        other ->
+            other == page || other < 1 || other > last
+                ? ""
+                : address.with(pageField(), other == 1 ? "" : "" + other).href() + "#" + id();
+    Pages pages =
+        new Pages(
+            "%s–%s of %s"
+                .formatted(
+                    Wording.number(from + 1L), Wording.number(to), Wording.number(found.size())),
+            href.apply(1),
+            href.apply(page - 1),
+            href.apply(page + 1),
+            href.apply(last));
     return new View(
+        id(),
         title,
         items.isEmpty() ? empty : "Nothing matches the search.",
         List.copyOf(columns.keySet()),
-        rows,
-        found.size() - rows.size());
+        found.subList(from, to).stream().map(this::row).toList(),
+        Optional.of(pages).filter(any -> last > 1));
+  }
+
+  private String searched(T item) {
+    Cell name = columns.values().iterator().next().apply(item);
+    return (name.note + "/" + name.text + "\n" + keywords.apply(item)).toLowerCase(Locale.ROOT);
   }
 
   private Row row(T item) {

@@ -1,0 +1,58 @@
+package io.ringdaemon.web.page;
+
+import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.Finding.Level;
+import io.ringdaemon.web.MemberStatus;
+import io.ringdaemon.web.health.Status;
+import io.ringdaemon.web.health.When;
+import io.ringdaemon.web.health.Wording;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The hosts that are down. Together they are one problem, and each finding that is only about them
+ * is a consequence of it.
+ *
+ * @param hosts since when each is down, by the name of its node
+ */
+record Outage(Map<String, Instant> hosts) {
+  static Outage of(PageData data) {
+    Map<String, Instant> hosts = new TreeMap<>();
+    // Gossip doesn't list a node that died before this one started, but the rings do.
+    data.rings().stream()
+        .filter(status -> status.gossipKey().isPresent())
+        .flatMap(status -> status.ring().instances().stream())
+        .filter(one -> Status.of(one) == Status.DOWN && !one.host().isEmpty())
+        .forEach(one -> hosts.putIfAbsent(one.host(), one.health().since()));
+    for (MemberStatus member : data.members()) {
+      if (member.state().equals("dead")) {
+        hosts.put(member.name(), member.since());
+      }
+    }
+    data.members().stream().filter(MemberStatus::up).forEach(it -> hosts.remove(it.name()));
+    return new Outage(hosts);
+  }
+
+  boolean explains(Finding finding) {
+    return !finding.hosts().isEmpty() && hosts.keySet().containsAll(finding.hosts());
+  }
+
+  /** Some host must be down. */
+  Finding finding(Instant now) {
+    boolean single = hosts.size() == 1;
+    return new Finding(
+        Level.ALARM,
+        hosts.size() + " down",
+        Wording.names(List.copyOf(hosts.keySet())) + (single ? " is down." : " are down."),
+        (single ? "It" : "The first one")
+            + " went down at "
+            + When.at(Collections.min(hosts.values()), now)
+            + ".",
+        single
+            ? "Check that host, its daemon and the network."
+            : "Check these hosts, their daemons and the network.");
+  }
+}

@@ -1,0 +1,2 @@
+@param String href
+@if(!href.isEmpty()) <a href="${href}">See where and why</a>@endif
