@@ -7,7 +7,6 @@ import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.feature.workers.EventsJson;
 import io.ringdaemon.feature.workers.PoolRing;
 import io.ringdaemon.feature.workers.PoolView;
-import io.ringdaemon.feature.workers.RingProblems;
 import io.ringdaemon.feature.workers.WorkerApi;
 import io.ringdaemon.pool.Pool;
 import io.ringdaemon.pool.internal.elections.CandidateObstacle;
@@ -16,7 +15,6 @@ import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;
-import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.api.Gauges;
 import io.ringdaemon.web.http.Access;
 import io.ringdaemon.web.http.HttpHandler;
@@ -37,6 +35,7 @@ public final class ApplicationElections implements Feature {
   private final PoolRing.Source source;
   private final String self;
   private final WorkerApi candidates;
+  private final ElectionPages pages;
 
   ApplicationElections(
       PoolRing.Source source,
@@ -47,6 +46,7 @@ public final class ApplicationElections implements Feature {
     this.source = source;
     this.self = self;
     this.candidates = new WorkerApi(new Candidates(), source, self, host, answers, config);
+    this.pages = new ElectionPages(source, this::elections);
   }
 
   public static Feature of(NodeContext node, PoolRing.Source source) {
@@ -74,31 +74,17 @@ public final class ApplicationElections implements Feature {
 
   @Override
   public Optional<Summary> summary() {
-    return Optional.of(elections()).filter(all -> !all.isEmpty()).map(this::summary);
-  }
-
-  private Summary summary(List<ApplicationElection> elections) {
-    List<Finding> problems = new ArrayList<>();
-    if (elections.stream().anyMatch(it -> !it.candidates().isEmpty())) {
-      problems.addAll(RingProblems.of(ring()));
-    }
-    elections.forEach(it -> it.problem().ifPresent(problems::add));
-    return new Summary("Elections", "/elections", problems);
+    return pages.summary();
   }
 
   @Override
   public void routes(Router router, DaemonState state) {
     String election = "/api/v1/elections/{election}";
+    pages.routes(router, state);
     router
         .get(
-            "/elections",
-            HttpHandler.now(
-                request ->
-                    ElectionReports.page(summary(elections()), elections(), strength())
-                        .render(state, request)))
-        .get(
             "/api/v1/elections",
-            HttpHandler.now(request -> ElectionReports.list(elections(), strength())))
+            HttpHandler.now(request -> ElectionReports.list(elections(), strength(), request)))
         .get(election, HttpHandler.now(request -> one(request, state)))
         .get(
             election + "/events",
@@ -112,7 +98,9 @@ public final class ApplicationElections implements Feature {
     var unused = ringOfApplications(request, state);
     PoolRing ring = source.get();
     return ElectionReports.one(
-        ApplicationElection.of(ring, ring.named(candidates.about(request).getPool())), strength());
+        ApplicationElection.of(ring, ring.named(candidates.about(request).getPool())),
+        strength(),
+        request);
   }
 
   /** The ring with the election's name. Throws a problem if that is a ring of daemons. */

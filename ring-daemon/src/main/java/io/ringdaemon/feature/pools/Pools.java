@@ -21,7 +21,6 @@ import io.ringdaemon.web.http.HttpHandler;
 import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Response;
 import io.ringdaemon.web.http.Router;
-import io.ringdaemon.web.page.FeaturePage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -37,6 +36,7 @@ public final class Pools implements Feature {
   private final WorkerApi workers;
   private final GuardWatch guards;
   private final PoolApi api;
+  private final PoolPages pages;
 
   Pools(
       PoolRing.Source source,
@@ -50,6 +50,7 @@ public final class Pools implements Feature {
     this.workers = new WorkerApi(new PoolWorkers(), source, self, host, answers, config);
     this.guards = guards;
     this.api = new PoolApi(source, workers, config.workersMayCreate());
+    this.pages = new PoolPages(source);
   }
 
   public static Feature of(NodeContext node, PoolRing.Source source) {
@@ -72,28 +73,14 @@ public final class Pools implements Feature {
 
   @Override
   public Optional<Summary> summary() {
-    return Optional.of(pools()).filter(this::hasAny).map(this::summary);
-  }
-
-  private boolean hasAny(List<PoolView> pools) {
-    return !pools.isEmpty()
-        || source.shown().filter(it -> !it.member().incomplete().isEmpty()).isPresent();
-  }
-
-  private Summary summary(List<PoolView> pools) {
-    return new Summary(
-        "Pools", "/pools", hasAny(pools) ? PoolProblems.of(ring(), pools) : List.of());
+    return pages.summary();
   }
 
   @Override
   public void routes(Router router, DaemonState state) {
     String pool = "/api/v1/pools/{pool}";
+    pages.routes(router, state);
     router
-        .get(
-            "/pools",
-            HttpHandler.now(
-                request -> PoolPages.all(summary(pools()), pools()).render(state, request)))
-        .get("/pools/{pool}", HttpHandler.now(request -> page(request).render(state, request)))
         .get("/api/v1/pools", HttpHandler.now(request -> api.list(pools())))
         .get(pool, HttpHandler.now(api::one))
         .get(
@@ -117,10 +104,6 @@ public final class Pools implements Feature {
       guards.watch(request.query(), report.subject(), report.attempt());
     }
     return workers.renew(request, renewal);
-  }
-
-  private FeaturePage page(Request request) {
-    return PoolPages.one(summary(pools()), ring(), ring().named(request.pathParam("pool")));
   }
 
   @Override
