@@ -71,6 +71,32 @@ class ListCommandsTest {
   }
 
   @Test
+  void aNameCanBeARingAPoolAndAnElection() {
+    String events = "{'ring':'a','events':[{'at':'2026-01-02T00:00:%sZ','text':'%s'}]}";
+    daemon
+        .answer("GET /api/v1/rings", 200, "{'rings':[{'ring':'a'}]}")
+        .answer("GET /api/v1/pools", 200, "{'pools':[{'pool':'p'},{'pool':'removed'}]}")
+        .answer("GET /api/v1/elections", 200, "{'elections':[{'election':'a'}]}")
+        .answer("GET /api/v1/rings/a/events", 200, events.formatted("00", "joined"))
+        .answer("GET /api/v1/pools/a/events", 422, "{'detail':'no pools here'}")
+        .answer("GET /api/v1/pools/p/events", 200, events.formatted("01", "moved\\u001b[2J"))
+        .answer("GET /api/v1/elections/a/events", 200, events.formatted("00.500", "elected"));
+
+    assertThat(ask("events").out())
+        .isEqualTo(
+            """
+            TIME                      NAME  EVENT
+            2026-01-02T00:00:01Z      p     moved?[2J
+            2026-01-02T00:00:00.500Z  a     elected
+            2026-01-02T00:00:00Z      a     joined
+            """);
+    assertThat(ask("events", "a").out()).contains("elected", "joined").doesNotContain("moved");
+    assertThat(ask("events", "p", "-o", "json").out())
+        .contains("\"pool\" : \"p\"", "\"ring\" : \"a\"", "\"instanceId\" : null");
+    assertThat(ask("events", "none").err()).contains("a pool or election \"none\"");
+  }
+
+  @Test
   void onlyStatesAreColoured() {
     var table = new Table("ID", "STATUS").row("dead", "down").row("b", "healthy");
 

@@ -102,6 +102,9 @@ final class CandidateStories {
     awaitLeader(sim, SECOND.multipliedBy(3), team.get(0)); // its pause began first
     sim.runFor(MINUTE.multipliedBy(2));
     assertThat(seenBy(sim, team.get(0).host).failing()).isEmpty();
+    assertThat(RealTerms.terms(seenBy(sim, team.get(0).host), PoolKind.LEAD))
+        .extracting(term -> term.cause().word())
+        .containsExactly("drained", "failed", "finished", "left", "resigned");
   }
 
   /**

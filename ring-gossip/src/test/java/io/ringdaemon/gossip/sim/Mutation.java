@@ -609,6 +609,12 @@ record Mutation(String name, String source, String text, String replacement, Str
               "if (false) {",
               "item-that-crashes-its-workers"),
           new Mutation(
+              "pools: the history lacks some terms",
+              CORE + "pool/PoolDraft.java",
+              "timeline.onFreed(item, worker, grant.epoch(), cause);",
+              "",
+              "pool-storm-with-voters"),
+          new Mutation(
               "pools: changed data restarts nothing",
               CORE + "pool/PoolDraft.java",
               "|| !list.data(item).equals(old.data(item))",

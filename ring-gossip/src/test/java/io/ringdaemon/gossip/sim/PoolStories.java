@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringdaemon.gossip.sim.SimPool.SimWorker;
 import io.ringdaemon.pool.Pool;
 import io.ringdaemon.pool.PoolKind;
+import io.ringdaemon.pool.internal.Cause;
 import io.ringdaemon.proto.PoolRequest;
 import io.ringdaemon.proto.PoolResult.Decision;
 import java.time.Duration;
@@ -12,7 +13,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -32,6 +35,7 @@ final class PoolStories {
               (sim, count) -> storm(sim, count, false, PoolKind.POOL)),
           new Scenario("pool-moves-little", 3, PoolStories::movesLittle),
           new Scenario("pool-outlasts-its-daemons", 3, PoolStories::outlastsItsDaemons),
+          new Scenario("pool-remembers-its-workers", 3, PoolStories::remembersItsWorkers),
           new Scenario("pool-fails-over-while-busy", 3, PoolStories::failsOverWhileBusy),
           new Scenario("pool-loses-a-version", 3, PoolStories::losesAVersion),
           new Scenario("pool-with-a-stuck-item", 3, PoolStories::stuckItem),
@@ -276,6 +280,40 @@ final class PoolStories {
 
     team.remove(0).kill();
     sim.runUntil(Duration.ofSeconds(19), "the items are taken", () -> pool.working().size() == 60);
+  }
+
+  /** The leader's host dies with its workers. Then each daemon restarts. */
+  private static void remembersItsWorkers(Simulation sim, int count) {
+    SimPool pool = created(sim, count, sim.chance().nextBoolean(), 60);
+    List<SimWorker> team = team(sim, pool, count, 2 * count, 60);
+    String host = sim.leading().iterator().next();
+    Map<String, String> lost = new TreeMap<>();
+    for (SimWorker worker : team.stream().filter(it -> it.host.equals(host)).toList()) {
+      worker.items().forEach(item -> lost.put(item, worker.id));
+      worker.kill();
+    }
+    sim.node(host).kill();
+    sim.runUntil(MINUTE, "the items are taken", () -> pool.working().size() == 60);
+    pool.startDaemon(host);
+    for (String name : Simulation.names(count)) {
+      sim.runFor(Duration.ofSeconds(15));
+      sim.node(name).announceRestart();
+      sim.runFor(Duration.ofSeconds(5));
+      pool.startDaemon(name);
+    }
+    sim.runFor(Duration.ofSeconds(15));
+    assertThat(pool.copies()).hasSize(count);
+    for (Pool copy : pool.copies()) {
+      lost.forEach(
+          (item, worker) ->
+              assertThat(RealTerms.terms(copy, item))
+                  .last()
+                  .matches(it -> it.worker().equals(worker) && it.cause() == Cause.LEASE_ENDED));
+      assertThat(copy.timeline().events())
+          .filteredOn(event -> event.cause().isPresent())
+          .singleElement()
+          .matches(event -> event.count() == lost.size() && event.host().equals(host));
+    }
   }
 
   /** A stall, a crash or a restart of any daemon stops nothing, and neither do slow disks. */

@@ -7,6 +7,7 @@ import io.ringdaemon.client.Route;
 import io.ringdaemon.client.WorkerSession;
 import io.ringdaemon.client.WorkerSession.Action;
 import io.ringdaemon.pool.Holder;
+import io.ringdaemon.pool.Pool;
 import io.ringdaemon.pool.PoolKind;
 import io.ringdaemon.pool.PoolMember;
 import io.ringdaemon.proto.PoolEdit;
@@ -38,7 +39,7 @@ import java.util.stream.Collectors;
  *
  * <p><b>Invariants:</b> no item is worked on twice at once, and each start of an item has a higher
  * epoch than the last, except for another try after a failure. When a leader starts, no daemon says
- * that it has another one.
+ * that it has another one. The pool's history agrees with the {@link RealTerms}.
  */
 final class SimPool {
   static final String POOL = "cameras";
@@ -48,6 +49,7 @@ final class SimPool {
   private final List<SimWorker> processes = new ArrayList<>();
   private final Map<String, Work> latest = new HashMap<>();
   private final Set<String> hosts = new TreeSet<>();
+  private final RealTerms terms = new RealTerms();
   private int starts;
 
   /** Whether the invariants are checked. Without voters they don't hold in a partition. */
@@ -160,6 +162,15 @@ final class SimPool {
         .map(sim::node)
         .filter(SimNode::running)
         .flatMap(node -> node.pools(kind).localLeader(POOL).stream())
+        .toList();
+  }
+
+  /** What the running daemons have of the pool. */
+  List<Pool> copies() {
+    return hosts.stream()
+        .map(sim::node)
+        .filter(SimNode::running)
+        .map(node -> node.pools(kind).table().pool(POOL))
         .toList();
   }
 
@@ -364,6 +375,9 @@ final class SimPool {
             .as("the epoch of %s", item)
             .isGreaterThan(again ? last.epoch - 1 : last.epoch);
         longestRest = Math.max(longestRest, now() - last.until);
+      }
+      if (exclusive) {
+        terms.onStart(item, epoch, this, copies());
       }
       Work work = new Work(this, epoch, session.leaseEnd() + stopTime);
       latest.put(item, work);
