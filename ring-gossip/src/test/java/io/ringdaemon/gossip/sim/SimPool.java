@@ -332,7 +332,7 @@ final class SimPool {
             Duration.ofMillis(takes),
             () -> {
               if (!answer.isDone() || answer.join().getDecision() == Decision.WAIT) {
-                attempt.onMiss(takes);
+                attempt.onMiss(now() - takes, now());
                 delete(attempts - 1);
               }
             });
@@ -506,7 +506,7 @@ final class SimPool {
         decision = Decision.WAIT; // a fallback can't refuse
       }
       if (decision == Decision.WAIT) {
-        attempt.onMiss(now() - request.sent());
+        attempt.onMiss(request.sent(), now());
       } else {
         attempt.onAnswer();
       }
