@@ -43,6 +43,7 @@ class EventLogTest {
         PoolRecord.newBuilder()
             .setName("p")
             .setIndex(version)
+            .setTimestamp(version / 1_000)
             .setEvents(PoolEvents.newBuilder().addEvents(event).build().toByteString());
     return PoolCodec.INSTANCE
         .decode(PoolList.newBuilder().addPools(record).build().toByteArray())
