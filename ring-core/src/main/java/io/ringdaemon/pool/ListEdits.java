@@ -6,7 +6,6 @@ import io.ringdaemon.proto.PoolEdit;
 import io.ringdaemon.proto.PoolRequest;
 import io.ringdaemon.proto.PoolResult;
 import io.ringdaemon.proto.PoolResult.Decision;
-import io.ringdaemon.text.Passwords;
 import java.util.List;
 import java.util.Optional;
 
@@ -16,8 +15,7 @@ final class ListEdits {
       PoolResult.newBuilder()
           .setDecision(Decision.REFUSED)
           .setStale(true)
-          .setReason(
-              "The list has been changed or removed since it had this ETag. Read it again, and repeat your change if it is still needed.")
+          .setReason(Lists.STALE)
           .build();
 
   private ListEdits() {}
@@ -43,15 +41,8 @@ final class ListEdits {
   }
 
   static Optional<PoolResult> refusalOfRestart(PoolEdit restart, ItemList list) {
-    return restart.getItemsList().stream()
-        .filter(item -> !list.contains(item))
-        .findFirst()
-        .map(
-            item ->
-                Decisions.of(
-                    Decision.REFUSED,
-                    "The item \"%s\" isn't on the list, so nothing is restarted. Check its name."
-                        .formatted(Passwords.masked(item))));
+    return Lists.refusalOfRestart(list.asMap(), restart.getItemsList())
+        .map(why -> Decisions.of(Decision.REFUSED, why));
   }
 
   private static boolean needsRecentLeader(PoolRequest request) {
@@ -61,7 +52,7 @@ final class ListEdits {
   /** Refuses a request that some daemon wouldn't understand if it led. */
   static Optional<PoolResult> refusal(PoolRequest request, OlderDaemons older) {
     return needsRecentLeader(request)
-        ? older.refusal(ProtocolLevel.latest(), "If-Match for lists, and restarts of items")
+        ? older.refusal(ProtocolLevel.STAND_INS, "If-Match for lists, and restarts of items")
         : Optional.empty();
   }
 

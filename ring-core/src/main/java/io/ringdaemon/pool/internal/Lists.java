@@ -3,13 +3,16 @@ package io.ringdaemon.pool.internal;
 import io.ringdaemon.proto.PoolChange;
 import io.ringdaemon.proto.PoolEdit;
 import io.ringdaemon.proto.PoolResult;
+import io.ringdaemon.text.Passwords;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.Collection;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
@@ -17,6 +20,9 @@ import java.util.function.Predicate;
  * rules. A list is a map from names to data, in its order. Pure.
  */
 public final class Lists {
+  public static final String STALE =
+      "The list has been changed or removed since it had this ETag. Read it again, and repeat your change if it is still needed.";
+
   /** Of each kind of change, so many items are named. */
   private static final int MAX_NAMES = 5;
 
@@ -40,6 +46,17 @@ public final class Lists {
           });
     }
     return after;
+  }
+
+  public static Optional<String> refusalOfRestart(
+      Map<String, String> list, Collection<String> items) {
+    return items.stream()
+        .filter(item -> !list.containsKey(item))
+        .findFirst()
+        .map(Passwords::masked)
+        .map(
+            "The item \"%s\" isn't on the list, so nothing is restarted. Check its name."
+                ::formatted);
   }
 
   /** The answer to an edit that has made {@code after} of {@code before}. */

@@ -13,31 +13,67 @@ import java.util.Map;
 import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 
-/** Reads and checks the JSON that sets or changes the list of a pool. */
-final class ListBody {
-  private ListBody() {}
+/**
+ * Reads and checks the JSON that sets or changes the list of a pool.
+ *
+ * @param ifMatch the same as the header. An older daemon ignores that, but refuses this field.
+ */
+record ListBody(PoolEdit edit, Optional<String> ifMatch) {
+  private static final Map<String, PoolEdit.Verb> VERBS =
+      Map.of(
+          "add",
+          PoolEdit.Verb.ADD,
+          "remove",
+          PoolEdit.Verb.REMOVE,
+          "restart",
+          PoolEdit.Verb.RESTART);
 
   /** The body of a PUT. */
-  static PoolEdit list(String json) {
-    var body = JsonBody.read(json, List.of("items", "count"));
+  static ListBody list(String json) {
+    var body = read(json, List.of("items", "count", "ifMatch"));
     body.requireOneOf("items", "count");
-    return body.has("count")
-        ? PoolEdit.newBuilder()
-            .addAllItems(
-                Pool.numbers(
-                    body.number("count", 0, PoolLimits.MAX_ITEMS).orElseThrow().intValue()))
-            .build()
-        : items(body, "items").build();
+    return of(
+        body,
+        body.has("count")
+            ? PoolEdit.newBuilder()
+                .addAllItems(
+                    Pool.numbers(
+                        body.number("count", 0, PoolLimits.MAX_ITEMS).orElseThrow().intValue()))
+            : items(body, "items"));
   }
 
   /** The body of a PATCH. */
-  static PoolEdit change(String json) {
-    var body = JsonBody.read(json, List.of("add", "remove"));
-    body.requireOneOf("add", "remove");
-    return (body.has("add")
-            ? items(body, "add").setVerb(PoolEdit.Verb.ADD)
-            : items(body, "remove").clearData().setVerb(PoolEdit.Verb.REMOVE))
-        .build();
+  static ListBody change(String json) {
+    var body = read(json, List.of("add", "remove", "restart", "ifMatch"));
+    var given = VERBS.entrySet().stream().filter(it -> body.has(it.getKey())).toList();
+    if (given.size() != 1) {
+      throw HttpProblem.invalidParameter("add", "Give one of \"add\", \"remove\" and \"restart\".");
+    }
+    PoolEdit.Builder edit = items(body, given.get(0).getKey()).setVerb(given.get(0).getValue());
+    return of(body, body.has("add") ? edit : edit.clearData());
+  }
+
+  private static JsonBody read(String json, List<String> fields) {
+    try {
+      return JsonBody.read(json, fields);
+    } catch (HttpProblem problem) {
+      // The parser's message may quote a password, and would be written to the audit log.
+      throw problem.type().endsWith("invalid-body")
+          ? HttpProblem.badRequest(
+                  "The request body isn't a valid JSON object, or has too many values. Send one with the field \"%s\". For other formats, use \"ring-daemon pool NAME --items=FILE\"."
+                      .formatted(fields.get(0)))
+              .ofType("invalid-body")
+          : problem;
+    }
+  }
+
+  private static ListBody of(JsonBody body, PoolEdit.Builder edit) {
+    // An empty text is refused, because it may be a variable that wasn't set.
+    Optional<String> tag = body.text("ifMatch").filter(it -> it.matches("\"?\\w{1,64}\"?"));
+    if (body.has("ifMatch") && tag.isEmpty()) {
+      throw body.wrong("ifMatch", "the list's ETag");
+    }
+    return new ListBody(edit.build(), tag.map(it -> it.replace("\"", "")));
   }
 
   private static PoolEdit.Builder items(JsonBody body, String field) {

@@ -1,24 +1,36 @@
 package io.ringdaemon.feature.pools;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.ringdaemon.feature.workers.ChangeReport;
 import io.ringdaemon.feature.workers.PoolRing;
 import io.ringdaemon.feature.workers.PoolView;
 import io.ringdaemon.feature.workers.PoolView.ItemView;
 import io.ringdaemon.feature.workers.PoolView.Status;
 import io.ringdaemon.feature.workers.WorkerApi;
+import io.ringdaemon.pool.Pool;
+import io.ringdaemon.pool.internal.Lists;
 import io.ringdaemon.proto.PoolEdit;
+import io.ringdaemon.proto.PoolRequest;
 import io.ringdaemon.proto.PoolResult;
 import io.ringdaemon.proto.PoolWorker;
 import io.ringdaemon.text.Passwords;
 import io.ringdaemon.text.Printable;
 import io.ringdaemon.web.api.Json;
 import io.ringdaemon.web.http.HttpProblem;
+import io.ringdaemon.web.http.IfMatch;
 import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Response;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The JSON routes that show pools and change their lists (docs/api.md). Any thread. */
 final class PoolApi {
@@ -41,6 +53,7 @@ final class PoolApi {
       String ring,
       String strength,
       long version,
+      @Nullable String etag,
       List<WorkerJson> workers,
       List<ItemJson> items) {}
 
@@ -64,9 +77,6 @@ final class PoolApi {
       @Nullable String reason,
       int restarts,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) String data) {}
-
-  private record ChangedJson(
-      String pool, String strength, int items, int workers, int added, int removed) {}
 
   private final Supplier<PoolRing> ring;
   private final WorkerApi requests;
@@ -98,16 +108,31 @@ final class PoolApi {
 
   Response one(Request request) {
     PoolView pool = ring.get().named(request.pathParam("pool"));
-    return Json.response(
-        200,
+    String tag = request.mayChange() ? tag(pool.pool()) : "";
+    PoolJson json =
         new PoolJson(
             pool.name(),
             pool.status(),
             ring.get().name(),
             ring.get().strength(),
             pool.pool().version(),
+            Json.orNull(tag),
             pool.pool().workers().stream().map(worker -> json(pool, worker, request)).toList(),
-            pool.items().stream().map(item -> json(pool, item, request)).toList()));
+            pool.items().stream().map(item -> json(pool, item, request)).toList());
+    return tagged(Json.response(200, json), tag);
+  }
+
+  private static String tag(Pool pool) {
+    Map<String, String> list = new LinkedHashMap<>();
+    pool.items().forEach(item -> list.put(item, pool.data(item)));
+    return Lists.tag(list);
+  }
+
+  /** The tag is that of the list alone, so it can't tell a client that its copy is current. */
+  private static Response tagged(Response response, String tag) {
+    return tag.isEmpty()
+        ? response
+        : response.with("ETag", '"' + tag + '"').with("Cache-Control", "no-store");
   }
 
   Response item(Request request) {
@@ -150,7 +175,7 @@ final class PoolApi {
         Json.orNull(worker.getNode()),
         Json.orNull(worker.getAddress()),
         item.worker().isPresent() ? item.epoch() : null,
-        Json.orNull(item.reason()),
+        Json.orNull(item.reason(request.mayChange())),
         item.restarts(),
         request.mayChange() ? pool.pool().data(item.name()) : "");
   }
@@ -165,17 +190,17 @@ final class PoolApi {
 
   /** Creates a pool unless there is one. Workers may do that only by option. */
   CompletionStage<Response> create(Request request) {
-    PoolEdit.Builder edit =
-        ListBody.list(request.body().text()).toBuilder().setVerb(PoolEdit.Verb.CREATE);
+    ListBody body = ListBody.list(request.body().text());
+    PoolEdit edit = body.edit().toBuilder().setVerb(PoolEdit.Verb.CREATE).build();
     // An edit that adds nothing asks the leader whether the pool exists. Older leaders know it,
     // too.
     PoolEdit.Builder nothing = PoolEdit.newBuilder().setVerb(PoolEdit.Verb.ADD).setForce(true);
     return requests
-        .decide(requests.about(request).setEdit(nothing))
+        .decide(conditional(request, body.ifMatch()).setEdit(nothing))
         .thenCompose(
             found -> {
               if (found.getDecision() != PoolResult.Decision.NO_POOL) {
-                return changed(requests.done(found)).now();
+                return changed(request, done(found), 0).now();
               }
               if (!workersMayCreate && !request.mayChange()) {
                 throw new HttpProblem(
@@ -183,34 +208,63 @@ final class PoolApi {
                     "There is no pool %1$s, and a worker's token may not create it. Run \"ring-daemon pool %1$s --items=FILE\", or set pools.workers_may_create: true on this daemon."
                         .formatted(request.pathParam("pool")));
               }
-              return edit(request, edit.build());
+              return edit(request, new ListBody(edit, body.ifMatch()));
             });
   }
 
-  private CompletionStage<Response> edit(Request request, PoolEdit edit) {
+  private CompletionStage<Response> edit(Request request, ListBody body) {
     boolean force =
         request
             .query()
             .first("force")
             .filter(value -> !value.matches("(?i)false|no|0"))
             .isPresent();
-    return requests.submit(
-        requests.about(request).setEdit(edit.toBuilder().setForce(force)), this::changed);
+    PoolEdit edit = body.edit().toBuilder().setForce(force).build();
+    int restarted = edit.getVerb() == PoolEdit.Verb.RESTART ? edit.getItemsCount() : 0;
+    return submit(
+        conditional(request, body.ifMatch()).setEdit(edit),
+        result -> changed(request, result, restarted));
   }
 
-  private Response changed(PoolResult result) {
-    return Json.response(
-        200,
-        new ChangedJson(
-            result.getPool().getName(),
-            ring.get().strength(),
-            result.getPool().getListed(),
-            result.getPool().getWorkersCount(),
-            result.getAdded(),
-            result.getRemoved()));
+  private PoolRequest.Builder conditional(Request request, Optional<String> inBody) {
+    List<String> inHeader = IfMatch.tags(request);
+    if (inBody.isPresent() && !inHeader.isEmpty()) {
+      throw HttpProblem.invalidParameter("ifMatch", "Give either If-Match or \"ifMatch\".");
+    }
+    return requests.about(request).addAllIfMatch(inBody.map(List::of).orElse(inHeader));
+  }
+
+  private CompletionStage<Response> submit(
+      PoolRequest.Builder request, Function<PoolResult, Response> onDone) {
+    CompletableFuture<PoolResult> decision = requests.decide(request).toCompletableFuture();
+    CompletableFuture<Response> response = decision.thenApply(this::done).thenApply(onDone);
+    // If the client disconnects, the request isn't repeated.
+    var unused = response.whenComplete((sent, failure) -> decision.cancel(false));
+    return response;
+  }
+
+  private PoolResult done(PoolResult result) {
+    if (result.getStale()) {
+      throw new HttpProblem(412, result.getReason()).ofType("list-changed");
+    }
+    return requests.done(result);
+  }
+
+  private Response changed(Request request, PoolResult result, int restarted) {
+    String tag = request.mayChange() ? result.getChange().getTag() : "";
+    ObjectNode json =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("pool", result.getPool().getName())
+            .put("strength", ring.get().strength())
+            .put("items", result.getPool().getListed())
+            .put("workers", result.getPool().getWorkersCount());
+    json.setAll(ChangeReport.json(result, restarted));
+    return tagged(Json.response(200, json.put("etag", Json.orNull(tag))), tag);
   }
 
   CompletionStage<Response> remove(Request request) {
-    return requests.submit(requests.about(request).setRemove(true), result -> Response.empty(204));
+    return submit(
+        conditional(request, Optional.empty()).setRemove(true), result -> Response.empty(204));
   }
 }

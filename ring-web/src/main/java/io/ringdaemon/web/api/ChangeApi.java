@@ -8,11 +8,11 @@ import io.ringdaemon.election.Leadership;
 import io.ringdaemon.web.Changes;
 import io.ringdaemon.web.RingStatus;
 import io.ringdaemon.web.http.HttpProblem;
+import io.ringdaemon.web.http.IfMatch;
 import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Response;
 import io.ringdaemon.web.page.PageRoutes;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -130,27 +130,9 @@ final class ChangeApi {
     return key;
   }
 
-  /** A weak tag never matches, as RFC 9110 has it; {@code *} matches whatever there is. */
+  /** None if the change is made in any case. */
   private static List<String> versions(Request request) {
-    String header = request.header("if-match").orElse("*").strip();
-    if (header.equals("*")) {
-      return List.of();
-    }
-    List<String> versions = new ArrayList<>();
-    for (String tag : header.split(",", -1)) {
-      String one = tag.strip();
-      boolean weak = one.startsWith("W/");
-      String quoted = weak ? one.substring(2) : one;
-      if (quoted.length() < 2 || !quoted.startsWith("\"") || !quoted.endsWith("\"")) {
-        throw HttpProblem.invalidParameter(
-            "If-Match",
-            "Invalid If-Match %s: use the ring's ETag, in quotes, or *.".formatted(tag));
-      }
-      versions.add(weak ? one : RingTag.version(quoted.substring(1, quoted.length() - 1)));
-    }
-    if (versions.size() > 16) {
-      throw HttpProblem.invalidParameter("If-Match", "If-Match can have up to 16 ETags.");
-    }
-    return versions;
+    List<String> tags = IfMatch.tags(request);
+    return tags.equals(IfMatch.ANY) ? List.of() : tags.stream().map(RingTag::version).toList();
   }
 }

@@ -57,7 +57,7 @@ final class AuditLog {
         sanitize(request.method()),
         sanitize(
             request.path() + (request.query().equals(Params.NONE) ? "" : " " + request.query())),
-        sanitize(withoutSecrets(request.body().text().strip())),
+        sanitize(withoutSecrets(request, status)),
         Integer.toString(status),
         sanitize(result));
   }
@@ -92,8 +92,15 @@ final class AuditLog {
         : new Body.Bytes(Arrays.copyOf(body.array(), 4 * MAX_LENGTH));
   }
 
-  /** The items of a pool can have passwords in their names, and anything in their data. */
-  private static String withoutSecrets(String body) {
+  /**
+   * The items of a pool can have passwords in their names, and anything in their data. A list that
+   * was refused can have them anywhere.
+   */
+  private static String withoutSecrets(Request request, int status) {
+    String body = request.body().text().strip();
+    if (status >= 400 && request.path().contains("/pools") && !body.isEmpty()) {
+      return "…";
+    }
     return Passwords.masked(body.replaceFirst("(?s)(\"data\"\\s*:).*", "$1 …"));
   }
 

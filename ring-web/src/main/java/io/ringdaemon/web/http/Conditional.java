@@ -11,13 +11,15 @@ final class Conditional {
 
   /**
    * Returns {@code response}, or only its head with status 304 if {@code If-None-Match} contains
-   * its {@code ETag}.
+   * its {@code ETag}. A handler whose tag covers only a part of the body prevents that with {@code
+   * Cache-Control: no-store}.
    */
   static Response of(Request request, Response response) {
     String tag = response.headers().get("ETag");
     Optional<String> ifNoneMatch = request.header("if-none-match");
     boolean isRead = request.method().equals("GET") || request.method().equals("HEAD");
-    if (tag == null || ifNoneMatch.isEmpty() || !isRead) {
+    boolean mayBeKept = !"no-store".equals(response.headers().get("Cache-Control"));
+    if (tag == null || ifNoneMatch.isEmpty() || !isRead || !mayBeKept) {
       return response;
     }
     boolean matches =

@@ -1,11 +1,16 @@
 package io.ringdaemon.feature.pools.commands;
 
+import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.JsonTree;
 import io.ringdaemon.pool.PoolLimits;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -14,30 +19,78 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.dataformat.csv.CsvMapper;
+import tools.jackson.dataformat.csv.CsvReadFeature;
 import tools.jackson.dataformat.csv.CsvSchema;
 
 /**
- * Reads items from a table with a header, separated by commas, semicolons or tabs. One column has
- * their names. The others are their data, as a JSON object of texts.
+ * Reads items from a table with a header, separated by commas, semicolons, tabs or bars. One column
+ * has their names. The others are their data, as a JSON object of texts.
  */
 final class ItemCsv {
   private static final List<Character> SEPARATORS = List.of(',', ';', '\t');
 
+  /** Names contain it more often than tables do, so it is the last choice. */
+  private static final char BAR = '|';
+
+  /** Excel's first line that names the separator. */
+  private static final Pattern DECLARED =
+      Pattern.compile("(?i)\"?sep=([^\"\\r\\n])\"?[,; ]*(?=\\R)");
+
   /** A title may stand above the header. */
   private static final int MAX_HEADER_LINE = 10;
 
-  private static final Pattern HEADING = Pattern.compile("\\p{L}[\\p{L} _()/-]*");
-  private static final Pattern USUAL_HEADING =
-      Pattern.compile(
-          "(?i)(.*[ _-])?(name|id|uuid|item|key|url|uri|host|hostname|address|ip|port|user|serial|description|location)");
+  /** A spreadsheet has no more. */
+  private static final int MAX_COLUMNS = 16_384;
 
   private record Row(int line, List<String> cells) {
     boolean isEmpty() {
-      return cells.stream().allMatch(String::isEmpty);
+      return cells.stream().allMatch(String::isBlank);
+    }
+
+    Row stripped() {
+      return new Row(line, cells.stream().map(ItemRows::trimmed).toList());
     }
   }
 
   private ItemCsv() {}
+
+  /**
+   * Whether a text names its separator, or has the heading of the names as only CSV has it.
+   *
+   * @param column of the names, if the user has named one
+   */
+  static boolean isCertain(String text, Optional<String> column) {
+    String name = column.orElse("name");
+    List<String> first = firstLines(text);
+    Predicate<String> alone =
+        Pattern.compile("(?iu)'name|\"'?" + Pattern.quote(name) + "\"").asMatchPredicate();
+    // Tables for people have spaces beside their bars.
+    Predicate<String> amongOthers =
+        heading(name, ",;\\t|").and(Pattern.compile("[,;\\t]|\\S\\|\\S").asPredicate());
+    return DECLARED.matcher(text).lookingAt()
+        || first.stream().limit(1).anyMatch(alone)
+        || (first.stream().anyMatch(amongOthers) && (column.isPresent() || isTable(text, false)));
+  }
+
+  /** Whether the first line is "name", and the others aren't such words. */
+  static boolean isOneColumn(String text) {
+    List<String> first = firstLines(text).stream().map(ItemRows::trimmed).toList();
+    return first.size() > 1
+        && first.get(0).equalsIgnoreCase("name")
+        && first.stream().skip(1).noneMatch(Headings::isCommon);
+  }
+
+  private static List<String> firstLines(String text) {
+    return text.lines().filter(line -> !line.isBlank()).limit(MAX_HEADER_LINE).toList();
+  }
+
+  /** Finds the line that has the heading {@code column} between these separators. */
+  private static Predicate<String> heading(String column, String separators) {
+    return Pattern.compile(
+            "(?iu)(^|[%1$s])[ \u00A0\"']*+%2$s[ \u00A0\"]*($|[%1$s])"
+                .formatted(separators, Pattern.quote(column)))
+        .asPredicate();
+  }
 
   /**
    * Whether a text is a table, and not a list whose items contain commas, such as coordinates. It
@@ -52,121 +105,128 @@ final class ItemCsv {
             .filter(line -> !line.isEmpty() && !line.startsWith("#"))
             .limit(100)
             .toList();
-    for (char separator : SEPARATORS) {
-      List<List<String>> rows =
-          lines.stream()
-              .map(
-                  line ->
-                      Stream.of(line.split("" + separator, -1))
-                          .map(cell -> cell.replace("\"", "").strip())
-                          .toList())
-              .toList();
-      int first =
-          IntStream.range(0, Math.min(rows.size(), MAX_HEADER_LINE))
-              .filter(i -> filled(rows.get(i)) > 1)
-              .findFirst()
-              .orElse(0);
-      if (!rows.isEmpty()
-          && isHeader(rows.get(first), rows.subList(first + 1, rows.size()), byName)) {
-        return true;
-      }
-    }
-    return false;
+    return !lines.isEmpty()
+        && Stream.concat(SEPARATORS.stream(), Stream.of(BAR))
+            .anyMatch(separator -> hasHeader(lines, separator, byName));
   }
 
-  private static long filled(List<String> cells) {
-    return cells.stream().filter(cell -> !cell.isEmpty()).count();
-  }
-
-  private static boolean isHeader(List<String> cells, List<List<String>> below, boolean byName) {
-    boolean usual = cells.stream().anyMatch(USUAL_HEADING.asMatchPredicate());
-    if (filled(cells) < 2) {
-      return byName && usual;
-    }
-    boolean words =
-        cells.stream().allMatch(cell -> cell.isEmpty() || HEADING.matcher(cell).matches());
-    boolean unlikeTheRest =
-        !below.isEmpty()
-            && below.stream()
-                .noneMatch(
-                    row -> filled(row) > 0 && row.stream().allMatch(HEADING.asMatchPredicate()));
-    boolean sameShape = 2 * below.stream().filter(row -> row.size() > 1).count() > below.size();
-    return (byName && (usual || words)) || (sameShape && (usual || (words && unlikeTheRest)));
+  private static boolean hasHeader(List<String> lines, char separator, boolean byName) {
+    List<List<String>> rows =
+        lines.stream()
+            .map(
+                line ->
+                    Stream.of(line.split("\\" + separator, MAX_COLUMNS))
+                        .map(cell -> cell.replace("\"", "").strip())
+                        .toList())
+            .toList();
+    int first =
+        IntStream.range(0, Math.min(rows.size(), MAX_HEADER_LINE))
+            .filter(i -> Headings.filled(rows.get(i)) > 1)
+            .findFirst()
+            .orElse(0);
+    List<String> cells = rows.get(first);
+    List<List<String>> below = rows.subList(first + 1, rows.size());
+    return cells.get(0).equals(EscapedCells.NAME)
+        || Headings.isCommonHeader(cells, below)
+        || (separator == BAR
+            ? cells.size() > 1
+                && Headings.hasColumns(below)
+                && cells.stream().anyMatch("name"::equalsIgnoreCase)
+            : Headings.isLikely(cells, below, byName));
   }
 
   static void read(String text, String column, ItemRows items) {
-    List<Row> rows = rows(text, separator(text, column), items);
+    Matcher declared = DECLARED.matcher(text);
+    List<Row> rows =
+        declared.lookingAt()
+            ? rows(text.substring(declared.end()), declared.group(1).charAt(0), items)
+            : rows(text, separator(text, column), items);
     Row header =
         rows.stream()
             .limit(MAX_HEADER_LINE)
+            .map(Row::stripped)
             .filter(row -> position(row, column) >= 0)
             .findFirst()
-            .orElseThrow(
-                () -> {
-                  Row widest =
-                      rows.stream()
-                          .limit(MAX_HEADER_LINE)
-                          .max(Comparator.comparingLong(row -> filled(row.cells)))
-                          .orElse(new Row(1, List.of()));
-                  return items.noColumn(widest.line, column, widest.cells);
-                });
+            .orElseThrow(() -> noColumn(rows, column, items));
     if (Set.copyOf(header.cells.stream().filter(cell -> !cell.isEmpty()).toList()).size()
-        < filled(header.cells)) {
-      throw items.refusal(header.line, "Two columns have the same heading.");
+        < Headings.filled(header.cells)) {
+      throw items.refusal(header.line, "Two columns have the same heading. Rename one.");
     }
-    if (rows.indexOf(header) > 0) {
+    if (rows.get(0).line < header.line) {
       items.note(
           "The header is on line %d. What stands above it is left out.".formatted(header.line));
     }
-    for (Row row : rows.subList(rows.indexOf(header) + 1, rows.size())) {
+    for (Row row : rows) {
       boolean comment =
           row.cells.size() == 1 && header.cells.size() > 1 && row.cells.get(0).startsWith("#");
-      if (!comment && !row.cells.equals(header.cells)) { // files that were joined repeat the header
+      // Files that were joined repeat the header.
+      if (row.line > header.line && !comment && !row.stripped().cells.equals(header.cells)) {
         add(row, header, position(header, column), items);
       }
     }
   }
 
+  private static CommandFailure noColumn(List<Row> rows, String column, ItemRows items) {
+    Row widest =
+        rows.stream()
+            .limit(MAX_HEADER_LINE)
+            .max(Comparator.comparingLong(row -> Headings.filled(row.cells)))
+            .orElse(new Row(1, List.of()));
+    List<List<String>> below =
+        rows.stream().filter(row -> row.line > widest.line).map(Row::cells).toList();
+    boolean isHeader = !below.isEmpty() && Headings.isCertain(widest.cells, below);
+    return items.noColumn(widest.line, column, isHeader ? widest.cells : List.of());
+  }
+
   private static int position(Row header, String column) {
     return IntStream.range(0, header.cells.size())
-        .filter(i -> header.cells.get(i).equalsIgnoreCase(column))
+        .filter(i -> header.cells.get(i).replaceFirst("^'(?=name$)", "").equalsIgnoreCase(column))
         .findFirst()
         .orElse(-1);
   }
 
   private static void add(Row row, Row header, int name, ItemRows items) {
+    boolean escaped = header.cells.get(name).equals(EscapedCells.NAME);
+    UnaryOperator<String> text = escaped ? EscapedCells::unescaped : cell -> cell;
     ObjectNode data = JsonTree.NODES.objectNode();
     for (int i = 0; i < Math.max(row.cells.size(), header.cells.size()); i++) {
       String heading = i < header.cells.size() ? header.cells.get(i) : "";
       if (heading.isEmpty()
-          ? i < row.cells.size() && !row.cells.get(i).isEmpty()
+          ? i < row.cells.size() && !row.cells.get(i).isBlank()
           : i >= row.cells.size()) {
         throw items.refusal(
             row.line,
             heading.isEmpty()
                 ? "Column %d has no heading on line %d. If a value contains the separator, put it in double quotes."
                     .formatted(i + 1, header.line)
-                : "The column %s is missing in this row.".formatted(ItemRows.quoted(heading)));
+                : "The column %s is missing in this row. Complete the row, or delete it."
+                    .formatted(ItemRows.quoted(heading)));
       }
       if (!heading.isEmpty() && i != name) {
-        data.put(heading, row.cells.get(i));
+        data.put(text.apply(heading), text.apply(row.cells.get(i)));
       }
     }
-    items.add(row.line, row.cells.get(name), data.isEmpty() ? "" : data.toString());
+    int whole = escaped && data.size() == 1 ? header.cells.indexOf(EscapedCells.DATA) : -1;
+    items.add(
+        row.line,
+        text.apply(ItemRows.trimmed(row.cells.get(name))),
+        whole >= 0 ? text.apply(row.cells.get(whole)) : data.isEmpty() ? "" : data.toString());
   }
 
   /** The one that the header has most of. */
   private static char separator(String text, String column) {
-    Pattern cell =
-        Pattern.compile(
-            "(?iu)(^|[,;\\t])[\\h\"]*" + Pattern.quote(column) + "[ \u00A0\"]*($|[,;\\t])");
-    List<String> first =
-        text.lines().filter(line -> !line.isBlank()).limit(MAX_HEADER_LINE).toList();
+    List<String> first = firstLines(text);
     String header =
-        first.stream().filter(cell.asPredicate()).findFirst().orElse(String.join("", first));
+        first.stream().filter(heading(column, ",;\\t|")).findFirst().orElse(String.join("", first));
     return SEPARATORS.stream()
+        .filter(it -> header.indexOf(it) >= 0)
         .max(Comparator.comparingLong(it -> header.chars().filter(c -> c == it).count()))
-        .orElseThrow();
+        .orElse(header.indexOf(BAR) >= 0 ? BAR : ',');
+  }
+
+  /** The parser has trimmed what isn't quoted. Spaces within quotes may be part of a password. */
+  private static String cell(String parsed) {
+    return parsed.trim().equals(parsed) ? ItemRows.trimmed(parsed) : parsed;
   }
 
   /** Without the empty ones. */
@@ -176,14 +236,18 @@ final class ItemCsv {
     try (JsonParser parser =
         new CsvMapper()
             .reader(CsvSchema.emptySchema().withColumnSeparator(separator))
+            .with(CsvReadFeature.TRIM_SPACES)
             .createParser(text)) {
       for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
         if (token == JsonToken.START_ARRAY) {
           row = new Row(parser.currentLocation().getLineNr(), new ArrayList<>());
         } else if (token != JsonToken.END_ARRAY) {
-          row.cells.add(ItemRows.trimmed(parser.getString()));
+          row.cells.add(cell(parser.getString()));
         } else if (!row.isEmpty()) {
           rows.add(row);
+        }
+        if (row.cells.size() > MAX_COLUMNS) {
+          throw items.refusal(row.line, "This row has too many columns. Check its line ends.");
         }
         if (rows.size() > 2 * PoolLimits.MAX_ITEMS) {
           break; // too many anyway, and the first row beyond the limit says so

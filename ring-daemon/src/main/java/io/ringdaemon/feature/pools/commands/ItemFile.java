@@ -4,21 +4,16 @@ import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.daemon.disk.DataDir;
 import io.ringdaemon.text.Printable;
+import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HexFormat;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Callable;
 
 /**
- * Reads a list of items as people save it: as lines, a table or JSON, in UTF-8 or, with a byte
- * order mark, UTF-16.
+ * Reads a list of items as people save it: as lines, a table or JSON. Unless the format is given,
+ * it refuses {@link OtherFormats}, and warns of {@link DoubtfulItems}.
  *
  * @param format empty: find it out
  * @param column of a table or of JSON, with the names; by default "name"
@@ -60,42 +55,55 @@ record ItemFile(Optional<Format> format, Optional<String> column) {
   }
 
   ItemRows parse(String name, byte[] bytes) {
-    // Files that were joined have a byte order mark in the middle, too.
-    String text = decode(name, bytes).replace("\uFEFF", "");
     ItemRows rows = new ItemRows(name);
-    switch (format.orElseGet(() -> formatOf(name.toLowerCase(Locale.ROOT), text))) {
-      case LINES -> ItemLines.read(text, true, rows);
+    String text = ItemText.decode(bytes, rows);
+    String names = column.orElse("name");
+    switch (format.orElseGet(() -> formatOf(name, text, rows))) {
+      case LINES -> {
+        ItemLines.read(text, true, rows);
+        if (format.isEmpty()) {
+          refuseFragments(rows);
+          DoubtfulItems.ofLines(rows);
+        }
+      }
       case LITERAL -> ItemLines.read(text, false, rows);
-      case CSV -> ItemCsv.read(text, column.orElse("name"), rows);
-      case JSON -> ItemJsonFile.read(text, column.orElse("name"), rows);
-    }
-    if (format.isEmpty() && column.isEmpty()) {
-      checkForRows(name, rows);
+      case CSV -> {
+        ItemCsv.read(text, names, rows);
+        DoubtfulItems.ofTable(rows);
+      }
+      case JSON -> {
+        if (format.isEmpty() && !name.matches("(?i).*\\.(ndjson|jsonl)")) {
+          ItemJsonFile.refuseResponse(text, names, rows);
+        }
+        ItemJsonFile.read(text, names, rows);
+      }
     }
     return rows;
   }
 
-  private Format formatOf(String name, String text) {
-    boolean objects =
-        text.stripLeading().startsWith("{")
-            && (column.isPresent() || name.matches(".*\\.(nd)?jsonl?"));
-    if (objects || ItemJsonFile.isJson(text)) {
+  private Format formatOf(String name, String text, ItemRows rows) {
+    if (ItemJsonFile.isJson(text, column.isPresent() || name.matches("(?i).*\\.(nd)?jsonl?"))) {
       return Format.JSON;
     }
-    return column.isPresent() || ItemCsv.isTable(text, isNamedAsTable(name))
-        ? Format.CSV
-        : Format.LINES;
-  }
-
-  private static boolean isNamedAsTable(String name) {
-    return name.matches("(?i).*\\.[ct]sv");
+    if (ItemCsv.isCertain(text, column)) {
+      return Format.CSV;
+    }
+    OtherFormats.refuse(text, rows);
+    if (column.isPresent() || ItemCsv.isTable(text, name.matches("(?i).*\\.[ct]sv"))) {
+      return Format.CSV;
+    }
+    if (ItemCsv.isOneColumn(text)) {
+      rows.note("The first line is taken as a heading. If it is an item, use --format=lines.");
+      return Format.CSV;
+    }
+    return Format.LINES;
   }
 
   /**
    * A table without a header is read as lines. That is right for coordinates, but not for its empty
    * rows.
    */
-  private static void checkForRows(String name, ItemRows rows) {
+  private static void refuseFragments(ItemRows rows) {
     for (String item : rows.items().keySet()) {
       if (item.matches("[,;\"\\[\\]{} ]+")) {
         throw rows.refusal(
@@ -104,27 +112,23 @@ record ItemFile(Optional<Format> format, Optional<String> column) {
                 .formatted(ItemRows.quoted(item)));
       }
     }
-    boolean plain = rows.items().values().stream().allMatch(String::isEmpty);
-    if (plain
-        && isNamedAsTable(name)
-        && rows.items().keySet().stream().anyMatch(item -> item.matches(".*[,;].*"))) {
-      rows.note(
-          "No header was found, so each whole line is one item. To read a table, use --column.");
-    }
   }
 
-  private static String decode(String name, byte[] bytes) {
-    boolean utf16 =
-        bytes.length >= 2 && Set.of("fffe", "feff").contains(HexFormat.of().formatHex(bytes, 0, 2));
-    try {
-      return (utf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
-          .newDecoder()
-          .decode(ByteBuffer.wrap(bytes))
-          .toString();
-    } catch (CharacterCodingException e) {
-      throw usage(
-          name + " isn't text in UTF-8. Save it in that encoding, and a spreadsheet as CSV.");
+  /** The value of {@code --data}, which is "-" for standard input. */
+  static String data(String given) {
+    String data = given;
+    if (given.equals("-")) {
+      try {
+        byte[] bytes = System.in.readNBytes(MAX_BYTES);
+        data = ItemText.decode(bytes, new ItemRows("standard input")).replaceFirst("\\R\\z", "");
+      } catch (IOException e) {
+        throw usage("Can't read the data: " + DataDir.text(e) + ".");
+      }
     }
+    if (data.isEmpty()) {
+      throw usage("--data is empty. Give a JSON object, or leave the option out.");
+    }
+    return data;
   }
 
   private static CommandFailure usage(String message) {

@@ -1,11 +1,17 @@
 package io.ringdaemon.feature.pools.commands;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
+import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonReadFeature;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -17,29 +23,113 @@ import tools.jackson.databind.node.ObjectNode;
  * others are its data.
  */
 final class ItemJsonFile {
-  /** Unlike "[::1]:554", "[Lobby] camera", or lines that are each a whole object. */
-  private static final Pattern START =
-      Pattern.compile(
-          "\\s*(\\[\\s*[\"'{\\]]|\\[\\s*\\d+\\s*,|[\\[{]\\h*\\R|\\{\\s*\"[^\"]*\"\\s*:\\s*\\[)");
+  private static final Pattern COMMENT = Pattern.compile("\\s*+(#|//).*");
 
-  private static final Pattern WRAPPED = Pattern.compile("\\s*\\{\\s*\"[^\"]*\"\\s*:\\s*\\[");
+  /** Unlike "[::1]:554", "[Lobby] camera" or "{8f14e45f}". */
+  private static final Pattern START =
+      Pattern.compile("\\s*+(\\[\\s*+[\"'{\\]]|\\[\\s*+\\d+\\s*,|[\\[{]\\h*\\R|\\{\\s*+[\"}])");
+
+  /** Such a line has neither data nor a secret, so it can be a name. */
+  private static final Pattern NUMBERED = Pattern.compile("\\{\"(?!(?i:name)\")\\w+\": ?\\d+}");
+
+  private static final Pattern ERROR = Pattern.compile("(?i)errors?|details?");
+  private static final Pattern RESPONSE = Pattern.compile(ERROR + "|message|stack|items|results");
+
+  /** Bounds the memory. The longest list, with fields of four bytes, has about as many. */
+  private static final int MAX_TOKENS = 2_000_000;
 
   private static final JsonMapper JSON =
-      JsonMapper.builder()
+      JsonMapper.builder(
+              JsonFactory.builder()
+                  .streamReadConstraints(
+                      StreamReadConstraints.builder().maxTokenCount(MAX_TOKENS).build())
+                  .build())
+          .enable(JsonReadFeature.ALLOW_YAML_COMMENTS, JsonReadFeature.ALLOW_JAVA_COMMENTS)
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
           .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
           .disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
           .build();
 
+  /** The fields of the object with which a text begins; none if there is no such object. */
+  private static final class Outline {
+    private final List<String> fields = new ArrayList<>();
+    private int line = 1;
+    private boolean beginsWithList;
+    private boolean hasListOfObjects;
+    private boolean named; // it has the column of names
+    private boolean alone; // nothing follows it
+
+    Outline(String text, String column) {
+      try (JsonParser parser = JSON.createParser(text)) {
+        if (parser.nextToken() == JsonToken.START_OBJECT) {
+          line = parser.currentTokenLocation().getLineNr();
+          for (String field = parser.nextName(); field != null; field = parser.nextName()) {
+            fields.add(field);
+            if (parser.nextToken() == JsonToken.START_ARRAY) {
+              beginsWithList |= fields.size() == 1;
+              while (parser.nextToken() != JsonToken.END_ARRAY) {
+                hasListOfObjects |= parser.currentToken() == JsonToken.START_OBJECT;
+                parser.skipChildren();
+              }
+            } else {
+              named |= field.equalsIgnoreCase(column);
+              parser.skipChildren();
+            }
+          }
+          alone = parser.nextToken() == null;
+        }
+      } catch (JacksonException malformed) {
+        // Reading the items finds it again, and names its line.
+      }
+    }
+
+    boolean isWrapper() {
+      return beginsWithList && !named;
+    }
+  }
+
   private ItemJsonFile() {}
 
-  static boolean isJson(String text) {
-    return START.matcher(text).lookingAt();
+  /** {@code expected}: whether the name of the file or an option speaks for objects. */
+  static boolean isJson(String text, boolean expected) {
+    Matcher comment = COMMENT.matcher(text);
+    int start = 0;
+    while (comment.region(start, text.length()).lookingAt()) {
+      start = comment.end();
+    }
+    String body = text.substring(start).strip();
+    if (expected && body.startsWith("{")) {
+      return true;
+    }
+    boolean numbered =
+        body.lines().skip(1).findAny().isPresent()
+            && body.lines().allMatch(NUMBERED.asMatchPredicate());
+    return START.matcher(body).lookingAt() && !numbered;
+  }
+
+  /** Refuses a single object that would be read, but is an error or holds the real list. */
+  static void refuseResponse(String text, String column, ItemRows items) {
+    Outline object = new Outline(text, column);
+    if (!object.alone) {
+      return;
+    }
+    if (object.fields.containsAll(List.of("pool", "workers", "items"))) {
+      throw items.refusal(
+          object.line, "This is the state of a pool. To get its list, use --export.");
+    }
+    boolean isList = object.isWrapper() && !ERROR.matcher(object.fields.get(0)).matches();
+    if (!isList
+        && (object.hasListOfObjects
+            || object.fields.stream().anyMatch(RESPONSE.asMatchPredicate()))) {
+      throw items.refusal(
+          object.line,
+          "This looks like an error or the whole response of an API. Check the command that wrote it, and give only the list, as with \"jq .items\". If this object is meant, use --format=json.");
+    }
   }
 
   static void read(String text, String column, ItemRows items) {
     try (JsonParser parser = JSON.createParser(text)) {
-      boolean wrapped = WRAPPED.matcher(text).lookingAt();
+      boolean wrapped = new Outline(text, column).isWrapper();
       if (wrapped) {
         parser.nextToken();
         parser.nextToken();
@@ -55,7 +145,7 @@ final class ItemJsonFile {
       if ((wrapped && parser.nextToken() != JsonToken.END_OBJECT) || parser.nextToken() != null) {
         throw items.refusal(
             parser.currentTokenLocation().getLineNr(),
-            "More follows the list. Give only the list of items.");
+            "More follows the list. Give only the list of items, as with \"jq .items\".");
       }
     } catch (JacksonException malformed) {
       // The parser's own message may quote a password.
@@ -78,12 +168,13 @@ final class ItemJsonFile {
             .filter(column::equalsIgnoreCase)
             .findFirst()
             .orElseThrow(() -> items.noColumn(line, column, fields.propertyNames()));
-    String name = name(line, fields.remove(field), items);
-    boolean asInTheApi = fields.size() == 1 && fields.path("data").isString();
-    items.add(
-        line,
-        name,
-        asInTheApi ? fields.path("data").asString() : fields.isEmpty() ? "" : fields.toString());
+    JsonNode given = fields.remove(field);
+    String name = name(line, given, items);
+    if (fields.size() == 1 && fields.path("data").isString()) { // as in the API and in an export
+      items.add(line, given.asString().strip(), fields.path("data").asString());
+    } else {
+      items.add(line, name, fields.isEmpty() ? "" : fields.toString());
+    }
   }
 
   private static String name(int line, JsonNode value, ItemRows items) {

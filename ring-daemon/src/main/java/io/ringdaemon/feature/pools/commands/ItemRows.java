@@ -51,7 +51,13 @@ final class ItemRows {
 
   void add(int line, String name, String data) {
     if (!PoolLimits.isItem(name)) {
-      throw refusal(line, name.isEmpty() ? "The item has no name." : ItemChecks.invalidName(name));
+      // Not quoted, because it may be a whole row with its password.
+      throw refusal(
+          line,
+          name.isEmpty()
+              ? "The item has no name. Give it one, or delete the line."
+              : "Invalid item: use 1 to %d bytes of printable characters, and not \".\" or \"..\"."
+                  .formatted(PoolLimits.MAX_ITEM_BYTES));
     }
     if (lines.containsKey(name)) {
       throw refusal(
@@ -74,13 +80,13 @@ final class ItemRows {
         ExitCode.USAGE, Printable.text("%s, line %d: %s".formatted(file, line, why)));
   }
 
+  /** {@code columns} is empty if the line may be a row, and so may contain a password. */
   CommandFailure noColumn(int line, String column, Collection<String> columns) {
+    String others = String.join(", ", columns.stream().limit(20).map(ItemRows::quoted).toList());
     return refusal(
         line,
-        "There is no column %s, only %s. Name the one with the items' names in --column. If each line is one item, use --format=lines."
-            .formatted(
-                quoted(column),
-                String.join(", ", columns.stream().limit(20).map(ItemRows::quoted).toList())));
+        "There is no column %s%s. Name the one with the items' names in --column. If each line is one item, use --format=lines."
+            .formatted(quoted(column), others.isEmpty() ? "" : ", only " + others));
   }
 
   static String quoted(String text) {

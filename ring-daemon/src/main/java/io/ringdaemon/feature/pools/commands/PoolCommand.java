@@ -6,7 +6,10 @@ import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.DaemonClient;
 import io.ringdaemon.daemon.console.ExitCode;
 import io.ringdaemon.daemon.console.JsonTree;
+import io.ringdaemon.daemon.console.Prompt;
 import io.ringdaemon.daemon.console.Table;
+import io.ringdaemon.pool.internal.Lists;
+import io.ringdaemon.proto.PoolEdit.Verb;
 import io.ringdaemon.text.Passwords;
 import io.ringdaemon.text.PercentEncoding;
 import io.ringdaemon.text.Printable;
@@ -15,13 +18,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** {@code pool [NAME]}: lists pools, shows one, or changes its list. */
@@ -38,7 +41,8 @@ import tools.jackson.databind.node.ObjectNode;
       "",
       "Examples:",
       "  ring-daemon pool cameras --items=cameras.txt",
-      "  ring-daemon pool cameras --items=cameras.csv --column=serial",
+      "  ring-daemon pool cameras --items=cameras.csv --column=serial --dry-run",
+      "  ring-daemon pool cameras --export=cameras.csv",
       "  ring-daemon pool partitions --count=64",
       "  ring-daemon pool cameras --add=door --add=yard",
       "  ring-daemon pool cameras",
@@ -72,7 +76,7 @@ public final class PoolCommand extends ClientCommand {
       names = "--format",
       paramLabel = "FORMAT",
       description =
-          "How to read --items: lines, literal (lines in which # begins no comment), csv or json. Default: find it out.")
+          "How to read --items: lines, literal (lines in which # begins no comment), csv or json. Default: find it out. How to write --export: csv or json. Default: csv for a .csv file, otherwise json.")
   private Optional<String> format = Optional.empty();
 
   @Option(names = "--count", paramLabel = "N", description = "The same with the items 0 to N-1.")
@@ -81,8 +85,42 @@ public final class PoolCommand extends ClientCommand {
   @Option(names = "--add", paramLabel = "ITEM", description = "Add an item. Can be repeated.")
   private List<String> add = new ArrayList<>();
 
+  @Option(
+      names = "--data",
+      paramLabel = "JSON",
+      description = "The data of the item in --add; - is standard input, which keeps it out of ps.")
+  private Optional<String> data = Optional.empty();
+
   @Option(names = "--remove", paramLabel = "ITEM", description = "Remove an item. Can be repeated.")
   private List<String> remove = new ArrayList<>();
+
+  @Option(
+      names = "--restart",
+      paramLabel = "ITEM",
+      description =
+          "Stop the work on an item, or end its pause, and assign it anew. Can be repeated.")
+  private List<String> restart = new ArrayList<>();
+
+  @Option(
+      names = "--export",
+      paramLabel = "FILE",
+      description =
+          "Write the list with its data, so that --items can load it; - is standard output.")
+  private Optional<String> export = Optional.empty();
+
+  @Option(names = "--dry-run", description = "Only show what would change on the list.")
+  private boolean dryRun;
+
+  @Option(
+      names = "--if-match",
+      paramLabel = "ETAG",
+      description = "Change the list only if it still has this ETag, which --export prints.")
+  private Optional<String> ifMatch = Optional.empty();
+
+  @Option(
+      names = {"-y", "--yes"},
+      description = "Don't ask on a terminal before most items are removed.")
+  private boolean yes;
 
   @Option(names = "--delete", description = "Stop all work, and remove the pool. Its workers exit.")
   private boolean delete;
@@ -93,29 +131,12 @@ public final class PoolCommand extends ClientCommand {
       description = "Let the lease of a worker with a stuck item run out. Needs --force.")
   private Optional<String> evict = Optional.empty();
 
-  @Option(names = "--force", description = "Allow an empty list, or --evict.")
+  @Option(names = "--force", description = "Allow an empty list, or --evict. Includes --yes.")
   private boolean force;
 
   @Override
   protected int ask(DaemonClient daemon) {
-    long changes =
-        Stream.of(
-                items.isPresent(),
-                count.isPresent(),
-                !add.isEmpty(),
-                !remove.isEmpty(),
-                delete,
-                evict.isPresent())
-            .filter(set -> set)
-            .count();
-    if (changes > name.stream().count() || name.filter(String::isEmpty).isPresent()) {
-      throw new CommandFailure(
-          ExitCode.USAGE,
-          "Name a pool, and use only one of --items, --count, --add, --remove, --delete and --evict.");
-    }
-    if (items.isEmpty() && (column.isPresent() || format.isPresent())) {
-      throw new CommandFailure(ExitCode.USAGE, "--column and --format belong to --items.");
-    }
+    boolean edits = checkOptions();
     String path = "/api/v1/pools" + name.map(it -> "/" + PercentEncoding.encode(it)).orElse("");
     if (delete) {
       body(daemon.change("DELETE", path, null));
@@ -126,14 +147,67 @@ public final class PoolCommand extends ClientCommand {
                   + " is removed as soon as its workers have stopped.");
     } else if (evict.isPresent()) {
       evict(daemon, path, evict.get());
-    } else if (changes > 0) {
-      change(daemon, path);
+    } else if (export.isPresent()) {
+      export(forOperator(body(daemon.get(path)), "--export"), export.get());
+    } else if (edits && dryRun) {
+      dryRun(change(), daemon.get(path));
+    } else if (edits) {
+      ListChange change = change();
+      confirm(change, daemon, path);
+      apply(change, daemon, path);
     } else if (name.isPresent()) {
       showOne(body(daemon.get(path)));
     } else {
       showAll(body(daemon.get(path)));
     }
     return ExitCode.OK;
+  }
+
+  /** Returns whether they ask for a {@link ListChange}. */
+  private boolean checkOptions() {
+    long edits =
+        given(
+            items.isPresent(),
+            count.isPresent(),
+            !add.isEmpty(),
+            !remove.isEmpty(),
+            !restart.isEmpty());
+    long actions = edits + given(delete, evict.isPresent(), export.isPresent());
+    require(
+        actions <= name.stream().count() && name.filter(String::isEmpty).isEmpty(),
+        "Name a pool, and use only one of --items, --count, --add, --remove, --restart, --export, --delete and --evict.");
+    require(column.isEmpty() || items.isPresent(), "--column belongs to --items.");
+    require(
+        format.isEmpty() || items.isPresent() || export.isPresent(),
+        "--format belongs to --items or --export.");
+    require(data.isEmpty() || add.size() == 1, "--data belongs to a single --add.");
+    require(
+        edits > 0 || (!dryRun && ifMatch.isEmpty()),
+        "--dry-run and --if-match belong to --items, --count, --add, --remove or --restart.");
+    return edits > 0;
+  }
+
+  private static long given(Boolean... options) {
+    return Stream.of(options).filter(set -> set).count();
+  }
+
+  private static void require(boolean right, String otherwise) {
+    if (!right) {
+      throw new CommandFailure(ExitCode.USAGE, otherwise);
+    }
+  }
+
+  /** Others get a pool without its data, which an export must not lose. */
+  private static JsonNode forOperator(JsonNode pool, String option) {
+    if (!pool.hasNonNull("etag")) {
+      throw new CommandFailure(
+          ExitCode.NO,
+          pool.has("etag")
+              ? option
+                  + " needs the items' data, which only operators can see. Use an operator's token."
+              : "This daemon is too old for " + option + ". Upgrade it.");
+    }
+    return pool;
   }
 
   private static JsonNode body(Answer answer) {
@@ -162,47 +236,87 @@ public final class PoolCommand extends ClientCommand {
         .println("The worker's renewals are refused. All its items move when its lease has ended.");
   }
 
-  private void change(DaemonClient daemon, String path) {
-    ObjectNode request = JsonTree.NODES.objectNode();
-    count.ifPresent(number -> request.put("count", number));
-    items.ifPresent(file -> readItems(file, request.putArray("items")));
-    String method = request.isEmpty() ? "PATCH" : "PUT";
-    add.forEach(item -> request.withArrayProperty("add").add(item));
-    remove.forEach(item -> request.withArrayProperty("remove").add(item));
+  private ListChange change() {
+    if (items.isPresent()) {
+      ItemRows rows = new ItemFile(givenFormat(), column).read(items.get());
+      rows.notes().forEach(err()::println);
+      err().flush();
+      return new ListChange(Verb.SET, rows.items());
+    }
+    if (count.isPresent()) {
+      return ListChange.ofCount(count.get());
+    }
+    if (!add.isEmpty()) {
+      return ListChange.of(Verb.ADD, add, data.map(ItemFile::data).orElse(""));
+    }
+    return remove.isEmpty()
+        ? ListChange.of(Verb.RESTART, restart, "")
+        : ListChange.of(Verb.REMOVE, remove, "");
+  }
+
+  private void dryRun(ListChange change, Answer now) {
+    boolean creates = now.isProblem("unknown-pool") && change.verb() == Verb.SET;
+    JsonNode pool = creates ? JsonTree.NODES.missingNode() : forOperator(body(now), "--dry-run");
+    Map<String, String> list = ListChange.listOf(pool);
+    Optional<String> refusal =
+        ifMatch
+            .filter(tag -> creates || !tag.replace("\"", "").equals(Table.field(pool, "etag")))
+            .map(stale -> Lists.STALE)
+            .or(() -> change.refusal(list, force));
+    if (refusal.isPresent()) {
+      throw new CommandFailure(ExitCode.NO, refusal.get());
+    }
+    ObjectNode preview = change.preview(list).put("pool", name.orElseThrow()).put("dryRun", true);
+    report(change, "would have", preview.put("etag", pool.path("etag").stringValue(null)));
+    err().println("This was a dry run, so nothing has changed.");
+    err().flush();
+  }
+
+  /** On a terminal, asks before most items are removed. */
+  private void confirm(ListChange change, DaemonClient daemon, String path) {
+    boolean mayRemove = change.verb() == Verb.SET || change.verb() == Verb.REMOVE;
+    if (yes || force || !mayRemove) {
+      return;
+    }
+    Optional<Prompt> prompt = Prompt.whileWatched(items.equals(Optional.of("-")));
+    if (prompt.isEmpty()) {
+      return;
+    }
+    Map<String, String> list = ListChange.listOf(daemon.get(path).body());
+    JsonNode preview = change.preview(list);
+    int removed = preview.path("removed").asInt();
+    if (2 * removed > list.size() && change.refusal(list, force).isEmpty()) {
+      String question =
+          change.text(name.orElseThrow(), "would have", preview)
+              + "Remove %d of its %d items? [y/N] ".formatted(removed, list.size());
+      if (!prompt.get().ask(question).orElse("").strip().matches("(?i)y|yes")) {
+        throw new CommandFailure(ExitCode.NO, "Nothing has changed.");
+      }
+    }
+  }
+
+  private void apply(ListChange change, DaemonClient daemon, String path) {
+    ObjectNode request = change.request();
+    ifMatch.ifPresent(tag -> request.put("ifMatch", tag));
     String target = path + (force ? "?force=true" : "");
-    boolean isLong = count.orElse(request.path("items").size()) > SHORT_LIST;
     Answer answer =
-        isLong
-            ? daemon.changeWithin(method, target, request, UPLOAD_TIME)
-            : daemon.change(method, target, request);
-    // The list has been checked here, so a daemon that finds it invalid or too large has other
+        change.items().size() > SHORT_LIST
+            ? daemon.changeWithin(change.method(), target, request, UPLOAD_TIME)
+            : daemon.change(change.method(), target, request);
+    // The request has been checked here, so a daemon that finds it invalid or too large has other
     // rules.
-    if (items.isPresent()
-        && (answer.status() == 413
-            || (answer.status() == 400 && request.findValue("data") != null))) {
+    boolean isRecent =
+        request.findValue("data") != null || ifMatch.isPresent() || !restart.isEmpty();
+    if (answer.status() == 413 || (answer.status() == 400 && isRecent)) {
       throw new CommandFailure(
-          ExitCode.NO,
-          answer.problem() + " If the daemon is too old for long lists and data, upgrade it.");
+          ExitCode.NO, answer.problem() + " If the daemon is too old for this, upgrade it.");
     }
     JsonNode changed = body(answer);
+    report(change, "has", changed);
     if (json()) {
-      printJson(changed);
       return;
     }
     String pool = Table.field(changed, "pool");
-    out()
-        .printf(
-            "The pool %s has %s: %s added, %s removed.%n",
-            pool,
-            Wording.count(changed.path("items").asLong(), "item", "items"),
-            Table.field(changed, "added"),
-            Table.field(changed, "removed"));
-    out().flush();
-    if (changed.path("removed").asLong() < remove.stream().distinct().count()) {
-      err()
-          .println(
-              "Not all of these were on the list. See it with \"ring-daemon pool " + pool + "\".");
-    }
     if (changed.path("workers").asLong() == 0) {
       err()
           .println(
@@ -216,30 +330,52 @@ public final class PoolCommand extends ClientCommand {
     err().flush();
   }
 
-  private void readItems(String file, ArrayNode into) {
-    Optional<ItemFile.Format> given =
-        format.map(
-            word ->
-                Stream.of(ItemFile.Format.values())
-                    .filter(it -> it.name().equalsIgnoreCase(word))
-                    .findFirst()
-                    .orElseThrow(
-                        () ->
-                            new CommandFailure(
-                                ExitCode.USAGE,
-                                "Invalid --format: use lines, literal, csv or json.")));
-    ItemRows rows = new ItemFile(given, column).read(file);
-    rows.notes().forEach(err()::println);
+  private void report(ListChange change, String has, JsonNode report) {
+    String pool = Printable.text(Table.field(report, "pool"));
+    out().print(json() ? text(report) : change.text(pool, has, report));
+    out().flush();
+    if (report.path("removed").asLong() < remove.stream().distinct().count()) {
+      err()
+          .println(
+              "Not all of these were on the list. See it with \"ring-daemon pool " + pool + "\".");
+    }
+    long bare = report.path("withoutData").asLong(0);
+    if (bare > 0) {
+      err()
+          .printf(
+              "Warning: The list had data, but this leaves %s without any. Give it in the columns of --items, or with --add and --data.%n",
+              Wording.count(bare, "item", "items"));
+    }
     err().flush();
-    rows.items()
-        .forEach(
-            (item, data) -> {
-              if (data.isEmpty()) {
-                into.add(item);
-              } else {
-                into.addObject().put("name", item).put("data", data);
-              }
-            });
+  }
+
+  private void export(JsonNode pool, String file) {
+    ItemFile.Format form =
+        givenFormat()
+            .orElse(file.matches("(?i).*\\.csv") ? ItemFile.Format.CSV : ItemFile.Format.JSON);
+    require(
+        form == ItemFile.Format.CSV || form == ItemFile.Format.JSON,
+        "Invalid --format for --export: use csv or json.");
+    Map<String, String> list = ListChange.listOf(pool);
+    ItemExport.write(
+        form == ItemFile.Format.CSV ? ItemExport.csv(list) : ItemExport.json(list), file);
+    err()
+        .printf(
+            "Exported %s. To load them only if nobody has changed the list meanwhile, add --if-match=%s.%n",
+            Wording.count(list.size(), "item", "items"), Printable.text(Table.field(pool, "etag")));
+    err().flush();
+  }
+
+  private Optional<ItemFile.Format> givenFormat() {
+    return format.map(
+        word ->
+            Stream.of(ItemFile.Format.values())
+                .filter(it -> it.name().equalsIgnoreCase(word))
+                .findFirst()
+                .orElseThrow(
+                    () ->
+                        new CommandFailure(
+                            ExitCode.USAGE, "Invalid --format: use lines, literal, csv or json.")));
   }
 
   private void showAll(JsonNode body) {
