@@ -6,6 +6,7 @@ import io.ringdaemon.feature.workers.PoolRing;
 import io.ringdaemon.feature.workers.PoolView;
 import io.ringdaemon.feature.workers.PoolView.ItemView;
 import io.ringdaemon.feature.workers.PoolView.Status;
+import io.ringdaemon.feature.workers.TermJson;
 import io.ringdaemon.feature.workers.WorkerApi;
 import io.ringdaemon.pool.Pool;
 import io.ringdaemon.pool.internal.Lists;
@@ -74,6 +75,8 @@ final class PoolApi {
       @Nullable String host,
       @Nullable String address,
       @Nullable Long epoch,
+      @Nullable String since,
+      List<TermJson> formerWorkers,
       @Nullable String reason,
       int restarts,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) String data) {}
@@ -175,6 +178,8 @@ final class PoolApi {
         Json.orNull(worker.getNode()),
         Json.orNull(worker.getAddress()),
         item.worker().isPresent() ? item.epoch() : null,
+        item.since().map(Json::time).orElse(null),
+        TermJson.of(pool.formerTerms(item.name())),
         Json.orNull(item.reason(request.mayChange())),
         item.restarts(),
         request.mayChange() ? pool.pool().data(item.name()) : "");

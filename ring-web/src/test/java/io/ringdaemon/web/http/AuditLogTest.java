@@ -53,6 +53,20 @@ final class AuditLogTest {
   }
 
   @Test
+  void aListIsLoggedWithoutItsDataAndARefusedOneNotAtAll() {
+    Map.of(200, "data", 400, "password")
+        .forEach(
+            (status, field) -> {
+              String body =
+                  "{\"items\": [{\"name\": \"door\", \"%s\": \"tulip\"}]}".formatted(field);
+              audit.write(
+                  PlainHttp.request("PUT", "/api/v1/pools/p", Map.of(), body, "::1"), status, "");
+            });
+    assertThat(lines).hasSize(2).noneMatch(line -> line.contains("tulip"));
+    assertThat(lines).filteredOn(line -> line.contains("door")).hasSize(1);
+  }
+
+  @Test
   void failedRequestsOfOneAddressAreFolded() {
     write("10.0.0.7", 401, 500);
     write("10.0.0.8", 401, 1);

@@ -17,9 +17,9 @@ final class Headings {
   /** These are also used in names, so they count only if the rows don't have them. */
   private static final Predicate<String> COMMON =
       matching(
-          "(\\p{L}+[ _-]?)??("
+          "((\\p{L}+[ _-]|(?-i:\\p{L}+(?=\\p{Lu})))?("
               + USUAL_WORDS
-              + "|password|passwd|secret|token|login|ipv[46]|mac|email|number|device|camera|server|node|sensor"
+              + "|number)|username|password|token|login|ipv[46]|mac|email|device|camera|server|node|sensor"
               + "|meter|account|customer|tenant|topic|queue|partition|stream|site)(e?s)?");
 
   private Headings() {}
@@ -69,10 +69,14 @@ final class Headings {
         || (hasColumns(below) && (usual || (words && unlikeTheRest)));
   }
 
-  /** Whether several cells are common headings, so that the form of the others does not matter. */
+  /**
+   * Whether the words alone make a header, whatever form the other cells have. A query without
+   * results has no rows below it.
+   */
   static boolean isCommonHeader(List<String> cells, List<List<String>> below) {
-    return cells.stream().filter(COMMON).count() > 1
-        && hasColumns(below)
+    boolean named = filled(cells) > 1 && cells.stream().anyMatch("name"::equalsIgnoreCase);
+    return (named || cells.stream().filter(COMMON).count() > 1)
+        && (below.isEmpty() || hasColumns(below))
         && isCertain(cells, below);
   }
 }

@@ -75,7 +75,7 @@ final class ItemCsv {
   /** Whether the first line is "name", and the others aren't such words. */
   static boolean isOneColumn(String text) {
     List<String> first = firstLines(text).stream().map(ItemRows::trimmed).toList();
-    return first.size() > 1
+    return !first.isEmpty()
         && first.get(0).equalsIgnoreCase("name")
         && first.stream().skip(1).noneMatch(Headings::isCommon);
   }
@@ -128,11 +128,7 @@ final class ItemCsv {
     List<List<String>> below = rows.subList(first + 1, rows.size());
     return cells.get(0).equals(EscapedCells.NAME)
         || Headings.isCommonHeader(cells, below)
-        || (separator == BAR
-            ? cells.size() > 1
-                && Headings.hasColumns(below)
-                && cells.stream().anyMatch("name"::equalsIgnoreCase)
-            : Headings.isLikely(cells, below, byName));
+        || (separator != BAR && Headings.isLikely(cells, below, byName));
   }
 
   static void read(String text, String column, ItemRows items) {

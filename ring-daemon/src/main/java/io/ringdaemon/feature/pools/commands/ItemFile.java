@@ -10,6 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /**
  * Reads a list of items as people save it: as lines, a table or JSON. Unless the format is given,
@@ -20,6 +22,10 @@ import java.util.concurrent.Callable;
  */
 record ItemFile(Optional<Format> format, Optional<String> column) {
   private static final int MAX_BYTES = 12 << 20;
+
+  /** An object with a single number has neither data nor a secret, so it can be a name. */
+  private static final Predicate<String> NUMBERED =
+      Pattern.compile("\\{\"(?!(?i:name)\")\\w+\": ?\\d+}").asMatchPredicate();
 
   enum Format {
     LINES,
@@ -63,7 +69,7 @@ record ItemFile(Optional<Format> format, Optional<String> column) {
         ItemLines.read(text, true, rows);
         if (format.isEmpty()) {
           refuseFragments(rows);
-          DoubtfulItems.ofLines(rows);
+          DoubtfulItems.ofLines(text, rows);
         }
       }
       case LITERAL -> ItemLines.read(text, false, rows);
@@ -82,7 +88,11 @@ record ItemFile(Optional<Format> format, Optional<String> column) {
   }
 
   private Format formatOf(String name, String text, ItemRows rows) {
-    if (ItemJsonFile.isJson(text, column.isPresent() || name.matches("(?i).*\\.(nd)?jsonl?"))) {
+    boolean objects = column.isPresent() || name.matches("(?i).*\\.(nd)?jsonl?");
+    if (!objects && text.lines().limit(2).count() > 1 && text.lines().allMatch(NUMBERED)) {
+      return Format.LINES;
+    }
+    if (ItemJsonFile.isJson(text, objects)) {
       return Format.JSON;
     }
     if (ItemCsv.isCertain(text, column)) {

@@ -29,9 +29,6 @@ final class ItemJsonFile {
   private static final Pattern START =
       Pattern.compile("\\s*+(\\[\\s*+[\"'{\\]]|\\[\\s*+\\d+\\s*,|[\\[{]\\h*\\R|\\{\\s*+[\"}])");
 
-  /** Such a line has neither data nor a secret, so it can be a name. */
-  private static final Pattern NUMBERED = Pattern.compile("\\{\"(?!(?i:name)\")\\w+\": ?\\d+}");
-
   private static final Pattern ERROR = Pattern.compile("(?i)errors?|details?");
   private static final Pattern RESPONSE = Pattern.compile(ERROR + "|message|stack|items|results");
 
@@ -98,13 +95,7 @@ final class ItemJsonFile {
       start = comment.end();
     }
     String body = text.substring(start).strip();
-    if (expected && body.startsWith("{")) {
-      return true;
-    }
-    boolean numbered =
-        body.lines().skip(1).findAny().isPresent()
-            && body.lines().allMatch(NUMBERED.asMatchPredicate());
-    return START.matcher(body).lookingAt() && !numbered;
+    return (expected && body.startsWith("{")) || START.matcher(body).lookingAt();
   }
 
   /** Refuses a single object that would be read, but is an error or holds the real list. */

@@ -2,12 +2,14 @@ package io.ringdaemon.feature.pools.commands;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringdaemon.feature.pools.commands.ItemFile.Format;
 import io.ringdaemon.pool.Pool;
+import java.nio.charset.Charset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,13 +39,13 @@ class ItemFileTest {
   @Test
   void linesAreReadAsPeopleSaveThem() {
     String text = "\uFEFF# cameras\r\ndoor \r\n\r\n\tback yard # the old one\rgate#2\ndoor\ntür";
-    for (byte[] saved : List.of(text.getBytes(UTF_8), text.getBytes(UTF_16))) {
+    for (byte[] saved :
+        List.of(
+            text.getBytes(UTF_8), text.getBytes(UTF_16), text.substring(1).getBytes(UTF_16LE))) {
       assertThat(ANY.parse("list", saved).items().keySet())
           .containsExactly("door", "back yard", "gate#2", "tür");
       assertThat(ANY.parse("list", saved).notes()).isEmpty();
     }
-    assertThatThrownBy(() -> ANY.parse("list", "tür".getBytes(ISO_8859_1)))
-        .hasMessageContaining("UTF-8");
     assertRefused("a\nb\tc", "list, line 2", "tab");
   }
 
@@ -70,6 +72,20 @@ class ItemFileTest {
         "[Lobby] east\n[Lobby] west",
         "{\"camera\":1}\n{\"camera\":2}",
         "name\nid",
+        "eu|orders\nus|orders",
+        "eu,device\nus,device",
+        "cam1,eu1\ncam2,eu2",
+        "error\nwarning",
+        "Error handling team\nPayments",
+        "fe80::1\nfe80::",
+        "cn=a\ncn=b",
+        "-rf\n--",
+        "<b>x</b>\n{\"a\":1}\ndoor",
+        "<a@b.org>\n<c@d.org>",
+        "{8f14e45f}\n{8f14e460}",
+        "Front  door\nyard",
+        "Building A: door\nBuilding B: door",
+        "*.a.org\n*.b.org",
         "http://a/?x=1,2;y\nhttp://b/?x=1,2;y"
       })
   void linesThatOnlyResembleATableKeepTheirMeaning(String text) {
@@ -83,6 +99,10 @@ class ItemFileTest {
         "\uFEFFName;url;\r\ndoor #1;a,b;\r\n;;\r\nyard;c;\r\n",
         "url\tname\na,b\tdoor #1\nc\tyard",
         "Our cameras,\n,\n\"name\",\"url\"\n\"door #1\",\"a,b\"\nname,url\n yard , c",
+        "sep=|\r\nName|url\r\ndoor #1|a,b\r\nyard|c\r\n",
+        "name|url\ndoor #1|a,b\nyard|c",
+        "{\"name\":\"door #1\",\"url\":\"a,b\"}\n{\"name\":\"yard\",\"url\":\"c\"}",
+        "# ours\n// all\n{\"name\":\"door #1\",\"url\":\"a,b\"}\n{\"name\":\"yard\",\"url\":\"c\"}",
         "sep=;\nname;url\ndoor #1;a,b\n# later\nyard;c",
         "[{\"name\": \"door #1\", \"url\": \"a,b\"},\n {\"url\": \"c\", \"name\": \"yard\"}]",
         "{\"cameras\": [\n{\"name\": \"door #1\", \"url\": \"a,b\"}, {\"name\": \"yard\", \"data\": \"{\\\"url\\\":\\\"c\\\"}\"}]}"
@@ -91,6 +111,134 @@ class ItemFileTest {
     assertThat(read(text).items())
         .containsExactly(
             Map.entry("door #1", "{\"url\":\"a,b\"}"), Map.entry("yard", "{\"url\":\"c\"}"));
+  }
+
+  @Test
+  void windows1252IsReadWithANoteAndOtherBytesAreRefused() {
+    ItemRows rows = ANY.parse("list", "Hof\r\nGröße €".getBytes(Charset.forName("windows-1252")));
+    assertThat(rows.items().keySet()).containsExactly("Hof", "Größe €");
+    assertThat(rows.notes()).singleElement().asString().contains("Line 2", "Windows-1252");
+    for (byte[] other :
+        List.of(
+            "a\nдверь".getBytes(Charset.forName("windows-1251")),
+            "tÃ¼r\ntür".getBytes(ISO_8859_1), // UTF-8, and then Windows-1252
+            "a\nPK\0\0".getBytes(UTF_8))) {
+      assertThatThrownBy(() -> ANY.parse("list", other))
+          .hasMessageContainingAll("line 2", "CSV UTF-8");
+    }
+  }
+
+  @Test
+  void otherFormatsAreRefusedUnlessTheFormatIsGiven() {
+    var literal = new ItemFile(Optional.of(Format.LITERAL), Optional.empty());
+    Map.of(
+            "HTML or XML",
+                List.of(
+                    "<html>\n<body>\n<h1>502</h1>\n</body>\n</html>",
+                    "<h1>Oops</h1>\nTry again",
+                    "<?xml version=\"1.0\"?>\n<a/>",
+                    "<cameras>\n<camera key=\"secret\"/>\n</cameras>",
+                    "<Error><Code>Denied</Code></Error>"),
+            "YAML",
+                List.of(
+                    "- door\n- yard",
+                    "- door",
+                    "Cameras:\n  - name: door\n    key: secret",
+                    "---\ndoor",
+                    "door: 554\nyard: 555",
+                    "cameras: [door, yard]"),
+            "a table for people",
+                List.of(
+                    " name \n------\n door\n(1 row)",
+                    " name | key\n------+-----\n door | secret",
+                    "name\ndoor\n(1 row)",
+                    "-[ RECORD 1 ]\nname | door",
+                    "┌──────┐\n│ door │\n└──────┘",
+                    "| name |\n|:---|\n| door |",
+                    "NAME   STATUS\ndoor   Ready",
+                    "door   Ready   12d",
+                    "NAME STATUS\ndoor Ready"),
+            "a table without a header", List.of("door|554|secret\nyard|555|secret"),
+            "an error message",
+                List.of(
+                    "Unauthorized",
+                    "404 page not found",
+                    "error code: 502",
+                    "Error from server (Forbidden): no",
+                    "curl: (22) 502",
+                    "bash: list: command not found",
+                    "Traceback (most recent call last):\nValueError"),
+            "an HTTP response", List.of("HTTP/2 502\nserver: a"),
+            "a missing value", List.of("null", "undefined\nundefined"),
+            "among other text",
+                List.of(
+                    "```json\n[\"door\"]\n```", "Fetching\n{\"id\":\"door\",\"key\":\"secret\"}"),
+            "values of a program",
+                List.of(
+                    "\"door\"\n\"yard\"",
+                    "{'id': 'door', 'key': 'secret'}",
+                    "('door',)\n('yard',)"),
+            "settings", List.of("[cameras]\ndoor = 1\nyard = 2", "DB_HOST=a\nDB_KEY=secret"))
+        .forEach(
+            (format, texts) ->
+                texts.forEach(
+                    text -> {
+                      assertRefused(text, "list, line ", format, "--format=lines");
+                      assertThat(literal.parse("list", text.getBytes(UTF_8)).items()).isNotEmpty();
+                    }));
+    assertThatThrownBy(() -> read(" id \n----\n 7", "id"))
+        .hasMessageContaining("a table for people");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{\"detail\":\"The token secret has expired.\"}",
+        "{\"name\":\"NotFoundError\",\"message\":\"secret\"}",
+        "{\"errors\":[\"secret\"]}",
+        "{\"count\":2,\"results\":[{\"name\":\"door\"}]}",
+        "{\"name\":\"site\",\"cameras\":[{\"name\":\"door\"}]}"
+      })
+  void theResponseOfAnApiIsNoList(String text) {
+    assertRefused(text, "line 1", "response of an API", "--format=json");
+  }
+
+  @Test
+  void doubtfulItemsAreReadWithAWarning() {
+    Map.of(
+            "Camera\nDoor\nYard", "Line 1 looks like the heading \"Camera\"",
+            "Gerät\ndoor\nyard", "Line 1 looks like the heading",
+            "door\nyard\nTotal: 2", "Line 3 looks like a total",
+            "name,site,n\ndoor,a,3\nTotal,,3", "Line 3 looks like a total",
+            "name,site\n#gate,west", "Line 2 looks like a comment",
+            "name,key\ndoor,#N/A", "Line 2 looks like a row with a failed formula",
+            "door\nnull", "Line 2 looks like a missing value",
+            "[cameras]\ndoor", "Line 1 looks like a part of another format",
+            "door,1,secret\nyard,2,secret", "No header was found")
+        .forEach(
+            (text, warning) ->
+                assertThat(read(text).notes())
+                    .singleElement()
+                    .asString()
+                    .contains(warning)
+                    .doesNotContain("secret"));
+    for (String plain :
+        List.of("Front door\nyard", "camera\nsensor", "total-eu\n10.0.0.1", "A\nB")) {
+      assertThat(read(plain).notes()).isEmpty();
+    }
+    var lines = new ItemFile(Optional.of(Format.LINES), Optional.empty());
+    assertThat(lines.parse("list", "Name\nTotal".getBytes(UTF_8)).notes()).isEmpty();
+  }
+
+  @Test
+  void whatIsClearIsRead() {
+    for (String text : List.of("Name\ndoor\n\"a, b\"", "\"name\"\n\"door\"\n\"a, b\"")) {
+      assertThat(read(text).items().keySet()).containsExactly("door", "a, b");
+    }
+    assertThat(read("name,key\n\" door \",\" a \"\nyard, b ").items())
+        .isEqualTo(Map.of("door", "{\"key\":\" a \"}", "yard", "{\"key\":\"b\"}"));
+    assertThat(read("{\"tags\":[\"x\"],\"name\":\"door\"}").items())
+        .isEqualTo(Map.of("door", "{\"tags\":[\"x\"]}"));
   }
 
   @Test
@@ -118,6 +266,12 @@ class ItemFileTest {
         "name,url\nrtsp://a:secret@b,\"x\ny\"\n\nrtsp://a:secret@b,z",
         "line 5",
         "also the name on line 2");
+    assertRefused("Device,IPv4,Password\ndoor,10.0.0.1,secret", "line 1", "\"IPv4\"", "--column");
+    assertRefused("door,secret," + "x".repeat(200), "line 1", "Invalid item");
+    assertRefused("{\"id\":1,\"key\":\"secret\"}\n{\"id\":2}", "no column \"name\"");
+    assertThatThrownBy(() -> read("door,admin,secret\nyard,admin,x", "id"))
+        .message()
+        .doesNotContain("secret");
     assertRefused("name,url\ndoor,a,b", "line 2", "Column 3 has no heading");
     assertRefused("name,url\ndoor,a\nyard,b\nTotal: 2", "line 4", "\"url\" is missing");
     assertRefused("name,url\n,a", "line 2", "no name");

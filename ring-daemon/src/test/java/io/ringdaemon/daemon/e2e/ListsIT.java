@@ -1,0 +1,73 @@
+package io.ringdaemon.daemon.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringdaemon.FreePorts;
+import io.ringdaemon.daemon.harness.Cluster;
+import io.ringdaemon.daemon.harness.DaemonProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The command {@code pool} as an operator uses it, also on a terminal. */
+@Tag("slow")
+class ListsIT {
+  private static final Duration SOON = Duration.ofMinutes(2);
+  private static final String POOL = "ring-daemon pool cameras ";
+
+  @TempDir Path folder;
+  private Programs programs;
+  private DaemonProcess node;
+
+  private String run(String line) throws IOException {
+    return programs.run(node, line);
+  }
+
+  private String onTerminal(String reply, String line) throws IOException {
+    return run("echo %s | SHELL=/bin/sh script -qec '%s' /dev/null".formatted(reply, line));
+  }
+
+  @Test
+  void aListIsTriedExportedAndProtected() throws Exception {
+    try (Cluster cluster = new Cluster(folder);
+        Programs started = new Programs(cluster, folder)) {
+      programs = started;
+      cluster.add("one", FreePorts.one(), List.of());
+      cluster.settled(cluster.nodes, SOON);
+      node = cluster.node("one");
+      Files.writeString(folder.resolve("a.csv"), "name,port\ndoor,554\n=tür,555\nyard,556\n");
+      cluster.until(SOON, "the pool exists", () -> run(POOL + "--items=a.csv").startsWith("0 "));
+
+      assertThat(run("printf 'name,port\\ndoor,1\\ngate,2' | " + POOL + "--items=- --dry-run"))
+          .startsWith("0 ")
+          .contains("would have 2 items: 1 added, 2 removed, 1 changed", "added:   gate");
+      assertThat(onTerminal("n", "echo gate | " + POOL + "--items=-"))
+          .startsWith("1 ")
+          .contains("Remove 3 of its 3 items?", "Nothing has changed");
+
+      String exported = run("LC_ALL=C " + POOL + "--export=b.csv");
+      String condition = exported.replaceFirst("(?s).*(--if-match=\\w+).*", "$1");
+      assertThat(Files.getPosixFilePermissions(folder.resolve("b.csv")))
+          .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+      assertThat(run(POOL + "--items=b.csv " + condition))
+          .contains("3 items: 0 added, 0 removed, 0 changed");
+      assertThat(run("echo '{\"port\":\"1\"}' | " + POOL + "--add=gate --data=-"))
+          .contains("1 added");
+      assertThat(node.json("/api/v1/pools/cameras/items/gate").path("data").asString())
+          .isEqualTo("{\"port\":\"1\"}");
+      assertThat(run(POOL + "--items=b.csv " + condition)).startsWith("1 ").contains("ETag");
+      assertThat(run(POOL + "--restart=gate")).contains("1 restarted");
+
+      assertThat(onTerminal("y", POOL + "--count=2"))
+          .startsWith("0 ")
+          .contains("has 2 items: 2 added, 4 removed", "leaves 2 items without any");
+      assertThat(run("echo gate | " + POOL + "--items=-")).startsWith("0 ").contains("2 removed");
+    }
+  }
+}
