@@ -1,6 +1,7 @@
 package io.ringdaemon.web;
 
 import io.ringdaemon.web.Finding.Level;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 
@@ -9,12 +10,14 @@ import java.util.List;
  *
  * @param well what it says while the feature has no problem
  * @param lines one for each of its jobs, pools or elections; the worst comes first
- * @param takeovers work that has moved away from {@linkplain Finding#hosts hosts}. These are no
- *     problems, and are only shown while their hosts are down
+ * @param takeovers they are no problems, and are only shown below a host that is down
  */
-public record Card(String well, List<Line> lines, List<Finding> takeovers) {
+public record Card(String well, List<Line> lines, List<Takeover> takeovers) {
   /** A link to a page, with a status and a few more words. */
   public record Line(String name, String href, Level level, String status, String note) {}
+
+  /** The work of {@code name} that was taken from a host. {@code text} says which, and why. */
+  public record Takeover(String name, String href, String host, Instant at, String text) {}
 
   public Card {
     lines = lines.stream().sorted(Comparator.comparing(Line::level).reversed()).toList();

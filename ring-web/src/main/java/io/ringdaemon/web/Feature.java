@@ -24,6 +24,10 @@ public interface Feature {
       this(title, path, problems, Optional.empty());
     }
 
+    public Summary withProblems(List<Finding> found) {
+      return new Summary(title, path, found, card);
+    }
+
     public Summary withCard(Supplier<Card> source) {
       return new Summary(title, path, problems, Optional.of(source));
     }

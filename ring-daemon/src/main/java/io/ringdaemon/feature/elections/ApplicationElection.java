@@ -11,6 +11,7 @@ import io.ringdaemon.pool.internal.WorkerState;
 import io.ringdaemon.pool.internal.elections.CandidateObstacle;
 import io.ringdaemon.proto.PoolWorker;
 import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.page.Address;
 import java.util.List;
 import java.util.Optional;
 
@@ -64,6 +65,11 @@ record ApplicationElection(PoolView view, Optional<String> undecided) {
     return view.name();
   }
 
+  /** It has a query, because {@code /elections/ring} is the page of a ring. */
+  Address address() {
+    return new Address("/elections").with("election", name());
+  }
+
   Optional<Holder> leader() {
     return view.pool().holder(PoolKind.LEAD);
   }
@@ -72,7 +78,7 @@ record ApplicationElection(PoolView view, Optional<String> undecided) {
     return view.pool().workers();
   }
 
-  private PoolView.ItemView lead() {
+  PoolView.ItemView lead() {
     return view.item(PoolKind.LEAD).orElseThrow();
   }
 
@@ -95,11 +101,6 @@ record ApplicationElection(PoolView view, Optional<String> undecided) {
     return lead().worker().filter(it -> !Pool.isResponsive(it)).isPresent()
         ? Status.VACANT
         : Status.ELECTING;
-  }
-
-  /** Who has failed, and why; empty unless the election is failing. */
-  String reason() {
-    return lead().reason();
   }
 
   String status(PoolWorker candidate) {
@@ -132,10 +133,11 @@ record ApplicationElection(PoolView view, Optional<String> undecided) {
       case HEALTHY, IDLE, ELECTING -> Optional.empty();
       case VACANT ->
           warning(
-              "The election %s has no leader, because %s has stopped renewing its lease."
-                  .formatted(name(), holder),
-              "Work that only the leader does has stopped.",
-              "The next candidate takes over when the lease has ended.");
+                  "The election %s has no leader, because %s has stopped renewing its lease."
+                      .formatted(name(), holder),
+                  "Work that only the leader does has stopped.",
+                  "The next candidate takes over when the lease has ended.")
+              .map(it -> it.about(lead().worker().map(PoolWorker::getNode).stream().toList()));
       case STUCK ->
           warning(
               "The leader of the election %s is stuck: %s.".formatted(name(), holder),
@@ -144,9 +146,9 @@ record ApplicationElection(PoolView view, Optional<String> undecided) {
                   .formatted(name()));
       case FAILING ->
           warning(
-              "The task of the election %s has failed on %s".formatted(name(), reason()),
+              "The task of the election %s has failed on %s".formatted(name(), lead().reason()),
               "The candidates take turns, until a task runs for well beyond the time after which that one failed.",
-              "See the log of that process.");
+              "Operators see the error on the election's page, and in the log of that process.");
       case RESTARTING ->
           warning(
               "The task of the election %s returns at once, again and again.".formatted(name()),
@@ -156,6 +158,8 @@ record ApplicationElection(PoolView view, Optional<String> undecided) {
   }
 
   private Optional<Finding> warning(String what, String effect, String action) {
-    return Optional.of(RingProblems.warning(status().word(), what, effect, action));
+    return Optional.of(
+        RingProblems.warning(status().word(), what, effect, action)
+            .with(new Finding.Details(address().href(), "")));
   }
 }

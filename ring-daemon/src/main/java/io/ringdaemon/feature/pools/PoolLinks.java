@@ -2,6 +2,7 @@ package io.ringdaemon.feature.pools;
 
 import io.ringdaemon.feature.workers.PoolView;
 import io.ringdaemon.feature.workers.PoolView.ItemView;
+import io.ringdaemon.pool.internal.PoolEvent;
 import io.ringdaemon.text.PercentEncoding;
 import io.ringdaemon.web.http.Params;
 import io.ringdaemon.web.page.Address;
@@ -36,6 +37,14 @@ final class PoolLinks {
   Address item(ItemView item) {
     int position = alike(item.shown()).indexOf(item);
     return pool().with("item", item.shown()).with("n", position > 0 ? "" + (position + 1) : "");
+  }
+
+  /** The page of an event's worker, or a search for the host of its workers; otherwise empty. */
+  String event(PoolEvent event) {
+    if (event.workers().size() == 1) {
+      return worker(event.workers().get(0)).href();
+    }
+    return event.host().isEmpty() ? "" : pool().with("q", event.host()).href();
   }
 
   /** The item whose address has this query. */

@@ -1,6 +1,7 @@
 package io.ringdaemon.feature.workers;
 
 import io.ringdaemon.daemon.disk.TableFile;
+import io.ringdaemon.election.Majority.VoterStatus;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.health.Wording;
 import java.util.ArrayList;
@@ -17,11 +18,12 @@ public final class RingProblems {
     if (!ring.hasLeader()) {
       problems.add(
           warning(
-              "no leader",
-              "This node sees no leader for %s, so what it shows of them may be out of date."
-                  .formatted(kind),
-              "Its workers stop when their leases end.",
-              "Check the ring's leader and its voters, and this host's network."));
+                  "no leader",
+                  "This node sees no leader for %s, so what it shows of them may be out of date."
+                      .formatted(kind),
+                  "Its workers stop when their leases end.",
+                  "Check the ring's leader and its voters, and this host's network.")
+              .about(missingVoters(ring)));
     }
     if (!ring.member().incomplete().isEmpty()) {
       problems.add(
@@ -60,11 +62,20 @@ public final class RingProblems {
             why ->
                 problems.add(
                     warning(
-                        "waiting",
-                        Wording.capital(kind) + " wait, because " + why + ".",
-                        "No item moves until then, and workers may stop.",
-                        "Start the missing voters, and check their data_dir: see docs/voters.md.")));
+                            "waiting",
+                            Wording.capital(kind) + " wait, because " + why + ".",
+                            "No item moves until then, and workers may stop.",
+                            "Start the missing voters, and check their data_dir: see docs/voters.md.")
+                        .about(missingVoters(ring))));
     return problems;
+  }
+
+  private static List<String> missingVoters(PoolRing ring) {
+    return ring.ring().majority().stream()
+        .flatMap(majority -> majority.statuses().stream())
+        .filter(voter -> !voter.problem().isEmpty())
+        .map(VoterStatus::node)
+        .toList();
   }
 
   public static Finding warning(String label, String what, String effect, String action) {

@@ -1,6 +1,6 @@
 package io.ringdaemon.web.page;
 
-import io.ringdaemon.web.Feature;
+import io.ringdaemon.web.Card;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.Finding.Level;
 import io.ringdaemon.web.GossipStatus;
@@ -11,6 +11,7 @@ import io.ringdaemon.web.RingStatus;
 import io.ringdaemon.web.health.PartitionFindings;
 import io.ringdaemon.web.health.When;
 import io.ringdaemon.web.health.Wording;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -101,15 +102,23 @@ public record HealthPage(
       return problems;
     }
     consequences.removeIf(it -> it.part.name.equals(MEMBERS)); // it says the same as the outage
-    for (Feature.Summary feature : data.snapshot().features()) {
-      feature.card().stream()
-          .flatMap(card -> each(new Part(feature.title(), feature.path(), card.get().takeovers())))
-          .filter(it -> outage.explains(it.finding))
-          .forEach(consequences::add);
-    }
+    data.snapshot().features().stream()
+        .flatMap(feature -> feature.card().stream())
+        .flatMap(card -> card.get().takeovers().stream())
+        .filter(outage::explains)
+        .forEach(takeover -> consequences.add(problem(takeover, data.now())));
     Part members = new Part(MEMBERS, "/memberlist", List.of());
     problems.add(0, new Problem(members, outage.finding(data.now()), consequences));
     return problems;
+  }
+
+  private static Problem problem(Card.Takeover takeover, Instant now) {
+    String what =
+        "%s at %s.".formatted(Wording.sentence(takeover.text()), When.at(takeover.at(), now));
+    return new Problem(
+        new Part(takeover.name(), takeover.href(), List.of()),
+        new Finding(Level.NOTICE, "", what, "", ""),
+        List.of());
   }
 
   private static Stream<Problem> each(Part part) {
@@ -195,7 +204,6 @@ public record HealthPage(
                         gossip.delayP99()),
                     "This node notices changes and failures late.",
                     "Look for an overloaded node or link on the Members page."));
-    return List.of(
-        slow.orElseGet(() -> well(GossipBox.of(gossip, java.time.Instant.EPOCH).delay())));
+    return List.of(slow.orElseGet(() -> well(GossipBox.of(gossip, Instant.EPOCH).delay())));
   }
 }

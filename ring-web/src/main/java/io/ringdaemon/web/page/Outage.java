@@ -1,16 +1,19 @@
 package io.ringdaemon.web.page;
 
+import io.ringdaemon.web.Card;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.Finding.Level;
 import io.ringdaemon.web.MemberStatus;
 import io.ringdaemon.web.health.Status;
 import io.ringdaemon.web.health.When;
 import io.ringdaemon.web.health.Wording;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 
 /**
  * The hosts that are down. Together they are one problem, and each finding that is only about them
@@ -19,14 +22,23 @@ import java.util.TreeMap;
  * @param hosts since when each is down, by the name of its node
  */
 record Outage(Map<String, Instant> hosts) {
+  /** How much later than the leader this node may notice that a host is down. */
+  private static final Duration DETECTION = Duration.ofMinutes(2);
+
   static Outage of(PageData data) {
     Map<String, Instant> hosts = new TreeMap<>();
-    // Gossip doesn't list a node that died before this one started, but the rings do.
+    // Gossip doesn't list a node that died before this one started, but rings have its last
+    // heartbeat.
     data.rings().stream()
         .filter(status -> status.gossipKey().isPresent())
         .flatMap(status -> status.ring().instances().stream())
         .filter(one -> Status.of(one) == Status.DOWN && !one.host().isEmpty())
-        .forEach(one -> hosts.putIfAbsent(one.host(), one.health().since()));
+        .forEach(
+            one ->
+                hosts.merge(
+                    one.host(),
+                    Instant.ofEpochSecond(one.desc().timestamp()),
+                    BinaryOperator.maxBy(Instant::compareTo)));
     for (MemberStatus member : data.members()) {
       if (member.state().equals("dead")) {
         hosts.put(member.name(), member.since());
@@ -38,6 +50,11 @@ record Outage(Map<String, Instant> hosts) {
 
   boolean explains(Finding finding) {
     return !finding.hosts().isEmpty() && hosts.keySet().containsAll(finding.hosts());
+  }
+
+  boolean explains(Card.Takeover takeover) {
+    Instant since = hosts.get(takeover.host());
+    return since != null && takeover.at().isAfter(since.minus(DETECTION));
   }
 
   /** Some host must be down. */

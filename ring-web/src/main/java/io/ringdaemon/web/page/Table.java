@@ -40,7 +40,11 @@ public final class Table<T> {
 
   public record Column(String name, boolean number) {}
 
-  public record Row(boolean warning, List<Cell> cells, List<Action> actions) {}
+  public record Row(boolean warning, List<Cell> cells, List<Action> actions) {
+    private boolean hasStatus() {
+      return cells.stream().anyMatch(cell -> !cell.style.isEmpty());
+    }
+  }
 
   /** Which rows a page has, and the addresses of other pages; empty where there is none. */
   public record Pages(String range, String first, String previous, String next, String last) {}
@@ -59,7 +63,7 @@ public final class Table<T> {
 
     /** Whether a phone shows only name and status, because each row links to the rest. */
     public boolean isShort() {
-      return rows.stream().noneMatch(row -> row.cells.get(0).href.isEmpty());
+      return rows.stream().allMatch(row -> !row.cells.get(0).href.isEmpty() && row.hasStatus());
     }
   }
 
@@ -122,8 +126,15 @@ public final class Table<T> {
 
   /** A column of moments in the past. */
   public Table<T> time(String column, Instant now, Function<T, Instant> moment) {
-    Function<T, When> when = item -> When.of(moment.apply(item), now);
-    return text(column, item -> when.apply(item).age() + " ago", item -> when.apply(item).utc());
+    return timeIfAny(column, now, moment.andThen(Optional::of));
+  }
+
+  public Table<T> timeIfAny(String column, Instant now, Function<T, Optional<Instant>> moment) {
+    Function<T, Optional<When>> when = item -> moment.apply(item).map(it -> When.of(it, now));
+    return text(
+        column,
+        item -> when.apply(item).map(it -> it.age() + " ago").orElse(""),
+        item -> when.apply(item).map(When::utc).orElse(""));
   }
 
   /** The buttons of a row. Only operators see them. */
