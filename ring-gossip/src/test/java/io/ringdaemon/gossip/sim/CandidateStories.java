@@ -38,7 +38,7 @@ final class CandidateStories {
   private CandidateStories() {}
 
   /** One candidate on each host, those with the lowest tokens first. Returns once one leads. */
-  private static List<SimWorker> team(Simulation sim, SimPool election, int count) {
+  static List<SimWorker> team(Simulation sim, SimPool election, int count) {
     election.fastStops = true;
     List<SimWorker> team = new ArrayList<>();
     Simulation.names(count).forEach(host -> team.add(election.hire("at-" + host, host)));
@@ -102,6 +102,9 @@ final class CandidateStories {
     awaitLeader(sim, SECOND.multipliedBy(3), team.get(0)); // its pause began first
     sim.runFor(MINUTE.multipliedBy(2));
     assertThat(seenBy(sim, team.get(0).host).failing()).isEmpty();
+    assertThat(RealTerms.terms(seenBy(sim, team.get(0).host), PoolKind.LEAD))
+        .extracting(term -> term.cause().word())
+        .containsExactly("drained", "failed", "finished", "left", "resigned");
   }
 
   /**
