@@ -606,7 +606,7 @@ public final class RingMember {
                         + (election != null && election.leads()
                             ? ": this node leads on, but can't lead again once it has stopped. "
                             : ": this node is not eligible to lead. ")
-                        + reason.remedy()));
+                        + remedy(reason)));
     NavigableMap<Policy, List<String>> policies = Policy.used(watcher.ring());
     if (config.election().isPresent() && policies.size() > 1) {
       alerts.add(
@@ -617,6 +617,13 @@ public final class RingMember {
     keyHashDiffers(watcher.ring()).ifPresent(alerts::add);
     majority.ifPresent(votes -> alerts.addAll(votes.alerts(watcher.ring())));
     return alerts;
+  }
+
+  /** With voters, no node can begin a cluster alone. */
+  private String remedy(Obstacle reason) {
+    return reason.kind() == Obstacle.Kind.CLUSTER_NOT_FOUND && majority.isPresent()
+        ? "Start the voters, or correct this node's seeds, cluster label, keys or certificates."
+        : reason.remedy();
   }
 
   private static Optional<String> keyHashDiffers(Ring ring) {

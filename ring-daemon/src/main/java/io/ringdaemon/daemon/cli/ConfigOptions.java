@@ -39,8 +39,8 @@ final class ConfigOptions {
 
   @Option(
       names = "--advertise",
-      paramLabel = "HOST:PORT",
-      description = "Gossip address that other nodes should use.")
+      paramLabel = "HOST[:PORT]",
+      description = "Gossip address that other nodes should use. IPv6 with a port: [ADDRESS]:PORT.")
   private Optional<String> advertise = Optional.empty();
 
   @Option(

@@ -172,7 +172,9 @@ public record DaemonConfig(
         memberlist.bindPort(),
         memberlist.advertiseAddr(),
         memberlist.advertisePort(),
+        memberlist.followAdvertisedName(),
         memberlist.joinMembers(),
+        rings.values().stream().anyMatch(ring -> !ring.leaderElection().voters().isEmpty()),
         memberlist.clusterLabel(),
         Stream.concat(
                 Stream.of(memberlist.zoneAwareRouting().instanceAvailabilityZone()),

@@ -18,6 +18,7 @@ import java.util.Optional;
  * @param bindPort 0 takes any free port
  * @param advertiseAddr empty: the bind address, or, where that is all interfaces, one by route
  * @param advertisePort 0: the bind port
+ * @param followAdvertisedName start again when {@code advertiseAddr} resolves to another address
  * @param allowInsecure gossip beyond loopback with neither TLS nor keys
  * @param clusterLabelVerificationDisabled speak with nodes of any label, while one is being changed
  * @param tlsCertPath this node's certificate in PEM, then those between it and the CA
@@ -37,6 +38,7 @@ public record MemberlistConfig(
     int bindPort,
     String advertiseAddr,
     int advertisePort,
+    boolean followAdvertisedName,
     boolean allowInsecure,
     List<String> joinMembers,
     String clusterLabel,

@@ -19,6 +19,7 @@ import java.util.List;
  *     io.ringdaemon.web.http.Gate}
  * @param authFile who may look and who may change, see {@link io.ringdaemon.web.http.Accounts};
  *     empty: everybody, or, with {@code tlsClientCaPath}, whoever has a certificate
+ * @param readyNeedsVoter a node that takes no part in the votes of a ring isn't ready
  * @param logLevel the least important level that is logged; {@code --log.level} wins
  */
 public record ServerConfig(
@@ -31,6 +32,7 @@ public record ServerConfig(
     String tlsClientCaPath,
     boolean httpBesideHttps,
     String authFile,
+    boolean readyNeedsVoter,
     LogLevel logLevel) {
   public ServerConfig {
     httpListenAddress = HostPort.host(httpListenAddress);

@@ -38,10 +38,7 @@ public record ShorthandFlags(
     dataDir.ifPresent(dir -> layers.add(text("--data-dir=" + dir, dir, "data_dir")));
     bind.ifPresent(
         at -> layers.addAll(address("--bind=", at, "memberlist", "bind_addr", "bind_port")));
-    advertise.ifPresent(
-        at ->
-            layers.addAll(
-                address("--advertise=", at, "memberlist", "advertise_addr", "advertise_port")));
+    advertise.ifPresent(at -> layers.addAll(advertised(at)));
     http.ifPresent(
         at ->
             layers.addAll(
@@ -54,6 +51,19 @@ public record ShorthandFlags(
               List.of("memberlist", "join_members"), seeds, "--join=" + String.join(",", join)));
     }
     return layers;
+  }
+
+  /** Without a port, one template fits IPv4 and IPv6, which would need brackets before a port. */
+  private static List<Layer> advertised(String text) {
+    String flag = "--advertise=";
+    if (HostPort.isHost(HostPort.host(text))) {
+      return List.of(text(flag + text, text, "memberlist", "advertise_addr"));
+    }
+    if (HostPort.parse(HostPort.address(text)).isEmpty()) {
+      throw new ConfigException(
+          flag + text + ": expected HOST or HOST:PORT, as in " + flag + "10.0.0.5:7946");
+    }
+    return address(flag, text, "memberlist", "advertise_addr", "advertise_port");
   }
 
   private static List<Layer> address(

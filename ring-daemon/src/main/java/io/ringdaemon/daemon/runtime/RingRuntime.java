@@ -61,6 +61,7 @@ public final class RingRuntime {
   private final NodeContext node;
   private final RingStore store;
   private final RingConfig options;
+  private final VoteContact voteContact;
   private final RingMember member;
   private final Optional<LeaseService> leases;
   private final Optional<Hooks> hooks;
@@ -89,7 +90,9 @@ public final class RingRuntime {
             && options.leaderElection().voters().isEmpty();
     Optional<StampedList> promised =
         lastVote.filter(any -> mayGetVoters).flatMap(FirstVoters::promisedIn);
-    this.member = member(node, store, options, found, promised);
+    this.voteContact = new VoteContact(node, store.ring());
+    this.member = member(node, store, options, found, promised, voteContact);
+    vote().filter(any -> node.config().server().readyNeedsVoter()).ifPresent(voteContact::watch);
     this.firstVoters =
         mayGetVoters && promised.isEmpty()
             ? Optional.of(
@@ -131,7 +134,8 @@ public final class RingRuntime {
       RingStore store,
       RingConfig ring,
       boolean found,
-      Optional<StampedList> promised) {
+      Optional<StampedList> promised,
+      VoteContact voteContact) {
     String name = store.ring();
     boolean gossips = ring.kvstore().store() == Store.MEMBERLIST;
     String id = ring.instanceIdOr(node.self().name());
@@ -189,7 +193,8 @@ public final class RingRuntime {
                     store,
                     ring.leaderElection().voters(),
                     promised,
-                    ring.leaderElection().patience()),
+                    ring.leaderElection().patience(),
+                    voteContact::observe),
             node.metrics(),
             event -> log(node, name, event)));
   }
@@ -395,6 +400,9 @@ public final class RingRuntime {
     if (reasons.isEmpty() && !member.loaded()) {
       reasons.add("ring " + store.ring() + ": waiting for the other instances after the start");
     }
+    voteContact
+        .problem()
+        .ifPresent(problem -> reasons.add("ring " + store.ring() + ": " + problem));
     return reasons;
   }
 

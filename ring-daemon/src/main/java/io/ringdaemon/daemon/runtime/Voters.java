@@ -6,6 +6,7 @@ import io.ringdaemon.daemon.process.HttpCall;
 import io.ringdaemon.gossip.mesh.Mesh;
 import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.gossip.mesh.wire.Address;
+import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.text.Printable;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -86,7 +88,8 @@ public final class Voters {
       RingStore store,
       List<String> configured,
       Optional<StampedList> promised,
-      int patience) {
+      int patience,
+      UnaryOperator<Courier> observed) {
     Gossip gossip = node.gossip().orElseThrow();
     Voters voters = new Voters(node.world(), gossip.mesh());
     VoterList inFile = list(configured, gossip.mesh().self().address());
@@ -101,7 +104,7 @@ public final class Voters {
             inFile,
             patience,
             voters::nodeAt,
-            gossip.store().courier(),
+            observed.apply(gossip.store().courier()),
             file(node, store.ring()));
     node.metrics()
         .gauge(

@@ -18,7 +18,7 @@ quick_failover: false
 
 # The HTTP server for pages, API and commands. See docs/security.md.
 server:
-  # Address to listen on; 0.0.0.0 means all IPv4 interfaces. Any address but loopback requires auth_file, tls_client_ca_path
+  # Address to listen on; 0.0.0.0 means all, IPv4 and IPv6. Any address but loopback requires auth_file, tls_client_ca_path
   # or allow_insecure.
   http_listen_address: 127.0.0.1
 
@@ -51,6 +51,10 @@ server:
   # tls_client_ca_path is set. Can be reloaded.
   auth_file: ""
 
+  # In rings with voters, /ready answers 503 while this node reaches no voter, or is a voter that nobody reaches. See
+  # docs/peers.md.
+  ready_needs_voter: false
+
   # Least severe level that is logged: debug, info, warn or error. --log.level overrides it. Can be reloaded.
   log_level: info
 
@@ -63,7 +67,7 @@ memberlist:
   # tcp.
   transport: tcp
 
-  # Address to listen on; 0.0.0.0 means all IPv4 interfaces. Any address but loopback requires TLS, encryption_keys_file or
+  # Address to listen on; 0.0.0.0 means all, IPv4 and IPv6. Any address but loopback requires TLS, encryption_keys_file or
   # allow_insecure.
   bind_addr: 127.0.0.1
 
@@ -76,6 +80,10 @@ memberlist:
 
   # Port at which other nodes reach this one, 0 to 65535. 0 means bind_port.
   advertise_port: 0
+
+  # If advertise_addr is a name, start again with its new address when that changes. false: only report it. See
+  # docs/peers.md.
+  follow_advertised_name: false
 
   # Allow gossip on any address without TLS or keys. Everyone who can reach the port can then join the rings.
   allow_insecure: false

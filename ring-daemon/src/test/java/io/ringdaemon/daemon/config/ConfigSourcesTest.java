@@ -92,7 +92,7 @@ class ConfigSourcesTest {
     assertThat(config.server())
         .isEqualTo(
             new ServerConfig(
-                "localhost", 3, List.of(), false, "", "", "", false, "", LogLevel.INFO));
+                "localhost", 3, List.of(), false, "", "", "", false, "", false, LogLevel.INFO));
     MemberlistConfig gossip = config.memberlist();
     assertThat(gossip.bindAddr() + " " + gossip.bindPort()).isEqualTo("::1 1");
     assertThat(gossip.advertiseAddr() + " " + gossip.advertisePort()).isEqualTo("host 2");
@@ -116,6 +116,45 @@ class ConfigSourcesTest {
         directory,
         "--bind=" + bind + ": expected HOST:PORT, as in --bind=127.0.0.1:7946",
         () -> new ConfigSources(Optional.empty(), false, List.of(), flags).resolve(Map.of()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "10.244.2.10, 10.244.2.10, 17",
+    "fd00:10:244:1::5, fd00:10:244:1::5, 17",
+    "fd00::5:7946, fd00::5:7946, 17",
+    "[fd00::5], fd00::5, 17",
+    "host, host, 17",
+    "[fd00::5]:7946, fd00::5, 7946"
+  })
+  void theAdvertisedPortCanBeLeftOut(String flag, String host, int port) {
+    MemberlistConfig gossip = advertising(flag).memberlist();
+
+    assertThat(gossip.advertiseAddr()).isEqualTo(host);
+    assertThat(gossip.advertisePort()).isEqualTo(port);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "7946", "host:", ":7946", "host:70000", "fd00:::5", "10.0.0"})
+  void anAdvertisedAddressThatIsNoneIsRefused(String flag) {
+    ConfigFiles.expectProblem(
+        directory,
+        "--advertise=" + flag + ": expected HOST or HOST:PORT, as in --advertise=10.0.0.5:7946",
+        () -> advertising(flag));
+  }
+
+  private static DaemonConfig advertising(String flag) {
+    var flags =
+        new ShorthandFlags(
+            Optional.empty(),
+            Optional.empty(),
+            Optional.of(flag),
+            List.of(),
+            Optional.empty(),
+            Optional.empty());
+    return new ConfigSources(
+            Optional.empty(), false, List.of("memberlist.advertise_port=17"), flags)
+        .resolve(Map.of());
   }
 
   @Test

@@ -19,7 +19,9 @@ import java.util.List;
  * @param advertiseHost host that peers connect to; if empty, {@code bindHost}, or an address chosen
  *     by {@link AdvertiseAddress} if that is a wildcard
  * @param advertisePort port that peers connect to; 0 for the bound port
+ * @param followsName the address is outdated when {@code advertiseHost} resolves to another one
  * @param seeds addresses of other nodes ({@link Seed}); names are resolved again for each attempt
+ * @param hasVoters the cluster has voters, so no node can begin it alone
  * @param clusterLabel only nodes with the same label connect to each other; may be empty
  * @param zone may be empty
  * @param httpAddress address of this node's HTTP server; may be empty
@@ -35,7 +37,9 @@ public record MeshConfig(
     int bindPort,
     String advertiseHost,
     int advertisePort,
+    boolean followsName,
     List<String> seeds,
+    boolean hasVoters,
     String clusterLabel,
     String zone,
     String httpAddress,

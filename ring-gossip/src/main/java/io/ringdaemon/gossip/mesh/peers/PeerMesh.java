@@ -447,7 +447,7 @@ public final class PeerMesh implements Mesh {
               resolve(
                   config.advertiseHost(),
                   ip -> {
-                    addressWatch.watchConfigured(config.advertiseHost(), ip);
+                    addressWatch.watchConfigured(config.advertiseHost(), ip, config.followsName());
                     begin(Address.of(ip, shown), meshListener);
                   }));
     } else if (AdvertiseAddress.needed(bound)) {

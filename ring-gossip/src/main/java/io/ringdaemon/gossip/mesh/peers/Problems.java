@@ -180,7 +180,7 @@ public final class Problems {
     now.add(line);
     if (!aloneReported) {
       aloneReported = true;
-      LOG.warn("{}{}", line, canLead ? "" : FIRST_NODE);
+      LOG.warn("{}{}", line, canLead || config.hasVoters() ? "" : FIRST_NODE);
     }
   }
 }

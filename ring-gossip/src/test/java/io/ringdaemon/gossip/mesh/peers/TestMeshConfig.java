@@ -12,6 +12,7 @@ public final class TestMeshConfig {
   private final String bindHost;
   private final int bindPort;
   private String advertiseHost = "";
+  private boolean followsName;
   private List<String> seeds = List.of();
   private String clusterLabel = "";
   private String zone = "";
@@ -38,6 +39,11 @@ public final class TestMeshConfig {
 
   public TestMeshConfig withAdvertiseHost(String host) {
     advertiseHost = host;
+    return this;
+  }
+
+  public TestMeshConfig followingName() {
+    followsName = true;
     return this;
   }
 
@@ -81,7 +87,9 @@ public final class TestMeshConfig {
         bindPort,
         advertiseHost,
         0,
+        followsName,
         seeds,
+        false,
         clusterLabel,
         zone,
         httpAddress,
