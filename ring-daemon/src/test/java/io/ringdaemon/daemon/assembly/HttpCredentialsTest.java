@@ -72,6 +72,27 @@ class HttpCredentialsTest {
     }
   }
 
+  /** A kubelet changes a secret by turning a link to another directory. */
+  @Test
+  void accountsBehindALinkAreReadAgain() throws Exception {
+    String previous = "worker token a previous-0123456789\n";
+    Path first = Files.createDirectory(folder.resolve("first"));
+    Path second = Files.createDirectory(folder.resolve("second"));
+    Files.writeString(first.resolve("auth"), previous);
+    Files.writeString(second.resolve("auth"), previous + "worker token a new-0123456789abc\n");
+    Path data = Files.createSymbolicLink(folder.resolve("..data"), first);
+    Path file = Files.createSymbolicLink(folder.resolve("auth"), data.resolve("auth"));
+    HttpCredentials credentials = new HttpCredentials(accounts(file), Set::of, Metrics.noop());
+    try {
+      Files.delete(data);
+      Files.createSymbolicLink(data, second);
+      credentials.check();
+      assertThat(credentials.accounts().toString()).startsWith("2 tokens");
+    } finally {
+      credentials.stop();
+    }
+  }
+
   /** As {@code mv} or {@code cp -p} do it: with its old date. */
   @Test
   void aFileThatIsPutBackAsItWasIsMended() throws Exception {

@@ -133,6 +133,28 @@ class UsageTest {
         .startsWith("ring-daemon: server.http_listen_address: ");
   }
 
+  /** Before an upgrade, the chart checks its files in a pod that has no volume and no peers. */
+  @Test
+  void aCheckExpandsVariablesAndNeedsNeitherDataNorPeers(@TempDir Path directory) throws Exception {
+    Path data = directory.resolve("data");
+    String text =
+        """
+        data_dir: %s
+        restart_grace: ${UNSET_GRACE:60s}
+        rings: {default: {register: false, leader_election: {voters: [voter.invalid:7946]}}}
+        """
+            .formatted(data);
+    String good = Files.writeString(directory.resolve("good.yaml"), text).toString();
+    String bad =
+        Files.writeString(directory.resolve("bad.yaml"), text + "pools: {min_leas: 0s}").toString();
+
+    assertThat(Outcome.of("config", "check", good, "--config.expand-env").code()).isZero();
+    assertThat(data).doesNotExist();
+    Outcome refused = Outcome.of("config", "check", bad, "--config.expand-env");
+    assertThat(refused.code()).isEqualTo(2);
+    assertThat(refused.err()).contains("min_leas", "min_lease");
+  }
+
   @Test
   void aConfigurationIsPrintedAsRunWouldUseIt() {
     assertThat(Outcome.of("config", "print", "--diff", "--node-name=a", "--http=127.0.0.1:1").out())

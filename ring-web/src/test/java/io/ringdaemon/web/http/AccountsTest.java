@@ -64,6 +64,16 @@ final class AccountsTest {
   }
 
   @Test
+  void anAccountCanHaveItsPreviousTokenBesideTheNewOne() {
+    Accounts accounts =
+        Accounts.parse("f", "worker token a previous-0123456789\nworker token a new-0123456789abc\n");
+
+    assertThat(accounts.byToken("previous-0123456789"))
+        .contains(new Identity("a", Role.WORKER, "token"))
+        .isEqualTo(accounts.byToken("new-0123456789abc"));
+  }
+
+  @Test
   void twoOfOneNameAreRefused() {
     assertThatThrownBy(() -> Accounts.parse("f", "reader certificate a\noperator certificate a\n"))
         .hasMessage("f:2: a is there twice");

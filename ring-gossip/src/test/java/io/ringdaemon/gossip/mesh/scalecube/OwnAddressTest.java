@@ -126,5 +126,45 @@ class OwnAddressTest {
     cluster.time.runFor(Duration.ofSeconds(20));
 
     assertThat(node.mesh.problems().toString()).contains("me no longer resolves to 10.0.0.2");
+    cluster.time.runFor(Duration.ofMinutes(5));
+    assertThat(node.mesh.addressOutdated().toCompletableFuture()).isNotDone();
+  }
+
+  /** {@code answers}: what the name has, each for five seconds, over and over. */
+  @ParameterizedTest
+  @CsvSource({
+    "10.0.0.3, true",
+    "10.0.0.3+10.0.0.4 10.0.0.4+10.0.0.3, true",
+    "10.0.0.3+10.0.0.2, false",
+    "none, false",
+    "10.0.0.3 10.0.0.3 10.0.0.2, false", // one name server has an old answer
+    "10.0.0.3 10.0.0.4, false", // following would never end
+    "0.0.0.0, false",
+    "127.0.0.1, false"
+  })
+  void aNameIsFollowedOnceItsAnswersAgreeAlsoWhilePeersReachTheNode(
+      String answers, boolean followed) {
+    cluster.network.name("me", "10.0.0.2");
+    cluster.start("n1");
+    Node node =
+        cluster.start(
+            "n2",
+            config ->
+                config.withAdvertiseHost("me").followingName().withSeeds(List.of(SEED + ":7946")));
+    cluster.time.runFor(Duration.ofMinutes(1));
+    assertThat(node.mesh.reachablePeers()).isOne();
+
+    for (int round = 0; round < 20; round++) {
+      for (String answer : answers.split(" ", -1)) {
+        if (answer.equals("none")) {
+          cluster.network.forget("me");
+        } else {
+          cluster.network.name("me", answer.split("\\+", -1));
+        }
+        cluster.time.runFor(Duration.ofSeconds(5));
+      }
+    }
+
+    assertThat(node.mesh.addressOutdated().toCompletableFuture().isDone()).isEqualTo(followed);
   }
 }
