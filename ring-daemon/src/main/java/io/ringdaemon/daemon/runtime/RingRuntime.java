@@ -366,6 +366,7 @@ public final class RingRuntime {
             .orElse(LastContact.BY_HEARTBEAT),
         events(member.events()),
         Stream.concat(store.alert().stream(), member.alerts().stream()).toList(),
+        member.majority().map(Majority::votersByAlert).orElse(Map.of()),
         new RingStatus.OwnFailures(
             hooks.map(Hooks::failures).orElse(List.of()),
             member.lifecycler().map(Lifecycler::storageTrouble).orElse("")));
