@@ -59,8 +59,8 @@ final class AuditLogTest {
             (status, field) -> {
               String body =
                   "{\"items\": [{\"name\": \"door\", \"%s\": \"tulip\"}]}".formatted(field);
-              audit.write(
-                  PlainHttp.request("PUT", "/api/v1/pools/p", Map.of(), body, "::1"), status, "");
+              Request put = PlainHttp.request("PUT", "/api/v1/pools/p", Map.of(), "", "::1");
+              audit.write(put.withBody(Body.Bytes.of(body)), status, "");
             });
     assertThat(lines).hasSize(2).noneMatch(line -> line.contains("tulip"));
     assertThat(lines).filteredOn(line -> line.contains("door")).hasSize(1);

@@ -39,9 +39,12 @@ final class DoubtfulItems {
         "a row with a failed formula");
   }
 
-  static void ofLines(ItemRows rows) {
+  static void ofLines(String text, ItemRows rows) {
     List<String> names = List.copyOf(rows.items().keySet());
-    if (names.size() > 1 && isHeading(names.get(0), names.subList(1, names.size()))) {
+    // A heading has no comment.
+    if (!names.isEmpty()
+        && isHeading(names.get(0), names.subList(1, names.size()))
+        && text.lines().map(ItemRows::trimmed).anyMatch(names.get(0)::equals)) {
       warn(rows, names.get(0)::equals, "the heading " + ItemRows.quoted(names.get(0)));
     }
     warn(rows, TOTAL, "a total");
@@ -65,6 +68,7 @@ final class DoubtfulItems {
   private static boolean isHeading(String first, List<String> rest) {
     return (Headings.isCommon(first) && !holdsForMost(rest, Headings::isCommon))
         || (CAPITALIZED.test(first)
+            && !rest.isEmpty()
             && rest.stream().noneMatch(it -> Character.isUpperCase(it.charAt(0))));
   }
 

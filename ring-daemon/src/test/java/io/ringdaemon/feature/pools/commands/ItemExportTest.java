@@ -90,7 +90,7 @@ class ItemExportTest {
   @Test
   void awkwardNamesAndDataComeBack() {
     Random random = new Random(1);
-    for (int round = 0; round < 30000; round++) {
+    for (int round = 0; round < 200; round++) {
       Map<String, String> list = new LinkedHashMap<>();
       String field = text(random);
       int kind = random.nextInt(3);

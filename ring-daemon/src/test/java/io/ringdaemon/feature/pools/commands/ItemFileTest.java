@@ -210,7 +210,7 @@ class ItemFileTest {
             "Gerät\ndoor\nyard", "Line 1 looks like the heading",
             "door\nyard\nTotal: 2", "Line 3 looks like a total",
             "name,site,n\ndoor,a,3\nTotal,,3", "Line 3 looks like a total",
-            "name,site\n#gate,west", "Line 2 looks like a comment",
+            "name,site\ndoor,a\n#gate,west", "Line 3 looks like a comment",
             "name,key\ndoor,#N/A", "Line 2 looks like a row with a failed formula",
             "door\nnull", "Line 2 looks like a missing value",
             "[cameras]\ndoor", "Line 1 looks like a part of another format",
@@ -223,7 +223,8 @@ class ItemFileTest {
                     .contains(warning)
                     .doesNotContain("secret"));
     for (String plain :
-        List.of("Front door\nyard", "camera\nsensor", "total-eu\n10.0.0.1", "A\nB")) {
+        List.of(
+            "Front door\nyard", "camera\nsensor", "total-eu\n10.0.0.1", "tulip\nrose", "A\nB")) {
       assertThat(read(plain).notes()).isEmpty();
     }
     var lines = new ItemFile(Optional.of(Format.LINES), Optional.empty());
@@ -234,6 +235,9 @@ class ItemFileTest {
   void whatIsClearIsRead() {
     for (String text : List.of("Name\ndoor\n\"a, b\"", "\"name\"\n\"door\"\n\"a, b\"")) {
       assertThat(read(text).items().keySet()).containsExactly("door", "a, b");
+    }
+    for (String noRows : List.of("name\n", "name,url\n", "name|url\n")) {
+      assertThat(read(noRows).items()).isEmpty();
     }
     assertThat(read("name,key\n\" door \",\" a \"\nyard, b ").items())
         .isEqualTo(Map.of("door", "{\"key\":\" a \"}", "yard", "{\"key\":\"b\"}"));
