@@ -393,6 +393,9 @@ final class Candidacy {
       } else {
         watch();
       }
+    } else if (!lockRequested) {
+      // A directive can cause the next event at once, so a release can overtake its request.
+      outbox.add(new Directive.ReleaseLock());
     }
     return directives();
   }

@@ -560,8 +560,10 @@ class CandidacyTest {
     Directive.AcquireLock lock = last(Directive.AcquireLock.class);
     see("me:10 b:5 c:30");
     assertThat(last(Directive.ReleaseLock.class)).isNotNull();
-    obey(me.onLocked(lock.step(), view())); // won in the same moment: let go already
+    done.clear();
+    obey(me.onLocked(lock.step(), view())); // the release has overtaken the request
     assertThat(leads()).isFalse();
+    assertThat(done).as("or nobody could lead").anyMatch(Directive.ReleaseLock.class::isInstance);
   }
 
   @Test
