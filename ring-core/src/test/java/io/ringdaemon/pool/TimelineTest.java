@@ -343,7 +343,7 @@ class TimelineTest {
     List<String> items = Pool.numbers(300);
     List<Move> moves = new ArrayList<>();
     for (int i = 0; i < 200; i++) {
-      version -= random.nextInt(3) * random.nextInt(100_000);
+      version -= random.nextLong(3) * random.nextLong(100_000);
       int[] positions = random.ints(1 + random.nextInt(40), 0, 300).distinct().sorted().toArray();
       Term term =
           new Term("ü" + random.nextInt(150), "h", version - 1 - i, version, Cause.of(i % 14));

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -85,6 +86,12 @@ class PoolsIT {
       workers.get(3).destroy();
       assertThat(programs.result(workers.get(3))).startsWith("0 ");
       awaitCounts(4, 4, 4);
+      Pattern left = Pattern.compile("released pool=cameras .* left: .* taken from w3 on ");
+      for (DaemonProcess node : cluster.nodes) {
+        cluster.until(SOON, "it is logged", () -> left.matcher(Files.readString(node.log)).find());
+      }
+      assertThat(programs.run(one, "ring-daemon events cameras"))
+          .containsSubsequence("left: ", "balanced: ", "12 added");
 
       // These two have the shortest lease.
       Process frozen = programs.start(one, line("x0", "5s"));
