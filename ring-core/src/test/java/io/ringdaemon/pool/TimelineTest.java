@@ -311,7 +311,8 @@ class TimelineTest {
     others =
         PoolTable.of(
             IntStream.range(1, PoolLimits.MAX_ELECTIONS)
-                .mapToObj(i -> new Pool(PoolRecord.newBuilder().setName("e" + i).build()))
+                .mapToObj(i -> PoolRecord.newBuilder().setName("e" + i).setTimestamp(1).build())
+                .map(Pool::new)
                 .toList());
     for (int i = 0; i < 40; i++) {
       String id = "%0128d".formatted(i);
