@@ -24,7 +24,7 @@ class ConfigRefusalTest {
         wrong(
             "server:\n  tls: {}",
             "2:3: server.tls: unknown option, expected allow_insecure, auth_file,"
-                + " http_allowed_hosts, http_beside_https, http_listen_address, http_listen_port, log_level, tls_cert_path,"
+                + " http_allowed_hosts, http_beside_https, http_listen_address, http_listen_port, log_level, ready_needs_voter, tls_cert_path,"
                 + " tls_client_ca_path or tls_key_path"),
         wrong(
             "rings:\n  a:\n    leader_election:\n      on_leader_start:\n        - {comand: [x]}",

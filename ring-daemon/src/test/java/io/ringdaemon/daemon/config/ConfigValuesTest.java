@@ -25,6 +25,7 @@ class ConfigValuesTest {
           - .svc.cluster.local
         allow_insecure: true
         http_beside_https: true
+        ready_needs_voter: true
         tls_cert_path: /etc/ring/http.pem
         tls_key_path: /etc/ring/http-key.pem
         tls_client_ca_path: /etc/ring/people-ca.pem
@@ -37,6 +38,7 @@ class ConfigValuesTest {
         bind_port: 8946
         advertise_addr: 203.0.113.9
         advertise_port: 9946
+        follow_advertised_name: true
         allow_insecure: true
         join_members:
           - 10.0.0.1:7946

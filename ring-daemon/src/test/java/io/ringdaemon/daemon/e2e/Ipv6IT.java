@@ -1,6 +1,5 @@
 package io.ringdaemon.daemon.e2e;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ringdaemon.daemon.harness.Cluster;
@@ -60,8 +59,11 @@ class Ipv6IT {
         cluster.await(
             SOON, "ready", () -> get(hosts, daemon + "/ready"), it -> it.startsWith("ready"));
       }
-      assertThat(get(hosts, voter + "/api/v1/members"))
-          .contains("\"[fd77::2]:7946\"", "\"[fd77::2]:7980\"");
+      cluster.await(
+          SOON,
+          "the node's addresses",
+          () -> get(hosts, voter + "/api/v1/members"),
+          it -> it.contains("\"[fd77::2]:7946\"") && it.contains("\"[fd77::2]:7980\""));
       cluster.await(
           SOON,
           "the registration's address",

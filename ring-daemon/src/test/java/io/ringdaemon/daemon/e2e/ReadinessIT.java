@@ -34,6 +34,7 @@ class ReadinessIT {
       DaemonProcess node = start(cluster, "node", "127.0.0.1", DaemonProcess.freePort(), voters);
       awaitUnready(cluster, node, "no voter answers this node");
       cluster.until(SOON, "it logs", () -> Files.readString(node.log).contains("any seed node"));
+      cluster.until(SOON, "it advises", () -> node.page("/health").contains("Start the voters"));
       assertThat(Files.readString(node.log) + node.page("/health")).doesNotContain("--bootstrap");
 
       DaemonProcess first = start(cluster, "first", "first", firstPort, voters);
@@ -52,8 +53,9 @@ class ReadinessIT {
 
       Stream.of(first, stale, only).forEach(DaemonProcess::killNow);
       awaitUnready(cluster, node, "no voter answers this node");
-      assertThat(node.status("/live")).isEqualTo(200);
-      assertThat(node.status("/api/v1/rings/default/owners?key=k")).isEqualTo(200);
+      for (String path : List.of("/live", "/api/v1/rings/default/owners?key=k")) {
+        cluster.until(SOON, "it still serves " + path, () -> node.status(path) == 200);
+      }
     }
   }
 
