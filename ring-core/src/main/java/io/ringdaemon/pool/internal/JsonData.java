@@ -13,6 +13,9 @@ import java.util.regex.Pattern;
  * Compares the data of items as JSON (RFC 8259): the order of fields, spaces, escapes and the
  * spelling of numbers don't count. Data that isn't an object or array, or that repeats a field, is
  * compared as text. Pure.
+ *
+ * <p>The clients' reader won't do, because it would hide real changes: it rounds numbers to
+ * doubles, and drops a repeated field.
  */
 final class JsonData {
   private static final int MAX_DEPTH = 64;

@@ -8,9 +8,8 @@ import java.util.regex.Pattern;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
-import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.StreamReadFeature;
-import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.TokenStreamLocation;
 import tools.jackson.core.json.JsonReadFeature;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
@@ -32,15 +31,11 @@ final class ItemJsonFile {
   private static final Pattern ERROR = Pattern.compile("(?i)errors?|details?");
   private static final Pattern RESPONSE = Pattern.compile(ERROR + "|message|stack|items|results");
 
-  /** Bounds the memory. The longest list, with fields of four bytes, has about as many. */
-  private static final int MAX_TOKENS = 2_000_000;
+  /** Far more than an item's data needs, however it is indented. */
+  private static final int MAX_ITEM_CHARS = 64 << 10;
 
   private static final JsonMapper JSON =
-      JsonMapper.builder(
-              JsonFactory.builder()
-                  .streamReadConstraints(
-                      StreamReadConstraints.builder().maxTokenCount(MAX_TOKENS).build())
-                  .build())
+      JsonMapper.builder()
           .enable(JsonReadFeature.ALLOW_YAML_COMMENTS, JsonReadFeature.ALLOW_JAVA_COMMENTS)
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
           .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
@@ -131,7 +126,8 @@ final class ItemJsonFile {
       for (;
           parser.hasCurrentToken() && parser.currentToken() != JsonToken.END_ARRAY;
           parser.nextToken()) {
-        add(parser.currentTokenLocation().getLineNr(), JSON.readTree(parser), column, items);
+        int line = parser.currentTokenLocation().getLineNr();
+        add(line, item(text, parser, items), column, items);
       }
       if ((wrapped && parser.nextToken() != JsonToken.END_OBJECT) || parser.nextToken() != null) {
         throw items.refusal(
@@ -144,6 +140,21 @@ final class ItemJsonFile {
           Optional.ofNullable(malformed.getLocation()).map(it -> it.getLineNr()).orElse(1),
           "This isn't valid JSON: look for a missing or surplus comma, quote or bracket, or a repeated field. If each line is one item, use --format=lines.");
     }
+  }
+
+  /** Measures an object or array first, because its tree takes many times the memory. */
+  private static JsonNode item(String text, JsonParser parser, ItemRows items) {
+    if (!parser.currentToken().isStructStart()) {
+      return JSON.readTree(parser);
+    }
+    TokenStreamLocation start = parser.currentTokenLocation();
+    long end = parser.skipChildren().currentTokenLocation().getCharOffset() + 1;
+    if (end - start.getCharOffset() > MAX_ITEM_CHARS) {
+      throw items.refusal(
+          start.getLineNr(),
+          "This is too long for one item, whose data may have 1 KiB. If it holds the list, give only that.");
+    }
+    return JSON.readTree(text.substring((int) start.getCharOffset(), (int) end));
   }
 
   private static void add(int line, JsonNode item, String column, ItemRows items) {

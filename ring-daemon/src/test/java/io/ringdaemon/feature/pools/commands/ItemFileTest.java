@@ -13,6 +13,7 @@ import java.nio.charset.Charset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -229,6 +230,19 @@ class ItemFileTest {
     }
     var lines = new ItemFile(Optional.of(Format.LINES), Optional.empty());
     assertThat(lines.parse("list", "Name\nTotal".getBytes(UTF_8)).notes()).isEmpty();
+  }
+
+  @Test
+  void eachItemOfALongJsonTextHasItsOwnData() {
+    List<String> numbers = Pool.numbers(5_000);
+    String text =
+        numbers.stream()
+            .map("{\"name\": \"ü%1$s\", \"n\": %1$s}\r\n"::formatted)
+            .collect(Collectors.joining());
+    assertThat(read(text).items().values())
+        .containsExactlyElementsOf(numbers.stream().map("{\"n\":%s}"::formatted).toList());
+    assertRefused(
+        "[{\"name\": \"a\", \"n\": [" + "{},".repeat(30_000) + "1]}]", "too long for one item");
   }
 
   @Test
