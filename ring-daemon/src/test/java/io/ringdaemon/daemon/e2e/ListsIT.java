@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringdaemon.FreePorts;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -22,21 +21,25 @@ class ListsIT {
   private static final String POOL = "ring-daemon pool cameras ";
 
   @TempDir Path folder;
+  private Cluster cluster;
   private Programs programs;
   private DaemonProcess node;
 
-  private String run(String line) throws IOException {
-    return programs.run(node, line);
+  /** Waits for a leader, because a daemon that has stood still stops leading for a moment. */
+  private String run(String line) {
+    return cluster.await(
+        SOON, line, () -> programs.run(node, line), said -> !said.contains("nobody leads now"));
   }
 
-  private String onTerminal(String reply, String line) throws IOException {
+  private String onTerminal(String reply, String line) {
     return run("echo %s | SHELL=/bin/sh script -qec '%s' /dev/null".formatted(reply, line));
   }
 
   @Test
   void aListIsTriedExportedAndProtected() throws Exception {
-    try (Cluster cluster = new Cluster(folder);
-        Programs started = new Programs(cluster, folder)) {
+    try (Cluster daemons = new Cluster(folder);
+        Programs started = new Programs(daemons, folder)) {
+      cluster = daemons;
       programs = started;
       cluster.add("one", FreePorts.one(), List.of());
       cluster.settled(cluster.nodes, SOON);
