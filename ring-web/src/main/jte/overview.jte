@@ -5,11 +5,11 @@
 <h1>Overview</h1>
 <div data-live="alerts">
 @if(!page.problems().isEmpty())
-!{var worst = page.problems().get(0).finding().level();}
+!{var worst = page.problems().get(0).finding().level(); var more = page.otherProblems() + page.otherConsequences();}
 <section class="verdict ${worst.style()}" aria-label="Health">
 <p class="what"><span class="sign" aria-hidden="true">${worst.sign()}</span> <span class="vh">${worst.word()}: </span>${Wording.count(page.problems().size() + page.otherProblems(), "problem", "problems")}</p>
 @template.problems(problems = page.problems(), whole = false)
-<p><a href="${"/health"}">@if(page.otherProblems() > 0)${page.otherProblems()} more, and what to do@else What to do@endif</a></p>
+<p><a href="${"/health"}">@if(more > 0)${more} more, and what to do@else What to do@endif</a></p>
 </section>
 @endif
 </div>

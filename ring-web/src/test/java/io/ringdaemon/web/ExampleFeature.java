@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** A feature whose pages have every kind of cell and button. */
@@ -26,7 +27,17 @@ final class ExampleFeature implements Feature {
 
   @Override
   public Optional<Summary> summary() {
-    return Optional.of(SUMMARY);
+    return Optional.of(SUMMARY.withCard(ExampleFeature::card));
+  }
+
+  private static Card card() {
+    String href = "/example?thing=first";
+    return new Card(
+        "All is well.",
+        Stream.of("first", "<b>second", "long".repeat(30), "d", "e", "f")
+            .map(name -> new Card.Line(name, href, Level.WELL, "so", "a note"))
+            .toList(),
+        List.of(new Card.Takeover("Thing first", href, "ring-3", Views.NOW, "<b>crashed")));
   }
 
   @Override
@@ -77,8 +88,14 @@ final class ExampleFeature implements Feature {
             new Finding(Level.NOTICE, "", "second is new.", "", ""),
             new Finding(Level.WARNING, "1 late", "first is late.", "Others wait.", "Move it.")),
         List.of(new Tile("Loads", "" + loads.incrementAndGet(), "of this page")),
-        List.of(table),
+        ofItem ? List.of(table, numbers()) : List.of(table),
         Optional.of(item).filter(it -> ofItem));
+  }
+
+  private static Table<Integer> numbers() {
+    return new Table<>("Numbers", "No numbers.", IntStream.range(0, 1_000).boxed().toList())
+        .text("Number", it -> "n" + it)
+        .searchAlso(it -> it % 2 == 0 ? "even" : "odd");
   }
 
   private static List<Table.Action> actions(String name) {

@@ -66,6 +66,8 @@ public final class FakeService implements Service {
   /** For rings that are put from now on. */
   public List<VoterStatus> voters = List.of();
 
+  public Map<String, VoterStatus> votersByAlert = Map.of();
+
   public boolean loading;
   public Optional<String> clusterTrouble = Optional.empty();
   public String secondDaemon = "";
@@ -154,6 +156,7 @@ public final class FakeService implements Service {
             lastContact,
             events,
             List.of(alerts),
+            votersByAlert,
             own);
     rings.put(view.name(), status);
     waiters.stream()

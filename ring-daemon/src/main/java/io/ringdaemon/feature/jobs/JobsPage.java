@@ -49,7 +49,7 @@ final class JobsPage {
                         JobPage.address(it).href(),
                         JobPage.level(it),
                         it.status().word(),
-                        lastRun(it)))
+                        "last run on " + it.last().getNode()))
             .toList(),
         List.of());
   }

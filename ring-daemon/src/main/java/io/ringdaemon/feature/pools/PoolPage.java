@@ -133,8 +133,9 @@ final class PoolPage {
 
   private Table<PoolEvent> events() {
     return new Table<>("Events", "None is known.", pool.events())
-        .link("Event", it -> Wording.capital(it.text()), any -> "", links::event)
         .time("When", terms.now(), PoolEvent::at)
+        .link("Event", PoolEvent::text, any -> "", links::event)
+        .searchAlso(PoolEvent::text)
         .pagesOf(EVENT_ROWS);
   }
 

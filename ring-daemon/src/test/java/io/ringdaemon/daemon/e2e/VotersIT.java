@@ -54,6 +54,7 @@ class VotersIT {
       join(3);
       assertThat(config(3)).content().as("from the cluster").contains(address(2));
       cluster.nodes.get(2).kill();
+      awaitVoterBelowItsHost();
       String replace = "voters --remove=%s --add=%s".formatted(address(2), address(3));
       assertThat(run(3, "voters --remove=%s --add=127.0.0.1:1".formatted(address(1)) + file(3)))
           .startsWith("1 ")
@@ -77,6 +78,17 @@ class VotersIT {
       awaitVoters(0);
       cluster.until(SOON, "pools work", () -> run(0, "pool cameras --add=yard").startsWith("0 "));
     }
+  }
+
+  /** The consequences of a dead host are the only nested list of the overview. */
+  private void awaitVoterBelowItsHost() {
+    cluster.until(
+        SOON,
+        "the voter is below its host",
+        () -> {
+          String first = cluster.nodes.get(0).page("/").split("</ul>", -1)[0];
+          return first.contains("class=\"cause\"") && first.contains("Voter host-2 at");
+        });
   }
 
   private void startWork() throws IOException {

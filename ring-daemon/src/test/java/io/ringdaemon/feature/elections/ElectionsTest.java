@@ -14,6 +14,7 @@ import io.ringdaemon.web.FakeService;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Site;
 import io.ringdaemon.web.Views;
+import io.ringdaemon.web.http.Accounts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -106,7 +107,20 @@ public class ElectionsTest {
 
       fail.completeExceptionally(new IOException("no database"));
       eligible.set(true);
-      SOON.until(() -> health().contains("no database"));
+      SOON.until(() -> health().contains("has failed on second"));
+      assertThat(health()).doesNotContain("no database");
+      Site reader = new Site(site.service, Accounts.parse("accounts", "reader anonymous"));
+      for (String path :
+          List.of(
+              "/elections",
+              "/elections?election=billing",
+              "/api/v1/elections",
+              "/api/v1/elections/billing")) {
+        assertThat(site.get(path).body()).contains("no database");
+        assertThat(reader.get(path).body())
+            .contains("only operators")
+            .doesNotContain("no database");
+      }
       try (Candidate third = candidate("billing", "third").start(UNTIL_INTERRUPTED)) {
         SOON.until(third::held);
         assertThat(site.get("/metrics").body())

@@ -1,6 +1,7 @@
 package io.ringdaemon.web.page;
 
 import io.ringdaemon.web.Card;
+import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.Finding.Level;
 import io.ringdaemon.web.GossipStatus;
@@ -25,10 +26,15 @@ public record HealthPage(
   /** Seconds that changes may take to arrive before that counts as a problem. */
   private static final double SLOW_GOSSIP = 2;
 
+  private static final String RINGS = "Rings";
   private static final String MEMBERS = "Members";
 
-  /** A part of the system and what was found there. */
-  public record Part(String name, String href, List<Finding> findings) {}
+  /** A part of the system and what was found there. {@code area}: all rings, or a feature. */
+  public record Part(String area, String name, String href, List<Finding> findings) {
+    Part(String name, String href, List<Finding> findings) {
+      this(name, name, href, findings);
+    }
+  }
 
   static String render(PageData data, Optional<GossipStatus> gossip) {
     return Templates.render(data, "health", of(data, gossip));
@@ -55,6 +61,7 @@ public record HealthPage(
             .map(
                 part ->
                     new Part(
+                        part.area,
                         part.name,
                         part.href,
                         part.findings.stream().filter(it -> !outage.explains(it)).toList()))
@@ -68,6 +75,7 @@ public record HealthPage(
     for (RingStatus status : data.rings()) {
       parts.add(
           new Part(
+              RINGS,
               "Ring " + Wording.shown(status.name()),
               Paths.ring(status.name()),
               data.verdict(status).aboutRing()));
@@ -75,6 +83,7 @@ public record HealthPage(
     for (PartitionRingStatus status : data.partitionRings()) {
       parts.add(
           new Part(
+              RINGS,
               "Partition ring " + Wording.shown(status.name()),
               Paths.partitionRing(status.name()),
               PartitionFindings.of(status)));
@@ -102,21 +111,22 @@ public record HealthPage(
       return problems;
     }
     consequences.removeIf(it -> it.part.name.equals(MEMBERS)); // it says the same as the outage
-    data.snapshot().features().stream()
-        .flatMap(feature -> feature.card().stream())
-        .flatMap(card -> card.get().takeovers().stream())
-        .filter(outage::explains)
-        .forEach(takeover -> consequences.add(problem(takeover, data.now())));
+    for (Feature.Summary feature : data.snapshot().features()) {
+      feature.card().stream()
+          .flatMap(card -> card.get().takeovers().stream())
+          .filter(outage::explains)
+          .forEach(takeover -> consequences.add(problem(feature.title(), takeover, data.now())));
+    }
     Part members = new Part(MEMBERS, "/memberlist", List.of());
     problems.add(0, new Problem(members, outage.finding(data.now()), consequences));
     return problems;
   }
 
-  private static Problem problem(Card.Takeover takeover, Instant now) {
+  private static Problem problem(String area, Card.Takeover takeover, Instant now) {
     String what =
         "%s at %s.".formatted(Wording.sentence(takeover.text()), When.at(takeover.at(), now));
     return new Problem(
-        new Part(takeover.name(), takeover.href(), List.of()),
+        new Part(area, takeover.name(), takeover.href(), List.of()),
         new Finding(Level.NOTICE, "", what, "", ""),
         List.of());
   }

@@ -14,8 +14,11 @@ import io.ringdaemon.web.health.When;
 import io.ringdaemon.web.health.Wording;
 import io.ringdaemon.web.page.RingPage.EventRow;
 import io.ringdaemon.web.page.RingPage.Fact;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -28,12 +31,14 @@ public record OverviewPage(
     List<Fact> facts,
     List<HealthPage.Problem> problems,
     int otherProblems,
+    int otherConsequences,
     List<FeatureCard> features,
     List<RingLine> rings,
     List<MemberRow> members,
     int otherMembers,
     List<EventRow> events) {
   private static final int MAX_PROBLEMS = 5;
+  private static final int MAX_CONSEQUENCES_OF_AREA = 4;
   private static final int MAX_CARD_LINES = 5;
   private static final int MAX_MEMBERS = 20;
   private static final int MAX_EVENTS = 15;
@@ -53,6 +58,8 @@ public record OverviewPage(
     NodeStatus node = data.node();
     List<MemberRow> members = MembersPage.rows(data);
     List<HealthPage.Problem> problems = HealthPage.problems(data, HealthPage.parts(data, gossip));
+    List<HealthPage.Problem> shown =
+        problems.stream().limit(MAX_PROBLEMS).map(OverviewPage::shortened).toList();
     String alarm =
         String.join(
             ", ",
@@ -70,8 +77,9 @@ public record OverviewPage(
             new Fact("Cluster", Wording.shown(node.clusterLabel())),
             new Fact("Uptime", When.of(node.started(), node.now()).age()),
             new Fact("Version", version(node.build()))),
-        problems.stream().limit(MAX_PROBLEMS).toList(),
-        Math.max(0, problems.size() - MAX_PROBLEMS),
+        shown,
+        problems.size() - shown.size(),
+        consequences(problems) - consequences(shown),
         data.snapshot().features().stream()
             .flatMap(feature -> feature.card().map(it -> card(feature, it.get())).stream())
             .toList(),
@@ -86,6 +94,22 @@ public record OverviewPage(
             .sorted(Comparator.comparing((EventRow event) -> event.at().machine()).reversed())
             .limit(MAX_EVENTS)
             .toList());
+  }
+
+  /** Keeps a few consequences of each area, so that 20 rings don't hide a pool. */
+  private static HealthPage.Problem shortened(HealthPage.Problem problem) {
+    Map<String, Integer> counts = new HashMap<>();
+    List<HealthPage.Problem> kept = new ArrayList<>();
+    for (HealthPage.Problem one : problem.consequences()) {
+      if (counts.merge(one.part().area(), 1, Integer::sum) <= MAX_CONSEQUENCES_OF_AREA) {
+        kept.add(one);
+      }
+    }
+    return new HealthPage.Problem(problem.part(), problem.finding(), kept);
+  }
+
+  private static int consequences(List<HealthPage.Problem> problems) {
+    return problems.stream().mapToInt(problem -> problem.consequences().size()).sum();
   }
 
   private static FeatureCard card(Feature.Summary feature, Card card) {

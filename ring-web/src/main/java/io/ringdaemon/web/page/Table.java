@@ -40,11 +40,7 @@ public final class Table<T> {
 
   public record Column(String name, boolean number) {}
 
-  public record Row(boolean warning, List<Cell> cells, List<Action> actions) {
-    private boolean hasStatus() {
-      return cells.stream().anyMatch(cell -> !cell.style.isEmpty());
-    }
-  }
+  public record Row(boolean warning, List<Cell> cells, List<Action> actions) {}
 
   /** Which rows a page has, and the addresses of other pages; empty where there is none. */
   public record Pages(String range, String first, String previous, String next, String last) {}
@@ -63,7 +59,7 @@ public final class Table<T> {
 
     /** Whether a phone shows only name and status, because each row links to the rest. */
     public boolean isShort() {
-      return rows.stream().allMatch(row -> !row.cells.get(0).href.isEmpty() && row.hasStatus());
+      return rows.stream().noneMatch(row -> row.cells.get(0).href.isEmpty());
     }
   }
 

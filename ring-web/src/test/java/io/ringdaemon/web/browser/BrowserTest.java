@@ -68,6 +68,7 @@ final class BrowserTest {
               Map.entry("health", "/health"),
               Map.entry("feature", "/example"),
               Map.entry("feature-item", "/example?thing=first"),
+              Map.entry("feature-paged", "/example?thing=first&numbers-page=7"),
               Map.entry("configuration", "/config"),
               Map.entry("api", "/api"),
               Map.entry("not-found", "/nope/ring")));
@@ -169,6 +170,37 @@ final class BrowserTest {
 
     assertThat(page.locator("#q")).hasValue("sec");
     assertThat(page.locator("tbody tr")).hasCount(1);
+    page.context().close();
+  }
+
+  @Test
+  void aSearchAndItsPageOutliveAnUpdate() {
+    Page page = open(Mode.WIDE, "/example?thing=first");
+    page.locator("#q").fill("odd");
+    page.locator("#q").press("Enter");
+    page.waitForURL(Pattern.compile("thing=first&q=odd")); // the old page has the next link, too
+    page.locator("a[rel=next]").click();
+    assertThat(page.locator("#numbers .pages")).containsText("51–100 of 500");
+    Locator loads = page.locator(".tiles dd > bdi");
+
+    assertThat(loads).not().hasText(loads.textContent());
+
+    assertThat(page.locator("#numbers tbody th").first()).hasText("n101");
+    page.context().close();
+  }
+
+  @Test
+  void theNavigationIsOneWholeLineWithTwentyRings() {
+    for (int i = 0; i < 20; i++) {
+      service.with(Views.ring("application-" + i, 1, "a:ACTIVE:1 b:ACTIVE:2::dead"), "a");
+    }
+    Page page = open(Mode.WIDE, "/health");
+    Locator nav = page.locator("header nav");
+
+    assertEquals(1, nav.evaluate("nav => new Set([...nav.children].map(a => a.offsetTop)).size"));
+    assertEquals(0, nav.evaluate("nav => nav.scrollWidth - nav.clientWidth"));
+    nav.getByText("Rings").click();
+    assertThat(page.locator(".card a[href$='/application-19/ring']")).isVisible();
     page.context().close();
   }
 

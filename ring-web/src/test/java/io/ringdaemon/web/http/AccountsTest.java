@@ -66,7 +66,8 @@ final class AccountsTest {
   @Test
   void anAccountCanHaveItsPreviousTokenBesideTheNewOne() {
     Accounts accounts =
-        Accounts.parse("f", "worker token a previous-0123456789\nworker token a new-0123456789abc\n");
+        Accounts.parse(
+            "f", "worker token a previous-0123456789\nworker token a new-0123456789abc\n");
 
     assertThat(accounts.byToken("previous-0123456789"))
         .contains(new Identity("a", Role.WORKER, "token"))
