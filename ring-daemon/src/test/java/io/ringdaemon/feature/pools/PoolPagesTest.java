@@ -12,7 +12,6 @@ import io.ringdaemon.web.FakeService;
 import io.ringdaemon.web.MemberStatus;
 import io.ringdaemon.web.Site;
 import io.ringdaemon.web.TextResponse;
-import io.ringdaemon.web.api.Json;
 import io.ringdaemon.web.http.Accounts;
 import java.net.URI;
 import java.nio.file.Path;
@@ -37,6 +36,7 @@ import tools.jackson.databind.json.JsonMapper;
 final class PoolPagesTest {
   private static final String POOL = "/api/v1/pools/meters";
   private static final String PREFIX = "/proxy";
+  private static final JsonMapper JSON = JsonMapper.shared();
   private static final Pattern LINK =
       Pattern.compile("<a [^>]*href=\"([^\"]*)\"[^>]*>(?:<bdi>)?([^<]*)<");
 
@@ -88,7 +88,7 @@ final class PoolPagesTest {
   }
 
   private void setList(List<?> items) {
-    String json = Json.write(Map.of("items", items));
+    String json = JSON.writeValueAsString(Map.of("items", items));
     Map<String, String> headers = Map.of("content-type", "application/json");
     await()
         .atMost(Duration.ofMinutes(1))
@@ -101,19 +101,19 @@ final class PoolPagesTest {
 
   /** Renews until the worker holds so many items, and returns that answer. */
   private JsonNode hold(String path, String lease, int items) {
-    AtomicReference<JsonNode> answer =
-        new AtomicReference<>(JsonMapper.shared().createObjectNode());
+    AtomicReference<JsonNode> answer = new AtomicReference<>(JSON.createObjectNode());
     Map<String, Object> body = new HashMap<>(Map.of("incarnation", "i0", "lease", lease));
     await()
         .atMost(Duration.ofMinutes(2))
         .until(
             () -> {
               body.put("seen", answer.get().path("version").asLong(0));
-              TextResponse response = operator.postJson(path + "?wait=0s", Json.write(body));
+              TextResponse response =
+                  operator.postJson(path + "?wait=0s", JSON.writeValueAsString(body));
               if (response.status() == 410) { // a stall has outlasted a short lease
                 body.put("incarnation", body.get("incarnation") + "0");
               }
-              answer.set(JsonMapper.shared().readTree(response.body()));
+              answer.set(JSON.readTree(response.body()));
               return answer.get().path("hold").size() == items;
             });
     return answer.get();
@@ -126,6 +126,10 @@ final class PoolPagesTest {
     Instant began = node.world.now();
     hold(worker("early"), "5s", 600);
     hold(candidates + "first", "5s", 1);
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> operator.get(POOL).body().contains("\"workers\":[]"));
+    // These two may count as silent at any time, but they keep what they hold.
     hold(worker("late"), "10m", 600);
     hold(candidates + "second", "10m", 1);
     service.members.add(
@@ -142,14 +146,14 @@ final class PoolPagesTest {
             false));
 
     Page overview = Page.open(reader, "/");
-    assertThat(overview.html).contains("600 items, 1 worker", "leader: second");
+    assertThat(overview.html).contains("600 items, 1 worker");
     Page gone = overview.click("Pool meters");
     assertThat(gone.html).contains("is no longer in the pool", "1–50 of 600");
     assertThat(gone.click("meter-007").html)
-        .containsPattern("late on \\S+ holds this item")
+        .contains(">late</a>", "Ongoing")
         .containsPattern("early on \\S+ had it until [0-9:]+ UTC [^<]* Cause: lease ended");
     assertThat(overview.click("Election billing").html)
-        .containsPattern("second on \\S+ leads")
+        .contains(">second<", "Ongoing")
         .containsPattern("first on \\S+ led until [0-9:]+ UTC [^<]* Cause: lease ended");
 
     Page pool = overview.click("meters");
@@ -198,12 +202,18 @@ final class PoolPagesTest {
             Map.of("name", "rtsp://admin:secret-2@cam", "data", "secret-south")));
     JsonNode answer = hold(worker("w"), "10m", 2);
     String failure =
-        Json.write(
+        JSON.writeValueAsString(
             Map.of(
-                "incarnation", "i0",
-                "seen", answer.path("version").asLong(),
-                "released", Map.of(failing, answer.path("hold").path(failing).asLong()),
-                "failed", Map.of(failing, "exit code 3: secret-error")));
+                "incarnation",
+                "i0",
+                "seen",
+                answer.path("version").asLong(),
+                "released",
+                answer.path("hold"),
+                "max",
+                0, // so that the item gets no chance to recover
+                "failed",
+                Map.of(failing, "exit code 3: secret-error")));
     await()
         .atMost(Duration.ofMinutes(1))
         .until(
