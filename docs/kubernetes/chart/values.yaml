@@ -1,4 +1,5 @@
 # ../README.md says how to use this chart.
+# "helm upgrade --reuse-values" ignores this file, so the templates must also work without a value that a later release has added.
 
 # The image with its tag, such as registry.example/ring-daemon:0.1.0. Required.
 image: ""
@@ -18,17 +19,33 @@ existingSecret: ""
 accounts:
   - reader anonymous
 
-# For how long applications keep their keys, items and leader while a daemon's pod is replaced, up to 10m.
-# The items and the lead of an application that has crashed move only after this time, too.
+# For how long applications keep their keys while a daemon's pod is replaced, up to 10m.
+# It is also the shortest lease of workers and candidates that can't use another node's daemon.
 grace: 60s
 
 # Options of all daemons (docs/configuration.md), merged over those of the chart. ${NAME} stands for a variable of env.
 config: {}
 env: []
 
+# Check the configuration and the accounts in a pod before an upgrade changes anything.
+checkUpgrades: true
+
+commonLabels: {} # for all objects and pods
+podLabels: {}
 podAnnotations:
   prometheus.io/scrape: "true"
   prometheus.io/port: "7980"
+
+# Replaces the user and the groups, by default 65532. On OpenShift the chart leaves them to the cluster.
+podSecurityContext: {}
+
+# For all pods, such as a secret with certificates.
+extraVolumes: []
+extraVolumeMounts: []
+
+# An existing class, such as system-node-critical. Empty: the chart makes one, unless createPriorityClass is false.
+priorityClassName: ""
+createPriorityClass: true
 
 # There is no CPU limit, because a daemon that is throttled looks dead to the others.
 resources:
@@ -38,11 +55,26 @@ resources:
 voters:
   storage: 1Gi
   storageClass: "" # empty: the cluster's default
+  resources: {} # empty: those above
   nodeSelector: {}
   tolerations: []
+  affinity: {} # merged over the rules that keep voters apart
 
 # Applications can run only on nodes that have a daemon.
 nodes:
   nodeSelector: {}
   tolerations:
     - operator: Exists
+  affinity: {}
+  updateStrategy: {} # empty: two pods at a time, with singleNode one
+
+# For the Prometheus Operator. The job has a name that docs/monitoring/alerts.yml expects.
+podMonitor:
+  enabled: false
+  labels: {}
+  endpoint: {} # more fields of the endpoint, such as interval, tlsConfig or authorization
+
+# Allows gossip only between the daemons, and HTTP only from the release's namespace and applicationNamespaces.
+networkPolicy:
+  enabled: false
+  httpFrom: [] # more peers that may use HTTP, such as the namespaceSelector of Prometheus

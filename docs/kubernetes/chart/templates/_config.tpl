@@ -8,9 +8,11 @@ restart_grace: {{ .Values.grace }}
 server:
   http_listen_address: 0.0.0.0
   auth_file: /etc/ring-daemon/secret/http.auth
+  ready_needs_voter: true
 memberlist:
   cluster_label: {{ .Release.Name }}.{{ .Release.Namespace }}
   bind_addr: 0.0.0.0
+  follow_advertised_name: true # after a new installation, a voter's service has another address
   # Only the voters are seeds, so that new pods can't form a cluster among themselves.
   join_members: {{ toJson $voters }}
   rejoin_interval: 10s
@@ -21,6 +23,9 @@ memberlist:
 pools:
   workers_may_create: true
   min_lease: {{ .Values.grace }}
+  fallback_urls: [{{ include "ring-daemon.fallbackUrl" . | quote }}]
+  # With one voter, only a long lease bridges the replacement of its pod.
+  fallback_skips_min_lease: {{ not (or .Values.singleNode (hasKey (.Values.config.pools | default dict) "min_lease")) }}
 rings:
   default:
     key_hash: mixed

@@ -1,4 +1,4 @@
-{{/* The labels of all objects. They lack app.kubernetes.io/name, because the plain manifests select pods by that alone. */}}
+{{/* Selectors use these labels, so they must never change. They lack app.kubernetes.io/name, because the plain manifests select pods by that alone. */}}
 {{- define "ring-daemon.labels" -}}
 app.kubernetes.io/part-of: ring-daemon
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
@@ -12,6 +12,30 @@ app.kubernetes.io/component: ring-voter
 {{- define "ring-daemon.nodeLabels" -}}
 {{ include "ring-daemon.labels" . }}
 app.kubernetes.io/component: ring-node
+{{- end }}
+
+{{/* The namespace and the other labels of an object. The caller adds one of the sets above. */}}
+{{- define "ring-daemon.metadata" -}}
+namespace: {{ .Release.Namespace | quote }}
+labels:
+  {{- include "ring-daemon.otherLabels" . | nindent 2 }}
+{{- end }}
+
+{{- define "ring-daemon.otherLabels" -}}
+helm.sh/chart: {{ print .Chart.Name "-" .Chart.Version | replace "+" "_" | trunc 63 | quote }}
+app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
+app.kubernetes.io/managed-by: {{ .Release.Service }}
+{{- with .Values.commonLabels }}
+{{ toYaml . }}
+{{- end }}
+{{- end }}
+
+{{/* Selects the voters and the nodes' daemons. */}}
+{{- define "ring-daemon.daemonSelector" -}}
+matchLabels:
+  {{- include "ring-daemon.labels" . | nindent 2 }}
+matchExpressions:
+  - {key: app.kubernetes.io/component, operator: In, values: [ring-voter, ring-node]}
 {{- end }}
 
 {{/* The start of all names. Kubernetes allows a StatefulSet 52 characters, and "-voter" is appended. */}}
@@ -31,11 +55,21 @@ app.kubernetes.io/component: ring-node
 {{ .Values.existingSecret | default (include "ring-daemon.name" .) }}
 {{- end }}
 
-{{/* A PriorityClass belongs to no namespace, so its name has that of the release. */}}
+{{/* The chart's own PriorityClass, if it makes one. That belongs to no namespace, so its name has that of the release. */}}
 {{- define "ring-daemon.priorityClass" -}}
+{{- if not (or .Values.priorityClassName (eq .Values.createPriorityClass false)) -}}
 {{ include "ring-daemon.name" . }}.{{ .Release.Namespace }}
+{{- end }}
+{{- end }}
+
+{{- define "ring-daemon.scheme" -}}
+{{ empty (.Values.config.server | default dict).tls_cert_path | ternary "http" "https" }}
 {{- end }}
 
 {{- define "ring-daemon.url" -}}
-http://{{ include "ring-daemon.name" . }}.{{ .Release.Namespace }}.svc:7980
+{{ include "ring-daemon.scheme" . }}://{{ include "ring-daemon.name" . }}.{{ .Release.Namespace }}.svc:7980
+{{- end }}
+
+{{- define "ring-daemon.fallbackUrl" -}}
+{{ include "ring-daemon.scheme" . }}://{{ include "ring-daemon.name" . }}-any.{{ .Release.Namespace }}.svc:7980
 {{- end }}

@@ -3,8 +3,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: {{ include "ring-daemon.name" . }}
-  namespace: {{ .Release.Namespace | quote }}
-  labels:
+  {{- include "ring-daemon.metadata" . | nindent 2 }}
     {{- include "ring-daemon.nodeLabels" . | nindent 4 }}
 spec:
   internalTrafficPolicy: Local
@@ -12,22 +11,34 @@ spec:
   selector:
     {{- include "ring-daemon.nodeLabels" . | nindent 4 }}
   ports:
-    - {name: http, port: 7980}
+    - {name: http, port: 7980, appProtocol: {{ include "ring-daemon.scheme" . }}}
+---
+# Workers and candidates reach a ready daemon on any node through this service, while their own is away.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ include "ring-daemon.name" . }}-any
+  {{- include "ring-daemon.metadata" . | nindent 2 }}
+    {{- include "ring-daemon.nodeLabels" . | nindent 4 }}
+spec:
+  selector:
+    {{- include "ring-daemon.nodeLabels" . | nindent 4 }}
+  ports:
+    - {name: http, port: 7980, appProtocol: {{ include "ring-daemon.scheme" . }}}
 ---
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:
   name: {{ include "ring-daemon.name" . }}
-  namespace: {{ .Release.Namespace | quote }}
-  labels:
+  {{- include "ring-daemon.metadata" . | nindent 2 }}
     {{- include "ring-daemon.nodeLabels" . | nindent 4 }}
 spec:
   selector:
     matchLabels:
       {{- include "ring-daemon.nodeLabels" . | nindent 6 }}
   minReadySeconds: 10
-  updateStrategy:
-    type: RollingUpdate
-    rollingUpdate: {maxUnavailable: 1}
+  {{- /* The pod of a dead node counts as unavailable, so with a limit of 1 no other pod would be replaced. */}}
+  {{- $rolling := dict "type" "RollingUpdate" "rollingUpdate" (dict "maxUnavailable" (.Values.singleNode | ternary 1 2)) }}
+  updateStrategy: {{ .Values.nodes.updateStrategy | default $rolling | toJson }}
   template:
     {{- include "ring-daemon.pod" (dict "chart" . "voter" false) | nindent 4 }}

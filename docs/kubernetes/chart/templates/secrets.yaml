@@ -1,6 +1,16 @@
-{{- /* The values of $files are in base64. An upgrade takes them from the secret in the cluster. */}}
+{{- /*
+The secrets are hooks, because a rollback would restore the keys and tokens in a manifest. An upgrade takes these steps, if they are needed:
+  1, 2  check the new configuration and accounts, in pods of the new image
+  3     make the daemons accept the new worker's token beside the previous one
+  4     wait until all daemons do
+  5     give the new token to the applications
+  6     wait until all applications have it
+  7     make the daemons accept only the new accounts
+*/}}
+{{- $release := include "ring-daemon.name" . }}
 {{- $name := include "ring-daemon.secretName" . }}
-{{- $files := (lookup "v1" "Secret" .Release.Namespace $name).data | default dict }}
+{{- $files := (lookup "v1" "Secret" .Release.Namespace $name).data | default dict }}{{/* in base64 */}}
+{{- $auth := "" }}
 {{- if .Values.existingSecret }}
 {{- /* Without a cluster, as in "helm template", every lookup is empty. */}}
 {{- if or $files (lookup "v1" "ServiceAccount" .Release.Namespace "default") }}
@@ -20,33 +30,44 @@
 {{- range list "operator" "worker" }}
 {{- $accounts = append $accounts (printf "%s token %s sha256:%s" . . (get $files (print . ".token") | b64dec | trim | sha256sum)) }}
 {{- end }}
-{{- $_ := set $files "http.auth" (concat $accounts .Values.accounts (list "") | join "\n" | b64enc) }}
-apiVersion: v1
-kind: Secret
-metadata:
-  name: {{ $name }}
-  namespace: {{ .Release.Namespace | quote }}
-  labels:
-    {{- include "ring-daemon.labels" . | nindent 4 }}
-  annotations:
-    helm.sh/resource-policy: keep # like the volumes, and in case it becomes the existingSecret
-data:
-  {{- toYaml $files | nindent 2 }}
+{{- $auth = concat $accounts .Values.accounts (list "") | join "\n" }}
+{{- $_ := set $files "http.auth" (b64enc $auth) }}
 {{- end }}
-{{- with get $files "worker.token" }}
-{{- $token := . }}
-{{- range append $.Values.applicationNamespaces $.Release.Namespace | uniq }}
----
-# What an application needs, without the gossip key and the operator's token.
-apiVersion: v1
-kind: Secret
-metadata:
-  name: {{ include "ring-daemon.name" $ }}-client
-  namespace: {{ quote . }}
-  labels:
-    {{- include "ring-daemon.labels" $ | nindent 4 }}
-data:
-  url: {{ include "ring-daemon.url" $ | b64enc | quote }}
-  worker.token: {{ quote $token }}
+{{- $secret := dict "chart" . "namespace" .Release.Namespace "name" $name "data" $files }}
+
+{{- if ne .Values.checkUpgrades false }}
+{{- $checked := .Values.existingSecret | default (print $release "-check") }}
+{{- if $auth }}
+{{- include "ring-daemon.secret" (merge (dict "weight" 1 "name" $checked "temporary" true) $secret) }}
 {{- end }}
+{{- $check := list "ring-daemon" "config" "check" "/etc/ring-daemon/ring-daemon.yaml" "--config.expand-env" }}
+{{- range list "node" "voter" }}
+{{- include "ring-daemon.step" (dict "chart" $ "voter" (eq . "voter") "name" (print "check-" .) "weight" 2 "command" $check "secret" $checked) }}
+{{- end }}
+{{- end }}
+
+{{- $token := get $files "worker.token" }}
+{{- $previous := dig "data" "worker.token" $token (lookup "v1" "Secret" .Release.Namespace (print $release "-client")) }}
+{{- if and .Release.IsUpgrade (ne $previous $token) }}
+{{- /* The kubelet updates a pod's files within 90 s, and a daemon reads them within 10 s. */}}
+{{- $wait := dict "chart" . "voter" false "command" (list "sleep" "120") "secret" $name }}
+{{- include "ring-daemon.step" (merge (dict "name" "new-token" "weight" 4) $wait) }}
+{{- if $auth }}
+{{- $both := printf "%sworker token previous-worker sha256:%s\n" $auth ($previous | b64dec | trim | sha256sum) }}
+{{- include "ring-daemon.secret" (dict "chart" . "namespace" .Release.Namespace "name" $name "weight" 3 "data" (set (deepCopy $files) "http.auth" (b64enc $both))) }}
+{{- include "ring-daemon.step" (merge (dict "name" "old-token" "weight" 6) $wait) }}
+{{- $_ := set $secret "always" true }}
+{{- end }}
+{{- end }}
+
+{{- /* What an application needs, without the gossip key and the operator's token. */}}
+{{- if $token }}
+{{- $data := dict "url" (include "ring-daemon.url" . | b64enc) "worker.token" $token }}
+{{- range append .Values.applicationNamespaces .Release.Namespace | uniq }}
+{{- include "ring-daemon.secret" (dict "chart" $ "namespace" . "name" (print $release "-client") "weight" 5 "data" $data) }}
+{{- end }}
+{{- end }}
+
+{{- if $auth }}
+{{- include "ring-daemon.secret" (set $secret "weight" 7) }}
 {{- end }}

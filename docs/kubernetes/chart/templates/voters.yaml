@@ -14,8 +14,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: {{ $name }}-{{ . }}-gossip
-  namespace: {{ $.Release.Namespace | quote }}
-  labels:
+  {{- include "ring-daemon.metadata" $ | nindent 2 }}
     {{- include "ring-daemon.voterLabels" $ | nindent 4 }}
 spec:
   publishNotReadyAddresses: true # daemons must find each other before they are ready
@@ -23,7 +22,7 @@ spec:
     {{- include "ring-daemon.voterLabels" $ | nindent 4 }}
     statefulset.kubernetes.io/pod-name: {{ $name }}-{{ . }}
   ports:
-    - {name: gossip, port: 7946}
+    - {name: gossip, port: 7946, appProtocol: tcp}
 ---
 {{- end }}
 {{- if not .Values.singleNode }}
@@ -31,8 +30,7 @@ apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
   name: {{ $name }}
-  namespace: {{ .Release.Namespace | quote }}
-  labels:
+  {{- include "ring-daemon.metadata" . | nindent 2 }}
     {{- include "ring-daemon.voterLabels" . | nindent 4 }}
 spec:
   maxUnavailable: 1
@@ -45,8 +43,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ $name }}
-  namespace: {{ .Release.Namespace | quote }}
-  labels:
+  {{- include "ring-daemon.metadata" . | nindent 2 }}
     {{- include "ring-daemon.voterLabels" . | nindent 4 }}
 spec:
   serviceName: {{ $name }} # older clusters require a name, but no such service is needed
