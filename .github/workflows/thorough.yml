@@ -1,4 +1,4 @@
-# Runs what CI only samples: each part of scripts/thorough.
+# Runs what CI only samples: each part of scripts/thorough but kube, which needs cgroup v1.
 name: Thorough
 
 on:
@@ -15,7 +15,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [tests, upgrades, seeds, nodes, mesh, size, daemons, referee, votes, paths, jobs, targets, routing, fuzz, interop, clients, packages, kube]
+        part: [tests, upgrades, seeds, nodes, mesh, size, daemons, referee, votes, paths, jobs, targets, routing, fuzz, interop, clients, packages]
         include:
           - {part: votes, packages: faketime}
           - {part: paths, packages: faketime}
@@ -47,9 +47,6 @@ jobs:
           apt-get download systemd-resolved
           dpkg -x systemd-resolved_*.deb resolved
           cp resolved/lib/systemd/systemd-resolved /lib/systemd/
-      - if: matrix.part == 'kube'
-        uses: mamba-org/setup-micromamba@v2
-        with: {micromamba-binary-path: /usr/local/bin/micromamba, init-shell: none}
       - run: scripts/thorough ${{ matrix.part }}
       - if: failure()
         uses: actions/upload-artifact@v4

@@ -1,13 +1,12 @@
 """Replaces all daemon pods of the Helm chart, one by one and then at once, under applications in another namespace.
 
 No pool may be lost, no item may have two holders, and no epoch may go back. Needs helm and yq.
+This is the sample that runs without kubelets. scripts/kubernetes/run checks the chart on real ones.
 """
 
 import argparse
 import json
 import math
-import shutil
-import signal
 import subprocess
 import sys
 import time
@@ -83,9 +82,9 @@ def settle(what: str) -> None:
     leader_epochs.append(ask("rings/default/leader")["epoch"])
 
 
-def replace(pods: list[Pod], how: int = signal.SIGTERM, pause: float = 0) -> None:
+def replace(pods: list[Pod], pause: float = 0) -> None:
     for pod in pods:
-        pod.signal(how)
+        pod.terminate()
     for pod in pods:
         pod.remove()
     time.sleep(pause)
@@ -112,30 +111,11 @@ def replace_all() -> None:
     check(not stopped, f"all at once: the applications keep their items and leaders {stopped or ''}")
 
 
-def lose_a_volume() -> None:
-    voter = voters[0]
-    voter.signal(signal.SIGKILL)
-    voter.remove()
-    shutil.rmtree(voter.volume_folder("data"))
-    voter.start()
-    settle(f"{voter.name} has a new volume")
-
-
-def kill_all_until_leases_end() -> None:
-    for pod in daemons:
-        pod.signal(signal.SIGKILL)
-        pod.remove()
-    until("all work stops without daemons", lambda: not held(), GRACE + 60)
-    for pod in daemons:
-        pod.start()
-    settle("all killed until the leases had ended")
-
-
 def restart_applications() -> None:
     """Makes the daemons grant everything anew, from what they have kept."""
     began = now()
     for app in apps:
-        app.signal()
+        app.terminate()
     for app in apps:
         app.remove()
         app.entrypoint = application  # without the items, so it can't create the pool again
@@ -144,13 +124,11 @@ def restart_applications() -> None:
     check({it.name for it in grants() if it.start > began} == set(WORK), "all items and leads are granted anew")
 
 
-parser = argparse.ArgumentParser(description=__doc__)
-parser.add_argument("--single-node", action="store_true", help="install with singleNode=true")
-parser.add_argument("--long", action="store_true", help="also start the daemons late, lose a volume, and kill all daemons until the leases have ended")
-options = parser.parse_args()
+argparse.ArgumentParser(description=__doc__).parse_args()
 begin("helm", "yq", own_clocks=False)
 
-values = f"image=unused,grace={GRACE}s,applicationNamespaces={{shop}},singleNode={str(options.single_node).lower()}"
+values = f"image=unused,grace={GRACE}s,applicationNamespaces={{shop}}"
+values += f",config.pools.min_lease={GRACE}s"  # no fallback helps while all pods are away
 # On a busy machine, a daemon that stalls would be taken for dead, and keys would move. The profile saves processor time.
 values += ",config.memberlist.ping_interval=4s,env[0].name=RING_DAEMON_PROFILE,env[0].value=small"
 manifests = ROOT / "docs/kubernetes"
@@ -161,17 +139,14 @@ cluster = Cluster(parse(subprocess.check_output(render, text=True)))
 deployment["metadata"]["namespace"] = "shop"
 application = [sys.executable, "-B", str(ROOT / "scripts/hosts/chart_app.py")]
 
-node_names = ["node-0"] if options.single_node else ["node-0", "node-1"]
+node_names = ["node-0", "node-1"]
 voters = [Pod(cluster, stateful_set, f"{stateful_set['metadata']['name']}-{it}", f"node-{it}", [PROGRAM]) for it in range(stateful_set["spec"]["replicas"])]
 nodes = [Pod(cluster, daemon_set, "daemon-on-" + it, it, [PROGRAM]) for it in node_names]
-apps = [Pod(cluster, deployment, f"app-{it}", node_names[it % len(node_names)], [*application, *ITEMS]) for it in range(2)]
+apps = [Pod(cluster, deployment, f"app-{it}", node_names[it], [*application, *ITEMS]) for it in range(2)]
 daemons = [*reversed(voters), *nodes]  # in the order of a rolling update
 leader_epochs: list[int] = []
 
-for one in apps:
-    one.start()
-time.sleep(30 if options.long else 0)  # without RING_DAEMON_WAIT, a registration gives up after 20 s
-for one in daemons:
+for one in [*apps, *daemons]:
     one.start()
 settle("installed")
 check(ask("pools/cameras")["strength"] == "strong", "the pool has voters")
@@ -181,10 +156,6 @@ check(not any("no effect" in it.log.read_text() for it in daemons), "the configu
 
 replace_one_by_one()
 replace_all()
-if options.long:
-    if not options.single_node:
-        lose_a_volume()
-    kill_all_until_leases_end()
 restart_applications()
 
 check([it["item"] for it in ask("pools/cameras")["items"]] == ITEMS, "no pool is lost")

@@ -4,7 +4,6 @@ import base64
 import http.client
 import json
 import re
-import signal
 import subprocess
 from collections import deque
 from pathlib import Path
@@ -21,7 +20,7 @@ def parse(yaml: str) -> list[Object]:
 
 
 class Cluster:
-    """Has the objects, and routes the addresses of their services to the pods that run."""
+    """Has the objects, and routes the address of each service to the first of its pods that runs, ready or not."""
 
     def __init__(self, objects: list[Object]) -> None:
         self.objects = objects
@@ -33,10 +32,9 @@ class Cluster:
     def all(self, kind: str) -> list[Object]:
         return [it for it in self.objects if it["kind"] == kind]
 
-    def files(self, kind: str, namespace: str, name: str) -> dict[str, str]:
-        """The content of a Secret or ConfigMap."""
-        [data] = [it["data"] for it in self.all(kind) if (it["metadata"]["namespace"], it["metadata"]["name"]) == (namespace, name)]
-        return {key: base64.b64decode(text).decode() if kind == "Secret" else text for key, text in data.items()}
+    def secret(self, namespace: str, name: str) -> dict[str, str]:
+        [data] = [it["data"] for it in self.all("Secret") if (it["metadata"]["namespace"], it["metadata"]["name"]) == (namespace, name)]
+        return {key: base64.b64decode(text).decode() for key, text in data.items()}
 
     def hosts_file(self, namespace: str) -> str:
         lines = ["127.0.0.1 localhost"]
@@ -49,7 +47,6 @@ class Cluster:
         rules = []
         for address, service in self.services.items():
             spec = service["spec"]
-            assert spec["publishNotReadyAddresses"], "this stand-in routes to pods that aren't ready"
             ports = ", ".join(str(it["port"]) for it in spec["ports"])
             for target in (it for it in self.running if spec["selector"].items() <= it.labels.items()):
                 callers = [it for it in self.running if spec.get("internalTrafficPolicy") != "Local" or it.node == target.node]
@@ -71,6 +68,7 @@ class Pod:
         [self.container] = self.spec["containers"]
         self.claims = [it["metadata"]["name"] for it in workload["spec"].get("volumeClaimTemplates", [])]
         self.labels = workload["spec"]["template"]["metadata"]["labels"] | {"topology.kubernetes.io/zone": "zone-of-" + node}
+        self.annotations = workload["spec"]["template"]["metadata"].get("annotations", {})
         if workload["kind"] == "StatefulSet":
             self.labels["statefulset.kubernetes.io/pod-name"] = name
         self.log = FOLDER / f"{name}.log"
@@ -95,7 +93,7 @@ class Pod:
         for volume in self.spec["volumes"]:
             for file, text in self.volume_files(volume).items():
                 (self.volume_folder(volume["name"]) / file).touch(0o600)
-                (self.volume_folder(volume["name"]) / file).write_text(relocate(text) if "configMap" in volume else text)
+                (self.volume_folder(volume["name"]) / file).write_text(relocate(text) if "downwardAPI" in volume else text)
         variables = {it["name"]: relocate(it["value"]) if "value" in it else self.look_up(it["valueFrom"]) for it in self.container["env"]}
         arguments = [re.sub(r"\$\((\w+)\)", lambda found: variables[found[1]], relocate(it)) for it in self.container.get("args", [])]
         (self.folder / "hosts").write_text(self.cluster.hosts_file(self.namespace) + f"{self.ip} {self.name}\n")
@@ -124,15 +122,14 @@ class Pod:
 
     def volume_files(self, volume: Object) -> dict[str, str]:
         if "secret" in volume:
-            return self.cluster.files("Secret", self.namespace, volume["secret"]["secretName"])
-        if "configMap" in volume:
-            return self.cluster.files("ConfigMap", self.namespace, volume["configMap"]["name"])
-        return {}
+            return self.cluster.secret(self.namespace, volume["secret"]["secretName"])
+        return {it["path"]: self.look_up(it) for it in volume.get("downwardAPI", {}).get("items", [])}
 
     def look_up(self, source: Object) -> str:
         if secret := source.get("secretKeyRef"):
-            return self.cluster.files("Secret", self.namespace, secret["name"])[secret["key"]]
+            return self.cluster.secret(self.namespace, secret["name"])[secret["key"]]
         fields: dict[str, str] = {f"metadata.labels['{name}']": value for name, value in self.labels.items()}
+        fields |= {f"metadata.annotations['{name}']": value for name, value in self.annotations.items()}
         fields |= {"metadata.name": self.name, "spec.nodeName": self.node, "status.podIP": self.ip}
         return fields[source["fieldRef"]["fieldPath"]]
 
@@ -141,8 +138,8 @@ class Pod:
             raise RuntimeError(f"{self.name} has ended by itself: {self.log.read_text()[-1000:]}")
         return self.process
 
-    def signal(self, number: int = signal.SIGTERM) -> None:
-        self.require_running().send_signal(number)
+    def terminate(self) -> None:
+        self.require_running().terminate()
 
     def remove(self) -> None:
         """Waits for the end of its process, and frees its address."""

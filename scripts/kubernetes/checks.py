@@ -12,7 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from pathlib import Path
 
-from stage import (
+from kube import (
     APPS,
     DAEMONS,
     ITEMS,
@@ -270,7 +270,7 @@ def check_reinstall() -> None:
 
 def reinstall(*arguments: str) -> None:
     before = secret()
-    kubectl("exec", "daemonset/ring-daemon", "--", "ring-daemon", "pool", "kept", "--items=/etc/nsswitch.conf")
+    kubectl("exec", "daemonset/ring-daemon", "--", "ring-daemon", "pool", "kept", "--count=3")
     output(helm("uninstall", "ring-daemon", "--wait"))
     output(upgrade(*arguments))
     roll_out()
