@@ -65,8 +65,8 @@ def clear() -> None:
     global ledger, has_defaults
     has_defaults = False
     helm("uninstall", "ring-daemon", "--no-hooks")
-    kubectl("delete", "deployments,daemonsets,statefulsets", "--all", "--all-namespaces")
-    kubectl("delete", "pods", "--all", "--all-namespaces", "--grace-period=1")
+    for namespace in "shop", "rings":
+        kubectl("delete", "deployments,daemonsets,statefulsets,pods", "--all", "--grace-period=1", "-n", namespace)
     kubectl("delete", "namespace", "rings", "shop", "--ignore-not-found")
     kubectl("delete", "persistentvolumes", "--all")
     run("add-volumes")
@@ -106,7 +106,7 @@ def check_install() -> None:
     check(api("pools/cameras")["strength"] == "strong", "the pool has voters")
     check({it["zone"] for it in api("rings/shop")["instances"]} == {"zone-1", "zone-2", "zone-3"}, "applications have the zones of their nodes")
     check(secret("ring-daemon-client", "shop").keys() == {"url", "worker.token"}, "applications get no other secret")
-    check("healthy" in output(helm("test", "ring-daemon", "--logs")), "helm test passes")
+    check("Healthy" in output(helm("test", "ring-daemon", "--logs")), "helm test passes")
     refused("a misspelled value", "singlenode", upgrade("--set=singlenode=true"))
     refused("a grace without a unit", "grace", upgrade("--set=grace=60"))
     refused("fewer voters", "can't change its voters", upgrade("--set=singleNode=true"))
