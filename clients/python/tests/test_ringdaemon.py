@@ -612,6 +612,14 @@ class HttpCase(Case):
         self.addCleanup(client.close)
         return client
 
+    def certificate(self, name: str) -> str:
+        """Makes one that is self-signed and for another address, with its key in the same file."""
+        key, certificate, both = self.folder / "key", self.folder / "certificate", self.folder / name
+        command = f"openssl req -x509 -nodes -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -subj /CN={name}".split()
+        subprocess.run([*command, "-keyout", str(key), "-out", str(certificate)], check=True, capture_output=True, timeout=PATIENCE)
+        both.write_text(key.read_text() + certificate.read_text())
+        return str(both)
+
     def refuse_first(self, *refusals: Refusal) -> None:
         remaining = iter(refusals)
         self.daemon.refuse = lambda _: next(remaining, None)
@@ -832,6 +840,20 @@ class Connecting(HttpCase):
         self.register(id="a").ready(PATIENCE)
         self.assertEqual([one.token for one in self.daemon.requests[:3]], ["old", "new", "new"])
 
+    def test_a_new_token_is_used_without_a_401_once_daemons_have_had_time_to_read_it(self) -> None:
+        file = self.folder / "token"
+        file.write_text("old\n")
+        os.environ["RING_DAEMON_TOKEN_FILE"] = str(file)
+        connection = ringdaemon._connection._Connection(ringdaemon._daemon._Daemon(self.daemon.url, "", None))
+        self.addCleanup(connection.close)
+        self.daemon.refuse = lambda _: Refusal(503)
+        for text, age in (("new", -3600), ("", 3600), ("new", 3600)):
+            file.write_text(text)
+            os.utime(file, (time.time() - age,) * 2)
+            with self.assertRaises(ringdaemon._connection._RequestError):
+                connection.request("GET", "/rings/cache", PATIENCE)
+        self.assertEqual([one.token for one in self.daemon.requests], ["old", "old", "new"])
+
     def test_the_urls_of_all_clients(self) -> None:
         cases = re.findall(r'(?m)^"(.*)" = (.*)$', VECTORS.with_name("urls.txt").read_text(encoding="utf-8"))
         self.assertGreater(len(cases), 60)
@@ -875,14 +897,6 @@ class Connecting(HttpCase):
                 with self.subTest(names=names, file=file), self.assertRaises((OSError, ValueError)) as raised:
                     self.follow()
                 self.assertIn(path, str(raised.exception))
-
-    def certificate(self, name: str) -> str:
-        """Makes one that is self-signed and for another address, with its key in the same file."""
-        key, certificate, both = self.folder / "key", self.folder / "certificate", self.folder / name
-        command = f"openssl req -x509 -nodes -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -subj /CN={name}".split()
-        subprocess.run([*command, "-keyout", str(key), "-out", str(certificate)], check=True, capture_output=True, timeout=PATIENCE)
-        both.write_text(key.read_text() + certificate.read_text())
-        return str(both)
 
     @unittest.skipUnless(shutil.which("openssl"), "needs openssl")
     def test_a_daemon_on_loopback_can_ask_for_https(self) -> None:
