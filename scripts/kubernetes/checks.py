@@ -274,8 +274,10 @@ def reinstall(*arguments: str) -> None:
     output(helm("uninstall", "ring-daemon", "--wait"))
     output(upgrade(*arguments))
     roll_out()
-    ledger.settle()
-    check(secret() == before and api("pools/kept"), "the secret and the pools are the same")
+    check(secret() == before, "the secret is the same")
+    until("the pool is back", lambda: api("pools/kept"))
+    remove = ["kubectl", "-n", "rings", "exec", "daemonset/ring-daemon", "--", "ring-daemon", "pool", "kept", "--delete"]
+    until("there is a leader, which deletes it", lambda: not attempt(*remove).returncode)  # a pool without workers isn't healthy
 
 
 def check_upgrade() -> None:
