@@ -485,8 +485,8 @@ record Mutation(String name, String source, String text, String replacement, Str
           new Mutation(
               "pools: a removed item is free at once",
               CORE + "pool/PoolDraft.java",
-              "filter(differs).forEach(this::recall);",
-              "filter(differs).forEach(grants::remove);",
+              "recall(item, list.contains(item) ? Cause.DATA_CHANGED : Cause.REMOVED);",
+              "grants.remove(item);",
               "pool-storm-with-voters"),
           new Mutation(
               "pools: a removed pool doesn't wait for its workers",
@@ -608,6 +608,12 @@ record Mutation(String name, String source, String text, String replacement, Str
               "if (Suspicion.of(highest).hasReached(Suspicion.SEARCHED)) {",
               "if (false) {",
               "item-that-crashes-its-workers"),
+          new Mutation(
+              "pools: the history lacks some terms",
+              CORE + "pool/PoolDraft.java",
+              "timeline.onFreed(item, worker, grant.epoch(), cause);",
+              "",
+              "pool-storm-with-voters"),
           new Mutation(
               "pools: changed data restarts nothing",
               CORE + "pool/PoolDraft.java",
