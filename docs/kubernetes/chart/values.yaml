@@ -66,7 +66,7 @@ nodes:
   tolerations:
     - operator: Exists
   affinity: {}
-  updateStrategy: {} # empty: two pods at a time, with singleNode one
+  updateStrategy: {} # empty: one pod at a time, besides those of dead nodes
 
 # For the Prometheus Operator. The job has a name that docs/monitoring/alerts.yml expects.
 podMonitor:

@@ -37,8 +37,19 @@ spec:
     matchLabels:
       {{- include "ring-daemon.nodeLabels" . | nindent 6 }}
   minReadySeconds: 10
-  {{- /* The pod of a dead node counts as unavailable, so with a limit of 1 no other pod would be replaced. */}}
-  {{- $rolling := dict "type" "RollingUpdate" "rollingUpdate" (dict "maxUnavailable" (.Values.singleNode | ternary 1 2)) }}
+  {{- /* One live daemon at a time. A dead node's pod counts as unavailable too: it isn't ready, but no kubelet says so of its container. */}}
+  {{- $limit := 1 }}
+  {{- range (lookup "v1" "Pod" .Release.Namespace "").items }}
+  {{- $conditions := dict }}
+  {{- range .status.conditions }}
+  {{- $_ := set $conditions .type .status }}
+  {{- end }}
+  {{- $isDaemon := eq (dig "metadata" "generateName" "" .) (print (include "ring-daemon.name" $) "-") }}
+  {{- if and $isDaemon (ne $conditions.Ready "True") (ne $conditions.ContainersReady "False") }}
+  {{- $limit = add1 $limit }}
+  {{- end }}
+  {{- end }}
+  {{- $rolling := dict "type" "RollingUpdate" "rollingUpdate" (dict "maxUnavailable" $limit) }}
   updateStrategy: {{ .Values.nodes.updateStrategy | default $rolling | toJson }}
   template:
     {{- include "ring-daemon.pod" (dict "chart" . "voter" false) | nindent 4 }}
