@@ -1,6 +1,5 @@
 package io.ringdaemon.web;
 
-import io.ringdaemon.web.Finding.Level;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -14,7 +13,7 @@ import java.util.List;
  */
 public record Card(String well, List<Line> lines, List<Takeover> takeovers) {
   /** A link to a page, with a status and a few more words. */
-  public record Line(String name, String href, Level level, String status, String note) {}
+  public record Line(String name, String href, Finding.Level level, String status, String note) {}
 
   /** The work of {@code name} that was taken from a host. {@code text} says which, and why. */
   public record Takeover(String name, String href, String host, Instant at, String text) {}

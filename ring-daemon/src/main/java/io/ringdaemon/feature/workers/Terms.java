@@ -1,6 +1,5 @@
 package io.ringdaemon.feature.workers;
 
-import io.ringdaemon.feature.workers.PoolView.ItemView;
 import io.ringdaemon.pool.internal.Cause;
 import io.ringdaemon.pool.internal.PoolEvent;
 import io.ringdaemon.pool.internal.Term;
@@ -41,7 +40,7 @@ public record Terms(PoolView pool, Instant now) {
   }
 
   /** Since when the item's worker has it, and how the term before ended. May be empty. */
-  public String story(ItemView item, String hadIt) {
+  public String story(PoolView.ItemView item, String hadIt) {
     String since =
         item.since()
             .filter(any -> item.status() == PoolView.Status.HELD)
@@ -64,7 +63,7 @@ public record Terms(PoolView pool, Instant now) {
   }
 
   /** The present and former terms of an item. {@code href} gives the page of a worker. */
-  public Table<?> table(ItemView item, String worker, UnaryOperator<String> href) {
+  public Table<?> table(PoolView.ItemView item, String worker, UnaryOperator<String> href) {
     List<Row> rows = new ArrayList<>();
     item.worker()
         .ifPresent(
@@ -85,7 +84,7 @@ public record Terms(PoolView pool, Instant now) {
   }
 
   /** Empty unless the item is failing. */
-  public static Optional<Output> error(ItemView item, boolean operator) {
+  public static Optional<Output> error(PoolView.ItemView item, boolean operator) {
     String note = operator ? "" : "Only operators can see all of it.";
     return item.failure().map(any -> new Output("Error", note, item.reason(operator)));
   }

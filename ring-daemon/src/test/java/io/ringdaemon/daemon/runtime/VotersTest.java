@@ -65,7 +65,8 @@ class VotersTest {
         new NodeContext(null, mesh.self().id(), "", world, dir, gossip, Metrics.noop(), null);
     var store =
         new RingStore("ring", "ring", null, null, still, Optional.empty(), Optional.empty());
-    return Voters.start(node, store, List.of(TwoAddresses.HOST), Optional.empty(), 1, courier -> courier);
+    return Voters.start(
+        node, store, List.of(TwoAddresses.HOST), Optional.empty(), 1, courier -> courier);
   }
 
   /** Hands the tasks of all timers to the test, from any thread. */
