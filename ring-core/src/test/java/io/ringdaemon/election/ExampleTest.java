@@ -46,6 +46,6 @@ class ExampleTest {
             .start();
     String said = new String(program.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(program.waitFor(10, TimeUnit.SECONDS)).isTrue();
-    assertThat(said).contains("one became the leader", "two became the leader", "both have led");
+    assertThat(said).contains("one took over", "two took over", "both have led");
   }
 }
