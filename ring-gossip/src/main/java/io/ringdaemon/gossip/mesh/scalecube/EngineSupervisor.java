@@ -45,6 +45,7 @@ final class EngineSupervisor {
       String memberId,
       Links links,
       Probes probes,
+      ProbeTimeout probeTimeout,
       MeshMetrics metrics,
       ScalecubeMetrics counters,
       RecordWatch records,
@@ -177,6 +178,7 @@ final class EngineSupervisor {
             parts.memberId,
             parts.wire,
             parts.probes,
+            parts.probeTimeout,
             parts.fanout,
             parts.records::suspects,
             parts.counters.health);

@@ -27,6 +27,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -458,19 +459,50 @@ final class MeshTransport implements Transport {
   }
 
   /**
-   * {@code chosen} is scalecube's choice, which differs in each round and would connect all nodes
-   * that start together. So the news of a join goes to the relays instead. It waits until this node
-   * has added the member and can vouch for it, or each relay would call that member.
+   * {@code chosen} is scalecube's choice, which differs in each round. In a large cluster each
+   * rumor would thus cost each node a dozen new connections, and so would a join among many members
+   * that start together. So these go to the relays instead. They wait until this node has added the
+   * member and can vouch for it, or each relay would call that member.
+   *
+   * <p>A node that misses a refutation removes a living member, and suspects are no relays. So
+   * rumors other than joins also go to {@code chosen}: this node's own refutation always, the
+   * others within the {@link GossipBudget} for new connections.
    */
   private Set<String> receiversOfGossip(String chosen, Swim swim) {
-    if (!rules.fewConnections() || !fanout.many() || !SwimRecords.hasOnlyJoins(swim)) {
+    boolean joins = SwimRecords.hasOnlyJoins(swim);
+    boolean relayed =
+        joins ? rules.fewConnections() && fanout.many() : rules.calmsDown() && fanout.large();
+    if (!relayed) {
       return Set.of(chosen);
     }
-    boolean due =
-        SwimRecords.of(swim)
-            .filter(record -> records.reaches(record.getMember()))
-            .anyMatch(record -> budget.isNewsToRelays(record, world.nanoTime()));
-    return due ? fanout.relays(address -> true) : Set.of();
+    Set<String> receivers = new LinkedHashSet<>();
+    if (SwimRecords.of(swim).anyMatch(this::isDueAtRelays)) {
+      receivers.addAll(fanout.relays(address -> true));
+    }
+    if (!joins && (SwimRecords.of(swim).anyMatch(this::isOwn) || connectWithinBudget(chosen))) {
+      receivers.add(chosen);
+    }
+    return receivers;
+  }
+
+  private boolean isOwn(SwimRecord record) {
+    return record.getMember().getId().equals(memberId);
+  }
+
+  private boolean isDueAtRelays(SwimRecord record) {
+    return (isOwn(record) || records.reaches(record.getMember()))
+        && budget.isNewsToRelays(record, world.nanoTime());
+  }
+
+  /** Returns whether there is a connection to this address now, which may not be open yet. */
+  private boolean connectWithinBudget(String to) {
+    boolean allowed =
+        links.connection(to, Link.Lane.MEMBERSHIP).isPresent()
+            || budget.allowsConnection(world.nanoTime());
+    if (allowed) {
+      links.prepare(to, Link.Lane.MEMBERSHIP);
+    }
+    return allowed;
   }
 
   /** {@code chosen} is scalecube's random choice, which may also be a seed that is no member. */
@@ -570,7 +602,7 @@ final class MeshTransport implements Transport {
   }
 
   private void watch(SwimRecord record) {
-    if (!record.getMember().getId().equals(memberId)) {
+    if (!isOwn(record)) {
       records.onRecord(record);
     } else if (record.getStatus() == SwimRecord.Status.ALIVE
         && record.getIncarnation() > ownRecord.getIncarnation()) {

@@ -30,8 +30,8 @@ import reactor.core.publisher.Sinks;
 
 /**
  * Pings the members, and tells scalecube which of them don't answer. A member that doesn't answer
- * within {@link MeshTiming#pingTimeout} is pinged through three others, and on a new connection.
- * Without any answer within {@link MeshTiming#pingInterval} it is a suspect.
+ * within the {@link ProbeTimeout} is pinged through three others, and on a new connection. Without
+ * any answer within twice that time it is a suspect.
  *
  * <p><b>One ping is enough for two members</b>, because whoever pings is alive. In each round,
  * which takes {@link MeshTiming#pingInterval} times the number of members, the one with the lower
@@ -89,6 +89,7 @@ final class PeerPings implements FailureDetector {
   private final String memberId;
   private final Wire wire;
   private final Probes probes;
+  private final ProbeTimeout probeTimeout;
   private final Fanout fanout;
   private final Predicate<String> suspected;
   private final HealthScore health;
@@ -113,6 +114,7 @@ final class PeerPings implements FailureDetector {
       String memberId,
       Wire wire,
       Probes probes,
+      ProbeTimeout probeTimeout,
       Fanout fanout,
       Predicate<String> suspected,
       HealthScore health) {
@@ -123,6 +125,7 @@ final class PeerPings implements FailureDetector {
     this.memberId = memberId;
     this.wire = wire;
     this.probes = probes;
+    this.probeTimeout = probeTimeout;
     this.fanout = fanout;
     this.suspected = suspected;
     this.health = health;
@@ -361,7 +364,7 @@ final class PeerPings implements FailureDetector {
   /** One ping, until it is answered or has failed. */
   private final class Ping {
     private final Member member;
-    private final Duration wait = stretched(timeout);
+    private final Duration wait = probeTimeout.get();
     private final long due = world.nanoTime() + wait.toNanos();
     private Loop.Timer end = world.loop().after(wait, this::onTimeout);
     private boolean othersAsked;

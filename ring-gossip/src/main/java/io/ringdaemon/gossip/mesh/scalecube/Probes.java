@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 
 /**
  * Asks a peer directly whether it is alive. The answer comes from the peer's loop, so a blocked
@@ -35,11 +36,16 @@ public final class Probes {
 
   private final World world;
   private final Links links;
+  private final ObjLongConsumer<String> onAnswer;
   private final Runnable onReplaced;
   private final Map<Long, PendingProbe> open = new HashMap<>();
 
-  /** {@code onReplaced} is called when {@link #probeAnew} has closed connections. */
-  public Probes(World world, Links links, Runnable onReplaced) {
+  /**
+   * @param onAnswer gets the address of a peer that has answered for itself, and when it was asked
+   * @param onReplaced is called when {@link #probeAnew} has closed connections
+   */
+  public Probes(World world, Links links, ObjLongConsumer<String> onAnswer, Runnable onReplaced) {
+    this.onAnswer = onAnswer;
     this.onReplaced = onReplaced;
     this.world = world;
     this.links = links;
@@ -57,12 +63,16 @@ public final class Probes {
 
   /** Calls {@code answer} with the node that answers at this address; empty on timeout. */
   public void probe(String address, Duration timeout, Consumer<Optional<Hello>> answer) {
+    long began = world.nanoTime();
     ask(
         address,
         Link.Lane.MEMBERSHIP,
         "",
         timeout,
-        reply -> answer.accept(reply.map(PeerReply::from)));
+        reply -> {
+          reply.ifPresent(any -> onAnswer.accept(address, began));
+          answer.accept(reply.map(PeerReply::from));
+        });
   }
 
   /**

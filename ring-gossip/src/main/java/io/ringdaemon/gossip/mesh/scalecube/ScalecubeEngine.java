@@ -63,12 +63,14 @@ public final class ScalecubeEngine implements MeshEngine {
 
   private final PeerMesh.Events mesh;
   private final MeshConfig config;
+  private final MeshTiming timing;
   private final World world;
   private final PeerTable peers;
   private final Wire wire;
   private final String memberId;
   private final Links links;
   private final Probes probes;
+  private final ProbeTimeout probeTimeout;
   private final DialBack dialBack;
   private final RecordWatch records;
   private final SuspicionTracker suspicions;
@@ -130,6 +132,7 @@ public final class ScalecubeEngine implements MeshEngine {
       RandomGenerator secrets) {
     mesh = context.events();
     config = context.config();
+    timing = new MeshTiming(config.pingInterval());
     world = context.world();
     peers = context.peers();
     MeshMetrics metrics = context.metrics();
@@ -140,11 +143,12 @@ public final class ScalecubeEngine implements MeshEngine {
     fanout = new Fanout(peers, new NodeLife(config.nodeName(), config.life()), rules, world);
     goodbyes = new Goodbyes(peers, fanout, links, secrets);
     memberId = goodbyes.memberId();
-    probes = new Probes(world, links, mesh::onConnectionsBroken);
+    ScalecubeMetrics counters = new ScalecubeMetrics(registry);
+    probeTimeout = new ProbeTimeout(world, timing, counters.health, this::calmsDown);
+    probes = new Probes(world, links, probeTimeout::onAnswer, mesh::onConnectionsBroken);
     dialBack = new DialBack(world, links, probes, peers, context.problems());
     records = new RecordWatch(peers, memberId);
     suspicions = new SuspicionTracker(peers, records::suspects);
-    ScalecubeMetrics counters = new ScalecubeMetrics(registry);
     supervisor =
         new EngineSupervisor(
             new EngineSupervisor.Parts(
@@ -153,6 +157,7 @@ public final class ScalecubeEngine implements MeshEngine {
                 memberId,
                 links,
                 probes,
+                probeTimeout,
                 metrics,
                 counters,
                 records,
@@ -248,6 +253,11 @@ public final class ScalecubeEngine implements MeshEngine {
     links.stop();
   }
 
+  /** Few members can't overload each other, and should notice failures as soon as possible. */
+  private boolean calmsDown() {
+    return rules.calmsDown() && fanout.many();
+  }
+
   private void onEvent(MembershipEvent event) {
     if (!mesh.running()) {
       return;
@@ -306,6 +316,9 @@ public final class ScalecubeEngine implements MeshEngine {
         links.impostor(link, peer, "its member id belongs to " + owner);
         return;
       }
+      if (link.outbound()) {
+        probeTimeout.onAnswer(link.address(), link.began());
+      }
       dialBack.opened(link, peer);
       mesh.onHello(peer, link.outbound() ? link.address() : peer.getAddress());
       suspicions.contact(peer.getMemberId());
@@ -352,7 +365,7 @@ public final class ScalecubeEngine implements MeshEngine {
       } else {
         probes.probe(
             probe.getAddress(),
-            new MeshTiming(config.pingInterval()).pingTimeout(),
+            calmsDown() ? probeTimeout.get() : timing.pingTimeout(),
             hello -> {
               String answered = hello.map(Hello::getMemberId).orElse("");
               send(link, reply.setRefused(hello.isEmpty()).setMemberId(answered));

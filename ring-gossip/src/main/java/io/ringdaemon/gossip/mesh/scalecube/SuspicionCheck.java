@@ -134,12 +134,15 @@ final class SuspicionCheck {
       Held next = waiting.values().iterator().next();
       String id = next.record.getMember().getId();
       waiting.remove(id);
+      if (!records.wouldSuspect(next.record)) {
+        continue; // refuted while it waited
+      }
       probing.put(id, next);
       parts
           .probes()
           .confirm(
               next.record.getMember(),
-              timing.pingTimeout().multipliedBy(1 + parts.counters().health.value()),
+              parts.probeTimeout().get(),
               parts.wire(),
               answered -> finish(id, answered));
     }

@@ -19,11 +19,12 @@ final class SwimRecords {
   private SwimRecords() {}
 
   static Stream<SwimRecord> of(Swim swim) {
-    return Stream.of(
-            swim.getSync().getRecordsList().stream(),
-            swim.getSyncAck().getRecordsList().stream(),
-            swim.getGossip().getRumorsList().stream().map(SwimRumor::getRecord))
-        .flatMap(records -> records);
+    return switch (swim.getPayloadCase()) {
+      case SYNC -> swim.getSync().getRecordsList().stream();
+      case SYNC_ACK -> swim.getSyncAck().getRecordsList().stream();
+      case GOSSIP -> swim.getGossip().getRumorsList().stream().map(SwimRumor::getRecord);
+      default -> Stream.empty();
+    };
   }
 
   /** A member as records name it. */

@@ -8,8 +8,13 @@ public final class TextCheck {
 
   /** Whether the text has no control characters and no incomplete surrogate pairs. */
   public static boolean printable(String text) {
-    return text.codePoints()
-        .allMatch(c -> !Character.isISOControl(c) && Character.getType(c) != Character.SURROGATE);
+    for (int i = 0; i < text.length(); i = text.offsetByCodePoints(i, 1)) {
+      int c = text.codePointAt(i);
+      if (Character.isISOControl(c) || Character.getType(c) == Character.SURROGATE) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Whether the text is present, short and printable. */

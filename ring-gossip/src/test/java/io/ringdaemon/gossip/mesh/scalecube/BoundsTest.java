@@ -88,6 +88,16 @@ class BoundsTest {
   }
 
   @Test
+  void gossipOpensFourConnectionsAtOnceAndThenOneInTwoSeconds() {
+    GossipBudget budget = new GossipBudget();
+    int opened = 0;
+    for (int tenths = 0; tenths <= 105; tenths++) {
+      opened += budget.allowsConnection(tenths * SECOND / 10) ? 1 : 0;
+    }
+    assertThat(opened).isEqualTo(4 + 5);
+  }
+
+  @Test
   void fiveHundredGossipsASecondLeaveANode() {
     GossipBudget budget = new GossipBudget();
     int sent = 0;

@@ -1,5 +1,6 @@
 package io.ringdaemon.gossip.mesh.scalecube;
 
+import io.ringdaemon.gossip.mesh.PeerState;
 import io.ringdaemon.gossip.mesh.scalecube.VirtualCluster.Node;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,13 +11,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.function.ToDoubleFunction;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
 /**
  * How soon all nodes know of failures, in virtual time, with the present rules and with those of
- * 283f3a66. Arguments: the number of nodes, at most 254, and of seeds. scripts/benchmarks/scale
+ * 9f43d5e8. Arguments: the number of nodes, at most 254, and of seeds. scripts/benchmarks/scale
  * runs it.
  */
 public final class DetectionBench {
@@ -28,7 +30,7 @@ public final class DetectionBench {
     LOG.setLevel(Level.OFF);
     int size = Integer.parseInt(args[0]);
     Map<MeshRules, Map<String, List<Double>>> results = new LinkedHashMap<>();
-    for (MeshRules rules : List.of(MeshRules.CURRENT, VirtualCluster.PINGS_ALL)) {
+    for (MeshRules rules : List.of(MeshRules.CURRENT, VirtualCluster.FIXED_TIMEOUTS)) {
       Map<String, List<Double>> figures = new LinkedHashMap<>();
       results.put(rules, figures);
       for (int seed = 1; seed <= Integer.parseInt(args[1]); seed++) {
@@ -38,8 +40,8 @@ public final class DetectionBench {
                     figures.computeIfAbsent(what, any -> new ArrayList<>()).add(value));
       }
     }
-    String line = "  %-44s%20s%20s%n";
-    System.out.printf(line, size + " nodes: mean (maximum)", "now", "283f3a66");
+    String line = "  %-48s%20s%20s%n";
+    System.out.printf(line, size + " nodes: mean (maximum)", "now", "9f43d5e8");
     results
         .get(MeshRules.CURRENT)
         .forEach(
@@ -48,7 +50,7 @@ public final class DetectionBench {
                     line,
                     what,
                     summary(values),
-                    summary(results.get(VirtualCluster.PINGS_ALL).get(what))));
+                    summary(results.get(VirtualCluster.FIXED_TIMEOUTS).get(what))));
   }
 
   private static String summary(List<Double> values) {
@@ -84,11 +86,15 @@ public final class DetectionBench {
       Map<String, ToDoubleFunction<List<Node>>> faults = new LinkedHashMap<>();
       faults.put("a process crashes, s", all -> crash(cluster, all.get(7)));
       faults.put("a host falls silent, s", all -> silence(cluster, all.subList(7, 8)));
-      faults.put("so do its four neighbours, s", all -> silence(cluster, all.subList(5, 10)));
+      faults.put(
+          "the same while 10 % of the packets are lost, s",
+          all -> silenceWithLoss(cluster, all.get(7), seed));
+      faults.put("five neighbours fall silent, s", all -> silence(cluster, all.subList(5, 10)));
       faults.put(
           "a firewall forgets a busy connection, s",
           all -> forget(cluster, all.get(0), all.get(size / 2)));
       faults.put("half of the hosts are cut off, s", all -> cut(cluster, size / 2));
+      faults.put("all agree again after that cut, s", all -> heal(cluster));
       faults.forEach(
           (what, fault) -> {
             figures.put(what, fault.applyAsDouble(inOrderOfIds(cluster, ids)));
@@ -111,6 +117,24 @@ public final class DetectionBench {
 
   private static double silence(VirtualCluster cluster, Collection<Node> victims) {
     victims.forEach(victim -> cluster.vanish(victim.id().name()));
+    return untilAllAgree(cluster);
+  }
+
+  private static double silenceWithLoss(VirtualCluster cluster, Node victim, long seed) {
+    cluster.network.loss = new PacketLoss(0.1, new SplittableRandom(seed));
+    cluster.time.runFor(Duration.ofSeconds(10));
+    cluster.vanish(victim.id().name());
+    Duration took =
+        cluster.time.runUntil(
+            Duration.ofMinutes(2),
+            Duration.ofMillis(100),
+            () -> cluster.running().stream().allMatch(it -> it.of(victim.id()) == PeerState.DEAD));
+    cluster.network.loss = PacketLoss.NONE;
+    return seconds(took);
+  }
+
+  private static double heal(VirtualCluster cluster) {
+    cluster.network.cut((from, to) -> false);
     return untilAllAgree(cluster);
   }
 

@@ -62,6 +62,12 @@ final class MemoryNetwork {
   /** Unlike {@link Weather}, it keeps each connection complete and in order. */
   PacketLoss loss = PacketLoss.NONE;
 
+  /** The work of a handshake on each of the two hosts. */
+  Duration costOfConnection = Duration.ZERO;
+
+  /** The work of the receiver for each byte of a frame. */
+  Duration costOfByte = Duration.ZERO;
+
   MemoryNetwork(VirtualTime time, VirtualSchedulers schedulers) {
     this.time = time;
     this.schedulers = schedulers;
@@ -207,6 +213,8 @@ final class MemoryNetwork {
             far.other = near;
             ends.add(near);
             there.ends.add(far);
+            work(costOfConnection);
+            there.work(costOfConnection);
             far.listener = there.acceptor.apply(far);
             near.listener = connected.apply(near);
           });
@@ -271,6 +279,12 @@ final class MemoryNetwork {
       return CompletableFuture.completedFuture(null);
     }
 
+    private void work(Duration cost) {
+      if (!cost.isZero()) {
+        loop.execute(() -> loop.work(cost));
+      }
+    }
+
     /** The number of open connections, in both directions. */
     int connections() {
       return ends.size();
@@ -332,6 +346,7 @@ final class MemoryNetwork {
               LATENCY.plus(pause).plus(delay),
               () -> {
                 if (!to.ended && to.listener != null) {
+                  to.owner.work(costOfByte.multipliedBy(copy.length));
                   to.listener.frame(copy);
                 }
               });

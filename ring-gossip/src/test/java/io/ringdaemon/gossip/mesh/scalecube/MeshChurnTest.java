@@ -160,7 +160,7 @@ class MeshChurnTest {
       MeshMetrics metrics = new MeshMetrics(Metrics.noop(), List::of);
       ScalecubeMetrics counters = new ScalecubeMetrics(Metrics.noop());
       Links links = new Links(world, wire, metrics, this);
-      probes = new Probes(world, links, () -> {});
+      probes = new Probes(world, links, (address, began) -> {}, () -> {});
       Fanout fanout = new Fanout(peers, new NodeLife("lone", 1), MeshRules.CURRENT, world);
       transport =
           new MeshTransport(
@@ -170,6 +170,8 @@ class MeshChurnTest {
                   self.getId(),
                   links,
                   probes,
+                  new ProbeTimeout(
+                      world, new MeshTiming(config.pingInterval()), counters.health, () -> false),
                   metrics,
                   counters,
                   new RecordWatch(peers, self.getId()),

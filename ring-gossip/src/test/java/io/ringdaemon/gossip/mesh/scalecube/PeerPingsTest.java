@@ -38,15 +38,24 @@ class PeerPingsTest {
   private final TestWire wire = new TestWire();
   private final Links links =
       new Links(node.world(), wire, new MeshMetrics(Metrics.noop(), List::of), new Replies());
-  private final Probes probes = new Probes(node.world(), links, () -> {});
+  private final Probes probes = new Probes(node.world(), links, (address, began) -> {}, () -> {});
   private final MeshTiming timing = new MeshTiming(Duration.ofSeconds(1));
   private final NodeLife self = new NodeLife("me", 1);
   private final Fanout fanout =
       new Fanout(
           new PeerTable(node.world(), self, peer -> {}), self, MeshRules.CURRENT, node.world());
+  private final HealthScore health = new HealthScore();
   private final PeerPings pings =
       new PeerPings(
-          node.world(), timing, "me", wire, probes, fanout, id -> false, new HealthScore());
+          node.world(),
+          timing,
+          "me",
+          wire,
+          probes,
+          new ProbeTimeout(node.world(), timing, health, () -> false),
+          fanout,
+          id -> false,
+          health);
   private final List<MemberStatus> reported = new ArrayList<>();
 
   private final class Replies implements IgnoredEvents {

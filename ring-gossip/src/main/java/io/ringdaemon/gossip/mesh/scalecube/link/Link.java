@@ -74,6 +74,7 @@ public final class Link {
   private final Deque<Waiting> waiting = new ArrayDeque<>();
   private long waitingBytes;
   private final String host;
+  private final long began;
   private final AtomicLong unhandled = new AtomicLong();
   private final AtomicLong unhandledOfAll;
 
@@ -84,12 +85,18 @@ public final class Link {
     this.host = hostOf(address);
     this.unhandledOfAll = unhandledOfAll;
     this.state = state;
+    this.began = now;
     this.lastUsed = now;
   }
 
   /** The address dialed; for callers, the address of their socket. */
   public String address() {
     return address;
+  }
+
+  /** When it was dialed or accepted, in the loop's nanoseconds. */
+  public long began() {
+    return began;
   }
 
   /** Whether both sides have introduced themselves, and neither has closed the connection. */
