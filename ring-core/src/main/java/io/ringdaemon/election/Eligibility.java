@@ -419,15 +419,21 @@ final class Eligibility {
   }
 
   /**
-   * Whether the record has an abstention of this node that no longer has a reason. On probation it
-   * always has one: the record may still show an expired abstention while the next is written.
+   * Whether the record has an abstention of this node that no longer has a reason.
+   *
+   * <p>On a long probation it always has one: the record may still show an expired abstention while
+   * the next is written. A short probation writes none, and is renewed while this node sees few
+   * others. An expired abstention is withdrawn then, or a peer that heard of it late would pass
+   * this node over when both probations end, and both would claim.
    */
   private boolean mustWithdraw(ElectionView view) {
     Abstention last = view.record().abstentions().get(selfId);
-    return last != null
-        && last.until() > last.since()
-        && !onProbation(selfId, view.nanoTime())
-        && abstention(selfId, view).filter(it -> it.epoch() > 0).isEmpty();
+    if (last == null || last.until() <= last.since()) {
+      return false;
+    }
+    return abstention(selfId, view)
+        .map(running -> running.epoch() == 0 && !onProbation(selfId, view.nanoTime()))
+        .orElseGet(() -> !onProbation(selfId, view.nanoTime() + SHORT_PROBATION.toNanos()));
   }
 
   private Optional<Abstention> write(Duration lasts, ElectionView view) {

@@ -416,6 +416,19 @@ class CandidacyTest {
     assertThat(leads()).isTrue();
   }
 
+  /** A peer that heard of it late would still count it, and claim together with this node. */
+  @Test
+  void anExpiredAbstentionIsWithdrawnWhileTheNodeWaitsForLostPeers() {
+    see("me:10 b:20 c:30 d:40");
+    lead();
+    pass(250);
+    see("me:10 b:20 c:30! d:40!");
+    pass(6_000);
+    assertThat(leads()).isFalse();
+    Abstention own = heard.abstentions().get("me");
+    assertThat(own.until()).isEqualTo(own.since());
+  }
+
   @Test
   void aNodeThatSeesTooFewInstancesAgainAbstainsAtOnce() {
     begin(Policy.LOWEST_TOKEN, 0, 2, false);

@@ -309,10 +309,8 @@ record Mutation(String name, String source, String text, String replacement, Str
           new Mutation(
               "4: a node on probation withdraws its abstention",
               CORE + "election/Eligibility.java",
-              "!onProbation(selfId, view.nanoTime()) && abstention(selfId, view)"
-                  + ".filter(it -> it.epoch() > 0).isEmpty()",
-              "abstention(selfId, view)"
-                  + ".filter(it -> it.epoch() > 0 || onProbation(selfId, view.nanoTime())).isEmpty()",
+              "!onProbation(selfId, view.nanoTime() + SHORT_PROBATION.toNanos())",
+              "true",
               "hosts-stall-again-and-again"),
           new Mutation(
               "5: the dead are taken for the living",
