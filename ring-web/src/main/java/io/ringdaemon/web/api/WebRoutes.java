@@ -36,7 +36,8 @@ public final class WebRoutes {
     ErrorPage errors = new ConsulDialect(new Problems(service));
     Router router = new Router(guard, gate, errors, metrics, System::nanoTime);
     PageRoutes pages = new PageRoutes(service);
-    pages(router, pages);
+    PartitionRoutes partitions = new PartitionRoutes(service);
+    pages(router, pages, partitions);
     rings(router, service);
     partitionRings(router, service);
     node(router, service, metrics, pages);
@@ -45,19 +46,29 @@ public final class WebRoutes {
     return router;
   }
 
-  private static void pages(Router router, PageRoutes pages) {
+  private static void pages(Router router, PageRoutes pages, PartitionRoutes partitions) {
     HttpHandler ring =
         request ->
             (request.accepts("application/json")
                     ? dskit(pages.ring(request), request)
                     : PageRoutes.renewed(request, pages.ringPage(request)))
                 .now();
+    HttpHandler partitionRing =
+        request ->
+            (request.accepts("application/json")
+                    ? PartitionApi.dskit(partitions.ring(request))
+                    : PageRoutes.renewed(request, partitions.page(request)))
+                .now();
     router
         .get("/", page(pages::overview))
         .get("/ring", ring)
         .post("/ring", pages::change)
-        .get("/{name}/ring", ring)
-        .post("/{name}/ring", pages::change)
+        .get("/{name}/ring", partitions.atTemposPath(partitionRing, ring))
+        .post("/{name}/ring", partitions.atTemposPath(partitions::change, pages::change))
+        .get("/partition-ring", partitionRing)
+        .post("/partition-ring", partitions::change)
+        .get("/{name}/partition-ring", partitionRing)
+        .post("/{name}/partition-ring", partitions::change)
         .get("/memberlist", page(pages::members))
         .post("/memberlist", pages::deleteKey)
         .get("/health", page(pages::health))
@@ -111,19 +122,8 @@ public final class WebRoutes {
 
   private static void partitionRings(Router router, Service service) {
     PartitionApi api = new PartitionApi(service);
-    PartitionRoutes pages = new PartitionRoutes(service);
-    HttpHandler page =
-        request ->
-            (request.accepts("application/json")
-                    ? PartitionApi.dskit(pages.ring(request))
-                    : PageRoutes.renewed(request, pages.page(request)))
-                .now();
     String ring = "/api/v1/partition-rings/{name}";
     router
-        .get("/partition-ring", page)
-        .post("/partition-ring", pages::change)
-        .get("/{name}/partition-ring", page)
-        .post("/{name}/partition-ring", pages::change)
         .get("/api/v1/partition-rings", now(api::rings))
         .get(ring, now(api::ring))
         .get(ring + "/partition", now(api::lookup))

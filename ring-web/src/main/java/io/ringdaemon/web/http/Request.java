@@ -66,7 +66,7 @@ public record Request(
     return reader.read().thenApply(this::withBody);
   }
 
-  Request withPathParams(Map<String, String> found) {
+  public Request withPathParams(Map<String, String> found) {
     return new Request(method, path, query, headers, body, caller, found, reader);
   }
 

@@ -7,6 +7,7 @@ import io.ringdaemon.web.Changes;
 import io.ringdaemon.web.PartitionRingStatus;
 import io.ringdaemon.web.Service;
 import io.ringdaemon.web.Snapshot;
+import io.ringdaemon.web.http.HttpHandler;
 import io.ringdaemon.web.http.HttpProblem;
 import io.ringdaemon.web.http.Params;
 import io.ringdaemon.web.http.Request;
@@ -18,10 +19,27 @@ import java.util.concurrent.CompletionStage;
 
 /** The page of a partition ring, and its forms, which are those of dskit's page. */
 public final class PartitionRoutes {
+  private static final String TEMPOS_NAME = "partition";
+
   private final Service service;
 
   public PartitionRoutes(Service service) {
     this.service = service;
+  }
+
+  /**
+   * A handler for {@code /{name}/ring}. Tempo shows a partition ring at {@code /partition/ring}, so
+   * that path is the first partition ring, unless an ordinary ring is named "partition".
+   */
+  public HttpHandler atTemposPath(HttpHandler partitionRing, HttpHandler ordinaryRing) {
+    return request ->
+        request.pathParam("name").equals(TEMPOS_NAME) && servesTemposPath(service.snapshot())
+            ? partitionRing.handle(request.withPathParams(Map.of()))
+            : ordinaryRing.handle(request);
+  }
+
+  private static boolean servesTemposPath(Snapshot snapshot) {
+    return snapshot.ring(TEMPOS_NAME).isEmpty() && !snapshot.partitionRings().isEmpty();
   }
 
   /** The partition ring that a path names; {@code /partition-ring} is the first one. */

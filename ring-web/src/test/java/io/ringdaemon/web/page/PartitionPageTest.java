@@ -78,6 +78,39 @@ final class PartitionPageTest {
   }
 
   @Test
+  void temposPathHasThePageItsJsonAndItsForms() {
+    partitions("0:ACTIVE:a 1:ACTIVE:b");
+    String lock = "action=state_change_lock&partition_id=1&locked=true";
+
+    assertThat(site.page("/partition/ring").body()).contains("<title>parts");
+    assertThat(site.page("/partition/ring?partition=1&state=inactive").body())
+        .contains("Make partition 1 inactive?");
+    assertThat(json("/partition/ring"))
+        .contains("\"owner_ids\":[\"b\"]")
+        .isEqualTo(json("/partition-ring"));
+    assertThat(site.ask("POST", "/partition/ring", FORM, lock).status()).isEqualTo(302);
+    assertThat(service.partitionChanges)
+        .containsExactly(new PartitionChange.Edit(1, Optional.empty(), Optional.of(true)));
+    assertThat(site.page("/parts/ring").status()).isEqualTo(404);
+  }
+
+  @Test
+  void anOrdinaryRingNamedPartitionKeepsItsPath() {
+    assertThat(site.page("/partition/ring").status()).isEqualTo(404);
+    partitions("0:ACTIVE:a 1:ACTIVE:b");
+    service.with(Views.ring("partition", 1, "x:ACTIVE:1 y:ACTIVE:2::dead"));
+
+    assertThat(site.page("/partition/ring").body()).contains("/partition/ring?instance=x");
+    assertThat(json("/partition/ring")).contains("\"shards\"");
+    assertThat(site.ask("POST", "/partition/ring", FORM, "forget=y").status()).isEqualTo(302);
+    assertThat(service.partitionChanges).isEmpty();
+  }
+
+  private String json(String path) {
+    return site.ask("GET", path, Map.of("accept", "application/json"), "").body();
+  }
+
+  @Test
   void formsOfDskitAreUnderstood() {
     partitions("0:ACTIVE:a 1:ACTIVE:b");
     String change = "partition_id=1&partition_state=PartitionInactive&action=change_state_and_lock";
