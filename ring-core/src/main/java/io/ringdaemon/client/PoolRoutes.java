@@ -47,8 +47,10 @@ final class PoolRoutes implements AutoCloseable {
   /** An answer that lists the items. {@code digest} is empty if the daemon is older. */
   private record FullAnswer(String digest, WorkerSession.Answer answer) {}
 
-  /** {@code fallbacks}: those that can be used; a stand-in names none. */
-  record Renewed(WorkerSession.Answer answer, Fallbacks fallbacks) {}
+  /**
+   * {@code fallbacks} can be used, and the URLs in {@code unusable} can't. A stand-in names none.
+   */
+  record Renewed(WorkerSession.Answer answer, Fallbacks fallbacks, List<String> unusable) {}
 
   private final Kind kind;
   private final String name;
@@ -115,30 +117,38 @@ final class PoolRoutes implements AutoCloseable {
     Json.Fields body = Json.object(call(target, "POST", pathOf(id) + query, Json.write(fields)));
     obstacle = body.optional("obstacle");
     if (!target.isOwn()) {
-      return new Renewed(answer(body, known), Fallbacks.NONE);
+      return new Renewed(answer(body, known), Fallbacks.NONE, List.of());
     }
     proof.onOffer(body.optional("proofSocket"));
-    return new Renewed(answer(body, known), usableFallbacks(body));
+    return withFallbacks(answer(body, known), body);
   }
 
-  private synchronized Fallbacks usableFallbacks(Json.Fields body) throws IOException {
+  private synchronized Renewed withFallbacks(WorkerSession.Answer answer, Json.Fields body)
+      throws IOException {
     if (standIns.isEmpty() || !body.has("fallback")) {
-      return Fallbacks.NONE;
+      return new Renewed(answer, Fallbacks.NONE, List.of());
     }
     Json.Fields named = body.object("fallback");
     List<String> urls =
         named.list("urls").stream().map(String::valueOf).limit(MAX_FALLBACKS).toList();
+    // Known URLs are checked again, because the own daemon may have changed to HTTPS.
+    List<String> usable = urls.stream().filter(url -> admit(standIns.get(), url)).toList();
     for (String url : List.copyOf(fallbacks.keySet())) {
-      if (!urls.contains(url)) {
+      if (!usable.contains(url)) {
         Objects.requireNonNull(fallbacks.remove(url)).close();
       }
     }
-    for (String url : urls) {
-      if (!fallbacks.containsKey(url)) {
-        standIns.get().standIn(url).ifPresent(caller -> fallbacks.put(url, caller));
-      }
+    List<String> unusable = urls.stream().filter(url -> !usable.contains(url)).toList();
+    return new Renewed(answer, new Fallbacks(usable, named.text("host")), unusable);
+  }
+
+  /** Whether {@code url} can be used. If so, {@link #fallbacks} has a caller for it. */
+  private boolean admit(StandIns from, String url) {
+    Optional<DaemonCaller> caller = from.standIn(url);
+    if (caller.isPresent() && fallbacks.putIfAbsent(url, caller.get()) != null) {
+      caller.get().close();
     }
-    return new Fallbacks(urls.stream().filter(fallbacks::containsKey).toList(), named.text("host"));
+    return caller.isPresent();
   }
 
   private WorkerSession.Answer answer(Json.Fields body, FullAnswer known) throws IOException {

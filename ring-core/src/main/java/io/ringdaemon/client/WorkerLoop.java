@@ -99,6 +99,7 @@ final class WorkerLoop {
   private boolean eligible; // as the last request said
   private boolean atOwnDaemon = true; // it has given the last answer, and got the last request
   private String ownFailure = ""; // why the own daemon hasn't answered last time
+  private List<String> unusableFallbacks = List.of(); // of the last answer; they have been logged
   private @Nullable RefusedException refusal; // why the worker can't go on
 
   WorkerLoop(Settings settings, PoolRoutes routes, ItemTask task, BiConsumer<Level, String> log) {
@@ -379,12 +380,25 @@ final class WorkerLoop {
     return body;
   }
 
+  private void logUnusable(List<String> urls) {
+    for (String url : urls) {
+      if (!unusableFallbacks.contains(url)) {
+        log.accept(
+            Level.WARNING,
+            "%s ignores %s of pools.fallback_urls in %s. A fallback must be a valid URL, with https if the own daemon is reached by https."
+                .formatted(settings.id, url, routes));
+      }
+    }
+    unusableFallbacks = urls;
+  }
+
   private void onAnswer(Request request, Target target, PoolRoutes.Renewed renewed) {
     underWay.remove(request);
     boolean usedFallback = choice.usesFallback();
     choice.onAnswer(target);
     if (target.isOwn()) {
       choice.onNamed(renewed.fallbacks());
+      logUnusable(renewed.unusable());
     }
     if (!target.isOwn() && !usedFallback) {
       log.accept(

@@ -16,11 +16,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * A ring's candidate whose own daemon answers once. Its fallback refuses it once, and then always
- * grants the lead.
- */
+/** A ring's candidate, and the fallback that its daemon names. */
 @Timeout(60)
 class FallbackTest {
   private static final String LEAD =
@@ -32,6 +31,7 @@ class FallbackTest {
   private final AtomicInteger ownRequests = new AtomicInteger();
   private final AtomicInteger fallbackRequests = new AtomicInteger();
 
+  /** The own daemon answers once. The fallback refuses once, and then always grants the lead. */
   private final class Daemon implements DaemonCaller, StandIns {
     private final boolean isOwn;
 
@@ -61,6 +61,56 @@ class FallbackTest {
 
     @Override
     public void close() {}
+  }
+
+  /** Always answers. From request number {@code httpsFrom} on, it is reached by HTTPS. */
+  private final class SecuredDaemon implements DaemonCaller, StandIns {
+    private final int httpsFrom;
+    private final CountDownLatch answers;
+
+    SecuredDaemon(int httpsFrom, CountDownLatch answers) {
+      this.httpsFrom = httpsFrom;
+      this.answers = answers;
+    }
+
+    @Override
+    public String call(String method, String path, String json, Duration timeout) {
+      ownRequests.incrementAndGet();
+      answers.countDown();
+      return LEAD;
+    }
+
+    @Override
+    public Optional<DaemonCaller> standIn(String url) {
+      return ownRequests.get() < httpsFrom ? Optional.of(this) : Optional.empty();
+    }
+
+    @Override
+    public void close() {}
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void aFallbackThatCannotBeUsedIsLoggedOnce(int httpsFrom) throws Exception {
+    var answers = new CountDownLatch(httpsFrom + 2);
+    BlockingQueue<String> logged = new LinkedBlockingQueue<>();
+    Candidate.Builder options =
+        Candidate.of("web")
+            .id("c")
+            .log(
+                (level, text) -> {
+                  if (text.contains("pools.fallback_urls")) {
+                    logged.add(level + " " + text);
+                  }
+                })
+            .ofRegistration(() -> new SecuredDaemon(httpsFrom, answers), () -> true);
+
+    Candidate candidate = options.start(term -> term.await(Duration.ofHours(1)));
+    try (candidate) {
+      assertThat(logged.take()).startsWith("WARNING c ignores http://other ").contains("https");
+      answers.await();
+    }
+    assertThat(logged).isEmpty();
   }
 
   @Test
