@@ -26,10 +26,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /**
  * The configuration of docs/prometheus-ha.md: two pairs of Prometheus servers write to two daemons,
- * and those to a fifth Prometheus. An elected replica of one pair is killed.
+ * and those to a fifth Prometheus. An elected replica of one pair is killed. The other pair and the
+ * second daemon are set up as in "Coming from Promscale".
  *
  * <p>What reached the receiver is compared with what the replicas stored themselves, so it doesn't
  * matter how fast the machine is.
@@ -42,6 +44,9 @@ class PrometheusPairIT {
   private static final Duration SCRAPE = Duration.ofMillis(500);
 
   private static final int SOME = 10;
+
+  /** The namespace and name of a resource of the Prometheus Operator. */
+  private static final String OPERATED = "monitoring/main";
 
   private static final HttpClient HTTP = HttpClient.newHttpClient();
 
@@ -79,17 +84,37 @@ class PrometheusPairIT {
     return server;
   }
 
+  /** What the Prometheus Operator makes of the documented resource, for the pod {@code name}. */
+  private static String byOperator(String name) throws IOException {
+    JsonNode spec =
+        new YAMLMapper().readTree(Docs.blocks("prometheus-ha.md", "yml").get(1)).path("spec");
+    return """
+        global:
+          external_labels: {%s: %s, %s: %s}
+        remote_write:
+          - url: %s
+        """
+        .formatted(
+            spec.required("prometheusExternalLabelName").asString(),
+            OPERATED,
+            spec.required("replicaExternalLabelName").asString(),
+            name,
+            spec.requiredAt("/remoteWrite/0/url").asString());
+  }
+
   /** A replica as documented, which scrapes the receiver. */
   private Replica replica(String pair, String name, int proxy) throws Exception {
-    String documented =
-        Docs.block("prometheus-ha.md", "yml")
-            .replace("cluster: prod, __replica__: a", "cluster: " + pair + ", __replica__: " + name)
-            .replace("127.0.0.1:9201", "127.0.0.1:" + proxy);
+    String config =
+        pair.equals(OPERATED)
+            ? byOperator(name)
+            : Docs.block("prometheus-ha.md", "yml")
+                .replace("__replica__: a", "__replica__: " + name);
+    String documented = config.replaceFirst("[0-9.]+:9201", "127.0.0.1:" + proxy);
     assertThat(documented).contains(pair + ", __replica__: " + name, ":" + proxy);
     int port = DaemonProcess.freePort();
     Process process =
         prometheus(
-            pair + "-" + name,
+            pair.replace('/', '-') + "-" + name,
             port,
             documented.replace("global:", "global:\n  scrape_interval: " + SCRAPE.toMillis() + "ms")
                 + """
@@ -106,13 +131,13 @@ class PrometheusPairIT {
   void theOtherReplicaTakesOverAndOtherPairsDoNotNotice() throws Exception {
     assumeTrue(prometheus().isPresent(), "no prometheus here: apt-get install prometheus");
     prometheus("receiver", receiver, "global: {}\n");
-    String documented =
-        Docs.block("prometheus-ha.md", "yaml").replace("10.0.0.9:9090", "127.0.0.1:" + receiver);
-    Path config = Files.writeString(folder.resolve("ring.yaml"), documented);
+    List<String> documented = Docs.blocks("prometheus-ha.md", "yaml");
     int[] gossip = {DaemonProcess.freePort(), DaemonProcess.freePort()};
     int[] proxies = {DaemonProcess.freePort(), DaemonProcess.freePort()};
     try (Cluster cluster = new Cluster(folder)) {
       for (int i = 0; i < 2; i++) {
+        String options = documented.get(i).replace("10.0.0.9:9090", "127.0.0.1:" + receiver);
+        Path config = Files.writeString(folder.resolve("ring-" + i + ".yaml"), options);
         cluster.add(
             "ring-" + i,
             gossip[i],
@@ -124,7 +149,7 @@ class PrometheusPairIT {
       }
       cluster.settled(cluster.nodes, START);
       List<Replica> replicas = new ArrayList<>();
-      for (String pair : List.of("prod", "test")) {
+      for (String pair : List.of("prod", OPERATED)) {
         replicas.add(replica(pair, "a", proxies[0]));
         replicas.add(replica(pair, "b", proxies[1]));
       }
@@ -133,11 +158,11 @@ class PrometheusPairIT {
           "samples of both pairs arrive, and all replicas are running",
           () ->
               received("prod", 0).size() > SOME
-                  && received("test", 0).size() > SOME
+                  && received(OPERATED, 0).size() > SOME
                   && allRunning(replicas));
-      long since = Math.min(received("prod", 0).last(), received("test", 0).last());
+      long since = Math.min(received("prod", 0).last(), received(OPERATED, 0).last());
       Replica killed = elected(cluster, replicas, "prod");
-      Replica undisturbed = elected(cluster, replicas, "test");
+      Replica undisturbed = elected(cluster, replicas, OPERATED);
       killed.process.destroyForcibly().waitFor();
       Replica next =
           replicas.stream()
@@ -153,12 +178,12 @@ class PrometheusPairIT {
             return arrived.size() > SOME;
           });
       checkFailover(received("prod", since), stored(next));
-      NavigableSet<Long> others = received("test", since);
+      NavigableSet<Long> others = received(OPERATED, since);
       assertThat(others)
           .as("samples of the other pair")
           .isEqualTo(between(stored(undisturbed), others.first(), others.last()));
       assertThat(elected(cluster, replicas, "prod")).isEqualTo(next);
-      assertThat(elected(cluster, replicas, "test")).isEqualTo(undisturbed);
+      assertThat(elected(cluster, replicas, OPERATED)).isEqualTo(undisturbed);
       for (DaemonProcess node : cluster.nodes) {
         assertThat(node.metric("ring_daemon_ha_requests_total{status=\"2")).isPositive();
         // Prometheus refuses samples that are out of order or duplicates with 400.
