@@ -41,6 +41,7 @@ class DocumentedCommandsIT {
 
   static {
     except("^scripts/local-cluster", "LocalClusterIT runs it, and these daemons have its options");
+    except("^export PATH=|ring-daemon register cache ", "the README's examples: ReadmeIT");
     except("^mvn ", "builds the project, as CI does");
     except("ring-daemon (attach|forget ring) ", "needs Loki or Mimir: scripts/interop");
     except("^curl .*--oauth2-bearer", "needs the tokens of init: ExamplesIT");
@@ -191,7 +192,6 @@ class DocumentedCommandsIT {
         programs.resolve("ring-daemon"),
         "exec '" + ROOT.resolve("scripts/ring-daemon") + "' \"$@\"");
     script(programs.resolve("scheduler"), "exec sleep 600");
-    script(folder.resolve("commands/server"), "exec sleep 600");
   }
 
   private static void script(Path file, String text) throws IOException {
