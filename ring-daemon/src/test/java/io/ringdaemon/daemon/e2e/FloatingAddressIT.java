@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * docs/floating-address.md in network namespaces. {@code scripts/bench network} measures how long
- * the address is away.
+ * docs/elections.md, "A floating address", in network namespaces. {@code scripts/bench network}
+ * measures how long the address is away.
  */
 @Tag("slow")
 class FloatingAddressIT {

@@ -26,7 +26,7 @@ public record DocsPage(Frame frame, String html) {
   /** A page or another file of the documentation, such as an example. */
   static Response of(PageData data, String path) {
     String moved = moved(path);
-    if (!exists(path) && exists(moved)) {
+    if (!exists(path) && exists(moved.replaceFirst("#.*", ""))) {
       return Response.empty(301)
           .with("Location", "../".repeat(path.split("/", -1).length - 2) + moved.substring(1));
     }
@@ -45,7 +45,7 @@ public record DocsPage(Frame frame, String html) {
     return Response.html(200, Templates.render(data, "docs", new DocsPage(frame, html)));
   }
 
-  /** Where a page of version 1 is now. */
+  /** Where a page of an earlier release is now, perhaps with the anchor of a section. */
   private static String moved(String path) {
     if (path.startsWith("/docs/decisions/") || path.equals("/docs/reference/lookup.md")) {
       return "/docs/dev/decisions.md";
@@ -53,6 +53,8 @@ public record DocsPage(Frame frame, String html) {
     return switch (path) {
       case "/docs/benchmarks.md" -> "/docs/performance.md";
       case "/docs/election-policies.md" -> "/docs/elections.md";
+      case "/docs/floating-address.md" -> "/docs/elections.md#a-floating-address-for-two-hosts";
+      case "/docs/scrape-targets-reference.md" -> "/docs/scrape-targets.md";
       default -> path.replaceFirst("^/docs/", "/docs/dev/");
     };
   }

@@ -50,6 +50,16 @@ final class DocsPageTest {
     assertThat(broken).isEmpty();
   }
 
+  @Test
+  void aPageThatBecameASectionLeadsToThatSection() {
+    String page = "/docs/floating-address.md";
+    URI target = URI.create(page).resolve(site.page(page).headers().get("Location"));
+
+    assertThat(target)
+        .hasFragment("a-floating-address-for-two-hosts")
+        .matches(this::leadsSomewhere);
+  }
+
   private boolean leadsSomewhere(URI target) {
     TextResponse response = site.page(target.getPath());
     return response.status() == 200
