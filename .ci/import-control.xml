@@ -152,6 +152,10 @@
       <allow pkg="com.google.protobuf"/>
       <allow pkg="io.ringdaemon.proto"/>
     </file>
+    <subpackage name="internal">
+      <allow pkg="io.ringdaemon.(model|proto)" regex="true"/>
+      <allow pkg="com.google.protobuf"/>
+    </subpackage>
   </subpackage>
 
   <subpackage name="job">

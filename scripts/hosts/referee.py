@@ -20,8 +20,9 @@ def main() -> None:
     parser.add_argument("--without", nargs="+", metavar="EVENT", default=[], help="never these")
     parser.add_argument("--patience", type=int, default=4, help="of the voters; 4 suits a busy machine, and init leaves it at 1")
     parser.add_argument("--fallbacks", action="store_true", help="the daemons stand in for each other; leaves out the upgrade")
+    parser.add_argument("--locks", action="store_true", help="also \"consul lock\" and Patroni's client; leaves out the upgrade")
     options = parser.parse_args()
-    chance, cluster = random.Random(options.seed), Cluster(options.patience, options.fallbacks)
+    chance, cluster = random.Random(options.seed), Cluster(options.patience, options.fallbacks, options.locks)
     events = Events(cluster, chance)
     if unknown := {*(options.events or []), *options.without} - events.by_name.keys():
         parser.error(f"no event {', '.join(unknown)}; there are: {' '.join(events.by_name)}")
@@ -31,7 +32,7 @@ def main() -> None:
     try:
         cluster.start(draw_items(chance))
         deadline = time.monotonic() + 60 * options.minutes
-        for name in options.events or events.draw(options.without + (["upgrade"] if options.fallbacks else [])):
+        for name in options.events or events.draw(options.without + (["upgrade"] if options.fallbacks or options.locks else [])):
             if time.monotonic() > deadline:
                 break
             say(name)

@@ -9,7 +9,7 @@ from datetime import datetime
 from typing import Any
 
 from network import FOLDER
-from referee_host import PROGRAMS, RefereeHost, build_programs
+from referee_host import LOCK_CLIENTS, PROGRAMS, RefereeHost, build_programs
 from referee_rules import STOP_TIME, Line, Rules, Work
 
 # In seconds, for anything that must happen. With full tables on a busy machine, recovery can take most of it.
@@ -28,6 +28,8 @@ WORKS = {
     "report": Work(period=10, has_due_times=True),  # once
     "daily": Work(period=86400),  # once, in each application at its start
 }
+# A lock is free again after twice its TTL and its lock-delay.
+LOCK_WORKS = {"consul": Work(lease=50), "patroni": Work(lease=30)}
 JOBS = ("scheduler", "backup", "report", "daily")
 Items = dict[str, str]  # the data of each item
 
@@ -41,7 +43,8 @@ class BrokenPromise(Exception):
 
 
 class Cluster:
-    def __init__(self, patience: int, has_fallbacks: bool) -> None:
+    def __init__(self, patience: int, has_fallbacks: bool, has_locks: bool) -> None:
+        self.has_locks = has_locks
         self._patience = patience
         self._has_fallbacks = has_fallbacks
         self.hosts: list[RefereeHost] = []
@@ -56,7 +59,7 @@ class Cluster:
     def start(self, items: Items) -> None:
         """As docs/getting-started.md does."""
         build_programs()
-        for name, work in WORKS.items():
+        for name, work in (WORKS | LOCK_WORKS if self.has_locks else WORKS).items():
             self.rules.expect(name, work, float("inf"))  # a rest counts only once the cluster has started
         first, *others = self.hosts = [RefereeHost() for _ in range(3)]
         self.run(first, "init", f"--dir={first.folder}", f"--node-name={first.name}", "--hosts=" + ",".join(it.ip for it in self.hosts))
@@ -84,12 +87,14 @@ class Cluster:
         host.set_patience(self._patience)
         if self._has_fallbacks:
             host.set_fallbacks([it.ip for it in self.hosts])
+        if self.has_locks:
+            host.serve_locks()
         for ring in self.added_rings:
             host.add_ring(ring)
         host.run_daemon()
 
     def run_programs(self, host: RefereeHost) -> None:
-        for name, command in PROGRAMS.items():
+        for name, command in (PROGRAMS | LOCK_CLIENTS if self.has_locks else PROGRAMS).items():
             host.run_program(name, command)
 
     def set_list(self, host: RefereeHost, items: Items) -> None:

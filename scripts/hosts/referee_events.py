@@ -26,6 +26,13 @@ def draw_items(chance: random.Random) -> Items:
     return {f"camera-{it}": f"rtsp://camera/{chance.randrange(2)}" if with_data else "" for it in chance.sample(range(16), 12)}
 
 
+def latest_release() -> str:
+    """Its launcher."""
+    released = ROOT / "scripts/released"
+    latest = subprocess.check_output([released, "--list"], text=True).split()[-1]
+    return subprocess.check_output([released, latest], text=True).strip()
+
+
 class Events:
     """Each event begins with a healthy cluster, and may leave faults behind for Cluster.recover."""
 
@@ -55,6 +62,8 @@ class Events:
             "fill": self.fill,
             "crowd": self.crowd,
         }
+        if cluster.has_locks:
+            self.by_name["older-leader"] = self.older_leader
 
     def draw(self, left_out: list[str]) -> Iterator[str]:
         """All events in random order, again and again. "fill" lies in the first third, so that most others meet full tables."""
@@ -123,13 +132,35 @@ class Events:
         if self._cluster.added_rings:
             say("  is left out: the latest release would move the pools to the added ring")
             return
-        released = ROOT / "scripts/released"
-        latest = subprocess.check_output([released, "--list"], text=True).split()[-1]
         self._cluster.rules.older_daemons_start(time.time())
-        for launcher in (subprocess.check_output([released, latest], text=True).strip(), PROGRAM):
+        for launcher in (latest_release(), PROGRAM):
             for host in self._rollout():
-                host.launcher = launcher
+                host.set_launcher(launcher)
                 host.restart_daemon()
+        self._cluster.rules.older_daemons_end(time.time())
+
+    def older_leader(self) -> None:
+        """One host goes back to the latest release, and leads. It must not grant locks by itself."""
+        if self._cluster.added_rings:
+            say("  is left out: the latest release would move the pools to the added ring")
+            return
+        host = self._victim()
+        self._cluster.rules.older_daemons_start(time.time())
+        host.set_launcher(latest_release())
+        host.restart_daemon()
+
+        def follows() -> str:
+            if host.is_ready() and host.request("GET", "/leader", prefix="")[0] != 200:
+                host.command("resign", "default")
+            return "" if host.request("GET", "/leader", prefix="")[0] == 200 else f"{host.name} doesn't lead"
+
+        self._cluster.wait_out(follows)
+        status, _ = host.request("PUT", "/v1/kv/alone", "x", timeout=30, prefix="")
+        if status == 200 and host.request("GET", "/leader", prefix="")[0] == 200:
+            raise BrokenPromise(f"{host.name} runs an older release, and has changed strong locks")
+        say(f"  {host.name} leads, and answers a write with {status}")
+        host.set_launcher(PROGRAM)
+        host.restart_daemon()
         self._cluster.rules.older_daemons_end(time.time())
 
     def drain(self) -> None:

@@ -28,6 +28,13 @@ PROGRAMS = {
     "lead": [PROGRAM, "lead", "default", "--", "sh", "-c", 'exec "$0" lead "$LEADER_EPOCH"', TASK],
     "cron": ["sh", "-c", CRON, PROGRAM, TASK],
 }
+# "consul lock" ends when it loses its lock. Its command stops at once, as the manual asks.
+CONSUL_LOCK = """export CONSUL_HTTP_ADDR=127.0.0.1:7980 CONSUL_HTTP_TOKEN_FILE=$RING_DAEMON_TOKEN_FILE
+while sleep 1; do "$REFEREE_CONSUL" lock -shell=false referee/lock sh -c '"$0" consul 0 & trap "kill -9 $!" TERM; wait' "$0"; done"""
+LOCK_CLIENTS = {
+    "consul": ["sh", "-c", CONSUL_LOCK, TASK],
+    "patroni": ["sh", "-c", 'exec "$REFEREE_PATRONI/bin/python" -B "$@"', "sh", str(SOURCES / "primary.py"), TASK],
+}
 CROWD = ["python3", "-B", str(SOURCES / "crowd.py")]
 
 
@@ -100,7 +107,16 @@ class RefereeHost(Host):
 
     def set_fallbacks(self, addresses: list[str]) -> None:
         urls = json.dumps([f"http://{address}:7980" for address in addresses])
-        self._options = ["--set=server.http_listen_address=0.0.0.0", f"--set=pools.fallback_urls={urls}"]
+        self._options += ["--set=server.http_listen_address=0.0.0.0", f"--set=pools.fallback_urls={urls}"]
+
+    def serve_locks(self) -> None:
+        self._options.append("--set=locks.enabled=true")
+
+    def set_launcher(self, launcher: str) -> None:
+        """No release knows the option locks.strong."""
+        option, without = "\nlocks:\n  strong: true\n", "\n# locks.strong\n"
+        self.launcher = launcher
+        self.config.write_text(self.config.read_text().replace(*((without, option) if launcher == PROGRAM else (option, without))))
 
     def is_ready(self) -> bool:
         return self.request("GET", "/ready", prefix="")[0] == 200

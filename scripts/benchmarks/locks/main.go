@@ -21,9 +21,9 @@ import (
 
 const (
 	clients  = 16
-	warmUps  = 3
+	warmUps  = 2
 	rounds   = 5
-	duration = 5 * time.Second
+	duration = 4 * time.Second
 	handOver = 50 // in each round
 	waiting  = 10_000
 )

@@ -26,6 +26,10 @@ pools:
   fallback_urls: [{{ include "ring-daemon.fallbackUrl" . | quote }}]
   # With one voter, only a long lease bridges the replacement of its pod.
   fallback_skips_min_lease: {{ not (or .Values.singleNode (hasKey (.Values.config.pools | default dict) "min_lease")) }}
+{{- if (.Values.config.locks | default dict).enabled }}
+locks:
+  strong: true
+{{- end }}
 rings:
   default:
     key_hash: mixed
@@ -44,6 +48,7 @@ rings:
 {{/* A voter is a witness in every ring: no application uses it, so it must not own keys or lead. */}}
 {{- define "ring-daemon.voterConfig" -}}
 {{- $config := include "ring-daemon.nodeConfig" . | fromYaml }}
+{{- $_ := unset $config "locks" }}{{/* it keeps their table without any option */}}
 {{- range $name, $ring := $config.rings }}
 {{- $_ := set $config.rings $name (set (omit ($ring | default dict) "num_tokens" "auto_forget") "register" false) }}
 {{- end }}

@@ -21,7 +21,10 @@ public enum ProtocolLevel {
   /** Elections of applications, large pools, data for items, and pools that programs create. */
   ELECTIONS_AND_LARGE_POOLS(7),
   /** Another daemon can stand in for that of a worker or candidate. */
-  STAND_INS(8);
+  STAND_INS(8),
+
+  /** Voters keep a copy of the locks, and a leader asks them whether locks are strong. */
+  STRONG_LOCKS(9);
 
   private final long number;
 

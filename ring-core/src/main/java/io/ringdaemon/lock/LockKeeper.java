@@ -7,6 +7,8 @@ import io.ringdaemon.command.Result;
 import io.ringdaemon.election.Leadership;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.KvStore;
+import io.ringdaemon.lock.internal.StrongTable;
+import io.ringdaemon.lock.internal.StrongTable.Mode;
 import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.ring.Health;
@@ -36,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Guarantees:</b> in gossip, no two sessions hold a key at the same time, as long as the
  * nodes can reach each other and no two of them fail at the same moment. <b>Not guaranteed:</b>
  * during a network partition, each side has a leader, which can grant the same key. In etcd and
- * Consul a key has at most one holder even then.
+ * Consul, and while a {@link StrongTable} is in use, a key has at most one holder even then.
  *
  * <p><b>Threading:</b> confined to the loop. <b>Bounds:</b> {@code maxMemory} for the table; {@code
  * CommandProtocol} limits how many commands wait.
@@ -78,6 +80,7 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
   private final Supplier<Ring> ring;
 
   private final SharedTable<LockTable> shared;
+  private final Optional<StrongTable<LockTable>> strong;
   private final LockRules rules;
   private final SessionTimers timers = new SessionTimers();
 
@@ -127,6 +130,20 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
     }
   }
 
+  private final class StrongKeeper implements StrongTable.Keeper<LockTable> {
+    @Override
+    public Optional<LockTable> advisoryLocks() {
+      return shared.current().map(it -> StrongRules.trimmed(it, world.now().toEpochMilli()));
+    }
+
+    @Override
+    public void onCommitted(LockTable table) {
+      timers.restart();
+      missing.clear();
+      var unused = publish(table).thenRun(() -> loaded.complete(null));
+    }
+  }
+
   /**
    * Starts without saved locks.
    *
@@ -162,6 +179,21 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
       @Nullable Courier courier,
       long maxMemory,
       SavedLocks saved) {
+    this(world, store, key, self, ring, leadership, courier, maxMemory, saved, Optional.empty());
+  }
+
+  LockKeeper(
+      World world,
+      KvStore store,
+      Key<LockTable> key,
+      NodeLife self,
+      Supplier<Ring> ring,
+      Supplier<Optional<Leadership>> leadership,
+      @Nullable Courier courier,
+      long maxMemory,
+      SavedLocks saved,
+      Optional<StrongTable<LockTable>> strong) {
+    this.strong = strong;
     this.world = world;
     this.store = store;
     this.key = key;
@@ -173,11 +205,12 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
     this.saved = saved.table().entries().isEmpty() ? null : saved;
     boolean anySession = !saved.table().sessions().stream().allMatch(LockEntry::isTombstone);
     this.endsSessionsFrom = sweptAt + (anySession ? LATE_NETWORK : 0);
-    // Not with a majority: a witness keeps no locks.
+    // Advisory locks wait for no majority.
     var context = new SharedTable.Context(world, store, self, ring, leadership, Optional.empty());
     this.shared =
         SharedTable.open(
             context, courier, "locks", key, TableDisk.none(LockTable.EMPTY), new TableOwner());
+    strong.ifPresent(it -> it.keptBy(new StrongKeeper()));
     this.ticks = PeriodicTask.start(world, TICK, 0, this::tick);
     var unused = store.firstContact().thenRun(this::onFirstContact);
   }
@@ -211,6 +244,7 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
   /** Stops all timers and no longer answers other nodes. */
   public void stop() {
     ticks.stop();
+    strong.ifPresent(it -> it.keptBy(null));
     shared.stop();
   }
 
@@ -242,8 +276,7 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
 
   @Override
   public CompletionStage<Result<LockResult>> execute(Request<LockCommand> request) {
-    return shared
-        .apply(state -> execute(state, request.command()))
+    return apply(state -> execute(state, request.command()))
         .thenApply(
             result ->
                 result.effect().isPresent()
@@ -253,6 +286,47 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
                         result.why().equals(CommandProtocol.NO_LEADER)
                             ? NO_LEADER
                             : LEADERSHIP_LOST));
+  }
+
+  private Mode mode() {
+    return strong.map(StrongTable::mode).orElse(Mode.ADVISORY);
+  }
+
+  /** Strong changes reach gossip only after the voters have them. */
+  private CompletionStage<Result<LockResult>> apply(SharedTable.Rule<LockTable, LockResult> rule) {
+    if (mode() == Mode.ADVISORY) {
+      return shared.apply(rule);
+    }
+    return strong
+        .orElseThrow()
+        .apply(
+            state -> {
+              lastIndex = Math.max(lastIndex, state.table().index());
+              return rule.apply(state);
+            })
+        .thenCompose(
+            result ->
+                merge(result.effect().map(LockResult::entries).orElse(LockTable.EMPTY))
+                    .thenApply(merged -> result));
+  }
+
+  private CompletionStage<LockTable> publish(LockTable committed) {
+    return merge(StrongRules.unpublished(committed, store.get(key)));
+  }
+
+  /** Makes the gossiped copy equal to the strong locks. */
+  private SharedTable.Outcome<LockTable, LockResult> correctGossip(
+      SharedTable.State<LockTable> state) {
+    LockTable gossiped = store.get(key);
+    lastIndex = Math.max(lastIndex, gossiped.index());
+    LockTable again = StrongRules.corrections(state.table(), gossiped, nextIndex());
+    LockTable table = state.table().merge(again).value();
+    LockResult result =
+        new LockResult(List.of(), List.of(), StrongRules.unpublished(table, gossiped));
+    return again.entries().isEmpty()
+        ? SharedTable.Outcome.unchanged(result, state)
+        : new SharedTable.Outcome<>(
+            result, StrongRules.trimmed(table, world.now().toEpochMilli()), again, Map.of());
   }
 
   private SharedTable.Outcome<LockTable, LockResult> execute(
@@ -267,6 +341,9 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
         shared.hasManyWriters()
             ? rules.applyInStore(state.table(), command, nextIndex(), now)
             : rules.apply(state.table(), command, nextIndex(), now);
+    if (mode() == Mode.STRONG) {
+      outcome = StrongRules.limited(state.table(), outcome, now);
+    }
     LockTable changes = outcome.result().entries();
     return new SharedTable.Outcome<>(
         answered(command, outcome.result()),
@@ -311,11 +388,16 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
       return;
     }
     countOthers();
-    LockTable seen = shared.current().orElse(null);
+    if (mode() == Mode.STRONG) {
+      cutOff = false; // only the side with most voters can end sessions
+      var unused = apply(this::correctGossip);
+    }
+    LockTable seen =
+        (mode() == Mode.ADVISORY ? shared.current() : strong.flatMap(StrongTable::current))
+            .orElse(null);
     List<String> ended = seen == null ? List.of() : ended(seen);
     if (seen != null && !ended.isEmpty() && now - endsSessionsFrom >= 0) {
-      var unused =
-          shared.apply(state -> end(state.table(), notRenewed(ended, seen, state.table())));
+      var unused = apply(state -> end(state.table(), notRenewed(ended, seen, state.table())));
     }
   }
 

@@ -3,6 +3,7 @@ package io.ringdaemon.lock;
 import io.ringdaemon.command.Result;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.KvStore;
+import io.ringdaemon.lock.internal.StrongTable;
 import io.ringdaemon.member.LeaderCommands;
 import io.ringdaemon.member.RingMember;
 import io.ringdaemon.metrics.Metrics;
@@ -12,6 +13,7 @@ import io.ringdaemon.text.Failures;
 import io.ringdaemon.time.World;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
@@ -62,6 +64,33 @@ public final class LockMember {
       SavedLocks saved,
       Metrics metrics,
       Consumer<LockView.Step> listener) {
+    this(
+        world,
+        store,
+        key,
+        self,
+        instances,
+        courier,
+        maxMemory,
+        saved,
+        Optional.empty(),
+        metrics,
+        listener);
+  }
+
+  /** The same for the daemon, whose rings with voters have a {@code strong} table. */
+  public LockMember(
+      World world,
+      KvStore store,
+      String key,
+      NodeLife self,
+      RingMember instances,
+      @Nullable Courier courier,
+      long maxMemory,
+      SavedLocks saved,
+      Optional<StrongTable<LockTable>> strong,
+      Metrics metrics,
+      Consumer<LockView.Step> listener) {
     this.world = world;
     this.listener = listener;
     Key<LockTable> at = new Key<>(key, LockTableCodec.INSTANCE);
@@ -75,7 +104,8 @@ public final class LockMember {
             instances::leadership,
             courier,
             maxMemory,
-            saved);
+            saved,
+            strong);
     this.commands =
         instances.commands(
             key, courier, keeper, LockCommandCodec.INSTANCE, LockResult::memory, metrics);

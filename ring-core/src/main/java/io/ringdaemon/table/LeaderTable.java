@@ -491,12 +491,12 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
   private final class VotedTable implements Majority.Table {
     @Override
     public Optional<String> obstacle() {
-      return protocol.obstacle(world.nanoTime());
+      return protocol.obstacle(world.nanoTime()).filter(any -> owner.inUse());
     }
 
     @Override
     public boolean isStored(Majority.Transfer transfer) {
-      return protocol.isStored(transfer);
+      return !owner.inUse() || protocol.isStored(transfer);
     }
 
     /** If anybody has an entry, gossip brings it. An older leader may not know the table at all. */

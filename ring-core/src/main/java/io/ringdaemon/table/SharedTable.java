@@ -48,6 +48,11 @@ public interface SharedTable<V> {
       return true;
     }
 
+    /** Whether a change of voters must carry the table over. */
+    default boolean inUse() {
+      return true;
+    }
+
     default void onPrepared() {}
 
     /** From now on rules see these entries, which other nodes may have written. */

@@ -88,7 +88,7 @@ final class ConfigWarnings {
             "a loopback http_listen_address, because clients with credentials may use any name",
             "http_allowed_hosts");
     all.below("ha").need(config.ha().enabled(), "ha.enabled: true", ".*");
-    all.below("locks").need(config.locks().enabled(), "locks.enabled: true", ".*");
+    all.below("locks").need(config.locks().enabled(), "locks.enabled: true", "ring");
     all.below("dns").need(config.dns().enabled(), "a dns.listen_port", ".*");
     if (config.ha().enabled()) {
       store(all.below("ha").below("kvstore"), config.ha().kvstore());

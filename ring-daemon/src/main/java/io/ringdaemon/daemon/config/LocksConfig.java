@@ -9,8 +9,10 @@ import java.util.Optional;
  *
  * @param ring the ring whose leader grants the locks; empty: the one that has them, or else the
  *     first
+ * @param strong whether changes wait for the disks of most voters; it counts without {@code
+ *     enabled}, too
  */
-public record LocksConfig(boolean enabled, String ring) implements FeatureConfig {
+public record LocksConfig(boolean enabled, String ring, boolean strong) implements FeatureConfig {
   /** The name of the ring; empty if there is no such ring. */
   public Optional<String> ringIn(DaemonConfig whole) {
     return whole.rings().keySet().stream()
@@ -24,7 +26,7 @@ public record LocksConfig(boolean enabled, String ring) implements FeatureConfig
         .filter(
             name -> {
               List<String> problems = new ArrayList<>();
-              new LocksConfig(true, name).check(whole, problems);
+              new LocksConfig(true, name, false).check(whole, problems);
               return problems.isEmpty();
             })
         .toList();

@@ -147,6 +147,11 @@ record NodeSetup(
     lines.add("pools:");
     lines.add("  workers_may_create: true");
     lines.add("");
+    if (!ring.voters().isEmpty()) {
+      lines.add("locks:");
+      lines.add("  strong: true");
+      lines.add("");
+    }
     lines.add("rings:");
     lines.add("  default:");
     lines.add(witness ? "    register: false" : "    num_tokens: " + ring.numTokens());

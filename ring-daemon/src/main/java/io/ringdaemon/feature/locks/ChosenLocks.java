@@ -13,6 +13,7 @@ import io.ringdaemon.lock.LockResult;
 import io.ringdaemon.lock.LockTable;
 import io.ringdaemon.lock.LockView;
 import io.ringdaemon.lock.Session;
+import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.http.HttpProblem;
 import java.time.Duration;
 import java.util.List;
@@ -27,7 +28,7 @@ record ChosenLocks(ChosenRing<LockTable, LockRuntime> chosen) implements LockSer
   private static final long COMPONENT = 0x6c6f636bL;
 
   /** Blocks. */
-  static ChosenLocks start(NodeContext node, Map<String, RingRuntime> rings) {
+  static ChosenLocks start(NodeContext node, Map<String, RingRuntime> rings, VotedLocks voted) {
     LocksConfig config = node.config().locks();
     var tables =
         new TableKind<>(
@@ -48,7 +49,8 @@ record ChosenLocks(ChosenRing<LockTable, LockRuntime> chosen) implements LockSer
             LocksConfig.possibleRings(node.config()),
             !config.ring().isEmpty());
     return new ChosenLocks(
-        ChosenRing.start(node, rings, tables, options, ring -> LockRuntime.start(node, ring)));
+        ChosenRing.start(
+            node, rings, tables, options, ring -> LockRuntime.start(node, ring, voted)));
   }
 
   private static Stream<Map.Entry<String, Long>> client(LockEntry entry) {
@@ -94,6 +96,16 @@ record ChosenLocks(ChosenRing<LockTable, LockRuntime> chosen) implements LockSer
   @Override
   public String strength() {
     return shown().strength();
+  }
+
+  @Override
+  public boolean readsAskLeader() {
+    return shown().readsAskLeader();
+  }
+
+  @Override
+  public List<Finding> problems() {
+    return shown().problems();
   }
 
   @Override

@@ -48,6 +48,12 @@ final class LockPolls {
     prefixes.wakeIf(prefix -> step.changed().stream().anyMatch(id -> id.startsWith(prefix)));
   }
 
+  /** Ends all waits. */
+  void wakeAll() {
+    ids.wakeIf(any -> true);
+    prefixes.wakeIf(any -> true);
+  }
+
   /** How many requests wait for exactly this scope. */
   int waiting(LockView.Scope scope) {
     return polls(scope).waiting(scope.id());

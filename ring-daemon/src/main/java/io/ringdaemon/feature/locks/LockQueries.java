@@ -56,7 +56,7 @@ final class LockQueries {
   /**
    * Answers a read, with {@code ?index=} once there is something new.
    *
-   * @param read what {@code ?consistent} asks the leader first
+   * @param read what the leader is asked, for strong locks or with {@code ?consistent}
    */
   CompletionStage<Response> read(
       Request request,
@@ -71,6 +71,9 @@ final class LockQueries {
       throw HttpProblem.badRequest(
           "Cannot specify ?stale with ?consistent, conflicting semantics.");
     }
+    if (locks.readsAskLeader() && read.isPresent() && !query.has("stale")) {
+      return readAtLeader(request, scope, read.get(), answer);
+    }
     CompletionStage<?> current =
         query.has("consistent") && read.isPresent()
             ? submit(request, new LockCommand.Transaction(List.of(read.get())))
@@ -80,23 +83,52 @@ final class LockQueries {
       return current.thenApply(done -> answer(locks.view(), scope, answer));
     }
     CancellableStage<Response> response = new CancellableStage<>();
-    current
-        .thenCompose(
-            done ->
-                response.dependingOn(
-                    index == 0
-                        ? CompletableFuture.completedFuture(locks.view())
-                        : locks.changed(scope, index, wait)))
-        .thenApply(view -> shared(request, view, () -> answer(view, scope, answer)))
-        .whenComplete(
-            (done, failure) -> {
-              if (failure == null) {
-                response.complete(done);
-              } else {
-                response.completeExceptionally(failure);
-              }
+    return response.follow(
+        current
+            .thenCompose(
+                done ->
+                    response.dependingOn(
+                        index == 0
+                            ? CompletableFuture.completedFuture(locks.view())
+                            : locks.changed(scope, index, wait)))
+            .thenApply(view -> shared(request, view, () -> answer(view, scope, answer))));
+  }
+
+  /** What the leader has in a scope, and the index with which a client waits for more. */
+  private record Reading(LockView view, long index) {}
+
+  /** Shows only what the leader sends. This node's own view just ends the wait. */
+  private CompletionStage<Response> readAtLeader(
+      Request request, LockView.Scope scope, Operation read, Function<LockView, Response> answer) {
+    long index = index(request.query());
+    CancellableStage<Response> response = new CancellableStage<>();
+    return response.follow(
+        askLeader(request, scope, read)
+            .thenCompose(
+                first ->
+                    index == 0 || first.index > index
+                        ? CompletableFuture.completedFuture(first)
+                        : response
+                            .dependingOn(locks.changed(scope, index, wait(request.query())))
+                            .thenCompose(changed -> askLeader(request, scope, read)))
+            .thenApply(
+                it ->
+                    answer
+                        .apply(it.view)
+                        .with(headers())
+                        .with("X-Consul-Index", Long.toString(it.index))));
+  }
+
+  private CompletionStage<Reading> askLeader(
+      Request request, LockView.Scope scope, Operation read) {
+    long known = locks.view().index(scope); // gossip keeps more tombstones than the leader
+    return submit(request, new LockCommand.Transaction(List.of(read)))
+        .thenApply(
+            result -> {
+              checkRead(result);
+              LockView view = LockView.EMPTY.next(result.entries()).view();
+              return new Reading(view, Math.max(known, view.index(scope)));
             });
-    return response;
   }
 
   /**
@@ -168,6 +200,18 @@ final class LockQueries {
   /** Passes on that a client has gone. */
   private static final class CancellableStage<T> extends CompletableFuture<T> {
     private volatile @Nullable CompletableFuture<?> awaited;
+
+    CompletionStage<T> follow(CompletionStage<T> source) {
+      source.whenComplete(
+          (done, failure) -> {
+            if (failure == null) {
+              complete(done);
+            } else {
+              completeExceptionally(failure);
+            }
+          });
+      return this;
+    }
 
     <S> CompletionStage<S> dependingOn(CompletionStage<S> work) {
       awaited = work.toCompletableFuture();

@@ -9,14 +9,20 @@ import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.daemon.runtime.RingStore;
 import io.ringdaemon.daemon.runtime.RingValue;
 import io.ringdaemon.lock.LockCommand;
+import io.ringdaemon.lock.LockKeeper;
 import io.ringdaemon.lock.LockMember;
 import io.ringdaemon.lock.LockResult;
 import io.ringdaemon.lock.LockTable;
 import io.ringdaemon.lock.LockView;
+import io.ringdaemon.lock.Operation;
 import io.ringdaemon.lock.SavedLocks;
+import io.ringdaemon.lock.internal.StrongTable;
 import io.ringdaemon.member.RingMember;
 import io.ringdaemon.node.Courier;
+import io.ringdaemon.time.PeriodicTask;
+import io.ringdaemon.web.Finding;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -28,7 +34,11 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threading:</b> created on the loop; otherwise any thread.
  */
 final class LockRuntime implements LockService, ChosenRing.Running {
-  private static final long MAX_MEMORY = Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 16);
+  static final long MAX_MEMORY = Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 16);
+
+  private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
+  private static final LockCommand PROBE =
+      new LockCommand.Transaction(List.of(Operation.of(Operation.Verb.CHECK_NOT_EXISTS, "")));
 
   private final NodeContext node;
   private final RingStore store;
@@ -37,14 +47,19 @@ final class LockRuntime implements LockService, ChosenRing.Running {
   private final CompletionStage<Void> loaded;
 
   private final ValueFile<LockTable> file;
+  private final VotedLocks voted;
+  private final Optional<StrongTable<LockTable>> strong;
+  private final PeriodicTask probes;
+  private boolean probing;
+  private volatile boolean leaderless; // the latest probe has failed
   private boolean saves; // not before the saved locks are restored
 
   /** Reads the saved locks, so not on the loop. */
-  static LockRuntime start(NodeContext node, RingRuntime ring) {
+  static LockRuntime start(NodeContext node, RingRuntime ring, VotedLocks voted) {
     RingStore store = ring.store();
     var file = file(node, RingValue.LOCKS.file(store.ring()));
     SavedLocks saved = gossips(store) ? load(node, file) : SavedLocks.NONE;
-    return node.create(() -> new LockRuntime(node, store, ring.member(), file, saved));
+    return node.create(() -> new LockRuntime(node, store, ring.member(), file, saved, voted));
   }
 
   static ValueFile<LockTable> file(NodeContext node, String name) {
@@ -63,7 +78,10 @@ final class LockRuntime implements LockService, ChosenRing.Running {
       RingStore store,
       RingMember instances,
       ValueFile<LockTable> file,
-      SavedLocks saved) {
+      SavedLocks saved,
+      VotedLocks voted) {
+    this.voted = voted;
+    this.strong = voted.of(store.ring());
     this.file = file;
     this.node = node;
     this.store = store;
@@ -82,6 +100,7 @@ final class LockRuntime implements LockService, ChosenRing.Running {
             courier,
             MAX_MEMORY,
             saved,
+            strong,
             node.metrics(),
             step -> {
               polls.changed(step);
@@ -94,6 +113,7 @@ final class LockRuntime implements LockService, ChosenRing.Running {
               saves = gossips(store);
               save();
             });
+    this.probes = PeriodicTask.start(node.world(), PROBE_INTERVAL, 0.1, this::probe);
     this.loaded = node.offLoop(member.loaded());
     node.metrics()
         .gauge(
@@ -115,10 +135,33 @@ final class LockRuntime implements LockService, ChosenRing.Running {
   public CompletionStage<Void> stop() {
     return CompletableFuture.runAsync(
         () -> {
+          probes.stop();
           member.stop();
           file.stop();
         },
         node.world().loop());
+  }
+
+  /**
+   * A holder such as {@code consul lock} notices a loss only through its blocking query. So if this
+   * node is cut off, those queries and their repetitions must fail before the other side has ended
+   * the holder's session.
+   */
+  private void probe() {
+    if (!probing && (leaderless || (readsAskLeader() && polls.waiting() > 0))) {
+      probing = true;
+      member
+          .submit(PROBE, "")
+          .handle((result, failure) -> failure != null || result.effect().isEmpty())
+          .thenAccept(
+              failed -> {
+                probing = false;
+                leaderless = failed;
+                if (failed) {
+                  polls.wakeAll();
+                }
+              });
+    }
   }
 
   private void save() {
@@ -139,7 +182,17 @@ final class LockRuntime implements LockService, ChosenRing.Running {
 
   @Override
   public String strength() {
-    return gossips(store) ? "advisory" : "strong";
+    return gossips(store) && !readsAskLeader() ? "advisory" : "strong";
+  }
+
+  @Override
+  public boolean readsAskLeader() {
+    return strong.filter(StrongTable::isStrong).isPresent();
+  }
+
+  @Override
+  public List<Finding> problems() {
+    return gossips(store) ? voted.problems(ring(), view().table()) : List.of();
   }
 
   @Override
@@ -164,6 +217,11 @@ final class LockRuntime implements LockService, ChosenRing.Running {
 
   @Override
   public CompletionStage<Result<LockResult>> submit(LockCommand command, String actor) {
+    if (leaderless
+        && command instanceof LockCommand.Transaction transaction
+        && transaction.operations().stream().allMatch(it -> it.verb().reads())) {
+      return CompletableFuture.completedFuture(Result.refused("", LockKeeper.NO_LEADER));
+    }
     CompletionStage<Result<LockResult>> done =
         CompletableFuture.supplyAsync(() -> member.submit(command, actor), node.world().loop())
             .thenCompose(result -> result);

@@ -4,7 +4,9 @@ import io.ringdaemon.command.Result;
 import io.ringdaemon.lock.LockCommand;
 import io.ringdaemon.lock.LockResult;
 import io.ringdaemon.lock.LockView;
+import io.ringdaemon.web.Finding;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -18,6 +20,16 @@ interface LockService {
    * a network partition can grant the same key.
    */
   String strength();
+
+  /** Whether keys are read from the leader, unless a client allows stale ones. */
+  default boolean readsAskLeader() {
+    return false;
+  }
+
+  /** Why the locks aren't as strong as the options say. */
+  default List<Finding> problems() {
+    return List.of();
+  }
 
   /** Completes once {@link #view} has what existed when this node started. */
   CompletionStage<Void> loaded();

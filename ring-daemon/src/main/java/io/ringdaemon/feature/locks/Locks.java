@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /** Sessions and locks with Consul's API (docs/locks.md). Workers may hold locks. */
 public final class Locks implements Feature {
@@ -23,13 +24,14 @@ public final class Locks implements Feature {
     this.locks = locks;
   }
 
-  /** Starts if locks are enabled. Blocks. */
+  /** Serves locks if they are enabled. Blocks. */
   public static List<Feature> start(NodeContext node, Map<String, RingRuntime> rings) {
+    VotedLocks voted = new VotedLocks(node, rings);
     if (!node.config().locks().enabled()) {
-      return List.of();
+      return List.of(voted);
     }
-    ChosenLocks locks = ChosenLocks.start(node, rings);
-    return List.of(locks.chosen(), new Locks(locks));
+    ChosenLocks locks = ChosenLocks.start(node, rings, voted);
+    return List.of(voted, locks.chosen(), new Locks(locks));
   }
 
   @Override
@@ -45,7 +47,11 @@ public final class Locks implements Feature {
                         "Locks can't be saved: " + why + ".",
                         "They are lost if all daemons stop.",
                         "Fix data_dir."));
-    return Optional.of(new Summary("Locks", "/locks", unsaved.stream().toList()));
+    return Optional.of(
+        new Summary(
+            "Locks",
+            "/locks",
+            Stream.concat(unsaved.stream(), locks.problems().stream()).toList()));
   }
 
   @Override

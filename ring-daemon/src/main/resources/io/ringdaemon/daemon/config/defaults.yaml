@@ -490,6 +490,10 @@ locks:
   # The ring whose leader grants the locks. They are kept where the ring is stored. Empty: the ring that has locks, or else the first.
   ring: ""
 
+  # Whether a change of locks counts only once most voters have it on disk, so that no lock is granted twice. The ring needs
+  # voters. It takes effect when all daemons that can lead have it, also those that don't serve locks. "init" sets it.
+  strong: false
+
 # Names for the leader and the members of each ring, below ring.internal. See docs/routing.md.
 dns:
   # Address to listen on. Any address but loopback requires allow_insecure.

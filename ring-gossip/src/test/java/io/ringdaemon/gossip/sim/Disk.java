@@ -4,6 +4,8 @@ import io.ringdaemon.election.EpochStore;
 import io.ringdaemon.job.JobTable;
 import io.ringdaemon.lifecycle.SavedInstance;
 import io.ringdaemon.lifecycle.TokenStore;
+import io.ringdaemon.lock.LockTable;
+import io.ringdaemon.lock.internal.Revisions;
 import io.ringdaemon.model.InstanceDesc.ReadOnly;
 import io.ringdaemon.pool.PoolKind;
 import io.ringdaemon.pool.PoolTable;
@@ -33,6 +35,7 @@ public final class Disk {
   private Optional<VoteStore.Saved> vote = Optional.empty();
   private Optional<TableDisk.Copy<JobTable>> jobs = Optional.empty();
   private final Map<String, TableDisk.Copy<PoolTable>> pools = new HashMap<>();
+  private Optional<TableDisk.Copy<Revisions<LockTable>>> locks = Optional.empty();
   private final Set<String> peers = new TreeSet<>();
   private boolean broken;
   private boolean refusesTables;
@@ -85,6 +88,7 @@ public final class Disk {
     broken = false;
     lost = true;
     jobs = Optional.empty();
+    locks = Optional.empty();
     pools.clear();
     vote = Optional.empty();
   }
@@ -215,6 +219,10 @@ public final class Disk {
 
   TableDisk<JobTable> jobDisk() {
     return tableDisk(jobs, copy -> jobs = Optional.of(copy));
+  }
+
+  TableDisk<Revisions<LockTable>> lockDisk() {
+    return tableDisk(locks, copy -> locks = Optional.of(copy));
   }
 
   TableDisk<PoolTable> poolDisk(String table) {

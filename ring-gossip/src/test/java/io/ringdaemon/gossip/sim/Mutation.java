@@ -399,6 +399,18 @@ record Mutation(String name, String source, String text, String replacement, Str
               "true",
               "keys-outlive-their-leader"),
           new Mutation(
+              "locks: with voters, they stay advisory",
+              CORE + "lock/LockKeeper.java",
+              "strong.map(StrongTable::mode).orElse(Mode.ADVISORY)",
+              "Mode.ADVISORY",
+              "strong-locks-storm"),
+          new Mutation(
+              "locks: a new leader answers without a revision of its own",
+              CORE + "lock/internal/StrongTable.java",
+              "commit(true, last.table(), last.executed());",
+              "committed = true; enter(Mode.STRONG);",
+              "strong-locks-late-expiry"),
+          new Mutation(
               "tables: a voter confirms from memory",
               CORE + "table/LeaderTable.java",
               ".thenCompose(done -> onDisk)",

@@ -58,6 +58,7 @@ public final class Scenarios {
             PatienceStories.ALL,
             JobStories.ALL,
             TableStories.ALL,
+            LockStories.ALL,
             LargeTableStories.ALL,
             RestartStories.ALL,
             RealMeshStories.ALL,

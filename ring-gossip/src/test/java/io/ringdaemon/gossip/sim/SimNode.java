@@ -17,9 +17,11 @@ import io.ringdaemon.lifecycle.Lifecycler;
 import io.ringdaemon.lifecycle.LifecyclerConfig;
 import io.ringdaemon.lifecycle.Phase;
 import io.ringdaemon.lock.LockMember;
+import io.ringdaemon.lock.LockTable;
 import io.ringdaemon.lock.LockTableCodec;
 import io.ringdaemon.lock.LockView;
 import io.ringdaemon.lock.SavedLocks;
+import io.ringdaemon.lock.internal.StrongTable;
 import io.ringdaemon.member.ApplicationRing;
 import io.ringdaemon.member.PartitionMember;
 import io.ringdaemon.member.RingMember;
@@ -62,6 +64,8 @@ import java.util.stream.Stream;
  */
 public final class SimNode {
   static final Key<RingDesc> RING = new Key<>("collectors/default", RingCodec.INSTANCE);
+  private static final Key<LockTable> LOCKS =
+      new Key<>("collectors/default/locks", LockTableCodec.INSTANCE);
   static final Key<LeaderRecord> LEADER =
       new Key<>("collectors/default/leader", LeaderRecordCodec.INSTANCE);
 
@@ -265,15 +269,26 @@ public final class SimNode {
 
   /** Takes part in the ring's locks. On its loop. */
   LockMember locks(Consumer<LockView.Step> listener) {
+    return locks(Optional.empty(), listener);
+  }
+
+  /** Keeps the voters' copy of the locks. On the loop. */
+  StrongTable<LockTable> strongLocks(boolean option) {
+    return new StrongTable<>(
+        store.world(), mesh.self().id(), member, store.courier(), LOCKS, disk.lockDisk(), option);
+  }
+
+  LockMember locks(Optional<StrongTable<LockTable>> strong, Consumer<LockView.Step> listener) {
     return new LockMember(
         store.world(),
         store,
-        "collectors/default/locks",
+        LOCKS.name(),
         new NodeLife(name, life()),
         member,
         store.courier(),
         16 << 20,
         SavedLocks.NONE,
+        strong,
         gauges,
         listener);
   }

@@ -1,0 +1,92 @@
+package io.ringdaemon.lock;
+
+import io.ringdaemon.lock.internal.StrongTable;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What strong locks add to {@link LockRules}: a smaller table, and the rules for its gossiped copy.
+ * That copy only serves stale reads, wakes blocking queries, and is where advisory locks continue.
+ * Pure.
+ */
+final class StrongRules {
+  /** Tombstones without a lock-delay only keep the indexes of recent removals. */
+  private static final int MAX_TOMBSTONE_BYTES = 16 << 10;
+
+  private static final LockResult FULL =
+      new LockResult(
+          List.of(
+              new LockResult.Failure(
+                  0,
+                  true,
+                  "no room for more locks: with locks.strong, all sessions and keys may take %d KiB. Remove those that nobody needs"
+                      .formatted(StrongTable.MAX_BYTES >> 10))),
+          List.of(),
+          LockTable.EMPTY);
+
+  private StrongRules() {}
+
+  /** Refuses a change that needs more room than there is. */
+  @SuppressWarnings("ReferenceEquality") // rules return the same table if nothing changed
+  static LockRules.Outcome limited(LockTable before, LockRules.Outcome outcome, long now) {
+    if (outcome.table() == before) {
+      return outcome;
+    }
+    LockTable after = trimmed(outcome.table(), now);
+    return StrongTable.fits(after) || StrongTable.bytes(after) <= StrongTable.bytes(before)
+        ? new LockRules.Outcome(after, outcome.result())
+        : new LockRules.Outcome(before, FULL);
+  }
+
+  /** Drops old tombstones. The latest stays, so the table's index never goes back. */
+  static LockTable trimmed(LockTable table, long now) {
+    List<LockEntry> kept = new ArrayList<>();
+    List<LockEntry> spent = new ArrayList<>();
+    for (LockEntry entry : table.entries()) {
+      boolean over = entry.content() instanceof LockEntry.Removed it && it.delayedUntil() <= now;
+      (over ? spent : kept).add(entry);
+    }
+    if (LockResult.sizeOf(spent) <= MAX_TOMBSTONE_BYTES) {
+      return table;
+    }
+    spent.sort(Comparator.comparingLong(LockEntry::index).reversed());
+    int room = MAX_TOMBSTONE_BYTES / 2; // so that the next removals needn't sort them again
+    for (int i = 0; (room -= spent.get(i).size()) >= 0; i++) {
+      kept.add(spent.get(i));
+    }
+    return LockTable.of(kept);
+  }
+
+  /**
+   * The entries to write again with {@code index}, because gossip has something later or else. That
+   * comes from nodes that return with the advisory locks of their disks.
+   */
+  static LockTable corrections(LockTable table, LockTable gossiped, long index) {
+    List<LockEntry> again = new ArrayList<>();
+    for (LockEntry seen : gossiped.entries()) {
+      Optional<LockEntry> right = table.entry(seen.id());
+      if (right
+          .map(it -> !it.equals(seen) && it.index() <= seen.index())
+          .orElse(!seen.isTombstone())) {
+        LockEntry.Content content = right.map(LockEntry::content).orElse(new LockEntry.Removed(0));
+        again.add(new LockEntry(seen.id(), index, content));
+      }
+    }
+    return LockTable.of(again);
+  }
+
+  /** The entries that gossip lacks. Tombstones that it has dropped aren't among them. */
+  static LockTable unpublished(LockTable table, LockTable gossiped) {
+    return LockTable.of(
+        table.entries().stream()
+            .filter(
+                entry ->
+                    gossiped
+                        .entry(entry.id())
+                        .map(seen -> seen.index() < entry.index())
+                        .orElse(!entry.isTombstone()))
+            .toList());
+  }
+}

@@ -1,0 +1,70 @@
+package io.ringdaemon.lock;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.ringdaemon.lock.Operation.Verb;
+import io.ringdaemon.lock.internal.StrongTable;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class StrongRulesTest {
+  private static final long NOW = 1_000_000;
+
+  private LockTable table = LockTable.EMPTY;
+  private long index = NOW * 1_000;
+
+  private LockResult apply(Verb verb, String key, int bytes) {
+    var operation = new Operation(verb, key, ByteString.copyFrom(new byte[bytes]), 0, 0, "");
+    var command = new LockCommand.Transaction(List.of(operation));
+    var outcome =
+        StrongRules.limited(
+            table, new LockRules(32 << 20).apply(table, command, ++index, NOW), NOW);
+    table = outcome.table();
+    return outcome.result();
+  }
+
+  private static LockEntry key(String name, long second, String holder) {
+    return new LockEntry(
+        LockEntry.key(name),
+        second * 1_000_000,
+        new LockedKey(ByteString.EMPTY, 0, holder, 0, 0, 0));
+  }
+
+  @Test
+  void aFullTableRefusesGrowthUntilSomethingIsRemoved() {
+    assertThat(apply(Verb.SET, "a", 200 << 10).done()).isTrue();
+    assertThat(apply(Verb.SET, "b", 100 << 10).failures().get(0).text()).contains("256 KiB");
+    assertThat(table.key("b")).isEmpty();
+    assertThat(apply(Verb.DELETE, "a", 0).done()).isTrue();
+    assertThat(apply(Verb.SET, "b", 100 << 10).done()).isTrue();
+  }
+
+  @Test
+  void removalsNeverFillTheTableOrLowerItsIndexOrEndALockDelay() {
+    LockEntry delayed = new LockEntry(LockEntry.key("delayed"), 1, new LockEntry.Removed(NOW + 1));
+    table = table.with(delayed);
+    for (int i = 0; i < 400; i++) {
+      String name = i + "x".repeat(1_000);
+      assertThat(apply(Verb.SET, name, 0).done()).isTrue();
+      apply(Verb.DELETE, name, 0);
+      assertThat(table.index()).isEqualTo(index);
+    }
+    assertThat(StrongTable.fits(table)).isTrue();
+    assertThat(table.entries()).contains(delayed);
+  }
+
+  @Test
+  void whatOnlyGossipHasIsOverwrittenThere() {
+    LockTable strong = LockTable.of(List.of(key("held", 2, "a"), key("new", 2, "")));
+    LockTable gossiped = LockTable.of(List.of(key("held", 3, "b"), key("deleted", 1, "")));
+
+    strong = strong.merge(StrongRules.corrections(strong, gossiped, 4_000_000)).value();
+    gossiped = gossiped.merge(StrongRules.unpublished(strong, gossiped)).value();
+
+    assertThat(gossiped).isEqualTo(strong);
+    assertThat(gossiped.key("held").orElseThrow().session()).isEqualTo("a");
+    assertThat(gossiped.key("deleted")).isEmpty();
+    assertThat(StrongRules.corrections(strong, gossiped, 5_000_000).entries()).isEmpty();
+  }
+}

@@ -1,0 +1,131 @@
+package io.ringdaemon.daemon.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringdaemon.daemon.harness.Cluster;
+import io.ringdaemon.daemon.harness.DaemonProcess;
+import io.ringdaemon.daemon.harness.FreePorts;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code locks.strong} on two hosts and a witness, which has no option for locks. */
+@Tag("slow")
+class StrongLocksIT {
+  private static final Duration SOON = Duration.ofMinutes(2);
+  private static final String STRONG = "locks.strong=true";
+  private static final String ENABLED = "locks.enabled=true";
+
+  @TempDir Path folder;
+  private final int ports = FreePorts.run(3);
+  private final HttpClient http = HttpClient.newHttpClient();
+  private Cluster cluster;
+
+  @Test
+  void locksBecomeStrongAndThenNeedOnlyTheDisksOfMostVoters() throws Exception {
+    try (Cluster daemons = new Cluster(folder)) {
+      cluster = daemons;
+      DaemonProcess one = start(0, ENABLED, STRONG);
+      DaemonProcess two = start(1, ENABLED);
+      start(2, "rings.default.register=false");
+      cluster.until(SOON, "two is named", () -> one.page("/health").contains("strong: host-1."));
+      String session = put(one, "session/create", "{\"Checks\": []}").split("\"", -1)[3];
+      assertThat(put(one, "kv/leader?acquire=" + session, "one")).startsWith("true");
+      HttpResponse<String> before =
+          await(two, "GET", "kv/leader", "", it -> it.statusCode() == 200);
+      assertThat(strength(before)).isEqualTo("advisory");
+
+      two.kill();
+      cluster.nodes.remove(two);
+      two = start(1, ENABLED, STRONG);
+      assertThat(readStrong(two, "leader").body()).contains(session);
+      await(one, "PUT", "kv/large", "x".repeat(300 << 10), it -> it.body().contains("256 KiB"));
+      assertThat(put(one, "kv/last", "confirmed")).startsWith("true");
+
+      // A leader's own disk isn't needed, and neither are the copies of the gossiped locks.
+      for (DaemonProcess node : cluster.nodes) {
+        node.kill();
+      }
+      cluster.nodes.clear();
+      try (var files = Files.walk(folder)) {
+        for (Path file : files.filter(it -> it.endsWith("default.locks")).toList()) {
+          Files.delete(file);
+        }
+      }
+      two = start(1, ENABLED, STRONG);
+      DaemonProcess witness = start(2, "rings.default.register=false");
+      assertThat(readStrong(two, "last?raw").body()).isEqualTo("confirmed");
+      HttpResponse<String> held = readStrong(two, "leader");
+      assertThat(held.body()).contains(session);
+
+      String index = held.headers().firstValue("X-Consul-Index").orElseThrow();
+      var waiting =
+          http.sendAsync(
+              request(two, "GET", "kv/leader?wait=10m&index=" + index, ""),
+              HttpResponse.BodyHandlers.ofString());
+      witness.kill();
+      cluster.until(SOON, "the holder learns that its daemon is alone", waiting::isDone);
+      assertThat(waiting.get().statusCode()).isEqualTo(500);
+      await(two, "GET", "kv/last?raw&stale", "", it -> it.body().equals("confirmed"));
+    }
+  }
+
+  private DaemonProcess start(int host, String... settings) throws IOException {
+    String all =
+        "['127.0.0.1:%d','127.0.0.1:%d','127.0.0.1:%d']".formatted(ports, ports + 1, ports + 2);
+    List<String> options = new ArrayList<>();
+    options.add("--set=memberlist.join_members=" + all);
+    options.add("--set=rings.default.leader_election.voters=" + all);
+    List.of(settings).forEach(setting -> options.add("--set=" + setting));
+    return cluster.add("host-" + host, ports + host, options);
+  }
+
+  private HttpResponse<String> readStrong(DaemonProcess node, String key) {
+    return await(
+        node,
+        "GET",
+        "kv/" + key,
+        "",
+        it -> it.statusCode() != 500 && strength(it).equals("strong"));
+  }
+
+  private static String strength(HttpResponse<String> answer) {
+    return answer.headers().firstValue("X-Ring-Daemon-Locks").orElse("");
+  }
+
+  /** Repeats it after status 500, as Consul's clients do. */
+  private String put(DaemonProcess node, String path, String body) {
+    return await(node, "PUT", path, body, it -> it.statusCode() != 500).body();
+  }
+
+  private HttpResponse<String> await(
+      DaemonProcess node,
+      String method,
+      String path,
+      String body,
+      Predicate<HttpResponse<String>> wanted) {
+    return cluster.await(
+        SOON,
+        method + " " + path,
+        () -> http.send(request(node, method, path, body), HttpResponse.BodyHandlers.ofString()),
+        wanted);
+  }
+
+  private static HttpRequest request(DaemonProcess node, String method, String path, String body) {
+    return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + node.httpPort + "/v1/" + path))
+        .method(method, HttpRequest.BodyPublishers.ofString(body))
+        .timeout(SOON)
+        .build();
+  }
+}

@@ -1,0 +1,67 @@
+"""Leads as Patroni's main loop does, with Patroni's own client for Consul, and without PostgreSQL. The leader counts in Patroni's key
+"config". Whoever reads a smaller number than was confirmed exits, which fails the run."""
+
+import json
+import os
+import random
+import subprocess
+import sys
+import time
+from pathlib import Path
+
+from patroni.dcs.consul import Consul  # type: ignore[import-not-found]
+from patroni.exceptions import DCSError  # type: ignore[import-not-found]
+from patroni.postgresql.mpp import get_mpp  # type: ignore[import-not-found]
+
+NAME = os.environ["REFEREE_HOST"]
+CONFIRMED = Path(os.environ["REFEREE_FOLDER"]) / "confirmed"  # has as many bytes as writes were confirmed
+TIMES = {"ttl": 30, "loop_wait": 10, "retry_timeout": 10}  # Patroni's defaults
+
+
+class Primary:
+    def __init__(self) -> None:
+        token = Path(os.environ["RING_DAEMON_TOKEN_FILE"]).read_text().strip()
+        self._store = Consul({"scope": "referee", "name": NAME, "host": "127.0.0.1:7980", "token": token, **TIMES}, get_mpp({}))
+        self._task: subprocess.Popen[bytes] | None = None
+
+    def run(self) -> None:
+        while True:
+            try:
+                self._step()
+            except DCSError:
+                self._demote()
+            time.sleep(0.2 if self._task else 1)
+
+    def _step(self) -> None:
+        confirmed = CONFIRMED.stat().st_size
+        cluster = self._store.get_cluster()
+        count = cluster.config.data["count"] if cluster.config else 0
+        if count < confirmed:
+            self._demote()
+            sys.exit(f"{confirmed} writes were confirmed, but the count is {count}")
+        if cluster.is_unlocked():
+            self._demote()
+            leads = self._store.attempt_to_acquire_leader()
+        else:
+            leads = cluster.leader.name == NAME and self._store.update_leader(cluster, None)
+        if not leads:
+            self._demote()
+        elif self._task and random.random() < 0.01:  # a switchover
+            self._demote()
+            self._store.delete_leader(cluster.leader)
+            time.sleep(2)
+        else:
+            self._task = self._task or subprocess.Popen([sys.argv[1], "patroni", "0"])
+            if self._store.set_config_value(json.dumps({"count": count + 1}), cluster.config.version if cluster.config else 0):
+                with CONFIRMED.open("ab") as file:
+                    file.write(b".")
+
+    def _demote(self) -> None:
+        if self._task:
+            self._task.kill()
+            self._task.wait()
+            self._task = None
+
+
+CONFIRMED.touch()
+Primary().run()
