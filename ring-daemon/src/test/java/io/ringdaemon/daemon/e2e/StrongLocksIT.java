@@ -2,9 +2,11 @@ package io.ringdaemon.daemon.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.lock.LockTableCodec;
+import io.ringdaemon.lock.internal.RevisionCodec;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
-import io.ringdaemon.daemon.harness.FreePorts;
+import io.ringdaemon.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -51,9 +53,10 @@ class StrongLocksIT {
       two = start(1, ENABLED, STRONG);
       assertThat(readStrong(two, "leader").body()).contains(session);
       await(one, "PUT", "kv/large", "x".repeat(300 << 10), it -> it.body().contains("256 KiB"));
+      cluster.until(SOON, "two voters count", () -> hasCompleteCopy(1) && hasCompleteCopy(2));
       assertThat(put(one, "kv/last", "confirmed")).startsWith("true");
 
-      // A leader's own disk isn't needed, and neither are the copies of the gossiped locks.
+      // The first host doesn't return, and the gossiped copies weren't saved in time.
       for (DaemonProcess node : cluster.nodes) {
         node.kill();
       }
@@ -88,7 +91,16 @@ class StrongLocksIT {
     options.add("--set=memberlist.join_members=" + all);
     options.add("--set=rings.default.leader_election.voters=" + all);
     List.of(settings).forEach(setting -> options.add("--set=" + setting));
-    return cluster.add("host-" + host, ports + host, options);
+    DaemonProcess node = cluster.add("host-" + host, ports + host, options);
+    cluster.until(SOON, "host-" + host + " answers", () -> node.status("/api/v1/health") == 200);
+    return node;
+  }
+
+  /** A voter that starts late counts only once the leader has sent it the locks. */
+  private boolean hasCompleteCopy(int host) throws IOException {
+    Path file = folder.resolve("host-" + host).resolve("default.strong-locks");
+    return Files.exists(file)
+        && new RevisionCodec<>(LockTableCodec.INSTANCE).decodeCopy(Files.readAllBytes(file)).complete();
   }
 
   private HttpResponse<String> readStrong(DaemonProcess node, String key) {
