@@ -15,7 +15,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [tests, upgrades, seeds, nodes, mesh, size, daemons, referee, votes, paths, jobs, targets, routing, fuzz, interop, clients, packages]
+        part: [tests, upgrades, seeds, nodes, mesh, size, daemons, referee, locks, votes, paths, jobs, targets, routing, fuzz, interop, clients, packages]
         include:
           - {part: votes, packages: faketime}
           - {part: paths, packages: faketime}

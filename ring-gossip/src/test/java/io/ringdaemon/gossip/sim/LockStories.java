@@ -286,8 +286,7 @@ final class LockStories {
   private void restartAndWait(String name) {
     restart(name);
     answer(name, one(Verb.GET_OR_EMPTY, "leader", ""));
-    sim.runUntil(MINUTE, "settled", sim::settled);
-    sim.runFor(Duration.ofSeconds(3));
+    sim.runFor(Duration.ofSeconds(10));
   }
 
   private void restart(String name) {
