@@ -146,6 +146,8 @@ class Events:
             return
         host = self._victim()
         self._cluster.rules.older_daemons_start(time.time())
+        host.stop("patroni")  # an older daemon answers reads with what it knows, and says "advisory"
+        del host.commands["patroni"]
         host.set_launcher(latest_release())
         host.restart_daemon()
 
@@ -161,6 +163,8 @@ class Events:
         say(f"  {host.name} leads, and answers a write with {status}")
         host.set_launcher(PROGRAM)
         host.restart_daemon()
+        self._cluster.wait_out(lambda: "" if host.is_ready() else f"{host.name} isn't ready")
+        self._cluster.run_programs(host)
         self._cluster.rules.older_daemons_end(time.time())
 
     def drain(self) -> None:

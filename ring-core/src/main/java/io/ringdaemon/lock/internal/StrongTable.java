@@ -22,12 +22,11 @@ import io.ringdaemon.time.PeriodicTask;
 import io.ringdaemon.time.World;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -91,7 +90,8 @@ public final class StrongTable<V extends EntryMap<?, V>> {
   /**
    * What the ring says about the daemons that can lead.
    *
-   * @param whole false if a host may be missing from the ring, as after a restart of all hosts
+   * @param whole false while locks are advisory, or if a host may be missing from the ring, as
+   *     after a restart of all hosts
    */
   private record Survey(
       boolean anyOption,
@@ -353,15 +353,13 @@ public final class StrongTable<V extends EntryMap<?, V>> {
             .filter(it -> !it.origin().node().name().equals(self.name()))
             .toList();
     boolean canLead = ring.election().isPresent() && ring.lifecycler().isPresent();
-    Set<String> registered = new HashSet<>();
-    ring.ring().instances().forEach(it -> registered.add(it.desc().origin().node().name()));
     Stream<String> missing =
         others.stream().filter(it -> !says(it, HAS_OPTION)).map(it -> it.origin().node().name());
     survey =
         new Survey(
             (canLead && option) || others.stream().anyMatch(it -> says(it, HAS_OPTION)),
             others.stream().anyMatch(it -> says(it, IS_STRONG)),
-            !ring.missesNodes(registered),
+            strong && isRingWhole(),
             Stream.concat(Stream.of(self.name()).filter(any -> canLead && !option), missing)
                 .sorted()
                 .toList(),
@@ -377,6 +375,13 @@ public final class StrongTable<V extends EntryMap<?, V>> {
     if (strong) {
       survey.older.forEach(this::shutOut);
     }
+  }
+
+  private boolean isRingWhole() {
+    return !ring.missesNodes(
+        ring.ring().instances().stream()
+            .map(it -> it.desc().origin().node().name())
+            .collect(Collectors.toSet()));
   }
 
   private static boolean isOlder(InstanceDesc instance) {

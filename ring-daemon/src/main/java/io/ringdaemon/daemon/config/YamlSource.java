@@ -23,6 +23,9 @@ final class YamlSource {
   private static final int MAX_DEPTH = 20;
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
+  /** This section may be continued: scripts append it to a file in which init has begun it. */
+  private static final JsonPointer LOCKS = JsonPointer.compile("/locks");
+
   private final String name;
   private final String text;
   private final Origins origins = new Origins();
@@ -87,7 +90,7 @@ final class YamlSource {
               + ": expected a value, got a YAML alias: write the value out");
     }
     return switch (in.currentToken()) {
-      case START_OBJECT -> object(in, path, depth);
+      case START_OBJECT -> object(in, path, depth, NODES.objectNode());
       case START_ARRAY -> array(in, path, depth);
       case VALUE_NULL -> NODES.nullNode();
       default -> scalar(in);
@@ -108,18 +111,20 @@ final class YamlSource {
     return List.of("~", "null", "Null", "NULL").contains(text);
   }
 
-  private JsonNode object(JsonParser in, JsonPointer path, int depth) {
-    ObjectNode node = NODES.objectNode();
+  private JsonNode object(JsonParser in, JsonPointer path, int depth, ObjectNode node) {
     while (in.nextToken() == JsonToken.PROPERTY_NAME) {
       String key = in.currentName();
       String place = place(in.currentTokenLocation());
       JsonPointer below = path.appendProperty(key);
-      if (node.has(key)) {
+      boolean isSection = in.nextToken() == JsonToken.START_OBJECT;
+      if (isSection && below.equals(LOCKS) && node.get(key) instanceof ObjectNode begun) {
+        object(in, below, depth + 1, begun);
+      } else if (node.has(key)) {
         throw new ConfigException(place + ": " + Described.path(below) + ": written twice");
+      } else {
+        origins.put(below, place);
+        node.set(key, value(in, below, depth + 1));
       }
-      origins.put(below, place);
-      in.nextToken();
-      node.set(key, value(in, below, depth + 1));
     }
     return node;
   }

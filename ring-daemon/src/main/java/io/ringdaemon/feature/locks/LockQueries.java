@@ -5,6 +5,7 @@ import io.ringdaemon.command.Result;
 import io.ringdaemon.lock.LockCommand;
 import io.ringdaemon.lock.LockKeeper;
 import io.ringdaemon.lock.LockResult;
+import io.ringdaemon.lock.LockTable;
 import io.ringdaemon.lock.LockView;
 import io.ringdaemon.lock.Operation;
 import io.ringdaemon.text.Failures;
@@ -46,7 +47,7 @@ final class LockQueries {
   private volatile WeakReference<@Nullable Rendered> last = new WeakReference<>(null);
 
   private record Rendered(
-      LockView view, long second, String path, Params query, Response response) {}
+      Object source, long second, String path, Params query, Response response) {}
 
   LockQueries(DaemonState service, LockService locks) {
     this.service = service;
@@ -95,7 +96,7 @@ final class LockQueries {
   }
 
   /** What the leader has in a scope, and the index with which a client waits for more. */
-  private record Reading(LockView view, long index) {}
+  private record Reading(LockTable table, long index) {}
 
   /** Shows only what the leader sends. This node's own view just ends the wait. */
   private CompletionStage<Response> readAtLeader(
@@ -113,10 +114,10 @@ final class LockQueries {
                             .thenCompose(changed -> askLeader(request, scope, read)))
             .thenApply(
                 it ->
-                    answer
-                        .apply(it.view)
-                        .with(headers())
-                        .with("X-Consul-Index", Long.toString(it.index))));
+                    shared(
+                        request,
+                        it,
+                        () -> answer(LockView.EMPTY.next(it.table).view(), it.index, answer))));
   }
 
   private CompletionStage<Reading> askLeader(
@@ -126,8 +127,7 @@ final class LockQueries {
         .thenApply(
             result -> {
               checkRead(result);
-              LockView view = LockView.EMPTY.next(result.entries()).view();
-              return new Reading(view, Math.max(known, view.index(scope)));
+              return new Reading(result.entries(), Math.max(known, result.entries().index()));
             });
   }
 
@@ -233,15 +233,15 @@ final class LockQueries {
    * Clients that wait for the same change get the same response, which is made and kept only once.
    * It is made again after a second, because its headers say whether there is a leader.
    */
-  private Response shared(Request request, LockView view, Supplier<Response> answer) {
+  private Response shared(Request request, Object source, Supplier<Response> answer) {
     long second = System.nanoTime() / 1_000_000_000;
     Rendered known = last.get();
     if (known == null
-        || !known.view.equals(view)
+        || !known.source.equals(source)
         || known.second != second
         || !known.path.equals(request.path())
         || !known.query.equals(request.query())) {
-      known = new Rendered(view, second, request.path(), request.query(), answer.get());
+      known = new Rendered(source, second, request.path(), request.query(), answer.get());
       last = new WeakReference<>(known);
     }
     return known.response;
@@ -249,10 +249,11 @@ final class LockQueries {
 
   private Response answer(
       LockView view, LockView.Scope scope, Function<LockView, Response> answer) {
-    return answer
-        .apply(view)
-        .with(headers())
-        .with("X-Consul-Index", Long.toString(view.index(scope)));
+    return answer(view, view.index(scope), answer);
+  }
+
+  private Response answer(LockView view, long index, Function<LockView, Response> answer) {
+    return answer.apply(view).with(headers()).with("X-Consul-Index", Long.toString(index));
   }
 
   Map<String, String> headers() {

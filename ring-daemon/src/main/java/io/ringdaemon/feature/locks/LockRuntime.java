@@ -49,6 +49,7 @@ final class LockRuntime implements LockService, ChosenRing.Running {
   private final ValueFile<LockTable> file;
   private final VotedLocks voted;
   private final Optional<StrongTable<LockTable>> strong;
+  private final SharedReads reads;
   private final PeriodicTask probes;
   private boolean probing;
   private volatile boolean leaderless; // the latest probe has failed
@@ -113,6 +114,7 @@ final class LockRuntime implements LockService, ChosenRing.Running {
               saves = gossips(store);
               save();
             });
+    this.reads = new SharedReads(command -> member.submit(command, ""));
     this.probes = PeriodicTask.start(node.world(), PROBE_INTERVAL, 0.1, this::probe);
     this.loaded = node.offLoop(member.loaded());
     node.metrics()
@@ -217,13 +219,17 @@ final class LockRuntime implements LockService, ChosenRing.Running {
 
   @Override
   public CompletionStage<Result<LockResult>> submit(LockCommand command, String actor) {
-    if (leaderless
-        && command instanceof LockCommand.Transaction transaction
-        && transaction.operations().stream().allMatch(it -> it.verb().reads())) {
+    boolean strongRead =
+        readsAskLeader()
+            && command instanceof LockCommand.Transaction transaction
+            && transaction.operations().stream().allMatch(it -> it.verb().reads());
+    if (strongRead && leaderless) {
       return CompletableFuture.completedFuture(Result.refused("", LockKeeper.NO_LEADER));
     }
     CompletionStage<Result<LockResult>> done =
-        CompletableFuture.supplyAsync(() -> member.submit(command, actor), node.world().loop())
+        CompletableFuture.supplyAsync(
+                () -> strongRead ? reads.submit(command) : member.submit(command, actor),
+                node.world().loop())
             .thenCompose(result -> result);
     return writesOneKey(command) ? done : node.offLoop(done);
   }

@@ -210,6 +210,7 @@ class ConfigRefusalTest {
             "1:13: rings.a.instance_addr: expected an address or a host name; its port is"
                 + " instance_port, got \"10.0.0.5:1\""),
         wrong("node_name: a\nnode_name: b", "2:1: node_name: written twice"),
+        wrong("locks: {strong: true}\nlocks: {strong: false}", "2:9: locks.strong: written twice"),
         wrong(
             "node_name: &a x\ndata_dir: *a",
             "2:11: expected a value, got a YAML alias: write the value out"),

@@ -2,11 +2,11 @@ package io.ringdaemon.daemon.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringdaemon.lock.LockTableCodec;
-import io.ringdaemon.lock.internal.RevisionCodec;
+import io.ringdaemon.FreePorts;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
-import io.ringdaemon.FreePorts;
+import io.ringdaemon.lock.LockTableCodec;
+import io.ringdaemon.lock.internal.RevisionCodec;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -100,7 +100,9 @@ class StrongLocksIT {
   private boolean hasCompleteCopy(int host) throws IOException {
     Path file = folder.resolve("host-" + host).resolve("default.strong-locks");
     return Files.exists(file)
-        && new RevisionCodec<>(LockTableCodec.INSTANCE).decodeCopy(Files.readAllBytes(file)).complete();
+        && new RevisionCodec<>(LockTableCodec.INSTANCE)
+            .decodeCopy(Files.readAllBytes(file))
+            .complete();
   }
 
   private HttpResponse<String> readStrong(DaemonProcess node, String key) {

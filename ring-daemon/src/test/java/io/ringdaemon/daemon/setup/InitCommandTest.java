@@ -216,6 +216,7 @@ class InitCommandTest {
     Files.writeString(file, Files.readString(file).replace("2048", "512"));
     Map<Path, String> edited = state();
 
+    assertThat(config().locks().enabled() && config().locks().strong()).isTrue();
     assertThat(init(3, 0).code()).isZero();
     assertThat(init(3, 0, "--witness").err()).contains("edited " + file, "--force");
     assertThat(state()).isEqualTo(edited);
