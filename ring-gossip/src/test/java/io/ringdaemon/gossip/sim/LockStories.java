@@ -138,17 +138,18 @@ final class LockStories {
     private void send(LockCommand command, Consumer<LockResult> then) {
       int id = ++request;
       busyUntil = now() + Duration.ofSeconds(12).toNanos();
-      submit(anyHost(), command)
-          .thenAccept(
-              result ->
-                  sim.at( // outside the future, which would swallow a failed assertion
-                      Duration.ZERO,
-                      () -> {
-                        if (id == request) {
-                          busyUntil = 0;
-                          result.effect().ifPresent(then);
-                        }
-                      }));
+      var unused =
+          submit(anyHost(), command)
+              .thenAccept(
+                  result ->
+                      sim.at( // outside the future, which would swallow a failed assertion
+                          Duration.ZERO,
+                          () -> {
+                            if (id == request) {
+                              busyUntil = 0;
+                              result.effect().ifPresent(then);
+                            }
+                          }));
     }
   }
 
