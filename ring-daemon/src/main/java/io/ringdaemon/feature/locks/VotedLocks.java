@@ -80,15 +80,12 @@ final class VotedLocks implements Feature {
     var courier = place.gossip().orElseThrow().courier();
     StrongTable<LockTable> table =
         node.create(
-            () ->
-                new StrongTable<>(
-                    place.world(),
-                    node.self(),
-                    ring.member(),
-                    courier,
-                    key,
-                    file,
-                    config.strong()));
+            () -> {
+              file.atStart()
+                  .ifPresent(file::save); // from now on it is touched, even if it is empty
+              return new StrongTable<>(
+                  place.world(), node.self(), ring.member(), courier, key, file, config.strong());
+            });
     if (config.enabled() || !config.strong() || ring.member().lifecycler().isEmpty()) {
       return new Kept(place.ring(), file, table, Optional.empty());
     }
