@@ -206,6 +206,12 @@ public final class StrongTable<V extends EntryMap<?, V>> {
     return option && strong;
   }
 
+  /** Also true while a node that has just started can't tell yet. Any thread. */
+  public boolean expectsStrong() {
+    Survey known = survey;
+    return option && (strong || known.anyStrong || known.missing.isEmpty());
+  }
+
   /**
    * The daemons that can lead and lack the option, if any has it or locks are strong. Any thread.
    */

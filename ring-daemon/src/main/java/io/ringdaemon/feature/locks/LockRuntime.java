@@ -184,12 +184,12 @@ final class LockRuntime implements LockService, ChosenRing.Running {
 
   @Override
   public String strength() {
-    return gossips(store) && !readsAskLeader() ? "advisory" : "strong";
+    return gossips(store) && strong.filter(StrongTable::isStrong).isEmpty() ? "advisory" : "strong";
   }
 
   @Override
   public boolean readsAskLeader() {
-    return strong.filter(StrongTable::isStrong).isPresent();
+    return strong.filter(StrongTable::expectsStrong).isPresent();
   }
 
   @Override

@@ -304,6 +304,9 @@ final class LockStories {
             () -> {
               StrongTable<LockTable> table = node.strongLocks(!witness && hasOption.test(name));
               tables.put(name, table);
+              assertThat(table.expectsStrong())
+                  .as("reads ask the leader from the start")
+                  .isEqualTo(!witness && hasOption.test(name));
               if (!witness) {
                 members.put(
                     name,
