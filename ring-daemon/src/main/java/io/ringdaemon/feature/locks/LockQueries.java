@@ -5,6 +5,7 @@ import io.ringdaemon.command.Result;
 import io.ringdaemon.lock.LockCommand;
 import io.ringdaemon.lock.LockKeeper;
 import io.ringdaemon.lock.LockResult;
+import io.ringdaemon.lock.LockTable;
 import io.ringdaemon.lock.LockView;
 import io.ringdaemon.lock.Operation;
 import io.ringdaemon.text.Failures;
@@ -46,7 +47,7 @@ final class LockQueries {
   private volatile WeakReference<@Nullable Rendered> last = new WeakReference<>(null);
 
   private record Rendered(
-      LockView view, long second, String path, Params query, Response response) {}
+      Object source, long second, String path, Params query, Response response) {}
 
   LockQueries(DaemonState service, LockService locks) {
     this.service = service;
@@ -56,7 +57,7 @@ final class LockQueries {
   /**
    * Answers a read, with {@code ?index=} once there is something new.
    *
-   * @param read what {@code ?consistent} asks the leader first
+   * @param read what the leader is asked, for strong locks or with {@code ?consistent}
    */
   CompletionStage<Response> read(
       Request request,
@@ -71,6 +72,9 @@ final class LockQueries {
       throw HttpProblem.badRequest(
           "Cannot specify ?stale with ?consistent, conflicting semantics.");
     }
+    if (locks.readsAskLeader() && read.isPresent() && !query.has("stale")) {
+      return readAtLeader(request, scope, read.get(), answer);
+    }
     CompletionStage<?> current =
         query.has("consistent") && read.isPresent()
             ? submit(request, new LockCommand.Transaction(List.of(read.get())))
@@ -80,23 +84,51 @@ final class LockQueries {
       return current.thenApply(done -> answer(locks.view(), scope, answer));
     }
     CancellableStage<Response> response = new CancellableStage<>();
-    current
-        .thenCompose(
-            done ->
-                response.dependingOn(
-                    index == 0
-                        ? CompletableFuture.completedFuture(locks.view())
-                        : locks.changed(scope, index, wait)))
-        .thenApply(view -> shared(request, view, () -> answer(view, scope, answer)))
-        .whenComplete(
-            (done, failure) -> {
-              if (failure == null) {
-                response.complete(done);
-              } else {
-                response.completeExceptionally(failure);
-              }
+    return response.follow(
+        current
+            .thenCompose(
+                done ->
+                    response.dependingOn(
+                        index == 0
+                            ? CompletableFuture.completedFuture(locks.view())
+                            : locks.changed(scope, index, wait)))
+            .thenApply(view -> shared(request, view, () -> answer(view, scope, answer))));
+  }
+
+  /** What the leader has in a scope, and the index with which a client waits for more. */
+  private record Reading(LockTable table, long index) {}
+
+  /** Shows only what the leader sends. This node's own view just ends the wait. */
+  private CompletionStage<Response> readAtLeader(
+      Request request, LockView.Scope scope, Operation read, Function<LockView, Response> answer) {
+    long index = index(request.query());
+    CancellableStage<Response> response = new CancellableStage<>();
+    return response.follow(
+        askLeader(request, scope, read)
+            .thenCompose(
+                first ->
+                    index == 0 || first.index > index
+                        ? CompletableFuture.completedFuture(first)
+                        : response
+                            .dependingOn(locks.changed(scope, index, wait(request.query())))
+                            .thenCompose(changed -> askLeader(request, scope, read)))
+            .thenApply(
+                it ->
+                    shared(
+                        request,
+                        it,
+                        () -> answer(LockView.EMPTY.next(it.table).view(), it.index, answer))));
+  }
+
+  private CompletionStage<Reading> askLeader(
+      Request request, LockView.Scope scope, Operation read) {
+    long known = locks.view().index(scope); // gossip keeps more tombstones than the leader
+    return submit(request, new LockCommand.Transaction(List.of(read)))
+        .thenApply(
+            result -> {
+              checkRead(result);
+              return new Reading(result.entries(), Math.max(known, result.entries().index()));
             });
-    return response;
   }
 
   /**
@@ -169,6 +201,18 @@ final class LockQueries {
   private static final class CancellableStage<T> extends CompletableFuture<T> {
     private volatile @Nullable CompletableFuture<?> awaited;
 
+    CompletionStage<T> follow(CompletionStage<T> source) {
+      source.whenComplete(
+          (done, failure) -> {
+            if (failure == null) {
+              complete(done);
+            } else {
+              completeExceptionally(failure);
+            }
+          });
+      return this;
+    }
+
     <S> CompletionStage<S> dependingOn(CompletionStage<S> work) {
       awaited = work.toCompletableFuture();
       if (isCancelled()) {
@@ -189,15 +233,15 @@ final class LockQueries {
    * Clients that wait for the same change get the same response, which is made and kept only once.
    * It is made again after a second, because its headers say whether there is a leader.
    */
-  private Response shared(Request request, LockView view, Supplier<Response> answer) {
+  private Response shared(Request request, Object source, Supplier<Response> answer) {
     long second = System.nanoTime() / 1_000_000_000;
     Rendered known = last.get();
     if (known == null
-        || !known.view.equals(view)
+        || !known.source.equals(source)
         || known.second != second
         || !known.path.equals(request.path())
         || !known.query.equals(request.query())) {
-      known = new Rendered(view, second, request.path(), request.query(), answer.get());
+      known = new Rendered(source, second, request.path(), request.query(), answer.get());
       last = new WeakReference<>(known);
     }
     return known.response;
@@ -205,10 +249,11 @@ final class LockQueries {
 
   private Response answer(
       LockView view, LockView.Scope scope, Function<LockView, Response> answer) {
-    return answer
-        .apply(view)
-        .with(headers())
-        .with("X-Consul-Index", Long.toString(view.index(scope)));
+    return answer(view, view.index(scope), answer);
+  }
+
+  private Response answer(LockView view, long index, Function<LockView, Response> answer) {
+    return answer.apply(view).with(headers()).with("X-Consul-Index", Long.toString(index));
   }
 
   Map<String, String> headers() {
