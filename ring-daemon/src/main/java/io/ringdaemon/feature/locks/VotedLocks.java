@@ -66,7 +66,7 @@ final class VotedLocks implements Feature {
     LocksConfig config = node.config().locks();
     RingStore place = ring.store();
     String name = place.ring() + ".strong-locks";
-    setAsideIfOutdated(node, place.ring(), name);
+    setAsideIfOutdated(node.dataDir().resolve(name).toFile(), place.ring());
     var codec = new RevisionCodec<>(RingValue.LOCKS.codec());
     var file =
         new TableFile<>(
@@ -108,11 +108,10 @@ final class VotedLocks implements Feature {
   }
 
   /** If all daemons were taken back to an older release, its advisory locks are the later ones. */
-  private static void setAsideIfOutdated(NodeContext node, String ring, String name) {
-    File file = node.dataDir().resolve(name).toFile();
+  static void setAsideIfOutdated(File file, String ring) {
     boolean outdated =
         Stream.of(RingValue.LOCKS, RingValue.JOBS)
-            .map(other -> node.dataDir().resolve(other.file(ring)).toFile())
+            .map(other -> new File(file.getParentFile(), other.file(ring)))
             .anyMatch(other -> other.lastModified() > file.lastModified() + MAX_LAG.toMillis());
     if (outdated && file.renameTo(new File(file + ".unused"))) {
       LOG.log(
