@@ -16,6 +16,11 @@ final class CatchUp {
     added++;
   }
 
+  /** Whether this node will compare its table in the next second. */
+  boolean isActive() {
+    return added >= MANY || comparisonsLeft > 1;
+  }
+
   /** Must be called every second. Returns whether to compare now. */
   boolean tick() {
     boolean busy = added >= MANY;

@@ -167,7 +167,7 @@ final class EngineSupervisor {
   }
 
   private MeshTransport transport(long firstSequence) {
-    return new MeshTransport(parts, firstSequence, () -> pings.anyWithTurn());
+    return new MeshTransport(parts, firstSequence, () -> pings.anyWithTurn(), catchUp);
   }
 
   private PeerPings pings() {

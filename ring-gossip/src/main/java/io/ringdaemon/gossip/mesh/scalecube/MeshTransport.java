@@ -17,6 +17,8 @@ import io.ringdaemon.proto.SwimRecord;
 import io.ringdaemon.proto.SwimRumor;
 import io.ringdaemon.proto.SwimSync;
 import io.ringdaemon.time.World;
+import io.scalecube.cluster.gossip.GossipAccess;
+import io.scalecube.cluster.gossip.GossipProtocolImpl;
 import io.scalecube.cluster.membership.MembershipAccess;
 import io.scalecube.cluster.membership.MembershipProtocolImpl;
 import io.scalecube.cluster.metadata.MetadataAccess;
@@ -27,7 +29,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -83,6 +84,7 @@ final class MeshTransport implements Transport {
   private final PendingRequests pending = new PendingRequests();
   private final Map<String, Fetch> fetches = new HashMap<>(); // by member id
   private final GossipBudget budget = new GossipBudget();
+  private final GossipReceivers receivers;
   private final Map<String, SwimGossip.Builder> unsent = new LinkedHashMap<>(); // by address
   private final Set<Swim.PayloadCase> unanswered = EnumSet.noneOf(Swim.PayloadCase.class);
   private long nextSequence;
@@ -97,7 +99,10 @@ final class MeshTransport implements Transport {
    * @param neighbour the address of any of the {@link Neighbours}
    */
   MeshTransport(
-      EngineSupervisor.Parts parts, long firstSequence, Supplier<Optional<String>> neighbour) {
+      EngineSupervisor.Parts parts,
+      long firstSequence,
+      Supplier<Optional<String>> neighbour,
+      CatchUp catchUp) {
     this.neighbour = neighbour;
     this.peers = parts.peers();
     this.world = parts.world();
@@ -110,6 +115,7 @@ final class MeshTransport implements Transport {
     this.vouchers = parts.vouchers();
     this.rules = parts.rules();
     this.suspicions = new SuspicionCheck(parts, this::onConfirmed, this::tellSuspect);
+    this.receivers = new GossipReceivers(parts, budget, catchUp);
     this.firstSequence = firstSequence;
     nextSequence = firstSequence;
   }
@@ -166,6 +172,10 @@ final class MeshTransport implements Transport {
 
   @Override
   public Mono<Void> send(String to, Message message) {
+    if (GossipProtocolImpl.GOSSIP_REQ.equals(message.qualifier())
+        && receivers.isRelayed(GossipAccess.write(message.data()))) {
+      return Mono.empty(); // most messages of a start end here, and needn't wake the loop
+    }
     return Mono.create(
         sink ->
             runOnLoop(
@@ -449,60 +459,13 @@ final class MeshTransport implements Transport {
     }
     SwimRecords.of(swim).forEach(this::watch);
     if (swim.hasGossip()) {
-      receiversOfGossip(to, swim).forEach(one -> gossip(one, withinBudget(one, swim.getGossip())));
+      receivers.of(swim, to).forEach(one -> gossip(one, withinBudget(one, swim.getGossip())));
       delivery.written();
       return;
     }
     Frame frame = frame(SwimRecords.carried(swim));
     String receiver = frame.hasMembersDigest() ? receiverOfDigest(to) : to;
     links.send(receiver, Link.Lane.MEMBERSHIP, frame, delivery);
-  }
-
-  /**
-   * {@code chosen} is scalecube's choice, which differs in each round. In a large cluster each
-   * rumor would thus cost each node a dozen new connections, and so would a join among many members
-   * that start together. So these go to the relays instead. They wait until this node has added the
-   * member and can vouch for it, or each relay would call that member.
-   *
-   * <p>A node that misses a refutation removes a living member, and suspects are no relays. So
-   * rumors other than joins also go to {@code chosen}: this node's own refutation always, the
-   * others within the {@link GossipBudget} for new connections.
-   */
-  private Set<String> receiversOfGossip(String chosen, Swim swim) {
-    boolean joins = SwimRecords.hasOnlyJoins(swim);
-    boolean relayed =
-        joins ? rules.fewConnections() && fanout.many() : rules.calmsDown() && fanout.large();
-    if (!relayed) {
-      return Set.of(chosen);
-    }
-    Set<String> receivers = new LinkedHashSet<>();
-    if (SwimRecords.of(swim).anyMatch(this::isDueAtRelays)) {
-      receivers.addAll(fanout.relays(address -> true));
-    }
-    if (!joins && (SwimRecords.of(swim).anyMatch(this::isOwn) || connectWithinBudget(chosen))) {
-      receivers.add(chosen);
-    }
-    return receivers;
-  }
-
-  private boolean isOwn(SwimRecord record) {
-    return record.getMember().getId().equals(memberId);
-  }
-
-  private boolean isDueAtRelays(SwimRecord record) {
-    return (isOwn(record) || records.reaches(record.getMember()))
-        && budget.isNewsToRelays(record, world.nanoTime());
-  }
-
-  /** Returns whether there is a connection to this address now, which may not be open yet. */
-  private boolean connectWithinBudget(String to) {
-    boolean allowed =
-        links.connection(to, Link.Lane.MEMBERSHIP).isPresent()
-            || budget.allowsConnection(world.nanoTime());
-    if (allowed) {
-      links.prepare(to, Link.Lane.MEMBERSHIP);
-    }
-    return allowed;
   }
 
   /** {@code chosen} is scalecube's random choice, which may also be a seed that is no member. */
@@ -602,7 +565,7 @@ final class MeshTransport implements Transport {
   }
 
   private void watch(SwimRecord record) {
-    if (!isOwn(record)) {
+    if (!record.getMember().getId().equals(memberId)) {
       records.onRecord(record);
     } else if (record.getStatus() == SwimRecord.Status.ALIVE
         && record.getIncarnation() > ownRecord.getIncarnation()) {

@@ -182,7 +182,8 @@ class MeshChurnTest {
                   fanout,
                   new Vouchers(peers, fanout, MeshRules.CURRENT)),
               0,
-              Optional::empty);
+              Optional::empty,
+              new CatchUp());
       wire.bind("10.0.0.200", 7946, links::accepted);
       transport.introduce(new Member(self.getId(), new NodeLife("n200", 1_000), self.getAddress()));
       links.introduce(
