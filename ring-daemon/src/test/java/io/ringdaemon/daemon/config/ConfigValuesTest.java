@@ -161,6 +161,7 @@ class ConfigValuesTest {
         on_recovery: [{name: c, command: [cat], webhook: "", format: auto, timeout: 3s, retries: 2}]
       locks:
         enabled: true
+        strong: true
         ring: admin-api
       partition_rings:
         p:
