@@ -57,7 +57,7 @@ func main() {
 	}
 	await(allSeeAll)
 	start := time.Since(began)
-	fmt.Println("started")
+	fmt.Println("started after", start.Milliseconds(), "ms")
 	time.Sleep(time.Duration(settle) * time.Second)
 	bytes, cpu := loopbackBytes(), processor()
 	time.Sleep(time.Duration(rest) * time.Second)

@@ -21,7 +21,7 @@ import java.util.logging.Logger;
 /**
  * What the membership of real nodes in one JVM costs, and how soon it notices failures. Arguments:
  * the engine, the number of nodes, the seconds until they count as being at rest, and the seconds
- * of rest. Prints "started" when all agree, and then one line of figures, in the same form as the
+ * of rest. Prints when all agree, and then one line of figures, in the same form as the
  * Go program in scripts/interop/checker/nodes. Must run in a network namespace of its own, because
  * it counts all bytes on loopback and makes packets get lost there.
  */
@@ -66,7 +66,7 @@ public final class EngineBench {
 
   private void run(String name, int count, int settleSeconds, int restSeconds) throws Exception {
     long start = start(count).toMillis();
-    System.out.println("started");
+    System.out.println("started after " + start + " ms");
     TimeUnit.SECONDS.sleep(settleSeconds);
     long bytes = loopbackBytes();
     long cpu = processorNanos();
