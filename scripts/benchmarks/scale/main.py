@@ -10,7 +10,9 @@ import subprocess
 import sys
 import tempfile
 import time
+from collections.abc import Iterator
 from pathlib import Path
+from typing import IO
 
 from join_costs import costs_of_a_join
 from registrations import registrations
@@ -93,35 +95,46 @@ def memberlist(options: argparse.Namespace) -> None:
         output("go", "build", f"-modfile={HERE / 'hashicorp.mod'}", "-buildvcs=false", "-o", program, "./nodes", cwd=ROOT / "scripts/interop/checker")
         programs = {"ring-daemon": java(options.classpath, "bench.EngineBench", "scalecube"), f"hashicorp/memberlist {version}": [program]}
         runs = {(size, name): [*command, str(size)] for size in options.nodes for name, command in programs.items()}
-        rounds = [one_round(list(runs.values()), whole=number < options.rounds) for number in range(max(options.rounds, options.starts))]
-    print(f"Real nodes in one process, membership only: median (range) of {len(rounds)} starts and {options.rounds} whole rounds.")
+        starts = [[start_alone(command) for command in runs.values()] for _ in range(options.starts)]
+        rounds = [one_round(list(runs.values())) for _ in range(options.rounds)]
+    print(f"Real nodes in one process, membership only: median (range) of {options.starts} starts alone, and of {options.rounds} rounds side by side.")
     print("Bytes and processor time are those of one node at rest")
-    line = "{:>5} {:<28}" + "{:>22}" * 6
-    print(line.format("nodes", "", "all agree, ms", "crash known, ms", "silence known, ms", "deaths, 10 % loss", "bytes/s", "% of a core"))
-    for (size, name), results in zip(runs, zip(*rounds, strict=True), strict=True):
-        columns = [[figures[0] for figures in results], *zip(*(figures[1:] for figures in results[: options.rounds]), strict=True)]
+    print_cells("nodes", "", ["all agree, ms", "beside others, ms", "crash known, ms", "silence known, ms", "deaths, 10 % loss", "bytes/s", "% of a core"])
+    for index, (size, name) in enumerate(runs):
+        columns = [[times[index] for times in starts], *zip(*(results[index] for results in rounds), strict=True)]
         cells = (f"{statistics.median(values):g} ({min(values):g}-{max(values):g})" for values in columns)
-        print(line.format(size, name, *cells), flush=True)
+        print_cells(str(size), name, list(cells))
 
 
-def one_round(commands: list[list[str]], whole: bool) -> list[list[float]]:
-    """The programs start one after the other, and then rest side by side. Unless the round is whole, it ends before that rest.
+def print_cells(size: str, name: str, cells: list[str]) -> None:
+    print(f"{size:>5} {name:<28}" + "".join(f"{cell:>22}" for cell in cells), flush=True)
 
-    Each has a network namespace of its own, because it counts all bytes on loopback and drops packets there.
-    """
+
+@contextlib.contextmanager
+def running(command: list[str]) -> Iterator[IO[str]]:
+    """The output of a program. It has a network namespace of its own, because it counts all bytes on loopback and drops packets there."""
     apart = ["unshare", "-rn", str(ROOT / "scripts/bench"), "apart"]
-    with contextlib.ExitStack() as cleanup:
-        outputs, starts = [], []
-        for command in commands:
-            process = subprocess.Popen([*apart, *command, str(AT_REST_AFTER_SECONDS), str(REST_SECONDS)], stdout=subprocess.PIPE, text=True)
-            cleanup.enter_context(process)
-            cleanup.callback(process.kill)
+    with subprocess.Popen([*apart, *command, str(AT_REST_AFTER_SECONDS), str(REST_SECONDS)], stdout=subprocess.PIPE, text=True) as process:
+        try:
             assert process.stdout is not None
-            starts.append([float(find(r"started after (\d+)", process.stdout.readline()))])
-            outputs.append(process.stdout)
+            yield process.stdout
+        finally:
+            process.kill()
+
+
+def start_alone(command: list[str]) -> float:
+    with running(command) as text:
+        return float(find(r"started after (\d+)", text.readline()))
+
+
+def one_round(commands: list[list[str]]) -> list[list[float]]:
+    """The programs start one after the other, and then rest side by side. Earlier ones still open connections while later ones start."""
+    with contextlib.ExitStack() as cleanup:
+        outputs = []
+        for command in commands:
+            outputs.append(cleanup.enter_context(running(command)))
+            find("(started)", outputs[-1].readline())
             time.sleep(AFTER_A_START_SECONDS)
-        if not whole:
-            return starts
         return [[float(value) for value in find(r"((?: +[\d.]+){6})$", text.readline()).split()] for text in outputs]
 
 
@@ -135,7 +148,7 @@ def main() -> None:
     parser.add_argument("--launcher", default=str(ROOT / "scripts/ring-daemon"), help="of the real daemon, such as one from scripts/released")
     parser.add_argument("--nodes", type=int, nargs="+", default=[10, 50, min(100, most_nodes())], help="real nodes beside memberlist")
     parser.add_argument("--rounds", type=int, default=3, help="of that comparison, three minutes each")
-    parser.add_argument("--starts", type=int, default=5, help="further rounds measure only the start, until there are so many")
+    parser.add_argument("--starts", type=int, default=5, help="of each program alone")
     options = parser.parse_args()
     for part in options.parts:
         if part not in PARTS:
