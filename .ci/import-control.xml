@@ -143,6 +143,10 @@
   <subpackage name="table">
     <allow pkg="io.ringdaemon.(table|time|node|kv|ring|election|command|proto)" regex="true"/>
     <allow pkg="com.google.protobuf"/>
+    <file name="FileHeader">
+      <allow class="java.io.IOException"/>
+      <allow class="java.nio.ByteOrder"/>
+    </file>
   </subpackage>
   <subpackage name="lock">
     <allow pkg="io.ringdaemon.lock"/>
@@ -449,6 +453,7 @@
       </file>
     </subpackage>
     <subpackage name="disk">
+      <allow class="com.google.protobuf.CodedInputStream"/>
       <allow pkg="tools.jackson"/>
       <allow pkg="com.fasterxml.jackson.annotation"/>
     </subpackage>

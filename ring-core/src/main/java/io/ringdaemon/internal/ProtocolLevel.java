@@ -24,7 +24,9 @@ public enum ProtocolLevel {
   STAND_INS(8),
 
   /** Voters keep a copy of the locks, and a leader asks them whether locks are strong. */
-  STRONG_LOCKS(9);
+  STRONG_LOCKS(9),
+  /** Without voters, a leader stamps edits, and makes one again that a merge has undone. */
+  STAMPED_EDITS(10);
 
   private final long number;
 

@@ -22,6 +22,7 @@ import io.ringdaemon.ring.Instance;
 import io.ringdaemon.table.SharedTable;
 import io.ringdaemon.table.TableDisk;
 import io.ringdaemon.table.VersionNumbers;
+import io.ringdaemon.table.internal.Recovery;
 import io.ringdaemon.time.LeaseTimes;
 import io.ringdaemon.time.World;
 import java.time.Duration;
@@ -65,6 +66,7 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
   private final RingMember member;
   private final LeaderClocks clocks;
   private final SharedTable<JobTable> shared;
+  private final Recovery<JobTable> recovery;
   private final long started;
   private final RunTimers timers = new RunTimers();
 
@@ -92,15 +94,24 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
     this.member = member;
     this.clocks = new LeaderClocks(world, member::clockAhead, this::otherNodes);
     this.started = millis();
+    this.recovery = Recovery.of(disk);
     var context =
         new SharedTable.Context(
             world, store, self, member::ring, member::decider, member.majority());
-    this.shared = SharedTable.open(context, courier, "jobs", key, disk, this::onLeading);
+    this.shared = SharedTable.open(context, courier, "jobs", key, disk, new TableOwner());
   }
 
-  private void onLeading() {
-    timers.countAnew();
-    renewed.clear();
+  private final class TableOwner implements SharedTable.Owner<JobTable> {
+    @Override
+    public void onLeading() {
+      timers.countAnew();
+      renewed.clear();
+    }
+
+    @Override
+    public boolean hasDataBefore(JobTable table, long epoch) {
+      return table.jobs().stream().anyMatch(job -> job.getTerm() < epoch);
+    }
   }
 
   void stop() {
@@ -120,6 +131,11 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
   /** Whether each renewal is a write to etcd or Consul, which all nodes see. */
   boolean inStore() {
     return shared.hasManyWriters();
+  }
+
+  /** Whether another leader can miss an edit: in gossip without voters. */
+  boolean stampsEdits() {
+    return shared.limitedTo().isPresent();
   }
 
   /** The time since a run was renewed. Known on the leader, and on all nodes {@link #inStore}. */
@@ -158,6 +174,15 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
     Optional<String> obstacle = obstacle();
     if (asked.getVerb() == Verb.PING && obstacle.isPresent()) {
       return CompletableFuture.completedFuture(Result.refused("", obstacle.get()));
+    }
+    if (JobEdits.isEdit(asked) && stampsEdits()) {
+      // This node may be the only one that has the edit.
+      return change(
+              asked.getName(),
+              table ->
+                  JobEdits.apply(
+                      table.job(asked.getName()), asked, self, world.now().toEpochMilli()))
+          .thenCompose(result -> recovery.sync().thenApply(saved -> result));
     }
     long arrived = millis();
     return change(

@@ -15,6 +15,8 @@ import io.ringdaemon.proto.JobRequest.Verb;
 import io.ringdaemon.proto.JobResult;
 import io.ringdaemon.proto.JobResult.Decision;
 import io.ringdaemon.table.TableDisk;
+import io.ringdaemon.table.internal.Recovery;
+import io.ringdaemon.table.internal.UndoneEdits;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.time.LeaseTimes;
 import io.ringdaemon.time.World;
@@ -58,6 +60,7 @@ public final class JobMember {
   private final LeaderCommands<LeaderRequest, JobResult> commands;
   private final KvStore.Watch watch;
   private final LeaderContact contact;
+  private final UndoneEdits<Job> undone;
   private final Map<String, LocalRun> runs = new ConcurrentHashMap<>(); // by job and holder
 
   /** The requests that gave a turn back, by job and holder. One may overtake its grant. */
@@ -97,10 +100,14 @@ public final class JobMember {
             new JobCodec.Commands(),
             result -> new JobEntry(result.getJob()).memory());
     this.contact = new LeaderContact(world, this::send, () -> member.ring().instances().size());
+    this.undone =
+        new UndoneEdits<>(world.loop(), member::ring, Recovery.of(disk), new JobEdits(this::send));
+    disk.atStart().ifPresent(copy -> seeEdits(copy.table()));
     this.watch =
         store.watch(
             key,
             value -> {
+              seeEdits(value);
               table = value;
               // Voters get the empty table before the first job, so that a lost disk shows.
               if (!value.entries().isEmpty() || member.majority().isPresent()) {
@@ -113,6 +120,12 @@ public final class JobMember {
             });
   }
 
+  private void seeEdits(JobTable next) {
+    if (keeper.stampsEdits()) {
+      undone.see(table, next, entry -> Optional.of(entry.job()));
+    }
+  }
+
   /** Where the jobs of a ring are stored. */
   public static Key<JobTable> key(RingMember member) {
     return new Key<>(member.config().key() + "/jobs", JobCodec.INSTANCE);
@@ -121,6 +134,7 @@ public final class JobMember {
   public void stop() {
     stopped = true;
     watch.cancel();
+    undone.stop();
     commands.stop();
     keeper.stop();
   }

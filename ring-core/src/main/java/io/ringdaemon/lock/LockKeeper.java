@@ -248,6 +248,10 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
     shared.stop();
   }
 
+  Optional<String> obstacle() {
+    return shared.obstacle();
+  }
+
   /** How many milliseconds a session has left; 0 if this node doesn't know. */
   public long millisLeft(String session) {
     return timers.millisLeft(session, world.nanoTime());

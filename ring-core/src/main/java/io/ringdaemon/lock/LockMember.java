@@ -132,6 +132,11 @@ public final class LockMember {
     return keeper.loaded();
   }
 
+  /** Why this node leads but can't change advisory locks; empty if it can. Any thread. */
+  public Optional<String> obstacle() {
+    return keeper.obstacle();
+  }
+
   /** See {@link LockKeeper#millisLeft}. */
   public long millisLeft(String session) {
     return keeper.millisLeft(session);

@@ -70,6 +70,11 @@ final class LargePools {
     return local.of(main.local(), entries.local(), pieceTable.local());
   }
 
+  /** All pools, from the disk. */
+  PoolTable atStart() {
+    return new JoinedTable().of(main.atStart(), entries.atStart(), pieceTable.atStart());
+  }
+
   /** All pools, with the changes that this leader hasn't stored yet. */
   PoolTable latest() {
     return latest.of(main.latest(), entries.latest(), pieceTable.latest());
@@ -172,11 +177,11 @@ final class LargePools {
     broken.forEach(name -> brokenSince.putIfAbsent(name, millis()));
     orphans.stream()
         .filter(entry -> complete && isLeftover(entry.name()) && !busy.test(entry.name()))
-        .forEach(entry -> entries.remove(entry, 0, timestamp));
+        .forEach(entry -> entries.remove(entry, timestamp));
     for (Pool stored : main.latest().pools()) {
       Pool pool = all.pool(stored.name());
       if (pool.isRemoved() && !broken.contains(pool.name()) && !busy.test(pool.name())) {
-        main.remove(stored, pool.version() + 1, timestamp);
+        main.remove(stored, pool, timestamp);
       }
     }
     pieces.sweep(complete);

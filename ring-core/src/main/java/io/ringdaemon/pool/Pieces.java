@@ -171,7 +171,7 @@ final class Pieces {
     for (Pool piece : unused) {
       long time = now - unusedSince.computeIfAbsent(piece.name(), any -> now);
       if (crowded ? time > MIN_UNUSED : complete && time > MAX_UNUSED) {
-        table.remove(piece, 0, world.now().getEpochSecond());
+        table.remove(piece, world.now().getEpochSecond());
       }
     }
   }

@@ -1,8 +1,10 @@
 package io.ringdaemon.pool;
 
+import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.pool.internal.Cause;
 import io.ringdaemon.pool.internal.Lists;
 import io.ringdaemon.pool.internal.WorkerState;
+import io.ringdaemon.proto.EditStamp;
 import io.ringdaemon.proto.PoolEdit;
 import io.ringdaemon.proto.PoolFailure;
 import io.ringdaemon.proto.PoolRecord;
@@ -11,6 +13,7 @@ import io.ringdaemon.proto.PoolRequest;
 import io.ringdaemon.proto.PoolResult;
 import io.ringdaemon.proto.PoolResult.Decision;
 import io.ringdaemon.proto.PoolWorker;
+import io.ringdaemon.table.internal.EditStamps;
 import io.ringdaemon.time.LeaseTimes;
 import java.util.Collection;
 import java.util.HashSet;
@@ -58,6 +61,8 @@ final class PoolDraft {
   private boolean exists;
   private boolean closing;
   private boolean edited;
+  private List<EditStamp> stamps;
+  private Optional<NodeLife> stamper = Optional.empty();
   private long lastEpoch;
 
   /** Each draft needs a {@code room} of its own. */
@@ -75,7 +80,17 @@ final class PoolDraft {
     this.items = before.known();
     this.exists = !before.isRemoved();
     this.closing = before.isClosing();
+    this.stamps = before.record().getEditsList();
     this.lastEpoch = before.lastEpoch();
+  }
+
+  /** Makes this draft stamp its edits in the name of the leader; see {@link EditStamps}. */
+  void stampAs(NodeLife leader) {
+    stamper = Optional.of(leader);
+    if (exists && stamps.isEmpty()) {
+      // An older release has written the list, and may have edited it until then.
+      stamps = EditStamps.add(stamps, leader, before.version());
+    }
   }
 
   /** A renewal that is DONE must be answered with {@link Answers}. */
@@ -83,6 +98,21 @@ final class PoolDraft {
     if (!ListEdits.matches(request, exists && !closing, items.listed())) {
       return ListEdits.STALE;
     }
+    boolean again = request.getUndoneCount() > 0;
+    if (again && (stamper.isEmpty() || !EditStamps.include(request.getUndoneList(), stamps))) {
+      return Decisions.of(Decision.REFUSED, EditStamps.EDITED_SINCE);
+    }
+    boolean creates = request.hasEdit() && (!exists || closing);
+    PoolResult result = execute(request);
+    if (stamper.isPresent()
+        && result.getDecision() == Decision.DONE
+        && (creates || PoolEdits.isEdit(request))) {
+      stamps = EditStamps.add(again ? request.getUndoneList() : stamps, stamper.get(), version);
+    }
+    return result;
+  }
+
+  private PoolResult execute(PoolRequest request) {
     return switch (request.getKindCase()) {
       case RENEWAL -> renew(request.getRenewal());
       case LEAVE -> leave(request.getLeave(), request.getCrashed());
@@ -472,7 +502,8 @@ final class PoolDraft {
             .setName(before.name())
             .setTerm(term)
             .setIndex(version)
-            .setTimestamp(timestamp);
+            .setTimestamp(timestamp)
+            .addAllEdits(stamper.isPresent() ? stamps : List.of());
     if (!exists || (closing && grants.isEmpty())) {
       return new Pool(head.setRemoved(true).build());
     }

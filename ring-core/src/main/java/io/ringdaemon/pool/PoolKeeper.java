@@ -123,7 +123,15 @@ final class PoolKeeper implements CommandForwarder.Executor<LeaderRequest, PoolR
         .orElseGet(
             () ->
                 store.receive(
-                    request, whole -> writerOf(pool).submit(withStoredDrain(whole, pool), pool)));
+                    request, whole -> writerOf(pool).submit(withStoredDrain(whole, pool), pool)))
+        .thenCompose(result -> onceSaved(request, result));
+  }
+
+  /** Without voters, this node may be the only one that has an edit. */
+  private CompletionStage<PoolResult> onceSaved(PoolRequest request, PoolResult result) {
+    return store.stamper().isPresent() && PoolEdits.isEdit(request)
+        ? store.sync().thenApply(saved -> result)
+        : CompletableFuture.completedFuture(result);
   }
 
   /**

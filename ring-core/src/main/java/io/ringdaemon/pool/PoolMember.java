@@ -16,6 +16,8 @@ import io.ringdaemon.proto.PoolResult.Decision;
 import io.ringdaemon.proto.PoolWorker;
 import io.ringdaemon.table.SharedTable;
 import io.ringdaemon.table.TableDisk;
+import io.ringdaemon.table.internal.Recovery;
+import io.ringdaemon.table.internal.UndoneEdits;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.time.World;
 import java.time.Duration;
@@ -29,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -86,6 +89,7 @@ public final class PoolMember {
   private final Set<Renewal> held = new LinkedHashSet<>();
   private final Optional<LocalLeads> leads;
   private final HighestEpochs epochs = new HighestEpochs();
+  private final UndoneEdits<Pool> undone;
   private final List<Consumer<List<String>>> listeners = new ArrayList<>();
   private boolean reporting; // outdated grants were reported, and will be looked for again
   private boolean stopped;
@@ -166,12 +170,27 @@ public final class PoolMember {
             keeper,
             new PoolCodec.Commands(),
             result -> PoolCodec.memory(result.getSerializedSize()));
+    this.undone =
+        new UndoneEdits<>(
+            world.loop(),
+            member::ring,
+            Recovery.of(keeper.store().main().disk()),
+            new PoolEdits(this::submit));
+    seeEdits(keeper.store()::atStart);
     this.watches = keeper.store().watch(this::onTable);
+  }
+
+  private void seeEdits(Supplier<PoolTable> next) {
+    if (keeper.store().stamper().isPresent()) {
+      undone.see(
+          table, next.get(), entry -> Optional.of(entry.pool()).filter(keeper.store()::isKnown));
+    }
   }
 
   private void onTable() {
     PoolTable value = keeper.store().local();
     incomplete = keeper.store().incomplete();
+    seeEdits(() -> value);
     PoolTable before = table;
     table = value;
     // With voters, even an empty table is stored, so a voter without one is known to have lost its
@@ -245,6 +264,7 @@ public final class PoolMember {
   public void stop() {
     stopped = true;
     watches.forEach(KvStore.Watch::cancel);
+    undone.stop();
     commands.stop();
     keeper.stop();
   }
@@ -314,6 +334,12 @@ public final class PoolMember {
         step -> attempt(step, millis() + patience, answer);
     (Uploads.isNeeded(request) ? new Uploads(send).upload(request) : send.apply(request))
         .thenAccept(result -> answerWhenShown(result, millis() + PATIENCE, answer));
+  }
+
+  private CompletionStage<PoolResult> submit(PoolRequest request) {
+    CompletableFuture<PoolResult> answer = new CompletableFuture<>();
+    submit(request, answer);
+    return answer;
   }
 
   /**

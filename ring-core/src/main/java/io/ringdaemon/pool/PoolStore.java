@@ -4,6 +4,7 @@ import io.ringdaemon.command.Result;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.KvStore;
 import io.ringdaemon.node.Courier;
+import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.pool.Place.Version;
 import io.ringdaemon.proto.PoolRecord;
 import io.ringdaemon.proto.PoolRequest;
@@ -11,6 +12,7 @@ import io.ringdaemon.proto.PoolResult;
 import io.ringdaemon.proto.PoolResult.Decision;
 import io.ringdaemon.table.SharedTable;
 import io.ringdaemon.table.TableDisk;
+import io.ringdaemon.table.internal.Recovery;
 import io.ringdaemon.text.Failures;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +34,7 @@ final class PoolStore {
   private final StoredTable main;
   private final Optional<LargePools> large; // if the kind has their tables
   private final OlderDaemons older;
+  private final Optional<NodeLife> stamper;
   private volatile boolean hasLarge;
 
   /** A pool that is one entry of the main table. */
@@ -129,14 +132,30 @@ final class PoolStore {
       Function<String, TableDisk<PoolTable>> disks,
       Runnable onLeading) {
     this.older = new OlderDaemons(context.ring());
-    SharedTable.Owner<PoolTable> owner = () -> onLeading(onLeading);
+    this.stamper =
+        Optional.of(context.self())
+            .filter(any -> kind == PoolKind.POOL && context.voters().isEmpty());
+    SharedTable.Owner<PoolTable> owner =
+        new SharedTable.Owner<>() {
+          @Override
+          public void onLeading() {
+            PoolStore.this.onLeading(onLeading);
+          }
+
+          @Override
+          public boolean hasDataBefore(PoolTable table, long epoch) {
+            return table.pools().stream().anyMatch(pool -> pool.record().getTerm() < epoch);
+          }
+        };
     for (String name : kind.tables()) {
       Key<PoolTable> key = new Key<>(ringKey + "/" + name, PoolCodec.INSTANCE);
+      TableDisk<PoolTable> disk = disks.apply(name);
       tables.add(
           new StoredTable(
               context.store(),
               key,
-              SharedTable.open(context, courier, name, key, disks.apply(name), owner)));
+              SharedTable.open(context, courier, name, key, disk, owner),
+              disk));
     }
     this.main = tables.get(tables.size() - 1);
     this.large =
@@ -165,6 +184,30 @@ final class PoolStore {
 
   private boolean isLarge(String name) {
     return large.filter(it -> it.has(name)).isPresent();
+  }
+
+  /** This node, if edits are stamped: those of lists, in a ring without voters. */
+  Optional<NodeLife> stamper() {
+    return stamper;
+  }
+
+  /** Completes when this node's disk has the tables, or can't be written. */
+  CompletionStage<Void> sync() {
+    return CompletableFuture.allOf(
+        tables.stream()
+            .map(it -> Recovery.of(it.disk()).sync().toCompletableFuture())
+            .toArray(CompletableFuture<?>[]::new));
+  }
+
+  PoolTable atStart() {
+    return large.map(LargePools::atStart).orElseGet(main::atStart);
+  }
+
+  /** False for a large pool that only looks removed, because a part of it hasn't arrived. */
+  boolean isKnown(Pool pool) {
+    return !pool.isRemoved()
+        || pool.record().getEditsCount() > 0
+        || !Placeholders.isPlaceholder(main.local().pool(pool.name()));
   }
 
   /** From this node's copies. */

@@ -177,6 +177,7 @@ final class PoolWriter {
     }
     // The list decides where a version is stored, so try the edits first.
     PoolDraft trial = new PoolDraft(policy, room, 0, 0);
+    store.stamper().ifPresent(trial::stampAs);
     edits.forEach(it -> trial.apply(it.request));
     Place place = store.place(room);
     place
@@ -216,6 +217,7 @@ final class PoolWriter {
     Instant now = world.now();
     long version = versions.next(name, base.lastVersion(), now.toEpochMilli());
     PoolDraft draft = new PoolDraft(policy, base.room(), base.term(), version);
+    store.stamper().ifPresent(draft::stampAs);
     renewals.forEach(draft::apply);
     List<PoolResult> decisions = batch.stream().map(it -> draft.apply(it.request)).toList();
     for (int i = 0; i < batch.size(); i++) {

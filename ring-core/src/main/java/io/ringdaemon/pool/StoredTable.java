@@ -4,12 +4,19 @@ import io.ringdaemon.command.Result;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.KvStore;
 import io.ringdaemon.table.SharedTable;
+import io.ringdaemon.table.TableDisk;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /** One {@link PoolTable} in gossip. Confined to the loop. */
-record StoredTable(KvStore store, Key<PoolTable> key, SharedTable<PoolTable> shared) {
+record StoredTable(
+    KvStore store, Key<PoolTable> key, SharedTable<PoolTable> shared, TableDisk<PoolTable> disk) {
+  /** What the disk had when this node started. */
+  PoolTable atStart() {
+    return disk.atStart().map(TableDisk.Copy::table).orElse(PoolTable.EMPTY);
+  }
+
   /** This node's copy. */
   PoolTable local() {
     return store.get(key);
@@ -39,7 +46,12 @@ record StoredTable(KvStore store, Key<PoolTable> key, SharedTable<PoolTable> sha
   }
 
   /** Replaces an entry by a tombstone, unless it has changed meanwhile. */
-  CompletionStage<Result<Boolean>> remove(Pool entry, long minVersion, long timestamp) {
+  CompletionStage<Result<Boolean>> remove(Pool entry, long timestamp) {
+    return remove(entry, entry, timestamp);
+  }
+
+  /** The same for a placeholder. Its tombstone follows the {@code last} version of its pool. */
+  CompletionStage<Result<Boolean>> remove(Pool entry, Pool last, long timestamp) {
     return shared.applyTo(
         entry.name(),
         state ->
@@ -48,7 +60,8 @@ record StoredTable(KvStore store, Key<PoolTable> key, SharedTable<PoolTable> sha
                     List.of(
                         new Pool(
                             entry
-                                .next(state.votedEpoch(), minVersion, timestamp)
+                                .next(state.votedEpoch(), last.version() + 1, timestamp)
+                                .addAllEdits(last.record().getEditsList())
                                 .setRemoved(true)
                                 .build())),
                     true,

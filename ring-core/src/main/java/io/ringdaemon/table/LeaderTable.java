@@ -19,6 +19,8 @@ import io.ringdaemon.proto.TableRange;
 import io.ringdaemon.proto.TableState;
 import io.ringdaemon.ring.Health;
 import io.ringdaemon.table.TableProtocol.Directive;
+import io.ringdaemon.table.internal.Recovery;
+import io.ringdaemon.text.Failures;
 import io.ringdaemon.time.World;
 import java.time.Duration;
 import java.time.Instant;
@@ -51,6 +53,7 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
 
   private static final String LEAD_LOST = "the leader changed before the result was stored";
   private static final long PURGE_INTERVAL = Duration.ofMillis(500).toNanos();
+  private static final long LASTING_FAILURE = Duration.ofSeconds(10).toNanos();
   private static final int PIECE = 256 << 10;
 
   /** A connection takes 1 MiB, and all tables of a ring may be copied at the same time. */
@@ -68,6 +71,7 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
   private final Owner<V> owner;
   private final TableProtocol protocol;
   private final SavedTable<V> saved;
+  private final Recovery<V> recovery;
   private final ExecutedTransactions executed = new ExecutedTransactions();
   private final KvStore.Watch watch;
   private final VotedTable voted = new VotedTable();
@@ -76,6 +80,7 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
       new CompletableFuture<>(); // completes when the term is settled, or ends
   private long settledEpoch; // of the last term
   private boolean writing;
+  private @Nullable StoreFailure storeFailure; // of all batches since the last that was stored
   private volatile Optional<String> obstacle = Optional.empty();
 
   private final class Term {
@@ -95,6 +100,8 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
     private final Map<Long, Long> transactions = new HashMap<>();
     private final CompletableFuture<Boolean> committed = new CompletableFuture<>();
   }
+
+  private record StoreFailure(String why, long first, long last) {}
 
   /** A part of a whole table. */
   private record Part(TableState.Builder state, Optional<TableRange> range) {
@@ -119,6 +126,7 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
     this.key = key;
     this.owner = owner;
     this.topic = Courier.topic(kind, key.name());
+    this.recovery = Recovery.of(disk);
     this.protocol = new TableProtocol(context.self(), new ClusterView());
     this.saved = new SavedTable<>(store, key, disk, context.voters().isPresent());
     courier.receive(topic, this::received);
@@ -233,7 +241,10 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
   public void tick() {
     long now = world.nanoTime();
     execute(protocol.onTick(now));
-    obstacle = protocol.obstacle(now);
+    if (storeFailure != null && now - storeFailure.last > LASTING_FAILURE) {
+      storeFailure = null;
+    }
+    obstacle = protocol.obstacle(now).or(this::lastingFailure);
     if (obstacle.isPresent()) {
       // Refuse the waiting rules now. Their clients will have given up before the voters return.
       wakeWaiting();
@@ -247,6 +258,12 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
     }
   }
 
+  private Optional<String> lastingFailure() {
+    return Optional.ofNullable(storeFailure)
+        .filter(it -> it.last - it.first > LASTING_FAILURE)
+        .map(it -> "the leader can't store changes: " + it.why);
+  }
+
   @Override
   public void stop() {
     watch.cancel();
@@ -258,15 +275,26 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
 
   private void received(NodeLife from, byte[] bytes) {
     TableMessage message = ProtobufLimit.parse(bytes, TableMessage.getDefaultInstance());
+    saved.checkAge(); // this peer may just have shown that the host's clock is wrong
+    if (message.getFounded() <= DateLimit.seconds(world.now())) {
+      onFounded(message.getFounded());
+    }
     if (owner.restored() || !message.hasClaim()) { // otherwise the leader asks again
       execute(protocol.onMessage(from, message, world.nanoTime()));
     }
   }
 
+  private void onFounded(long epoch) {
+    saved.onFounded(
+        epoch, table -> context.voters().isPresent() && owner.hasDataBefore(table, epoch));
+  }
+
   private void execute(List<Directive> todo) {
     for (Directive directive : todo) {
       if (directive instanceof Directive.Send send) {
-        courier.send(send.to(), topic, send.message().toByteArray());
+        send(send.to(), send.message().toBuilder());
+      } else if (directive instanceof Directive.Found found) {
+        onFounded(found.epoch());
       } else if (directive instanceof Directive.EndTerm) {
         endTerm();
       } else if (directive instanceof Directive.Settle) {
@@ -355,9 +383,16 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
         written.whenComplete(
             (done, failure) -> {
               if (failure != null) {
+                long now = world.nanoTime();
+                storeFailure =
+                    new StoreFailure(
+                        Failures.message(failure),
+                        storeFailure == null ? now : storeFailure.first,
+                        now);
                 execute(protocol.stop()); // the next term begins with what the store has
                 return;
               }
+              storeFailure = null;
               store.sentTo(key, batch.changes, receivers);
               batch.transactions.forEach(executed::add);
               current.sent = null;
@@ -377,7 +412,10 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
     }
     for (Part part : prepare.hasRange() ? List.of(part(table, from)) : allParts(table)) {
       boolean first = from.isEmpty() && part.state.getPart() == 0;
-      part.state.setBlank(saved.isBlank()).putAllExecuted(first ? executed.all() : Map.of());
+      part.state
+          .setBlank(saved.isBlank())
+          .setOveraged(saved.isOnHold())
+          .putAllExecuted(first ? executed.all() : Map.of());
       send(leader, part.message(prepare.getEpoch(), prepare.getId()).setState(part.state));
     }
     owner.onPrepared();
@@ -439,7 +477,7 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
   }
 
   private void send(NodeLife to, TableMessage.Builder message) {
-    courier.send(to, topic, message.build().toByteArray());
+    courier.send(to, topic, message.setFounded(recovery.founded()).build().toByteArray());
   }
 
   private void restore(NodeLife leader, TableMessage part) {
@@ -571,6 +609,16 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
     @Override
     public boolean isBlank() {
       return saved.isBlank();
+    }
+
+    @Override
+    public boolean isOveraged() {
+      return saved.isOnHold();
+    }
+
+    @Override
+    public boolean hasDamagedCopy() {
+      return recovery.hasDamagedCopy();
     }
 
     @Override

@@ -53,6 +53,11 @@ public interface SharedTable<V> {
       return true;
     }
 
+    /** Whether the table has data that leaders before {@code epoch} have written. */
+    default boolean hasDataBefore(V table, long epoch) {
+      return false;
+    }
+
     default void onPrepared() {}
 
     /** From now on rules see these entries, which other nodes may have written. */

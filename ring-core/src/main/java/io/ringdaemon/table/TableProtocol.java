@@ -99,6 +99,12 @@ final class TableProtocol {
 
     boolean isBlank();
 
+    /** Whether the saved table is on hold. Such a node is also blank. */
+    boolean isOveraged();
+
+    /** See {@link io.ringdaemon.table.internal.Recovery#hasDamagedCopy}. */
+    boolean hasDamagedCopy();
+
     /** Whether the stored table has no entries. */
     boolean isEmpty();
 
@@ -119,6 +125,9 @@ final class TableProtocol {
 
     /** The term is over, and its batches have failed. The next one may have begun. */
     record EndTerm() implements Directive {}
+
+    /** The term begins with an empty table, although an absent node may have entries. */
+    record Found(long epoch) implements Directive {}
 
     /** Rules may be applied from now on. */
     record Settle() implements Directive {}
@@ -173,6 +182,9 @@ final class TableProtocol {
 
     /** Reachable nodes whose latest answer was blank. */
     private final Set<NodeLife> blank = new HashSet<>();
+
+    /** Reachable nodes that aren't heard, because their tables are on hold. */
+    private final Set<NodeLife> overaged = new HashSet<>();
 
     /** The reachable nodes that weren't heard, and which parts of their tables have arrived. */
     private final Map<NodeLife, Arrival> awaited = new HashMap<>();
@@ -233,6 +245,7 @@ final class TableProtocol {
   private long promised; // epoch of the latest leader; earlier ones are refused
   private NodeLife promisedTo = NodeLife.UNKNOWN; // that leader; the smaller name wins a tie
   private long refused; // this node's latest epoch that others refused
+  private @Nullable Long refusedSince; // while this node leads the ring, but may have no term
   private long lastId;
   private @Nullable Term term;
 
@@ -277,19 +290,44 @@ final class TableProtocol {
         : term.awaited.keySet().stream().map(NodeLife::name).collect(Collectors.toSet());
   }
 
-  /** Why a leader by vote has made no progress for a while; empty if it has. */
+  /** Why a leader has made no progress for a while; empty if it has. */
   Optional<String> obstacle(long now) {
     Term current = term;
     if (current == null) {
-      return Optional.empty();
+      return refusedSince != null && now - refusedSince > STALLED
+          ? Optional.of(
+              "this node leads with an epoch that another leader has passed. If that lasts, check the clocks, and restart the daemons")
+          : Optional.empty();
     }
     if (!current.settled && now - current.since > TIMEOUT) {
-      return view.quorum().map(it -> missingTables(current, it));
+      return overaged(current)
+          .map(
+              "the saved table of %s is too old to be used unasked. \"ring-daemon status\" there says how to accept it"
+                  ::formatted)
+          .or(() -> view.quorum().map(it -> missingTables(current, it)));
     }
     return current.batch != null && now - current.batch.since > STALLED
         ? view.quorum()
             .map(it -> "fewer than %d voters can write to their data_dir".formatted(it.needed))
         : Optional.empty();
+  }
+
+  /** The name of a node whose table is on hold. */
+  private Optional<String> overaged(Term current) {
+    return view.isOveraged()
+        ? Optional.of(self.name())
+        : current.overaged.stream().map(NodeLife::name).sorted().findFirst();
+  }
+
+  /** A wrong clock must not shut out all later leaders. */
+  private void forgetImpossibleEpochs() {
+    long maxEpoch = view.maxEpoch();
+    if (promised > maxEpoch) {
+      promise(0, NodeLife.UNKNOWN);
+    }
+    if (refused > maxEpoch) {
+      refused = 0;
+    }
   }
 
   private String missingTables(Term current, Quorum quorum) {
@@ -303,6 +341,7 @@ final class TableProtocol {
   /** Begins or ends a term if the lead has changed. */
   List<Directive> checkLead(long now) {
     List<Directive> todo = new ArrayList<>();
+    forgetImpossibleEpochs();
     long epoch = view.epoch();
     if (epoch == 0 || epoch <= refused || !isLatest(epoch, self)) {
       endTerm(todo);
@@ -313,6 +352,11 @@ final class TableProtocol {
       term = begun;
       prepare(begun, now, todo);
       settle(begun, now, todo);
+    }
+    if (epoch == 0 || term != null) {
+      refusedSince = null;
+    } else if (refusedSince == null) {
+      refusedSince = now;
     }
     return todo;
   }
@@ -332,7 +376,7 @@ final class TableProtocol {
         send(current, current.batch, now, todo);
       }
     }
-    if (view.isBlank() && view.isEmpty() && isVoter(self)) {
+    if (view.isBlank() && view.isEmpty() && !view.isOveraged() && isVoter(self)) {
       var question = message(0, 0).setClaim(view.digest()).build();
       view.others().stream()
           .filter(node -> !empty.contains(node.name()))
@@ -435,6 +479,7 @@ final class TableProtocol {
     current.awaited.keySet().retainAll(others);
     current.heard.retainAll(others);
     current.blank.retainAll(others);
+    current.overaged.retainAll(others);
     current.knowsRanges.keySet().retainAll(others);
     current.snapshots.keySet().retainAll(others);
     boolean anyNew = false;
@@ -484,7 +529,15 @@ final class TableProtocol {
       return;
     }
     boolean waited = current.awaited.isEmpty() || now - current.since >= TIMEOUT;
-    if (view.quorum().map(it -> hasAllChanges(current, it, waited)).orElse(waited)) {
+    // Nothing is granted from an empty table while one with entries is on hold.
+    boolean mayBegin = waited && !(view.isEmpty() && overaged(current).isPresent());
+    if (view.quorum().map(it -> hasAllChanges(current, it, mayBegin)).orElse(mayBegin)) {
+      if (view.isEmpty()
+          && view.quorum()
+              .map(it -> withDisk(current, it) == 0 && answered(current, it) < it.size)
+              .orElse(true)) {
+        todo.add(new Directive.Found(current.epoch));
+      }
       current.settled = true;
       todo.add(new Directive.Settle());
       todo.add(new Directive.Complete());
@@ -510,11 +563,12 @@ final class TableProtocol {
             && withDisk == 0
             && waited
             && view.isEmpty()
+            && !view.hasDamagedCopy()
             && !view.missesInstance(current.awaited.keySet()));
   }
 
   private boolean hasTable(Term current, NodeLife node) {
-    return node.equals(self) || current.heard.contains(node);
+    return node.equals(self) ? !view.isOveraged() : current.heard.contains(node);
   }
 
   private int answered(Term current, Quorum quorum) {
@@ -654,7 +708,10 @@ final class TableProtocol {
     if (message.hasClaim() && (term == null || term.batch == null)) {
       return List.of(new Directive.AnswerPrepare(from, message));
     }
-    if (message.hasState() && message.getState().getParts() == 0 && isVoter(from)) {
+    if (message.hasState()
+        && message.getState().getParts() == 0
+        && !message.getState().getOveraged()
+        && isVoter(from)) {
       empty.add(from.name());
       Predicate<NodeLife> isEmpty = node -> node.equals(self) || empty.contains(node.name());
       if (view.quorum().filter(it -> it.count(isEmpty) >= it.size).isPresent()) {
@@ -669,6 +726,7 @@ final class TableProtocol {
     if (message.getEpoch() > view.maxEpoch()) {
       return List.of(); // promising an impossible epoch would shut out all later leaders
     }
+    forgetImpossibleEpochs();
     if (!isLatest(message.getEpoch(), from)) {
       return List.of(
           new Directive.Send(from, message(promised, message.getId()).setRefused(true).build()));
@@ -765,7 +823,8 @@ final class TableProtocol {
       // A refusal names the epoch that its sender has promised. If a message of an earlier term
       // arrives late, that can be the epoch of this very term.
       boolean ofThisTerm = answer.getId() >= current.prepareId;
-      if (answer.getEpoch() > current.epoch || (answer.getEpoch() == current.epoch && ofThisTerm)) {
+      boolean later = answer.getEpoch() > current.epoch && answer.getEpoch() <= view.maxEpoch();
+      if (later || (answer.getEpoch() == current.epoch && ofThisTerm)) {
         refused = current.epoch;
         endTerm(todo);
       }
@@ -824,7 +883,12 @@ final class TableProtocol {
     TableState state = answer.getState();
     TableRange range = answer.getRange();
     current.knowsRanges.put(from, answer.hasRange());
-    if (state.getBlank() && view.quorum().isPresent()) {
+    if (state.getOveraged() && !current.settled) {
+      current.overaged.add(from); // it is asked again, because an operator may accept its table
+      return todo;
+    }
+    current.overaged.remove(from);
+    if (state.getOveraged() || (state.getBlank() && view.quorum().isPresent())) {
       current.blank.add(from);
       if (current.settled && state.getPart() == 0) {
         beginSnapshot(current, from, now, todo);

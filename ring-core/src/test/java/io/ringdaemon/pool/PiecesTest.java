@@ -53,7 +53,8 @@ class PiecesTest {
     return new StoredTable(
         store,
         key,
-        SharedTable.open(context, null, name, key, TableDisk.none(PoolTable.EMPTY), () -> {}));
+        SharedTable.open(context, null, name, key, TableDisk.none(PoolTable.EMPTY), () -> {}),
+        TableDisk.none(PoolTable.EMPTY));
   }
 
   private static List<PoolEdit> mebibytes(String name, int count) {

@@ -7,6 +7,7 @@ import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.proto.TableMessage;
 import io.ringdaemon.proto.TableRange;
 import io.ringdaemon.table.TableProtocol.Directive;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -21,6 +22,7 @@ class TableProtocolTest {
   /** A node without voters, whose only peer is C. */
   private static final class View implements TableProtocol.View {
     private long epoch;
+    private long maxEpoch = 100;
 
     @Override
     public long epoch() {
@@ -29,7 +31,7 @@ class TableProtocolTest {
 
     @Override
     public long maxEpoch() {
-      return 100;
+      return maxEpoch;
     }
 
     @Override
@@ -59,6 +61,16 @@ class TableProtocolTest {
 
     @Override
     public boolean isBlank() {
+      return false;
+    }
+
+    @Override
+    public boolean isOveraged() {
+      return false;
+    }
+
+    @Override
+    public boolean hasDamagedCopy() {
       return false;
     }
 
@@ -110,6 +122,29 @@ class TableProtocolTest {
     restored("f", "m");
     restored("", "f");
     assertThat(restored("m", "")).contains(new Directive.Complete());
+  }
+
+  @Test
+  void aLeaderThatIsShutOutSaysSoUntilThePromisedEpochTurnsOutToBeImpossible() {
+    leader.onMessage(A, TableProtocol.message(90, 1).setClaim(0).build(), 0);
+    view.epoch = 6;
+    leader.onTick(0);
+    long later = Duration.ofSeconds(11).toNanos();
+    assertThat(leader.obstacle(0)).isEmpty();
+    assertThat(leader.obstacle(later).orElseThrow()).contains("another leader has passed");
+
+    view.maxEpoch = 50;
+    leader.onTick(later);
+
+    assertThat(leader.epoch()).isEqualTo(6);
+    assertThat(leader.obstacle(later)).isEmpty();
+  }
+
+  @Test
+  void aRefusalWithAnImpossibleEpochEndsNoTerm() {
+    leader.onMessage(C, TableProtocol.message(101, lead(6).getId()).setRefused(true).build(), 0);
+
+    assertThat(leader.epoch()).isEqualTo(6);
   }
 
   @Test

@@ -169,6 +169,11 @@ public final class StrongTable<V extends EntryMap<?, V>> {
       world.loop().execute(StrongTable.this::tick);
     }
 
+    @Override
+    public boolean hasDataBefore(Revisions<V> table, long epoch) {
+      return table.latest().filter(it -> it.epoch() < epoch && bytes(it.table()) > 0).isPresent();
+    }
+
     /** Older voters never store it, which must not hold up a ring that doesn't use it. */
     @Override
     public boolean inUse() {

@@ -11,6 +11,7 @@ import io.ringdaemon.daemon.local.NettyLoop;
 import io.ringdaemon.daemon.local.Watchdog;
 import io.ringdaemon.daemon.runtime.ApplicationRings;
 import io.ringdaemon.daemon.runtime.Gossip;
+import io.ringdaemon.daemon.runtime.KeptFileWarnings;
 import io.ringdaemon.daemon.runtime.LoneGossip;
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.PartitionRuntime;
@@ -199,6 +200,7 @@ public final class Startup {
     Consumer<Feature> run =
         feature -> features.add(parts.add(feature, it -> awaitBriefly(it.stop())));
     // Features that need no ring come first: if one can't start, no instance has registered yet.
+    run.accept(new KeptFileWarnings(node));
     run.accept(Pairs.start(node, stores));
     Dns.start(first.dns(), metrics).ifPresent(run);
 

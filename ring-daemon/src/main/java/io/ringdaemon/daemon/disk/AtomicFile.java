@@ -12,6 +12,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.List;
 import java.util.Objects;
 
 /**
@@ -34,12 +35,20 @@ public final class AtomicFile {
    */
   public static void replace(Path file, Path temporary, byte[] content, Attributes attributes)
       throws IOException {
+    replace(file, temporary, List.of(content), attributes);
+  }
+
+  /** The same for content in parts, which saves a copy of a large one. */
+  static void replace(Path file, Path temporary, List<byte[]> content, Attributes attributes)
+      throws IOException {
     try {
       try (FileChannel out =
           FileChannel.open(temporary, WRITE, TRUNCATE_EXISTING, NOFOLLOW_LINKS)) {
-        ByteBuffer bytes = ByteBuffer.wrap(content);
-        while (bytes.hasRemaining()) {
-          out.write(bytes);
+        for (byte[] part : content) {
+          ByteBuffer bytes = ByteBuffer.wrap(part);
+          while (bytes.hasRemaining()) {
+            out.write(bytes);
+          }
         }
         attributes.set(temporary);
         out.force(true);

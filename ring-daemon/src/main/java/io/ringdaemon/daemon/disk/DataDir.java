@@ -17,6 +17,7 @@ import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -27,6 +28,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +52,8 @@ public final class DataDir implements AutoCloseable {
   private final Path directory;
   private final Loop loop;
   private final String trouble;
+  private final KeptFiles kept;
+  private final OlderFiles older;
   private final @Nullable FileChannel lockFile;
   private final ExecutorService disk =
       Executors.newSingleThreadExecutor(
@@ -63,7 +67,7 @@ public final class DataDir implements AutoCloseable {
   private final Map<Path, Write> waiting = new HashMap<>();
 
   private static final class Write {
-    private Supplier<byte[]> content = () -> new byte[0];
+    private Supplier<List<byte[]>> content = List::of;
     private CompletionStage<Void> done = CompletableFuture.completedFuture(null);
   }
 
@@ -72,10 +76,12 @@ public final class DataDir implements AutoCloseable {
     this.loop = loop;
     this.trouble = trouble;
     this.lockFile = lockFile;
+    this.kept = new KeptFiles(directory);
+    this.older = new OlderFiles(directory);
   }
 
   /**
-   * Makes and locks the directory.
+   * Makes and locks the directory, and converts the files of an older release.
    *
    * @throws DataDirHeld another daemon has it
    */
@@ -90,7 +96,10 @@ public final class DataDir implements AutoCloseable {
         file.close();
         throw new DataDirHeld(directory);
       }
-      return new DataDir(directory, loop, "", file);
+      DataDir opened = new DataDir(directory, loop, "", file);
+      opened.older.convert(opened.kept);
+      opened.kept.findEarlierOnes();
+      return opened;
     } catch (IOException unwritable) {
       return new DataDir(
           directory,
@@ -114,6 +123,27 @@ public final class DataDir implements AutoCloseable {
     return trouble;
   }
 
+  public KeptFiles kept() {
+    return kept;
+  }
+
+  /** Notices which kept files the operator has removed, and repeats writes of them that failed. */
+  public CompletionStage<?> checkKeptFiles() {
+    return onDisk(
+        () -> {
+          kept.check();
+          return Optional.empty();
+        });
+  }
+
+  /**
+   * Whether an older release has run here last, and left this file. If it is empty, it is then an
+   * empty table, and not a damaged one.
+   */
+  public boolean isLeftByOlderRelease(String name) {
+    return older.hasLeft(name);
+  }
+
   @Override
   public String toString() {
     return directory.toString();
@@ -133,11 +163,11 @@ public final class DataDir implements AutoCloseable {
    * of an earlier write that has not begun; both then complete together.
    */
   public CompletionStage<Void> write(Path file, Supplier<String> text) {
-    return writeBytes(file, () -> text.get().getBytes(StandardCharsets.UTF_8));
+    return writeBytes(file, () -> List.of(text.get().getBytes(StandardCharsets.UTF_8)));
   }
 
   /** The same as {@link #write}, for a file that isn't text. */
-  CompletionStage<Void> writeBytes(Path file, Supplier<byte[]> content) {
+  CompletionStage<Void> writeBytes(Path file, Supplier<List<byte[]>> content) {
     synchronized (waiting) {
       Write write = waiting.get(file);
       if (write == null) {
@@ -166,7 +196,8 @@ public final class DataDir implements AutoCloseable {
       write = waiting.remove(file);
     }
     if (write != null) {
-      writeNow(file, write.content.get());
+      kept.finish(file);
+      replace(file, write.content.get());
     }
     return Optional.empty();
   }
@@ -187,10 +218,12 @@ public final class DataDir implements AutoCloseable {
   }
 
   void writeNow(Path file, String text) throws IOException {
-    writeNow(file, text.getBytes(StandardCharsets.UTF_8));
+    kept.finish(file);
+    replace(file, List.of(text.getBytes(StandardCharsets.UTF_8)));
   }
 
-  private void writeNow(Path file, byte[] content) throws IOException {
+  /** Blocks. */
+  static void replace(Path file, List<byte[]> content) throws IOException {
     Path beside = file.resolveSibling(file.getFileName() + ".tmp");
     Files.deleteIfExists(
         beside); // of a write that a crash cut off, or a link that somebody put there
@@ -212,6 +245,19 @@ public final class DataDir implements AutoCloseable {
     return done;
   }
 
+  /** Whether a text consists of whole lines, without the characters that damage leaves. */
+  static boolean isLines(String text) {
+    return text.endsWith("\n")
+        && text.chars().allMatch(it -> it == '\n' || (it >= ' ' && it != 0xfffd));
+  }
+
+  /** The CRC-32C of a text, as 8 hexadecimal digits. */
+  static String checksum(String text) {
+    CRC32C checksum = new CRC32C();
+    checksum.update(text.getBytes(StandardCharsets.UTF_8));
+    return "%08x".formatted(checksum.getValue());
+  }
+
   /** What went wrong with a file, in words: Java's own messages are often only the file's name. */
   public static String text(Exception failure) {
     String kind =
@@ -225,6 +271,9 @@ public final class DataDir implements AutoCloseable {
 
   @Override
   public void close() {
+    if (!disk.isShutdown() && !kept.isIdle()) {
+      disk.execute(kept::check);
+    }
     disk.shutdown();
     try {
       if (!disk.awaitTermination(2, TimeUnit.SECONDS)) {

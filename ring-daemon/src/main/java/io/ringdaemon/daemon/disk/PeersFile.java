@@ -16,6 +16,7 @@ import java.util.stream.Stream;
  * node whose seeds are gone finds its cluster again.
  */
 public final class PeersFile implements PeerMemory {
+  private static final String CHECKSUM = "crc32c "; // the first line, about all others
   private static final String CLUSTER = "cluster "; // then the label; no address has a space
   private static final String NODE = "node "; // then the address, a space, and the name
 
@@ -33,7 +34,12 @@ public final class PeersFile implements PeerMemory {
   @Override
   public Saved load() {
     try {
-      List<String> lines = dir.readNow(file).orElse("").lines().toList();
+      Optional<String> text = dir.readNow(file);
+      if (text.isPresent() && !isWhole(text.get())) {
+        dir.kept().setAsideDamaged(file, "its checksum is wrong");
+        return Saved.NOTHING;
+      }
+      List<String> lines = text.orElse("").lines().toList();
       return new Saved(
           after(CLUSTER, lines).findFirst(),
           lines.stream().filter(line -> !line.isBlank() && !line.contains(" ")).toList(),
@@ -45,6 +51,21 @@ public final class PeersFile implements PeerMemory {
     } catch (IOException unreadable) {
       throw new UncheckedIOException(DataDir.text(unreadable), unreadable);
     }
+  }
+
+  /** Such a file begins with the cluster, an address or the seeds, unless it has nothing. */
+  static boolean isOfOlderRelease(String text) {
+    return DataDir.isLines(text)
+        && text.lines().findFirst().orElse("").matches("(cluster|seeds|former) .*|\\S+:\\d{1,5}|");
+  }
+
+  static String withChecksum(String lines) {
+    return CHECKSUM + DataDir.checksum(lines) + "\n" + lines;
+  }
+
+  private static boolean isWhole(String text) {
+    return isOfOlderRelease(text)
+        || text.equals(withChecksum(text.substring(text.indexOf('\n') + 1)));
   }
 
   private static Stream<String> after(String prefix, List<String> lines) {
@@ -92,9 +113,10 @@ public final class PeersFile implements PeerMemory {
     try {
       dir.writeNow(
           file,
-          Stream.of(cluster, saved.addresses().stream(), names, seeds, former)
-              .flatMap(lines -> lines)
-              .collect(Collectors.joining("\n", "", "\n")));
+          withChecksum(
+              Stream.of(cluster, saved.addresses().stream(), names, seeds, former)
+                  .flatMap(lines -> lines)
+                  .collect(Collectors.joining("\n", "", "\n"))));
     } catch (IOException unwritable) {
       throw new UncheckedIOException(DataDir.text(unwritable), unwritable);
     }

@@ -1,25 +1,41 @@
 package io.ringdaemon.daemon.disk;
 
 import io.ringdaemon.table.TableDisk;
+import io.ringdaemon.table.internal.Recovery;
+import io.ringdaemon.time.PeriodicTask;
 import io.ringdaemon.time.World;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** A gossiped table in the data directory. Created off the loop, then confined to it. */
-public final class TableFile<V> implements TableDisk<V> {
+public final class TableFile<V> implements TableDisk<V>, Recovery<V> {
   private static final long MAX_BYTES = 32 << 20;
 
   /**
-   * An older file is ignored. The limit is above a year, because forgetting a yearly job is worse
-   * than bringing back a removed one.
+   * An older file is put on hold. The limit is above a year, because forgetting a yearly job is
+   * worse than bringing back a removed one.
    */
-  private static final Duration MAX_AGE = Duration.ofDays(400);
+  public static final Duration MAX_AGE = Duration.ofDays(400);
 
+  private static final Duration HOLD_CHECK = Duration.ofSeconds(1);
+
+  private final World world;
+  private final KeptFiles kept;
+  private final Path path;
   private final ValueFile<Copy<V>> file;
   private Optional<Copy<V>> atStart;
   private final Optional<Reserve> reserve;
+  private boolean ages = true;
+  private @Nullable PeriodicTask holdChecks;
+  private volatile boolean holdFileCreated;
 
   /** Reads the file, so it blocks. {@code awaited}: whether changes will wait for this disk. */
   public TableFile(
@@ -30,7 +46,10 @@ public final class TableFile<V> implements TableDisk<V> {
       Function<byte[], Copy<V>> decoder,
       boolean awaited) {
     this.file = new ValueFile<>(world, dir, name, encoder, decoder);
-    this.atStart = file.load(MAX_AGE, MAX_BYTES).map(ValueFile.Saved::value);
+    this.world = world;
+    this.kept = dir.kept();
+    this.path = dir.resolve(name);
+    this.atStart = file.read(MAX_BYTES);
     this.reserve = awaited ? Optional.of(new Reserve(dir, name)) : Optional.empty();
   }
 
@@ -64,6 +83,73 @@ public final class TableFile<V> implements TableDisk<V> {
             });
   }
 
+  /** For a table that is replaced as a whole, so that an old copy can't bring anything back. */
+  public TableFile<V> withoutAgeLimit() {
+    ages = false;
+    return this;
+  }
+
+  @Override
+  public boolean hasDamagedCopy() {
+    return kept.has(KeptFiles.Kind.DAMAGED, path);
+  }
+
+  @Override
+  public boolean isOveraged() {
+    boolean accepted = holdFileCreated && !kept.has(KeptFiles.Kind.HOLD, path);
+    return ages
+        && !accepted
+        && Instant.ofEpochMilli(file.header().written()).plus(MAX_AGE).isBefore(world.now());
+  }
+
+  @Override
+  public void beginHold(Runnable check) {
+    kept.beginHold(path, () -> holdFileCreated = true);
+    holdChecks = PeriodicTask.start(world, HOLD_CHECK, 0, check);
+  }
+
+  @Override
+  public void endHold(boolean used) {
+    Objects.requireNonNull(holdChecks).stop();
+    if (!used) {
+      kept.setAsideUnused(
+          path,
+          "it is older than %d days, and the leader has a current table"
+              .formatted(MAX_AGE.toDays()));
+    }
+    kept.endHold(path);
+  }
+
+  @Override
+  public long founded() {
+    return file.header().founded();
+  }
+
+  @Override
+  public void setFounded(long epoch) {
+    file.setFounded(epoch);
+  }
+
+  @Override
+  public void keepReplaced(V table) {
+    file.keepReplaced(new Copy<>(table, true));
+  }
+
+  @Override
+  public void notePendingEdits(String text) {
+    kept.notePendingEdits(path, text);
+  }
+
+  @Override
+  public void keepUndoneEdits(String text) {
+    kept.keep(KeptFiles.Kind.UNDONE, path, () -> List.of(text.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  @Override
+  public CompletionStage<Void> sync() {
+    return file.sync().exceptionally(reported -> null);
+  }
+
   /** Why the last write failed; empty if it didn't. Any thread. */
   public Optional<String> failure() {
     return file.failure();
@@ -75,6 +161,9 @@ public final class TableFile<V> implements TableDisk<V> {
   }
 
   public void stop() {
+    if (holdChecks != null) {
+      holdChecks.stop();
+    }
     file.stop();
   }
 }

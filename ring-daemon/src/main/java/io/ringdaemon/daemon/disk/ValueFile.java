@@ -1,19 +1,22 @@
 package io.ringdaemon.daemon.disk;
 
+import com.google.protobuf.CodedInputStream;
 import io.ringdaemon.kv.Codec;
 import io.ringdaemon.kv.MalformedValueException;
 import io.ringdaemon.kv.Mergeable;
+import io.ringdaemon.table.internal.FileHeader;
 import io.ringdaemon.text.Failures;
+import io.ringdaemon.time.GoDuration;
 import io.ringdaemon.time.PeriodicTask;
 import io.ringdaemon.time.World;
-import java.io.File;
 import java.io.IOException;
-import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -21,16 +24,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a copy of a gossiped value in the data directory, so that it survives a restart of all
- * nodes. The file's modification time says until when this node ran.
+ * nodes. A {@link FileHeader} proves that the file is whole. Its modification time says until when
+ * this node ran.
  *
  * <p><b>Threading:</b> created off the loop, then confined to it. <b>Bounds:</b> at most five
  * writes and 1 MB a second, apart from {@link #flush}.
  */
 public final class ValueFile<V> {
-  private static final System.Logger LOG = System.getLogger("io.ringdaemon");
+
   private static final Duration MIN_PAUSE = Duration.ofMillis(200);
   private static final long BYTES_PER_MILLI = 1_000;
   private static final Duration TOUCH_INTERVAL = Duration.ofSeconds(10);
+
+  /** A value that doesn't change is written again after this time, to renew the header's date. */
+  private static final Duration REWRITE_INTERVAL = Duration.ofDays(1);
 
   /** What the file had, and until when the node that wrote it ran. */
   public record Saved<V>(V value, Instant until) {}
@@ -41,8 +48,10 @@ public final class ValueFile<V> {
   private final DataDir dir;
   private final Path file;
   private @Nullable Supplier<V> value; // null until the first save
+  private FileHeader header = new FileHeader(0, 0); // as last read or written
   private boolean unsaved;
   private boolean pausing;
+  private CompletionStage<Void> lastWrite = CompletableFuture.completedFuture(null);
   private @Nullable PeriodicTask touches;
   private volatile int lastSize;
   private volatile String failure = "";
@@ -66,37 +75,68 @@ public final class ValueFile<V> {
   }
 
   /**
-   * Reads the file; blocks. One that can't be used is renamed, and the log says why.
+   * Reads a value that nobody was promised; blocks. A file that is too old is set aside.
    *
    * @param maxAge how long peers remember deletions
    */
   public Optional<Saved<V>> load(Duration maxAge, long maxBytes) {
+    Instant until = Instant.ofEpochMilli(file.toFile().lastModified());
+    if (Files.isRegularFile(file) && until.plus(maxAge).isBefore(world.now())) {
+      dir.kept()
+          .setAsideUnused(
+              file,
+              "it is older than " + GoDuration.print(maxAge) + ", so it may have deleted entries");
+      dir.kept().check();
+      return Optional.empty();
+    }
+    return read(maxBytes).map(value -> new Saved<>(value, until));
+  }
+
+  /** Reads the file, whatever its age; blocks. One that can't be used is set aside and reported. */
+  Optional<V> read(long maxBytes) {
     if (!Files.isRegularFile(file)) {
       return Optional.empty();
     }
     try {
-      Instant until = Files.getLastModifiedTime(file).toInstant();
-      if (until.plus(maxAge).isBefore(world.now())) {
-        return setAside(
-            "it is older than memberlist.tombstone_retention, so it may have deleted entries");
+      if (Files.size(file) - FileHeader.BYTES > maxBytes) {
+        throw new MalformedValueException("it is too large for this Java heap");
       }
-      return Files.size(file) > maxBytes
-          ? setAside("it is too large for this Java heap")
-          : Optional.of(new Saved<>(decoder.apply(Files.readAllBytes(file)), until));
-    } catch (IOException | MalformedValueException unreadable) {
-      return setAside(DataDir.text(unreadable));
+      byte[] bytes = Files.readAllBytes(file);
+      // Only a full or read-only disk still has files of an older release at this point.
+      boolean older =
+          dir.isLeftByOlderRelease(file.toFile().getName())
+              && (bytes.length == 0
+                  || FileHeader.isOfOlderRelease(CodedInputStream.newInstance(bytes)));
+      header = older ? new FileHeader(file.toFile().lastModified(), 0) : FileHeader.verify(bytes);
+      return Optional.of(decoder.apply(bytes));
+    } catch (MalformedValueException damaged) {
+      dir.kept().setAsideDamaged(file, Failures.message(damaged));
+    } catch (IOException unreadable) {
+      dir.kept().setAsideDamaged(file, DataDir.text(unreadable));
+    }
+    return Optional.empty();
+  }
+
+  FileHeader header() {
+    return header;
+  }
+
+  void setFounded(long epoch) {
+    header = new FileHeader(header.written(), epoch);
+    if (value != null) {
+      save(value);
     }
   }
 
-  private Optional<Saved<V>> setAside(String why) {
-    boolean kept = file.toFile().renameTo(new File(file + ".unused"));
-    LOG.log(
-        Level.WARNING,
-        "{0} isn''t restored: {1}.{2}",
-        file,
-        why,
-        kept ? " The file now ends in .unused." : "");
-    return Optional.empty();
+  /** Writes an earlier value to another file, before this one is replaced. */
+  void keepReplaced(V earlier) {
+    FileHeader itsHeader = header;
+    dir.kept().keep(KeptFiles.Kind.REPLACED, file, () -> encode(itsHeader, earlier));
+  }
+
+  /** Completes when the latest value is on the disk. */
+  CompletionStage<Void> sync() {
+    return unsaved && value != null ? write(value) : lastWrite;
   }
 
   /**
@@ -106,7 +146,9 @@ public final class ValueFile<V> {
     replace(latest);
     unsaved = true;
     if (!pausing) {
-      write();
+      pausing = true;
+      // Other watchers of this change may first want to keep something that it replaces.
+      world.loop().execute(this::write);
     }
   }
 
@@ -139,18 +181,24 @@ public final class ValueFile<V> {
 
   private CompletionStage<Void> write(Supplier<V> latest) {
     unsaved = false;
-    return dir.writeBytes(file, () -> encode(latest.get()))
-        .whenComplete((done, failed) -> failure = failed == null ? "" : Failures.message(failed));
+    FileHeader next = new FileHeader(world.now().toEpochMilli(), header.founded());
+    header = next;
+    lastWrite =
+        dir.writeBytes(file, () -> encode(next, latest.get()))
+            .whenComplete(
+                (done, failed) -> failure = failed == null ? "" : Failures.message(failed));
+    return lastWrite;
   }
 
-  private byte[] encode(V latest) {
-    byte[] bytes = encoder.apply(latest);
+  private List<byte[]> encode(FileHeader itsHeader, V content) {
+    byte[] bytes = encoder.apply(content);
     lastSize = bytes.length;
-    return bytes;
+    return List.of(itsHeader.encode(bytes), bytes);
   }
 
   private void touch() {
-    if (failure.isEmpty()) {
+    long age = world.now().toEpochMilli() - header.written();
+    if (failure.isEmpty() && Math.abs(age) < REWRITE_INTERVAL.toMillis()) {
       dir.touch(file, world.now())
           .exceptionally(
               failed -> {

@@ -5,6 +5,7 @@ import io.ringdaemon.vote.Stamp;
 import io.ringdaemon.vote.VoteStore;
 import io.ringdaemon.vote.VoterList;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -19,24 +20,48 @@ import java.util.regex.Pattern;
  * would end that grant early.
  */
 public record VoteFile(DataDir dir, String name) implements VoteStore {
+  private static final String CHECKSUM = " crc32c=";
+
+  /** The last group has the words that follow the known ones. */
   private static final Pattern LINE =
       Pattern.compile(
-          "(?:grant=(\\d{1,5})ms )?epoch=(\\d{1,18}) holder=(\\S*)@(\\d{1,18}) voters=(\\S+)"
-              + "(?: stamp=(\\d{1,18})\\.(\\d{1,18}) configured=(\\S*))?.*");
+          "(?:grant=(\\d{1,5})ms )?epoch=(\\d{1,18}) holder=(\\S*)@(\\d{1,18}) voters=([^\\s=]+)"
+              + "(?: stamp=(\\d{1,18})\\.(\\d{1,18}) configured=([^\\s=]*))?(.*)");
 
   /** Without the directory's lock, an earlier process may still be voting. */
   @Override
   public CompletionStage<Optional<Saved>> load() {
     return dir.trouble().isEmpty()
-        ? dir.read(dir.resolve(name)).thenApply(text -> text.map(this::parse))
+        ? dir.read(dir.resolve(name)).thenApply(this::parse)
         : CompletableFuture.failedFuture(new IOException(dir.trouble()));
   }
 
-  private Saved parse(String text) {
+  static boolean isOfOlderRelease(String text) {
     Matcher line = LINE.matcher(text.strip());
-    if (!line.matches()) {
-      throw new IllegalArgumentException(dir.resolve(name) + " is damaged; remove it");
+    return DataDir.isLines(text) && line.matches() && line.group(9).isEmpty();
+  }
+
+  static String withChecksum(String line) {
+    return line + CHECKSUM + DataDir.checksum(line) + "\n";
+  }
+
+  private static boolean isWhole(String text) {
+    int end = text.lastIndexOf(CHECKSUM);
+    return end < 0 ? isOfOlderRelease(text) : text.equals(withChecksum(text.substring(0, end)));
+  }
+
+  private Optional<Saved> parse(Optional<String> text) {
+    Path file = dir.resolve(name);
+    Matcher line = LINE.matcher(text.orElse("").strip());
+    if (text.isPresent() && !(line.matches() && isWhole(text.get()))) {
+      dir.kept().report(KeptFiles.Kind.DAMAGED, file, "this node doesn't vote until it is removed");
+      throw new IllegalArgumentException(file + " is damaged; remove it");
     }
+    dir.kept().withdraw(file);
+    return text.map(any -> saved(line));
+  }
+
+  private static Saved saved(Matcher line) {
     VoterList voters = list(line.group(5));
     boolean stamped = line.group(6) != null;
     return new Saved(
@@ -70,6 +95,6 @@ public record VoteFile(DataDir dir, String name) implements VoteStore {
       line.append(" stamp=").append(saved.stamp());
       line.append(" configured=").append(String.join(",", saved.configured().addresses()));
     }
-    return line.append('\n').toString();
+    return withChecksum(line.toString());
   }
 }

@@ -43,6 +43,13 @@ public record NodeContext(
         : advertised;
   }
 
+  /**
+   * The world with the cluster's time, which differs from the host's if that is known to be wrong.
+   */
+  public World clusterWorld() {
+    return gossip.map(it -> it.store().world()).orElse(world);
+  }
+
   /** The same result; whatever is done with it isn't done on the loop. */
   public <T> CompletionStage<T> offLoop(CompletionStage<T> result) {
     return result.whenCompleteAsync((done, failure) -> {}, answers);

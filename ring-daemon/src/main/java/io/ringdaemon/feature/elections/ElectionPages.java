@@ -55,12 +55,18 @@ final class ElectionPages {
 
   /** Empty while there is nothing to show. */
   Optional<Feature.Summary> summary() {
-    return Optional.of(elections.get()).filter(all -> !all.isEmpty()).map(this::summary);
+    return Optional.of(elections.get())
+        .filter(all -> !all.isEmpty() || isStalled())
+        .map(this::summary);
+  }
+
+  private boolean isStalled() {
+    return source.shown().filter(PoolRing::isStalled).isPresent();
   }
 
   private Feature.Summary summary(List<ApplicationElection> all) {
     List<Finding> problems = new ArrayList<>();
-    if (all.stream().anyMatch(it -> !it.candidates().isEmpty())) {
+    if (isStalled() || all.stream().anyMatch(it -> !it.candidates().isEmpty())) {
       problems.addAll(RingProblems.of(ring()));
     }
     all.forEach(it -> it.problem().ifPresent(problems::add));

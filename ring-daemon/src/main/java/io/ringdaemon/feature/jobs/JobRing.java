@@ -70,7 +70,12 @@ record JobRing(
   /** Reads the file, so it blocks. {@code awaited}: whether jobs will wait for this disk. */
   static TableFile<JobTable> openFile(NodeContext node, String name, boolean awaited) {
     return new TableFile<>(
-        node.world(), node.dataDir(), name, JobCodec::encodeCopy, JobCodec::decodeCopy, awaited);
+        node.clusterWorld(),
+        node.dataDir(),
+        name,
+        JobCodec::encodeCopy,
+        JobCodec::decodeCopy,
+        awaited);
   }
 
   /** Whether this node runs a ring's jobs, or keeps them as a witness. */

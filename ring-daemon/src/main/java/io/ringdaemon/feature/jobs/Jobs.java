@@ -69,7 +69,9 @@ public final class Jobs implements Feature {
   @Override
   public Optional<Summary> summary() {
     List<JobView> jobs = rings.jobs();
-    return jobs.isEmpty() && refused.problem().isEmpty()
+    return jobs.isEmpty()
+            && refused.problem().isEmpty()
+            && rings.members().allMatch(it -> it.obstacle().isEmpty())
         ? Optional.empty()
         : Optional.of(summary(jobs));
   }

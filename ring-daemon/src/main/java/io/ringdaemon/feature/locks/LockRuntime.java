@@ -64,7 +64,7 @@ final class LockRuntime implements LockService, ChosenRing.Running {
   }
 
   static ValueFile<LockTable> file(NodeContext node, String name) {
-    return ValueFile.of(node.world(), node.dataDir(), name, RingValue.LOCKS.codec());
+    return ValueFile.of(node.clusterWorld(), node.dataDir(), name, RingValue.LOCKS.codec());
   }
 
   /** Blocks. */
@@ -194,7 +194,7 @@ final class LockRuntime implements LockService, ChosenRing.Running {
 
   @Override
   public List<Finding> problems() {
-    return gossips(store) ? voted.problems(ring(), view().table()) : List.of();
+    return gossips(store) ? voted.problems(ring(), view().table(), member.obstacle()) : List.of();
   }
 
   @Override

@@ -17,16 +17,12 @@ import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.http.Router;
-import java.io.File;
-import java.lang.System.Logger.Level;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Stream;
 
 /**
  * The {@link StrongTable} of each gossiped ring with voters. It runs whether or not this node
@@ -35,11 +31,8 @@ import java.util.stream.Stream;
  * <p><b>Threading:</b> any thread.
  */
 final class VotedLocks implements Feature {
-  private static final System.Logger LOG = System.getLogger("io.ringdaemon");
-  private static final int MAX_NAMES = 10;
 
-  /** A running daemon touches the files of its tables every 10 s. */
-  private static final Duration MAX_LAG = Duration.ofSeconds(30);
+  private static final int MAX_NAMES = 10;
 
   /** {@code granting}: lets a daemon that doesn't serve locks grant them when it leads. */
   private record Kept(
@@ -49,40 +42,50 @@ final class VotedLocks implements Feature {
       Optional<LockMember> granting) {}
 
   private final NodeContext node;
-  private final List<Kept> kept;
+  private final List<Kept> kept = new ArrayList<>();
 
   /** Reads the saved tables, so it blocks. */
   VotedLocks(NodeContext node, Map<String, RingRuntime> rings) {
     this.node = node;
-    this.kept =
-        rings.values().stream()
-            .filter(it -> it.member().majority().isPresent())
-            .filter(it -> it.store().kvstore().store() == Store.MEMBERLIST)
-            .map(it -> start(node, it))
-            .toList();
+    for (RingRuntime ring : rings.values()) {
+      if (ring.member().majority().isPresent()
+          && ring.store().kvstore().store() == Store.MEMBERLIST) {
+        kept.add(start(node, ring));
+      } else {
+        // If the ring gets voters again, the locks that are granted until then are the later ones.
+        node.dataDir()
+            .kept()
+            .setAsideUnused(
+                node.dataDir().resolve(fileName(ring)), "its ring has no voters any more");
+      }
+    }
+  }
+
+  private static String fileName(RingRuntime ring) {
+    return ring.store().ring() + ".strong-locks";
   }
 
   private static Kept start(NodeContext node, RingRuntime ring) {
     LocksConfig config = node.config().locks();
     RingStore place = ring.store();
-    String name = place.ring() + ".strong-locks";
-    setAsideIfOutdated(node.dataDir().resolve(name).toFile(), place.ring());
+
     var codec = new RevisionCodec<>(RingValue.LOCKS.codec());
     var file =
         new TableFile<>(
-            node.world(),
-            node.dataDir(),
-            name,
-            codec::encodeCopy,
-            codec::decodeCopy,
-            config.strong());
+                place.world(),
+                node.dataDir(),
+                fileName(ring),
+                codec::encodeCopy,
+                codec::decodeCopy,
+                config.strong())
+            .withoutAgeLimit();
     var key = RingValue.LOCKS.key(place.key());
     var courier = place.gossip().orElseThrow().courier();
     StrongTable<LockTable> table =
         node.create(
             () -> {
-              file.atStart()
-                  .ifPresent(file::save); // from now on it is touched, even if it is empty
+              // Release e8f87454 sets the file aside unless it is touched like the other tables.
+              file.atStart().ifPresent(file::save);
               return new StrongTable<>(
                   place.world(), node.self(), ring.member(), courier, key, file, config.strong());
             });
@@ -107,30 +110,23 @@ final class VotedLocks implements Feature {
     return new Kept(place.ring(), file, table, Optional.of(granting));
   }
 
-  /** If all daemons were taken back to an older release, its advisory locks are the later ones. */
-  static void setAsideIfOutdated(File file, String ring) {
-    boolean outdated =
-        Stream.of(RingValue.LOCKS, RingValue.JOBS)
-            .map(other -> new File(file.getParentFile(), other.file(ring)))
-            .anyMatch(other -> other.lastModified() > file.lastModified() + MAX_LAG.toMillis());
-    if (outdated && file.renameTo(new File(file + ".unused"))) {
-      LOG.log(
-          Level.WARNING,
-          "{0} isn''t restored, because an older release has run here since. The file now ends in .unused.",
-          file);
-    }
-  }
-
   /** Empty if the ring has no voters, or isn't gossiped. */
   Optional<StrongTable<LockTable>> of(String ring) {
     return kept.stream().filter(it -> it.ring.equals(ring)).map(Kept::table).findFirst();
   }
 
-  /** Why the locks of this gossiped ring aren't as strong as the options say. */
-  List<Finding> problems(String ring, LockTable known) {
+  /**
+   * Why the locks of this gossiped ring aren't as strong as the options say, or can't be changed.
+   */
+  List<Finding> problems(String ring, LockTable known, Optional<String> advisoryObstacle) {
     boolean wanted = node.config().locks().strong();
     StrongTable<LockTable> table = of(ring).orElse(null);
     List<Finding> problems = new ArrayList<>();
+    if (table == null || !table.isStrong()) {
+      advisoryObstacle
+          .map(why -> noLocks("Locks", why, "Check the ring's leader."))
+          .ifPresent(problems::add);
+    }
     if (table == null) {
       if (wanted) {
         problems.add(
@@ -157,18 +153,16 @@ final class VotedLocks implements Feature {
                   .formatted(StrongTable.bytes(known) >> 10, StrongTable.MAX_BYTES >> 10),
               "Remove keys and sessions that nobody needs."));
     }
-    table
-        .obstacle()
-        .ifPresent(
-            why ->
-                problems.add(
-                    new Finding(
-                        Finding.Level.WARNING,
-                        "no locks",
-                        "Strong locks can't be changed: " + why + ".",
-                        "Clients get status 500.",
-                        "Start, upgrade or repair the voters.")));
     return problems;
+  }
+
+  private static Finding noLocks(String locks, String why, String advice) {
+    return new Finding(
+        Finding.Level.WARNING,
+        "no locks",
+        locks + " can't be changed: " + why + ".",
+        "Clients get status 500.",
+        advice);
   }
 
   private static Finding advisory(String why, String advice) {
@@ -182,21 +176,27 @@ final class VotedLocks implements Feature {
 
   @Override
   public Optional<Summary> summary() {
-    List<Finding> unsaved =
-        kept.stream()
-            .flatMap(it -> it.file.failure().stream())
-            .map(
-                why ->
-                    new Finding(
-                        Finding.Level.WARNING,
-                        "not saved",
-                        "Strong locks can't be saved: " + why + ".",
-                        "This node confirms no change of them.",
-                        "Fix data_dir."))
-            .toList();
-    return unsaved.isEmpty()
+    List<Finding> problems = new ArrayList<>();
+    for (Kept one : kept) {
+      one.file
+          .failure()
+          .ifPresent(
+              why ->
+                  problems.add(
+                      new Finding(
+                          Finding.Level.WARNING,
+                          "not saved",
+                          "Strong locks can't be saved: " + why + ".",
+                          "This node confirms no change of them.",
+                          "Fix data_dir.")));
+      one.table
+          .obstacle()
+          .map(why -> noLocks("Strong locks", why, "Start, upgrade or repair the voters."))
+          .ifPresent(problems::add);
+    }
+    return problems.isEmpty()
         ? Optional.empty()
-        : Optional.of(new Summary("Strong locks", "/docs/locks.md", unsaved));
+        : Optional.of(new Summary("Strong locks", "/docs/locks.md", problems));
   }
 
   @Override

@@ -37,7 +37,8 @@ final class PoolPages {
     List<PoolView> pools = pools();
     return source
         .shown()
-        .filter(ring -> !pools.isEmpty() || !ring.member().incomplete().isEmpty())
+        .filter(
+            ring -> !pools.isEmpty() || !ring.member().incomplete().isEmpty() || ring.isStalled())
         .map(
             ring ->
                 WITHOUT_PROBLEMS

@@ -20,7 +20,6 @@ import io.ringdaemon.text.Printable;
 import io.ringdaemon.time.World;
 import io.ringdaemon.web.health.Wording;
 import java.lang.System.Logger.Level;
-import java.nio.file.Files;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -128,16 +127,17 @@ public final class PoolRing {
     Map<String, TableFile<PoolTable>> files = new LinkedHashMap<>();
     Map<String, TableDisk.Copy<PoolTable>> firstCopies = new LinkedHashMap<>();
     for (String table : kind.poolKind().tables()) {
-      // A voter without a file may have lost its disk. But one that has the file of pools comes
-      // from a
-      // release without the other tables, and has lost nothing. To keep the two apart, the other
-      // files are always written first.
+      // A voter without a file may have lost it. But if an older release has left only the file of
+      // pools, it didn't know the other tables, and nothing is lost. Older releases rely on the
+      // same,
+      // so the other files are always written first.
       if (hasVoters && !table.equals(FIRST_TABLE)) {
         firstCopies.put(
             table,
             new TableDisk.Copy<>(
                 PoolTable.EMPTY,
-                hasFile(node, place, FIRST_TABLE) && !hasFile(node, place, table)));
+                node.dataDir().isLeftByOlderRelease(fileName(place, FIRST_TABLE))
+                    && !node.dataDir().isLeftByOlderRelease(fileName(place, table))));
       }
       files.put(table, openFile(node, fileName(place, table), hasVoters));
     }
@@ -183,15 +183,16 @@ public final class PoolRing {
   /** Reads the file, so it blocks. {@code awaited}: whether changes will wait for this disk. */
   public static TableFile<PoolTable> openFile(NodeContext node, String name, boolean awaited) {
     return new TableFile<>(
-        node.world(), node.dataDir(), name, PoolCodec::encodeCopy, PoolCodec::decodeCopy, awaited);
+        node.clusterWorld(),
+        node.dataDir(),
+        name,
+        PoolCodec::encodeCopy,
+        PoolCodec::decodeCopy,
+        awaited);
   }
 
   private static String fileName(RingStore place, String table) {
     return place.ring() + "." + table;
-  }
-
-  private static boolean hasFile(NodeContext node, RingStore place, String table) {
-    return Files.exists(node.dataDir().resolve(fileName(place, table)));
   }
 
   PoolKind kind() {
@@ -225,6 +226,14 @@ public final class PoolRing {
   /** Only voters keep the sides of a partition from both assigning all items. */
   public String strength() {
     return ring.majority().isPresent() ? "strong" : "advisory";
+  }
+
+  /**
+   * Whether this node leads but can't change the tables. That is a problem even while they are
+   * empty, except during an upgrade from a release without them.
+   */
+  public boolean isStalled() {
+    return member.obstacle().isPresent() && member.olderDaemons().isEmpty();
   }
 
   public boolean hasLeader() {

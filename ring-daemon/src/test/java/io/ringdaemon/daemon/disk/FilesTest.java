@@ -187,7 +187,8 @@ class FilesTest {
               Map.of("127.0.0.1:1", "my node"));
       peers.save(saved);
       assertThat(folder.resolve("peers"))
-          .hasContent("cluster my cluster\n127.0.0.1:1\n127.0.0.1:2\nnode 127.0.0.1:1 my node\n");
+          .hasContent(
+              "crc32c 3c962e2d\ncluster my cluster\n127.0.0.1:1\n127.0.0.1:2\nnode 127.0.0.1:1 my node\n");
       assertThat(peers.load()).isEqualTo(saved);
       Files.writeString(folder.resolve("peers"), "127.0.0.1:1\n");
       assertThat(peers.load())
@@ -212,7 +213,7 @@ class FilesTest {
         assertThat(peers.load()).isEqualTo(saved);
       }
       assertThat(folder.resolve("peers"))
-          .hasContent("seeds a:1 dns+b:2\nformer 10.0.0.1:1 old node\n");
+          .hasContent("crc32c 187e0036\nseeds a:1 dns+b:2\nformer 10.0.0.1:1 old node\n");
     }
   }
 

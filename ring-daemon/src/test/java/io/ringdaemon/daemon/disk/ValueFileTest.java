@@ -79,9 +79,9 @@ class ValueFileTest {
     CompletableFuture.supplyAsync(() -> file.flush(() -> table(3)), loop)
         .thenCompose(it -> it)
         .join();
-    assertThat(path).hasBinaryContent(LockTableCodec.INSTANCE.encode(table(3)));
+    assertThat(path).binaryContent().endsWith(LockTableCodec.INSTANCE.encode(table(3)));
     pass(1);
-    assertThat(path).hasBinaryContent(LockTableCodec.INSTANCE.encode(table(3)));
+    assertThat(path).binaryContent().endsWith(LockTableCodec.INSTANCE.encode(table(3)));
   }
 
   @Test
@@ -120,7 +120,7 @@ class ValueFileTest {
     pass(11);
 
     assertThat(file.failure()).isEmpty();
-    assertThat(path).hasBinaryContent(LockTableCodec.INSTANCE.encode(table(1)));
+    assertThat(path).binaryContent().endsWith(LockTableCodec.INSTANCE.encode(table(1)));
   }
 
   @Test
@@ -131,11 +131,11 @@ class ValueFileTest {
 
     Files.delete(path);
     pass(21);
-    assertThat(path).hasBinaryContent(LockTableCodec.INSTANCE.encode(table(1)));
+    assertThat(path).binaryContent().endsWith(LockTableCodec.INSTANCE.encode(table(1)));
 
     loop.execute(() -> file.save(() -> table(2)));
     pass(1);
-    assertThat(path).hasBinaryContent(LockTableCodec.INSTANCE.encode(table(2)));
+    assertThat(path).binaryContent().endsWith(LockTableCodec.INSTANCE.encode(table(2)));
   }
 
   private void saveInVirtualTime(LockTable table) {
@@ -155,12 +155,15 @@ class ValueFileTest {
   @ValueSource(strings = {"old", "large", "damaged"})
   void aFileThatCantBeUsedIsKeptUnderAnotherName(String fault) throws IOException {
     byte[] bytes =
-        fault.equals("damaged") ? new byte[] {-1} : LockTableCodec.INSTANCE.encode(table(1));
+        fault.equals("damaged")
+            ? new byte[] {-1}
+            : DamagedFilesTest.withHeader(LockTableCodec.INSTANCE.encode(table(1)));
     Files.write(path, bytes);
     if (fault.equals("old")) {
       Files.setLastModifiedTime(path, FileTime.from(Instant.now().minus(MAX_AGE.plusHours(1))));
     }
     assertThat(file.load(MAX_AGE, fault.equals("large") ? 1 : 100)).isEmpty();
-    assertThat(folder.resolve("ring.locks.unused")).hasBinaryContent(bytes);
+    assertThat(folder.resolve(fault.equals("old") ? "ring.locks.unused" : "ring.locks.damaged"))
+        .hasBinaryContent(bytes);
   }
 }

@@ -37,7 +37,9 @@ class VoteFileTest {
         file.save(saved).toCompletableFuture().join();
         assertThat(file.load().toCompletableFuture().join()).contains(saved);
       }
-      assertThat(folder.resolve("r.vote")).hasContent("epoch=7 holder=a@5 voters=[::1]:2,b:1");
+      assertThat(folder.resolve("r.vote"))
+          .content()
+          .startsWith("epoch=7 holder=a@5 voters=[::1]:2,b:1 crc32c=");
       Files.writeString(folder.resolve("r.vote"), "epoch=");
       assertThatThrownBy(() -> file.load().toCompletableFuture().join())
           .hasMessageContaining("r.vote is damaged");
@@ -62,7 +64,8 @@ class VoteFileTest {
         assertThat(file.load().toCompletableFuture().join()).contains(saved);
       }
       assertThat(folder.resolve("r.vote"))
-          .hasContent("epoch=7 holder=a@5 voters=b:1 stamp=7.2 configured=a:1,c:1");
+          .content()
+          .startsWith("epoch=7 holder=a@5 voters=b:1 stamp=7.2 configured=a:1,c:1 crc32c=");
     }
   }
 
@@ -77,7 +80,8 @@ class VoteFileTest {
       assertThat(file.load().toCompletableFuture().join()).contains(saved);
       assertThat(folder.resolve("r.vote"))
           .as("older daemons accept only a line that begins with the epoch")
-          .hasContent("grant=8000ms epoch=7 holder=a@5 voters=b:1");
+          .content()
+          .startsWith("grant=8000ms epoch=7 holder=a@5 voters=b:1 crc32c=");
     }
   }
 

@@ -1,12 +1,16 @@
 package io.ringdaemon.gossip.sim;
 
 import io.ringdaemon.election.EpochStore;
+import io.ringdaemon.job.JobCodec;
 import io.ringdaemon.job.JobTable;
 import io.ringdaemon.lifecycle.SavedInstance;
 import io.ringdaemon.lifecycle.TokenStore;
 import io.ringdaemon.lock.LockTable;
+import io.ringdaemon.lock.LockTableCodec;
+import io.ringdaemon.lock.internal.RevisionCodec;
 import io.ringdaemon.lock.internal.Revisions;
 import io.ringdaemon.model.InstanceDesc.ReadOnly;
+import io.ringdaemon.pool.PoolCodec;
 import io.ringdaemon.pool.PoolKind;
 import io.ringdaemon.pool.PoolTable;
 import io.ringdaemon.table.TableDisk;
@@ -15,27 +19,32 @@ import io.ringdaemon.token.Tokens;
 import io.ringdaemon.vote.VoteStore;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** What a node keeps of its tokens, its epoch and its cluster, and what survives its death. */
 public final class Disk {
+  private static final RevisionCodec<LockTable> LOCKS =
+      new RevisionCodec<>(LockTableCodec.INSTANCE);
+
   private Optional<Tokens> tokens = Optional.empty();
   private ReadOnly readOnly = ReadOnly.NEVER;
   private OptionalLong epoch = OptionalLong.empty();
   private Optional<String> cluster = Optional.empty();
   private Optional<VoteStore.Saved> vote = Optional.empty();
-  private Optional<TableDisk.Copy<JobTable>> jobs = Optional.empty();
-  private final Map<String, TableDisk.Copy<PoolTable>> pools = new HashMap<>();
-  private Optional<TableDisk.Copy<Revisions<LockTable>>> locks = Optional.empty();
+  final SimTableFile<JobTable> jobs =
+      new SimTableFile<>(JobCodec::encodeCopy, JobCodec::decodeCopy);
+  final SimTableFile<Revisions<LockTable>> locks =
+      new SimTableFile<>(LOCKS::encodeCopy, LOCKS::decodeCopy);
+  private final Map<String, SimTableFile<PoolTable>> pools = new TreeMap<>();
   private final Set<String> peers = new TreeSet<>();
   private boolean broken;
   private boolean refusesTables;
@@ -87,9 +96,7 @@ public final class Disk {
     peers.clear();
     broken = false;
     lost = true;
-    jobs = Optional.empty();
-    locks = Optional.empty();
-    pools.clear();
+    tables().forEach(SimTableFile::lose);
     vote = Optional.empty();
   }
 
@@ -112,7 +119,8 @@ public final class Disk {
 
   /** Those of the pool of {@link SimPool}. */
   List<String> items() {
-    return Optional.ofNullable(pools.get("pools"))
+    return pools("pools")
+        .copy
         .map(copy -> copy.table().pool(SimPool.POOL).items())
         .orElse(List.of());
   }
@@ -218,43 +226,36 @@ public final class Disk {
   }
 
   TableDisk<JobTable> jobDisk() {
-    return tableDisk(jobs, copy -> jobs = Optional.of(copy));
+    return jobs.open(host, this::writeTable);
   }
 
   TableDisk<Revisions<LockTable>> lockDisk() {
-    return tableDisk(locks, copy -> locks = Optional.of(copy));
+    return locks.open(host, this::writeTable);
   }
 
   TableDisk<PoolTable> poolDisk(String table) {
-    return tableDisk(Optional.ofNullable(pools.get(table)), copy -> pools.put(table, copy));
+    return pools(table).open(host, this::writeTable);
   }
 
   /** Whether all saved tables of pools have every change that this node has confirmed. */
   boolean hasCompletePools() {
     return PoolKind.POOL.tables().stream()
-        .allMatch(table -> pools.containsKey(table) && pools.get(table).complete());
+        .allMatch(table -> pools(table).copy.filter(TableDisk.Copy::complete).isPresent());
   }
 
-  private <V> TableDisk<V> tableDisk(
-      Optional<TableDisk.Copy<V>> atStart, Consumer<TableDisk.Copy<V>> replace) {
-    return new TableDisk<>() {
-      @Override
-      public Optional<Copy<V>> atStart() {
-        return atStart;
-      }
+  SimTableFile<PoolTable> pools(String table) {
+    return pools.computeIfAbsent(
+        table, any -> new SimTableFile<>(PoolCodec::encodeCopy, PoolCodec::decodeCopy));
+  }
 
-      @Override
-      public void save(Copy<V> copy) {
-        var unused = flush(copy);
-      }
+  List<SimTableFile<?>> tables() {
+    return Stream.<SimTableFile<?>>concat(Stream.of(jobs, locks), pools.values().stream()).toList();
+  }
 
-      @Override
-      public CompletionStage<Void> flush(Copy<V> copy) {
-        return refusesTables
-            ? CompletableFuture.failedFuture(new IOException("disk full"))
-            : write(() -> replace.accept(copy));
-      }
-    };
+  private CompletionStage<Void> writeTable(Runnable change) {
+    return refusesTables
+        ? CompletableFuture.failedFuture(new IOException("disk full"))
+        : write(change);
   }
 
   /** Makes {@code other} the disk of a cloned machine. */

@@ -40,6 +40,8 @@ final class LockStories {
               3,
               (sim, count) -> new LockStories(sim, count).lateExpiry()),
           new Scenario(
+              "strong-locks-on-bad-disks", 3, (sim, count) -> new LockStories(sim, 3).badDisks()),
+          new Scenario(
               "strong-locks-on-and-off",
               4,
               (sim, count) -> new LockStories(sim, count).onAndOff()));
@@ -245,6 +247,41 @@ final class LockStories {
     sim.mesh().heal();
     start(first);
     assertThat(answer(first, one(Verb.CHECK_SESSION, "leader", "holder")).failures()).isEmpty();
+  }
+
+  /** A key survives full disks and a damaged file. After two lost disks, its last copy is kept. */
+  private void badDisks() {
+    List<String> roles = Scenarios.shuffled(sim, names);
+    List<String> others = roles.subList(1, 3);
+    String survivor = roles.get(0);
+    names.forEach(this::start);
+    sim.runFor(MINUTE);
+    sim.node(roles.get(2)).kill();
+    assertThat(answer(survivor, one(Verb.SET, "primary", "")).done()).isTrue();
+    names.forEach(name -> sim.disk(name).breakDown());
+    var unused = submit(survivor, one(Verb.SET, "unsaved", ""));
+    sim.runFor(MINUTE);
+    names.forEach(name -> sim.node(name).kill());
+    names.forEach(name -> sim.disk(name).mend());
+    sim.disk(roles.get(1)).locks.damage(sim.chance());
+    startLast(survivor, others);
+    assertThat(answer(survivor, one(Verb.GET, "primary", "")).done()).isTrue();
+    assertThat(sim.disk(survivor).locks.warns()).isFalse();
+
+    names.forEach(name -> sim.node(name).kill());
+    others.forEach(name -> sim.disk(name).lose());
+    startLast(survivor, others);
+    assertThat(sim.disk(survivor).locks.replaced)
+        .singleElement()
+        .matches(it -> it.entries().get(0).table().key("primary").isPresent());
+  }
+
+  private void startLast(String last, List<String> others) {
+    sim.runFor(Duration.ofSeconds(1));
+    others.forEach(this::start);
+    sim.runFor(MINUTE);
+    start(last);
+    sim.runFor(MINUTE);
   }
 
   /** The hosts get the option one by one, and lose it again. A witness never has it. */

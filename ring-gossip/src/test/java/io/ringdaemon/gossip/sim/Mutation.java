@@ -403,6 +403,48 @@ record Mutation(String name, String source, String text, String replacement, Str
               "Mode.ADVISORY",
               "strong-locks-storm"),
           new Mutation(
+              "files: a checksum isn't compared",
+              CORE + "table/internal/FileHeader.java",
+              "!Arrays.equals(expected, 0, BYTES, file, 0, BYTES)",
+              "false",
+              "damaged-files"),
+          new Mutation(
+              "files: voters with damaged files begin a new cluster",
+              CORE + "table/LeaderTable.java",
+              "return recovery.hasDamagedCopy();",
+              "return false;",
+              "damaged-files"),
+          new Mutation(
+              "files: the survivor of two wiped voters keeps nothing",
+              CORE + "table/SavedTable.java",
+              "recovery.keepReplaced(confirmed.table());",
+              "",
+              "two-wiped-voters"),
+          new Mutation(
+              "files: an overaged table is passed on",
+              CORE + "table/SavedTable.java",
+              "hasData(confirmed.table()) && recovery.isOveraged()",
+              "false",
+              "overaged-host"),
+          new Mutation(
+              "files: an overaged table counts as a lost one",
+              CORE + "table/SavedTable.java",
+              "return onHold != null;",
+              "return false;",
+              "overaged-tables"),
+          new Mutation(
+              "edits: a later grant undoes them",
+              CORE + "table/internal/UndoneEdits.java",
+              "last == null || !undoes(current, last)",
+              "true",
+              "missed-edits"),
+          new Mutation(
+              "edits: they are confirmed before they are on a disk",
+              CORE + "pool/PoolKeeper.java",
+              "store.stamper().isPresent() && PoolEdits.isEdit(request)",
+              "false",
+              "missed-edits"),
+          new Mutation(
               "locks: a new leader answers without a revision of its own",
               CORE + "lock/internal/StrongTable.java",
               "commit(true, last.table(), last.executed());",
@@ -417,8 +459,8 @@ record Mutation(String name, String source, String text, String replacement, Str
           new Mutation(
               "tables: a blank voter vouches",
               CORE + "table/SavedTable.java",
-              "orElse(!hasVoters)",
-              "orElse(true)",
+              "!hasVoters",
+              "true",
               "voter-forgets-a-begin"),
           new Mutation(
               "tables: a blank voter stays blank",

@@ -58,6 +58,7 @@ public final class Scenarios {
             PatienceStories.ALL,
             JobStories.ALL,
             TableStories.ALL,
+            DiskStories.ALL,
             LockStories.ALL,
             LargeTableStories.ALL,
             RestartStories.ALL,

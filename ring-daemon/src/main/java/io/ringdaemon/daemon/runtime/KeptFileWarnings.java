@@ -1,0 +1,110 @@
+package io.ringdaemon.daemon.runtime;
+
+import io.ringdaemon.daemon.disk.DataDir;
+import io.ringdaemon.daemon.disk.KeptFiles;
+import io.ringdaemon.daemon.disk.TableFile;
+import io.ringdaemon.time.Loop;
+import io.ringdaemon.web.DaemonState;
+import io.ringdaemon.web.Feature;
+import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.http.Router;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Reports the {@link KeptFiles}, each with the step that ends its warning. Any thread. */
+public final class KeptFileWarnings implements Feature {
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+  private final DataDir dir;
+  private final Loop loop;
+  private volatile boolean stopped;
+
+  public KeptFileWarnings(NodeContext node) {
+    this.dir = node.dataDir();
+    this.loop = node.world().loop();
+    loop.execute(this::check);
+  }
+
+  private void check() {
+    if (stopped) {
+      return;
+    }
+    if (dir.kept().isIdle()) {
+      loop.after(INTERVAL, this::check);
+    } else {
+      var unused =
+          dir.checkKeptFiles().whenComplete((done, failure) -> loop.after(INTERVAL, this::check));
+    }
+  }
+
+  @Override
+  public Optional<Summary> summary() {
+    List<Finding> problems = new ArrayList<>();
+    dir.kept().all().forEach(kept -> problems.add(finding(kept)));
+    dir.kept()
+        .failure()
+        .ifPresent(
+            why ->
+                problems.add(
+                    warning(
+                        "not saved",
+                        "Data can't be set aside for " + why + ".",
+                        "That file isn't written until then.",
+                        "Fix data_dir.")));
+    return problems.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new Summary("Data directory", "/docs/data.md", problems));
+  }
+
+  private static Finding finding(KeptFiles.Kept kept) {
+    Path file = kept.file();
+    String detail = kept.detail().isEmpty() ? "" : ": " + kept.detail();
+    return switch (kept.kind()) {
+      case DAMAGED ->
+          warning(
+              "damaged file",
+              "The file %s is damaged%s.".formatted(file, detail),
+              "Nothing of it is used. This node gets what the other hosts have; what only it had is lost.",
+              "Check the disk, and your lists, jobs and keys. Then delete or move the file.");
+      case REPLACED ->
+          warning(
+              "replaced data",
+              "Other hosts began with an empty table while this one was away. Its copy is kept in %s."
+                  .formatted(file),
+              "Confirmed changes may be lost, and work may have run twice.",
+              "Go back to that copy as docs/data.md says, or delete the file.");
+      case UNDONE ->
+          warning(
+              "undone edit",
+              "Edits were undone when hosts met again%s.".formatted(detail),
+              "The version of another host is in use. This host's is kept in %s.".formatted(file),
+              "Read that file, and make the edits again that you still want. Then delete it.");
+      case HOLD ->
+          warning(
+              "old data",
+              "A saved table is older than %d days, so %s keeps it on hold."
+                  .formatted(TableFile.MAX_AGE.toDays(), file),
+              "It could bring back what was deleted since. Its work waits, unless other hosts have a current table.",
+              "Check the clock, and start the other hosts. To use the old table, run this on each host while its daemon runs: rm "
+                  + file);
+    };
+  }
+
+  private static Finding warning(String label, String what, String effect, String action) {
+    return new Finding(Finding.Level.WARNING, label, what, effect, action);
+  }
+
+  @Override
+  public void routes(Router router, DaemonState state) {}
+
+  @Override
+  public CompletionStage<Void> stop() {
+    stopped = true;
+    return CompletableFuture.completedFuture(null);
+  }
+}
