@@ -2,6 +2,7 @@ package io.ringdaemon.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.daemon.console.Table;
 import io.ringdaemon.election.Leadership;
 import io.ringdaemon.election.Majority;
 import io.ringdaemon.election.Obstacle;
@@ -54,6 +55,10 @@ abstract class GossipedTables extends SharedTableContract {
   /** The most bytes that were ever under way from one node to another. */
   int maxUnderWay;
 
+  /** Nodes that aren't in the list of voters. */
+  final Set<Integer> nonVoters = new HashSet<>();
+
+  Optional<Majority.Transfer> transfer = Optional.empty();
   long sentBytes;
   Duration latency = Duration.ofMillis(2);
   int leader = -1;
@@ -107,6 +112,10 @@ abstract class GossipedTables extends SharedTableContract {
     };
   }
 
+  void onSent(int from, int to, byte[] message) {}
+
+  void onWritten(int node, TableDisk.Copy<RingDesc> copy) {}
+
   /** A crash and a start. */
   void restart(int node) {
     Node old = nodes.get(node);
@@ -141,7 +150,8 @@ abstract class GossipedTables extends SharedTableContract {
     int writes;
     private final Map<Integer, Integer> underWay = new HashMap<>(); // bytes, by receiver
     private final int number;
-    private final NodeLife self;
+    final NodeLife self;
+    Majority.Table voted;
     private SharedTable<RingDesc> table;
     Receiver receiver;
 
@@ -153,7 +163,7 @@ abstract class GossipedTables extends SharedTableContract {
     }
 
     private void start() {
-      Optional<Majority> voters = vote ? Optional.of(new AllVote()) : Optional.empty();
+      Optional<Majority> voters = vote ? Optional.of(new AllVote(this)) : Optional.empty();
       var context =
           new SharedTable.Context(
               loop.world(), store, self, () -> ring(), this::leadership, voters);
@@ -182,6 +192,7 @@ abstract class GossipedTables extends SharedTableContract {
             older.contains(number) || older.contains(other.number)
                 ? withoutRange(message)
                 : message;
+        onSent(number, other.number, read);
         sentBytes += message.length;
         maxUnderWay =
             Math.max(maxUnderWay, underWay.merge(other.number, message.length, Integer::sum));
@@ -223,25 +234,48 @@ abstract class GossipedTables extends SharedTableContract {
       }
       CompletableFuture<Void> written = new CompletableFuture<>();
       loop.after(writeTime, () -> written.complete(null));
-      return written.thenRun(() -> onDisk = Optional.of(copy));
+      return written.thenRun(
+          () -> {
+            onDisk = Optional.of(copy);
+            onWritten(number, copy);
+          });
     }
   }
 
   /** Tables only ask who the voters are. */
   private final class AllVote implements Majority {
+    private final Node node;
+
+    AllVote(Node node) {
+      this.node = node;
+    }
+
     @Override
     public int size() {
-      return nodes.size();
+      return nodes.size() - nonVoters.size();
     }
 
     @Override
     public int needed() {
-      return nodes.size() / 2 + 1;
+      return size() / 2 + 1;
     }
 
     @Override
     public List<NodeLife> voters() {
-      return nodes.stream().filter(it -> !down.contains(it.number)).map(it -> it.self).toList();
+      return nodes.stream()
+          .filter(it -> !down.contains(it.number) && !nonVoters.contains(it.number))
+          .map(it -> it.self)
+          .toList();
+    }
+
+    @Override
+    public Optional<Transfer> transfer() {
+      return transfer;
+    }
+
+    @Override
+    public void attach(Table table) {
+      node.voted = table;
     }
 
     @Override

@@ -2,6 +2,11 @@ package io.ringdaemon.gossip.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.lock.LockCommand;
+import io.ringdaemon.lock.LockMember;
+import io.ringdaemon.lock.LockTable;
+import io.ringdaemon.lock.Operation;
+import io.ringdaemon.lock.internal.StrongTable;
 import io.ringdaemon.time.GoDuration;
 import io.ringdaemon.token.Tokens;
 import java.io.IOException;
@@ -10,7 +15,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,9 +33,17 @@ class TranscriptTest {
 
   private final Simulation sim = Simulation.of(1).configured(SimConfig.DEFAULTS.tokens(1));
   private final List<String> played = new ArrayList<>();
+  private final Map<String, StrongTable<LockTable>> strong = new HashMap<>();
+  private final Map<String, LockMember> locks = new HashMap<>();
 
   @ParameterizedTest
-  @ValueSource(strings = {"frozen-leader.txt", "lost-update.txt", "token-claimed-twice.txt"})
+  @ValueSource(
+      strings = {
+        "frozen-leader.txt",
+        "lost-update.txt",
+        "token-claimed-twice.txt",
+        "strong-locks.txt"
+      })
   void happensAsWritten(String name) throws IOException {
     List<String> written = Files.readAllLines(ROOT.resolve("docs/dev/transcripts").resolve(name));
     for (String line : written) {
@@ -46,8 +62,20 @@ class TranscriptTest {
     switch (words[0]) {
       case "start" -> {
         sim.disk(words[1]).put(Tokens.of(Long.parseLong(words[3])));
-        sim.start(words[1]);
+        SimNode node = sim.start(words[1]);
+        if (words.length > 4) {
+          startLocks(node, words[4]);
+        }
       }
+      case "restart" -> {
+        sim.node(words[1]).kill();
+        sim.runFor(Duration.ofSeconds(1));
+        startLocks(sim.start(words[1]), words[2]);
+        sim.runFor(Duration.ofMinutes(1));
+      }
+      case "voters" -> sim.voters = List.of(words).subList(1, words.length);
+      case "put" -> put(words[1]);
+      case "locks" -> printLocks();
       case "skip" -> sim.runFor(duration(words[1]));
       case "run" -> run(duration(words[1]));
       case "freeze" -> sim.node(words[1]).freeze(duration(words[2]));
@@ -59,6 +87,44 @@ class TranscriptTest {
       case "rings" -> sim.running().forEach(this::printRing);
       case "messages" -> printMessagesUntilChange(sim.node(words[1]));
       default -> throw new IllegalArgumentException("unknown command " + words[0]);
+    }
+  }
+
+  private void startLocks(SimNode node, String option) {
+    node.loop()
+        .enter(
+            () -> {
+              strong.put(node.name(), node.strongLocks(option.equals("strong")));
+              locks.put(node.name(), node.locks(Optional.of(strong.get(node.name())), step -> {}));
+            });
+  }
+
+  private void put(String key) {
+    String leader = sim.agreedLeader().orElseThrow();
+    var set = new LockCommand.Transaction(List.of(Operation.of(Operation.Verb.SET, key)));
+    sim.node(leader).loop().execute(() -> locks.get(leader).submit(set, "test"));
+    sim.runFor(Duration.ofSeconds(1));
+  }
+
+  private void printLocks() {
+    played.add("  the leader's mode is " + strong.get(sim.agreedLeader().orElseThrow()).mode());
+    for (String name : sim.voters) {
+      String saved =
+          sim.disk(name).locks.copy.orElseThrow().table().entries().stream()
+              .map(
+                  it ->
+                      it.strong()
+                          ? "a strong revision with " + it.table().content()
+                          : "an advisory revision")
+              .findFirst()
+              .orElse("no revision");
+      played.add(
+          "  %s has %s, answers %s, and misses the option on %s"
+              .formatted(
+                  name,
+                  saved,
+                  strong.get(name).isStrong() ? "strong" : "advisory",
+                  strong.get(name).missing()));
     }
   }
 
