@@ -209,7 +209,12 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
     var context = new SharedTable.Context(world, store, self, ring, leadership, Optional.empty());
     this.shared =
         SharedTable.open(
-            context, courier, "locks", key, TableDisk.none(LockTable.EMPTY), new TableOwner());
+            context,
+            courier,
+            StrongTable.ADVISORY_TOPIC,
+            key,
+            TableDisk.none(LockTable.EMPTY),
+            new TableOwner());
     strong.ifPresent(it -> it.keptBy(new StrongKeeper()));
     this.ticks = PeriodicTask.start(world, TICK, 0, this::tick);
     var unused = store.firstContact().thenRun(this::onFirstContact);

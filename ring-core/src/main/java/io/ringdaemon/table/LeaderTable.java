@@ -344,8 +344,7 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
       owner.onMerged(begun.table);
       if (context.voters().isPresent() && settledEpoch == protocol.epoch()) {
         // Rules assume that an entry with this epoch is committed. But this node has had a term
-        // with
-        // this epoch before, which may have left uncommitted entries. So replicate all of them.
+        // with this epoch before, which may have left uncommitted entries. So replicate them all.
         add(begun, begun.table, begun.table, Map.of());
       }
       settledEpoch = protocol.epoch();
@@ -407,7 +406,8 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
     String from = prepare.getRange().getFrom();
     boolean same = from.isEmpty() && digest(store.get(key)) == prepare.getClaim();
     V table = same ? key.codec().empty() : store.get(key);
-    if (prepare.getEpoch() == 0) { // the sender only wants to know whether there is an entry
+    if (prepare.getEpoch()
+        == Acceptor.NO_LEADER) { // the sender only wants to know whether there is an entry
       table = table.only(table.content().stream().limit(1).toList());
     }
     for (Part part : prepare.hasRange() ? List.of(part(table, from)) : allParts(table)) {

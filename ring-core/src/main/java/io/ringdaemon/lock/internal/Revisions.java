@@ -25,8 +25,4 @@ public final class Revisions<V extends EntryMap<?, V>> extends EntryMap<Revision
   Optional<Revision<V>> latest() {
     return entries().stream().findFirst();
   }
-
-  boolean isStrong() {
-    return latest().filter(Revision::strong).isPresent();
-  }
 }

@@ -5,11 +5,12 @@ import io.ringdaemon.command.CommandProtocol;
 import io.ringdaemon.command.Result;
 import io.ringdaemon.election.Leadership;
 import io.ringdaemon.internal.ProtocolLevel;
-import io.ringdaemon.kv.Codec;
 import io.ringdaemon.kv.EntryMap;
 import io.ringdaemon.kv.InMemoryKvStore;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.KvStore;
+import io.ringdaemon.lock.internal.LockMode.Stored;
+import io.ringdaemon.lock.internal.LockMode.Survey;
 import io.ringdaemon.member.RingMember;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.node.Courier;
@@ -31,17 +32,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The copy of a ring's locks that its voters keep, and the decision whether it is in use. Every
- * daemon of a ring with voters takes part, with or without the option {@code locks.strong}.
- *
- * <pre>
- *   ADVISORY ──all daemons that can lead have the option──▶ STRONG
- *            ◀─none has it, and none is an older release──
- * </pre>
- *
- * <p>The mode is part of the {@link Revision}, so a new leader learns it from the voters. It then
- * commits a revision of its own before it answers anything. That outranks whatever its predecessors
- * left uncommitted. An older daemon doesn't know all this, and is shut out instead.
+ * The copy of a ring's locks that its voters keep. Every daemon of a ring with voters takes part,
+ * with or without the option {@code locks.strong}. {@link LockMode} decides whether the copy is in
+ * use; this class gives it the facts, and commits its revisions. An older daemon knows none of
+ * this, and is shut out instead.
  *
  * <p>Revisions aren't gossiped: they travel only between the leader and the voters.
  *
@@ -55,6 +49,11 @@ import org.jspecify.annotations.Nullable;
 public final class StrongTable<V extends EntryMap<?, V>> {
   /** Of all sessions and keys. Each revision is sent and written whole. */
   public static final int MAX_BYTES = 256 << 10;
+
+  /** Begins the topic of the messages about advisory locks. */
+  public static final String ADVISORY_TOPIC = "locks";
+
+  private static final String TOPIC = "strong-locks";
 
   /** A request is repeated for a few seconds after its leader has failed. */
   private static final int MAX_EXECUTED = 2_048;
@@ -87,45 +86,19 @@ public final class StrongTable<V extends EntryMap<?, V>> {
     void onCommitted(V table);
   }
 
-  /**
-   * What the ring says about the daemons that can lead.
-   *
-   * @param whole false while locks are advisory, or if a host may be missing from the ring, as
-   *     after a restart of all hosts
-   */
-  private record Survey(
-      boolean anyOption,
-      boolean anyStrong,
-      boolean whole,
-      List<String> missing,
-      List<NodeLife> older) {
-    boolean mayBegin() {
-      return anyOption && missing.isEmpty();
-    }
-
-    boolean mayEnd() {
-      return !anyOption && whole && older.isEmpty();
-    }
-  }
-
   private final World world;
   private final NodeLife self;
   private final RingMember ring;
   private final Courier courier;
   private final Key<V> advisory;
-  private final boolean option;
+
   private final KvStore store;
   private final Key<Revisions<V>> key;
   private final SharedTable<Revisions<V>> shared;
   private final List<PeriodicTask> tasks;
   private @Nullable Keeper<V> keeper;
-  private Mode mode = Mode.UNDECIDED;
-  private long modeEpoch; // the mode holds only while this node leads with this epoch
-  private boolean committed; // whether this term has begun with a revision of its own
-  private boolean deciding; // such a revision is under way
+  private volatile LockMode mode;
   private long lastNumber; // never used twice, even if a term is resumed with the same epoch
-  private volatile Survey survey = new Survey(false, false, false, List.of(), List.of());
-  private volatile boolean strong; // as far as this node knows
 
   /**
    * Starts to take part. The ring must have voters.
@@ -146,13 +119,14 @@ public final class StrongTable<V extends EntryMap<?, V>> {
     this.ring = ring;
     this.courier = courier;
     this.advisory = advisory;
-    this.option = option;
+    this.mode = LockMode.atStart(option);
     this.store = new InMemoryKvStore(world);
     this.key = new Key<>(advisory.name(), new RevisionCodec<>(advisory.codec()));
     var context =
         new SharedTable.Context(world, store, self, ring::ring, ring::leadership, ring.majority());
-    this.shared = SharedTable.open(context, courier, "strong-locks", key, disk, new TableOwner());
-    store.watch(key, revisions -> revisions.latest().ifPresent(it -> strong = it.strong()));
+    this.shared = SharedTable.open(context, courier, TOPIC, key, disk, new TableOwner());
+    store.watch(
+        key, revisions -> revisions.latest().ifPresent(it -> mode = mode.onLearned(it.strong())));
     this.tasks =
         List.of(
             PeriodicTask.start(world, TICK, 0, this::tick),
@@ -163,8 +137,7 @@ public final class StrongTable<V extends EntryMap<?, V>> {
   private final class TableOwner implements SharedTable.Owner<Revisions<V>> {
     @Override
     public void onLeading() {
-      mode = Mode.UNDECIDED;
-      committed = false;
+      mode = mode.onNewTerm();
       world.loop().execute(StrongTable.this::survey);
       world.loop().execute(StrongTable.this::tick);
     }
@@ -177,15 +150,14 @@ public final class StrongTable<V extends EntryMap<?, V>> {
     /** Older voters never store it, which must not hold up a ring that doesn't use it. */
     @Override
     public boolean inUse() {
-      return mayBeStrong() || survey.mayBegin();
+      return mode.mayBeStrong(stored()) || mode.survey().mayBegin();
     }
   }
 
   /** Sets the one keeper, or with null removes it. */
   public void keptBy(@Nullable Keeper<V> next) {
     keeper = next;
-    mode = Mode.UNDECIDED;
-    committed = false;
+    mode = mode.onNewTerm();
   }
 
   /** The size of the sessions and keys, without tombstones. */
@@ -203,31 +175,36 @@ public final class StrongTable<V extends EntryMap<?, V>> {
   }
 
   public Mode mode() {
-    return modeEpoch == epoch() ? mode : Mode.UNDECIDED;
+    return switch (mode.stateAt(epoch())) {
+      case STRONG -> Mode.STRONG;
+      case ADVISORY, UNUSED -> Mode.ADVISORY;
+      case UNDECIDED, CONFIRMING, BEGINNING, ENDING -> Mode.UNDECIDED;
+    };
   }
 
-  /** Locks stay strong as long as this node has the option, so then it is sure. Any thread. */
+  /** See {@link LockMode#isStrong}. Any thread. */
   public boolean isStrong() {
-    return option && strong;
+    return mode.isStrong();
   }
 
-  /** Also true while a node that has just started can't tell yet. Any thread. */
+  /** See {@link LockMode#expectsStrong}. Any thread. */
   public boolean expectsStrong() {
-    Survey known = survey;
-    return option && (strong || known.anyStrong || known.missing.isEmpty());
+    return mode.expectsStrong();
   }
 
   /**
    * The daemons that can lead and lack the option, if any has it or locks are strong. Any thread.
    */
   public List<String> missing() {
-    Survey known = survey;
-    return known.anyOption || (strong && !known.older.isEmpty()) ? known.missing : List.of();
+    Survey known = mode.survey();
+    return known.anyOption() || (mode.knownStrong() && !known.older().isEmpty())
+        ? known.missing()
+        : List.of();
   }
 
   /** Why this node leads but can't change strong locks; empty if it can. Any thread. */
   public Optional<String> obstacle() {
-    return shared.obstacle().filter(any -> strong || survey.mayBegin());
+    return shared.obstacle().filter(any -> mode.knownStrong() || mode.survey().mayBegin());
   }
 
   /** The table that the next rule would see; empty unless the mode is strong. */
@@ -281,82 +258,67 @@ public final class StrongTable<V extends EntryMap<?, V>> {
         .orElse(0L);
   }
 
-  private boolean mayBeStrong() {
-    return strong
-        || survey.anyStrong
-        || shared.current().orElseGet(() -> store.get(key)).isStrong();
+  private Optional<Revision<V>> latest() {
+    return shared.current().orElseGet(() -> store.get(key)).latest();
+  }
+
+  private Stored stored() {
+    return latest().map(it -> it.strong() ? Stored.STRONG : Stored.ADVISORY).orElse(Stored.NONE);
   }
 
   private void tick() {
-    if (keeper == null && !option && !survey.anyOption && !mayBeStrong()) {
+    if (keeper == null
+        && !mode.option()
+        && !mode.survey().anyOption()
+        && !mode.mayBeStrong(stored())) {
       return; // nobody has asked for locks, so this node only answers
     }
     shared.tick();
-    Optional<Revisions<V>> known = shared.current();
-    if (epoch() == 0 || deciding) {
+    long epoch = epoch();
+    if (epoch == 0 || mode.state().commits()) {
       return;
     }
-    if (known.isPresent()) {
-      decide(known.get());
-    } else {
-      // Older daemons never answer. Advisory locks must not depend on the voters' disks either.
-      boolean waited =
-          shared.obstacle().isPresent() || (!survey.anyOption && !survey.older.isEmpty());
-      enter(waited && !mayBeStrong() && !survey.mayBegin() ? Mode.ADVISORY : Mode.UNDECIDED);
-    }
-  }
-
-  private void enter(Mode next) {
-    mode = next;
-    modeEpoch = epoch();
-  }
-
-  /** Only with the revisions of most voters. */
-  private void decide(Revisions<V> known) {
-    Keeper<V> granting = keeper;
-    Codec<V> tables = advisory.codec();
-    if (known.isStrong()) {
-      Revision<V> last = known.latest().orElseThrow();
-      if (!committed) {
-        commit(true, last.table(), last.executed());
-      } else if (survey.mayEnd()) {
-        commit(false, tables.empty(), List.of());
-      }
+    if (shared.current().isEmpty()) {
+      mode = mode.onVotersSilent(epoch, stored(), shared.obstacle().isPresent());
       return;
     }
-    Optional<V> first =
-        granting != null && survey.mayBegin() ? granting.advisoryLocks() : Optional.empty();
-    if (first.filter(StrongTable::fits).isPresent()) {
-      commit(true, first.get(), List.of());
-    } else if (!committed && (survey.anyOption || known.latest().isPresent())) {
-      commit(false, tables.empty(), List.of());
-    } else if (first.isPresent() || !survey.mayBegin()) {
-      strong = false;
-      enter(Mode.ADVISORY);
+    Optional<V> first = firstStrongLocks();
+    mode = mode.onVotersHeard(epoch, stored(), first.isPresent());
+    switch (mode.state()) {
+      case CONFIRMING ->
+          commit(true, latest().orElseThrow().table(), latest().orElseThrow().executed());
+      case BEGINNING -> commit(true, first.orElseThrow(), List.of());
+      case ENDING -> commit(false, advisory.codec().empty(), List.of());
+      case UNDECIDED, UNUSED, ADVISORY, STRONG -> {}
     }
   }
 
-  private void commit(boolean on, V table, List<Long> executed) {
-    enter(Mode.UNDECIDED);
-    deciding = true;
+  /** The advisory locks, if they are about to become strong, and fit. */
+  private Optional<V> firstStrongLocks() {
+    return keeper != null && mode.survey().mayBegin() && stored() != Stored.STRONG
+        ? keeper.advisoryLocks().filter(StrongTable::fits)
+        : Optional.empty();
+  }
+
+  private void commit(boolean strong, V table, List<Long> executed) {
     shared
-        .apply(state -> write(state, on, on, table, executed))
+        .apply(state -> write(state, strong, strong, table, executed))
         .thenAccept(
             result -> {
-              deciding = false;
-              if (result.effect().isPresent()) {
-                committed = true;
-                strong = on;
-                enter(on ? Mode.STRONG : Mode.ADVISORY);
-                announce();
-                if (on && keeper != null) {
-                  keeper.onCommitted(table);
-                }
+              if (result.effect().isEmpty()) {
+                mode = mode.onCommitFailed();
+                return;
+              }
+              mode = mode.onCommitted();
+              announce();
+              if (strong && keeper != null) {
+                keeper.onCommitted(table);
               }
             });
   }
 
   private void survey() {
+    boolean option = mode.option();
     List<InstanceDesc> others =
         ring.ring().instances().stream()
             .map(Instance::desc)
@@ -366,25 +328,26 @@ public final class StrongTable<V extends EntryMap<?, V>> {
     boolean canLead = ring.election().isPresent() && ring.lifecycler().isPresent();
     Stream<String> missing =
         others.stream().filter(it -> !says(it, HAS_OPTION)).map(it -> it.origin().node().name());
-    survey =
+    Survey survey =
         new Survey(
             (canLead && option) || others.stream().anyMatch(it -> says(it, HAS_OPTION)),
             others.stream().anyMatch(it -> says(it, IS_STRONG)),
-            strong && isRingWhole(),
+            mode.knownStrong() && isRingWhole(),
             Stream.concat(Stream.of(self.name()).filter(any -> canLead && !option), missing)
                 .sorted()
                 .toList(),
             others.stream().filter(StrongTable::isOlder).map(it -> it.origin().node()).toList());
+    mode = mode.onSurvey(survey);
     Optional<String> leader =
         ring.leadership()
             .flatMap(it -> it.leaderAt(world.nanoTime()))
             .map(Leadership.Leader::instanceId);
     others.stream()
         .filter(it -> leader.equals(Optional.of(it.id())) && !isOlder(it))
-        .forEach(it -> strong = says(it, IS_STRONG));
+        .forEach(it -> mode = mode.onLearned(says(it, IS_STRONG)));
     announce();
-    if (strong) {
-      survey.older.forEach(this::shutOut);
+    if (mode.knownStrong()) {
+      survey.older().forEach(this::shutOut);
     }
   }
 
@@ -404,7 +367,7 @@ public final class StrongTable<V extends EntryMap<?, V>> {
   }
 
   private void announce() {
-    long bits = (option ? HAS_OPTION : 0) | (strong ? IS_STRONG : 0);
+    long bits = (mode.option() ? HAS_OPTION : 0) | (mode.knownStrong() ? IS_STRONG : 0);
     ring.lifecycler().ifPresent(it -> it.publish(COMPONENT, bits));
   }
 
@@ -418,7 +381,7 @@ public final class StrongTable<V extends EntryMap<?, V>> {
             .setEpoch(world.now().plus(SHUT_OUT).getEpochSecond())
             .setCopy(ByteString.EMPTY)
             .build();
-    courier.send(older, Courier.topic("locks", advisory.name()), change.toByteArray());
+    courier.send(older, Courier.topic(ADVISORY_TOPIC, advisory.name()), change.toByteArray());
   }
 
   public void stop() {

@@ -248,9 +248,9 @@ record Mutation(String name, String source, String text, String replacement, Str
               "voters-changed-on-bad-disks"),
           new Mutation(
               "voters: a newcomer's confirmation counts",
-              CORE + "table/TableProtocol.java",
-              "quorum.count(storedBy::contains)",
-              "storedBy.size()",
+              CORE + "table/CommitRule.java",
+              "voters().areMost(storedBy::contains)",
+              "storedBy.size() >= voters().needed()",
               "voters-changed-on-bad-disks"),
           new Mutation(
               "voters: force acts beside a leader",
@@ -386,14 +386,14 @@ record Mutation(String name, String source, String text, String replacement, Str
               "lone-starter-waits"),
           new Mutation(
               "tables: a change counts before another node has it",
-              CORE + "table/TableProtocol.java",
-              "others.isEmpty() && view.quorum().isEmpty()",
+              CORE + "table/LeaderTerm.java",
+              "others.isEmpty() && !rule.needsVotersDisks()",
               "true",
               "keys-outlive-their-leader"),
           new Mutation(
               "tables: a new leader doesn't wait for the others' tables",
-              CORE + "table/TableProtocol.java",
-              "current.awaited.isEmpty() || now - current.since >= TIMEOUT",
+              CORE + "table/LeaderTerm.java",
+              "silent.isEmpty() || now - since >= TIMEOUT",
               "true",
               "keys-outlive-their-leader"),
           new Mutation(
@@ -446,9 +446,9 @@ record Mutation(String name, String source, String text, String replacement, Str
               "missed-edits"),
           new Mutation(
               "locks: a new leader answers without a revision of its own",
-              CORE + "lock/internal/StrongTable.java",
-              "commit(true, last.table(), last.executed());",
-              "committed = true; enter(Mode.STRONG);",
+              CORE + "lock/internal/LockMode.java",
+              "enter(State.CONFIRMING, ownEpoch)",
+              "enter(State.STRONG, ownEpoch)",
               "strong-locks-late-expiry"),
           new Mutation(
               "tables: a voter confirms from memory",
@@ -470,9 +470,9 @@ record Mutation(String name, String source, String text, String replacement, Str
               "jobs-before-the-last-voter"),
           new Mutation(
               "tables: a snapshot is sent all at once",
-              CORE + "table/TableProtocol.java",
-              "current.knowsRanges.put(from, answer.hasRange());",
-              "current.knowsRanges.put(from, false);",
+              CORE + "table/PeerProgress.java",
+              "answer.hasRange() ? Format.PART_BY_PART",
+              "false ? Format.PART_BY_PART",
               "large-table-disk-lost"),
           new Mutation(
               "gossip: a slow node asks again for entries that it has yet to read",
