@@ -18,6 +18,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.MessageDigest;
 import java.time.Duration;
@@ -54,12 +55,14 @@ final class ReleasedHosts implements AutoCloseable {
   ReleasedHosts(String resource, Path folder) throws Exception {
     this.saved = Path.of("src/test/resources/released", resource);
     this.folder = folder;
+    FileTime now = FileTime.from(Instant.now()); // as if the daemons had just stopped
     for (String host : List.of("one", "two")) {
       try (Stream<Path> files = Files.walk(saved.resolve(host))) {
         for (Path file : files.filter(Files::isRegularFile).toList()) {
           Path copy = folder.resolve(saved.relativize(file));
           Files.createDirectories(copy.getParent());
           Files.copy(file, copy);
+          Files.setLastModifiedTime(copy, now);
           Files.setPosixFilePermissions(copy, PosixFilePermissions.fromString("rw-------"));
         }
       }

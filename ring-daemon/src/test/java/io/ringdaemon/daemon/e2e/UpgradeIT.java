@@ -33,8 +33,9 @@ import tools.jackson.databind.JsonNode;
  * Upgrades three daemons one by one from a release to the present code, and back. Releases after
  * version 1 run with voters and jobs. Those that have {@code init} also announce their restarts,
  * and exchange join tokens with the present code. Those that have pools also run workers and
- * registered processes, and those that have elections also candidates and a large pool. A later
- * release can be given with {@code -Dreleased=FILE}: its archive or its launcher.
+ * registered processes, and those that have elections also candidates and a large pool. Those that
+ * have strong locks also get {@link MixedChanges}, and change the version of all hosts at once. A
+ * later release can be given with {@code -Dreleased=FILE}: its archive or its launcher.
  */
 @Tag("slow")
 @Tag("release")
@@ -84,6 +85,14 @@ class UpgradeIT {
           "resign nobody", 1,
           "pool streams", 0);
 
+  private static final Map<String, Integer> HISTORY_COMMANDS =
+      Map.of(
+          "events cameras", 0,
+          "events billing", 0,
+          "jobs hourly", 0,
+          "pool streams --export=-", 0,
+          "pool streams --count=1 --dry-run", 0);
+
   /** What {@link #state} shows after {@link #change}. */
   private static final Pattern STORED =
       Pattern.compile(
@@ -107,6 +116,7 @@ class UpgradeIT {
   private boolean hasPoolsAndRegistrations;
   private boolean hasElectionsAndLargePools;
   private boolean hasStamps;
+  private boolean hasStrongLocksAndHistory;
 
   private static Map<String, Integer> freePorts() {
     return HOSTS.stream().collect(Collectors.toMap(host -> host, host -> FreePorts.one()));
@@ -175,9 +185,11 @@ class UpgradeIT {
     hasPoolsAndRegistrations = has(release, "pools");
     hasElectionsAndLargePools = has(release, "elections");
     hasStamps = has(release, "stamped voters");
+    hasStrongLocksAndHistory = has(release, "strong locks");
     try (EtcdServer etcd = EtcdServer.start(folder);
         Cluster cluster = new Cluster(folder);
         MixedJobs jobs = new MixedJobs(cluster, folder, released, hasInitAndRestarts);
+        MixedChanges changes = new MixedChanges(cluster, folder);
         MixedPools pools = new MixedPools(cluster, folder, released, hasElectionsAndLargePools)) {
       for (String name : HOSTS) {
         cluster.nodes.add(start(name, etcd, released));
@@ -194,6 +206,9 @@ class UpgradeIT {
       }
       if (hasPoolsAndRegistrations) {
         pools.start();
+      }
+      if (hasStrongLocksAndHistory) {
+        changes.start(cluster.node("two"), released);
       }
 
       for (Path program : List.of(PRESENT, released)) {
@@ -217,6 +232,9 @@ class UpgradeIT {
             jobs.replace(name, program);
             jobs.check(cluster.node(name), program);
           }
+          if (hasStrongLocksAndHistory) {
+            changes.step(cluster.node(name));
+          }
           if (hasJobsAndVoters && program.equals(PRESENT)) {
             votersChangeOnceAllKnowStamps(cluster, name);
           }
@@ -226,9 +244,36 @@ class UpgradeIT {
           releasedClientsWork(cluster);
         }
       }
+      if (hasStrongLocksAndHistory) {
+        for (Path program : List.of(PRESENT, released, PRESENT)) {
+          replaceAll(cluster, etcd, program);
+          epoch = awaitState(cluster, before, epoch, "all have changed to " + program);
+          pools.check();
+          changes.step(cluster.node("one"));
+        }
+      }
     }
     if (hasInitAndRestarts) {
       joinTokensWorkInBothDirections();
+    }
+  }
+
+  /** No peer keeps the tables meanwhile, so they must come from the other version's files. */
+  private void replaceAll(Cluster cluster, EtcdServer etcd, Path program) throws Exception {
+    for (DaemonProcess node : cluster.nodes) {
+      node.signal("USR1");
+    }
+    for (DaemonProcess node : cluster.nodes) {
+      assertThat(node.end()).isZero();
+    }
+    cluster.nodes.clear();
+    for (String name : HOSTS) {
+      cluster.nodes.add(start(name, etcd, program));
+    }
+    cluster.settled(cluster.nodes, LIMIT);
+    for (DaemonProcess node : cluster.nodes) {
+      assertThat(node.dataDir)
+          .isDirectoryNotContaining("glob:**.{unused,corrupt,damaged,replaced}");
     }
   }
 
@@ -369,6 +414,12 @@ class UpgradeIT {
       options.add("--set=restart_grace=10m");
       options.add("--set=rings.default.key_hash=mixed");
     }
+    if (hasStrongLocksAndHistory) {
+      options.add("--set=locks.strong=true");
+      options.add(
+          "--set=pools.fallback_urls="
+              + httpPorts.values().stream().map("\"http://127.0.0.1:%d\""::formatted).toList());
+    }
     options.add("--set=locks.enabled=true");
     options.add("--set=partition_rings.parts={partitions: [0], min_partition_owners_duration: 1s}");
     options.add("--set=rings.stored.tokens_observe_period=0s");
@@ -447,6 +498,9 @@ class UpgradeIT {
     }
     if (hasElectionsAndLargePools) {
       commands.putAll(ELECTION_COMMANDS);
+    }
+    if (hasStrongLocksAndHistory) {
+      commands.putAll(HISTORY_COMMANDS);
     }
     for (Map.Entry<String, Integer> command : commands.entrySet()) {
       List<String> words = new ArrayList<>(List.of(command.getKey().split(" ", -1)));
