@@ -21,6 +21,12 @@ import java.util.stream.Collectors;
  * <p><b>Threading:</b> confined to the loop, except for methods that say otherwise.
  */
 public interface Majority extends LeaderLock {
+  /**
+   * The {@link #size} of an implementation that doesn't tell it. No count of voters reaches it, so
+   * whatever needs all voters is refused, such as going on after most have lost their disks.
+   */
+  int UNKNOWN_SIZE = Integer.MAX_VALUE;
+
   /** The next epoch that this node asks for must be higher than {@code epoch}. */
   void exceed(long epoch);
 
@@ -91,8 +97,10 @@ public interface Majority extends LeaderLock {
     return Optional.empty();
   }
 
-  /** How many voters there are. Any thread. */
-  int size();
+  /** How many voters there are, or {@link #UNKNOWN_SIZE}. Any thread. */
+  default int size() {
+    return UNKNOWN_SIZE;
+  }
 
   /** How many voters are a majority. Any thread. */
   int needed();

@@ -135,6 +135,22 @@ public final class PoolMember {
     }
   }
 
+  /**
+   * Starts to take part in pools. Large ones are refused, because they need more disks.
+   *
+   * @deprecated Use the constructor with a disk for each table.
+   */
+  @Deprecated
+  public PoolMember(
+      World world,
+      KvStore store,
+      NodeLife self,
+      RingMember member,
+      Courier courier,
+      TableDisk<PoolTable> disk) {
+    this(PoolKind.POOL, world, store, self, member, courier, new PoolStore.OneDisk(disk));
+  }
+
   /** Starts to take part. {@code disks} has one for each of the kind's {@link PoolKind#tables}. */
   public PoolMember(
       PoolKind kind,

@@ -28,17 +28,31 @@ import java.util.function.Predicate;
  * <p><b>Threading:</b> confined to the loop, except for {@link #obstacle}.
  */
 final class PoolStore {
+  private static final String ONE_DISK =
+      "The pool %s is large or has data, which a PoolMember with a single disk can't store. Use its constructor with a disk for each table.";
+
+  private final PoolKind kind;
   private final List<StoredTable> tables = new ArrayList<>();
   private final StoredTable main;
-  private final Optional<LargePools> large; // if the kind has their tables
+  private final Optional<LargePools> large; // if their tables are open
   private final OlderDaemons older;
   private volatile boolean hasLarge;
+
+  /** A disk for the main table. The other tables aren't opened. */
+  record OneDisk(TableDisk<PoolTable> disk) implements Function<String, TableDisk<PoolTable>> {
+    @Override
+    public TableDisk<PoolTable> apply(String table) {
+      return disk;
+    }
+  }
 
   /** A pool that is one entry of the main table. */
   private final class InEntry implements Place {
     private final String name;
+    private final boolean fits;
 
-    private InEntry(String name) {
+    private InEntry(String name, boolean fits) {
+      this.fits = fits;
       this.name = name;
     }
 
@@ -49,7 +63,7 @@ final class PoolStore {
 
     @Override
     public CompletionStage<PoolResult> prepare(Items items) {
-      return CompletableFuture.completedFuture(Decisions.DONE);
+      return CompletableFuture.completedFuture(fits ? Decisions.DONE : noLargePools(name));
     }
 
     @Override
@@ -128,9 +142,11 @@ final class PoolStore {
       Courier courier,
       Function<String, TableDisk<PoolTable>> disks,
       Runnable onLeading) {
+    this.kind = kind;
     this.older = new OlderDaemons(context.ring());
     SharedTable.Owner<PoolTable> owner = () -> onLeading(onLeading);
-    for (String name : kind.tables()) {
+    List<String> names = disks instanceof OneDisk ? List.of(kind.plural()) : kind.tables();
+    for (String name : names) {
       Key<PoolTable> key = new Key<>(ringKey + "/" + name, PoolCodec.INSTANCE);
       tables.add(
           new StoredTable(
@@ -140,7 +156,7 @@ final class PoolStore {
     }
     this.main = tables.get(tables.size() - 1);
     this.large =
-        kind.tables().contains(LargePools.ENTRIES)
+        names.contains(LargePools.ENTRIES)
             ? Optional.of(
                 new LargePools(
                     context.world(),
@@ -198,7 +214,7 @@ final class PoolStore {
     return large
         .filter(any -> room.isLarge())
         .<Place>map(pools -> new InPieces(pools, name))
-        .orElseGet(() -> new InEntry(name));
+        .orElseGet(() -> new InEntry(name, !room.isLarge()));
   }
 
   private CompletionStage<Result<Version>> write(
@@ -248,6 +264,9 @@ final class PoolStore {
    */
   CompletionStage<PoolResult> receive(
       PoolRequest request, Function<PoolRequest, CompletionStage<PoolResult>> writer) {
+    if (large.isEmpty() && Placeholders.isPlaceholder(main.latest().pool(request.getPool()))) {
+      return CompletableFuture.completedFuture(noLargePools(request.getPool()));
+    }
     if (request.hasRenewal()
         && isLarge(request.getPool())
         && !request.getRenewal().getReadsPieces()) {
@@ -258,9 +277,15 @@ final class PoolStore {
     if (request.hasPiece() || request.getEdit().getPiecesCount() > 0) {
       return large
           .map(pools -> pools.receive(request, writer))
-          .orElseGet(() -> refuse("An election has no list."));
+          .orElseGet(() -> CompletableFuture.completedFuture(noLargePools(request.getPool())));
     }
     return writer.apply(request);
+  }
+
+  private PoolResult noLargePools(String name) {
+    return Decisions.of(
+        Decision.REFUSED,
+        kind == PoolKind.POOL ? ONE_DISK.formatted(name) : "An election has no list.");
   }
 
   private static CompletionStage<PoolResult> refuse(String why) {
@@ -269,6 +294,9 @@ final class PoolStore {
 
   /** Refuses an edit of {@code pool} that some daemon couldn't execute or store if it led. */
   Optional<PoolResult> refusalOfEdit(PoolRequest request, Pool pool) {
+    if (large.isEmpty() && Placeholders.isPlaceholder(pool)) {
+      return Optional.of(noLargePools(pool.name()));
+    }
     return !pool.isLarge() && (request.getEdit().getDataCount() > 0 || Uploads.isNeeded(request))
         ? older.refusalOfLargePool().or(() -> ListEdits.refusal(request, older))
         : ListEdits.refusal(request, older);

@@ -30,13 +30,23 @@ import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.RingCodec;
 import io.ringdaemon.node.Liveness;
 import io.ringdaemon.node.NodeLife;
+import io.ringdaemon.pool.Pool;
+import io.ringdaemon.pool.PoolKind;
 import io.ringdaemon.pool.PoolLimits;
+import io.ringdaemon.pool.PoolMember;
+import io.ringdaemon.pool.PoolTable;
+import io.ringdaemon.proto.PoolEdit;
+import io.ringdaemon.proto.PoolRequest;
+import io.ringdaemon.proto.PoolResult;
+import io.ringdaemon.proto.PoolResult.Decision;
 import io.ringdaemon.ring.RingWatcher;
+import io.ringdaemon.table.TableDisk;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -177,6 +187,68 @@ class DeprecatedMembersTest {
     assertThat(id).isNotEmpty().isNotEqualTo(commands.newId());
     assertDone(onLoop(() -> commands.submit(CREATE, id, List.of(), "test")));
     assertThat(onLoop(() -> node.store.get(key)).sessions()).hasSize(1);
+  }
+
+  @Test
+  void aPoolMemberWithOneDiskSavesSmallPoolsAndRefusesLargeOnes() {
+    PoolEdit.Builder withData = PoolEdit.newBuilder().addItems("door").addData("554");
+    PoolEdit.Builder small = PoolEdit.newBuilder().addItems("door");
+    PoolMember earlier =
+        onLoop(
+            () ->
+                new PoolMember(
+                    PoolKind.POOL,
+                    node.loop.world(),
+                    node.store,
+                    SELF,
+                    node.member,
+                    node,
+                    table -> TableDisk.none(PoolTable.EMPTY)));
+    assertThat(edit(earlier, "large", withData).getDecision()).isEqualTo(Decision.DONE);
+    node.loop.enter(earlier::stop);
+
+    PoolDisk disk = new PoolDisk();
+    PoolMember pools =
+        onLoop(() -> new PoolMember(node.loop.world(), node.store, SELF, node.member, node, disk));
+    assertThat(edit(pools, "small", small).getDecision()).isEqualTo(Decision.DONE);
+    List<String> many = Pool.numbers(5_000).stream().map("x".repeat(100)::concat).toList();
+    for (PoolResult refused :
+        List.of(
+            edit(pools, "small", withData),
+            edit(pools, "small", PoolEdit.newBuilder().addAllItems(many)),
+            edit(pools, "large", small))) {
+      assertThat(refused.getDecision()).isEqualTo(Decision.REFUSED);
+      assertThat(refused.getReason()).contains("single disk");
+    }
+    assertThat(disk.saved.pool("small").items()).containsExactly("door");
+  }
+
+  private PoolResult edit(PoolMember pools, String name, PoolEdit.Builder edit) {
+    CompletableFuture<PoolResult> answer = new CompletableFuture<>();
+    node.loop.enter(
+        () -> pools.submit(PoolRequest.newBuilder().setPool(name).setEdit(edit).build(), answer));
+    all.time.runUntil(Duration.ofSeconds(10), answer::isDone);
+    return answer.join();
+  }
+
+  private static final class PoolDisk implements TableDisk<PoolTable> {
+    private PoolTable saved = PoolTable.EMPTY;
+
+    @Override
+    public Optional<Copy<PoolTable>> atStart() {
+      return Optional.empty();
+    }
+
+    @Override
+    public void save(Copy<PoolTable> copy) {
+      saved = copy.table();
+    }
+
+    @Override
+    public CompletionStage<Void> flush(Copy<PoolTable> copy) {
+      save(copy);
+      return CompletableFuture.completedFuture(null);
+    }
   }
 
   private void assertDone(CompletionStage<Result<LockResult>> stage) {

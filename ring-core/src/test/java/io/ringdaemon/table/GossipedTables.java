@@ -54,6 +54,9 @@ abstract class GossipedTables extends SharedTableContract {
   /** The most bytes that were ever under way from one node to another. */
   int maxUnderWay;
 
+  /** False for a {@link Majority} that was written before it had {@code size()}. */
+  boolean sizeKnown = true;
+
   long sentBytes;
   Duration latency = Duration.ofMillis(2);
   int leader = -1;
@@ -231,7 +234,7 @@ abstract class GossipedTables extends SharedTableContract {
   private final class AllVote implements Majority {
     @Override
     public int size() {
-      return nodes.size();
+      return sizeKnown ? nodes.size() : Majority.super.size();
     }
 
     @Override

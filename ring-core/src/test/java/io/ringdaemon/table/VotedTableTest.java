@@ -68,6 +68,26 @@ class VotedTableTest extends GossipedTables {
   }
 
   @Test
+  void withoutTheNumberOfVotersOnlyWhatNeedsAllOfThemIsRefused() {
+    sizeKnown = false;
+    nodes.forEach(node -> node.onDisk = TableDisk.none(KEY.codec().empty()).atStart());
+    List.of(0, 1, 2, 3, 4).forEach(this::restart);
+    established();
+    assertThat(done(writer(1).apply(add(1)))).isEqualTo(2);
+    runFor(1);
+
+    leader = -1;
+    List.of(0, 1, 2).forEach(this::loseDisk);
+    Writer next = writer(3);
+    var read = next.apply(READ);
+    runFor(4);
+    assertThat(read.join().why()).contains("3 voters that have kept their data_dir");
+
+    sizeKnown = true;
+    assertThat(done(writer(4).apply(READ))).isEqualTo(2);
+  }
+
+  @Test
   void aChangeWaitsForThreeDisksAndEachWritesItOnce() {
     Writer writer = established();
     nodes.forEach(node -> node.writes = 0);
