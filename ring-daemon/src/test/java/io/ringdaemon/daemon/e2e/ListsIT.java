@@ -71,6 +71,11 @@ class ListsIT {
           .startsWith("0 ")
           .contains("has 2 items: 2 added, 4 removed", "leaves 2 items without any");
       assertThat(run("echo gate | " + POOL + "--items=-")).startsWith("0 ").contains("2 removed");
+
+      String odd = "printf 'door|%1$d\\nyard|%1$d' | ring-daemon pool %2$s --items=-";
+      assertThat(run(odd.formatted(554, "cameras"))).startsWith("2 ").contains("--format=lines");
+      assertThat(run(odd.formatted(554, "ports"))).startsWith("0 ").contains("2 added");
+      assertThat(run(odd.formatted(555, "ports"))).startsWith("0 ").contains("2 added, 2 removed");
     }
   }
 }

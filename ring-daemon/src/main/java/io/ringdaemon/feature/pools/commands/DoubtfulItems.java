@@ -9,6 +9,9 @@ import java.util.regex.Pattern;
  * a real name. A warning names the line, and quotes no line that may contain a password.
  */
 final class DoubtfulItems {
+  static final String WHOLE_LINES =
+      "This may not be a list of names, but each whole line is one item, which everybody can see. If this is right, use --format=lines.";
+
   private static final Predicate<String> TOTAL =
       matching(
           "(?iu)((grand |sub)?totals?|sum|summe|gesamt(summe|ergebnis)?|count)(\\b[ :(\\d].*|:)?|\\d+ (rows|items|records)\\b.*");
@@ -55,8 +58,7 @@ final class DoubtfulItems {
           "No header was found, so each whole line is one item, and everybody can see its name. To read a table, give it a header, and use --column. If this is right, use --format=lines.");
     } else if (holdsForMost(names, HAS_LABEL)
         || (names.size() == 1 && names.get(0).split(" ").length > 2)) {
-      rows.note(
-          "This may not be a list of names, but each whole line is one item. If this is right, use --format=lines.");
+      rows.note(WHOLE_LINES);
     }
   }
 

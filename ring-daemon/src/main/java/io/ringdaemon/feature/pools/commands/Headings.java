@@ -11,6 +11,12 @@ final class Headings {
 
   private static final Predicate<String> WORDS = matching("\\p{L}[\\p{L} _()/-]*");
 
+  private static final Predicate<String> CAPITALS = matching("(?-i)[A-Z _|()%-]+");
+
+  /** A number, address or URL, which no heading is. */
+  private static final Predicate<String> VALUE =
+      Pattern.compile("[\\d.]+%?|\\w+://.*").asMatchPredicate();
+
   /** One of these is enough to make a table. */
   private static final Predicate<String> USUAL = matching("(.*[ _-])?(" + USUAL_WORDS + ")");
 
@@ -67,6 +73,26 @@ final class Headings {
             && below.stream().noneMatch(row -> filled(row) > 0 && row.stream().allMatch(WORDS));
     return (byName && (usual || words))
         || (hasColumns(below) && (usual || (words && unlikeTheRest)));
+  }
+
+  /** Whether the first line is a header of columns that are set apart by bars or by spaces. */
+  static boolean beginsPrintedTable(List<String> lines) {
+    List<List<String>> rows =
+        lines.stream().limit(100).map(line -> List.of(line.split(" *\\| *| {2,}", -1))).toList();
+    List<String> cells = rows.get(0);
+    List<List<String>> below = rows.subList(1, rows.size());
+    boolean onlyCapitals =
+        CAPITALS.test(lines.get(0)) && lines.stream().skip(1).noneMatch(CAPITALS);
+    return filled(cells) > 1
+        && cells.stream().noneMatch(VALUE)
+        && (onlyCapitals
+            || isCommonHeader(cells, below)
+            || isLikely(cells, below, false)
+            || allHaveValues(below));
+  }
+
+  private static boolean allHaveValues(List<List<String>> rows) {
+    return !rows.isEmpty() && rows.stream().allMatch(row -> row.stream().anyMatch(VALUE));
   }
 
   /**

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -52,6 +53,10 @@ final class ItemCsv {
     }
   }
 
+  private interface HeaderRule {
+    boolean isHeader(List<String> cells, List<List<String>> below);
+  }
+
   private ItemCsv() {}
 
   /**
@@ -72,12 +77,16 @@ final class ItemCsv {
         || (first.stream().anyMatch(amongOthers) && (column.isPresent() || isTable(text, false)));
   }
 
-  /** Whether the first line is "name", and the others aren't such words. */
-  static boolean isOneColumn(String text) {
+  /**
+   * Whether the first line is the heading "name", and not an item. Unless the rows show that, it is
+   * so for a pool that has done without such an item.
+   */
+  static boolean isOneColumn(String text, Supplier<Set<String>> listed) {
     List<String> first = firstLines(text).stream().map(ItemRows::trimmed).toList();
     return !first.isEmpty()
         && first.get(0).equalsIgnoreCase("name")
-        && first.stream().skip(1).noneMatch(Headings::isCommon);
+        && first.stream().skip(1).noneMatch(Headings::isCommon)
+        && (first.size() == 1 || text.contains("\n\"") || !listed.get().isEmpty());
   }
 
   private static List<String> firstLines(String text) {
@@ -99,18 +108,31 @@ final class ItemCsv {
    * @param byName whether the name of the file says so; then one column is enough
    */
   static boolean isTable(String text, boolean byName) {
+    return isUsualTable(text, byName)
+        || hasHeader(
+            text,
+            Stream.concat(SEPARATORS.stream(), Stream.of(BAR)),
+            (cells, below) ->
+                cells.get(0).equals(EscapedCells.NAME) || Headings.isCommonHeader(cells, below));
+  }
+
+  /** The same without the weaker signs, which names can have, too: bars, and common words. */
+  static boolean isUsualTable(String text, boolean byName) {
+    return hasHeader(
+        text, SEPARATORS.stream(), (cells, below) -> Headings.isLikely(cells, below, byName));
+  }
+
+  private static boolean hasHeader(String text, Stream<Character> separators, HeaderRule rule) {
     List<String> lines =
         text.lines()
             .map(ItemRows::trimmed)
             .filter(line -> !line.isEmpty() && !line.startsWith("#"))
             .limit(100)
             .toList();
-    return !lines.isEmpty()
-        && Stream.concat(SEPARATORS.stream(), Stream.of(BAR))
-            .anyMatch(separator -> hasHeader(lines, separator, byName));
+    return !lines.isEmpty() && separators.anyMatch(separator -> hasHeader(lines, separator, rule));
   }
 
-  private static boolean hasHeader(List<String> lines, char separator, boolean byName) {
+  private static boolean hasHeader(List<String> lines, char separator, HeaderRule rule) {
     List<List<String>> rows =
         lines.stream()
             .map(
@@ -124,11 +146,7 @@ final class ItemCsv {
             .filter(i -> Headings.filled(rows.get(i)) > 1)
             .findFirst()
             .orElse(0);
-    List<String> cells = rows.get(first);
-    List<List<String>> below = rows.subList(first + 1, rows.size());
-    return cells.get(0).equals(EscapedCells.NAME)
-        || Headings.isCommonHeader(cells, below)
-        || (separator != BAR && Headings.isLikely(cells, below, byName));
+    return rule.isHeader(rows.get(first), rows.subList(first + 1, rows.size()));
   }
 
   static void read(String text, String column, ItemRows items) {

@@ -123,7 +123,7 @@ final class ItemExport {
   private static boolean isReadAs(String table, Map<String, String> list) {
     try {
       ItemRows read =
-          new ItemFile(Optional.empty(), Optional.empty())
+          new ItemFile(Optional.empty(), Optional.empty(), list::keySet)
               .parse("", table.getBytes(StandardCharsets.UTF_8));
       return Lists.edited(list, PoolEdit.Verb.SET, read.items()).equals(list);
     } catch (CommandFailure refused) {

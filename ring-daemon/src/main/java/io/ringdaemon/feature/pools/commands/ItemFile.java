@@ -9,8 +9,10 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
@@ -19,8 +21,10 @@ import java.util.regex.Pattern;
  *
  * @param format empty: find it out
  * @param column of a table or of JSON, with the names; by default "name"
+ * @param listed the pool's present items. They are asked for only if a text can be read in two
+ *     ways.
  */
-record ItemFile(Optional<Format> format, Optional<String> column) {
+record ItemFile(Optional<Format> format, Optional<String> column, Supplier<Set<String>> listed) {
   private static final int MAX_BYTES = 12 << 20;
 
   /** An object with a single number has neither data nor a secret, so it can be a name. */
@@ -79,7 +83,7 @@ record ItemFile(Optional<Format> format, Optional<String> column) {
       }
       case JSON -> {
         if (format.isEmpty() && !name.matches("(?i).*\\.(ndjson|jsonl)")) {
-          ItemJsonFile.refuseResponse(text, names, rows);
+          ItemJsonFile.refuseResponse(text, names, listed, rows);
         }
         ItemJsonFile.read(text, names, rows);
       }
@@ -93,19 +97,32 @@ record ItemFile(Optional<Format> format, Optional<String> column) {
       return Format.LINES;
     }
     if (ItemJsonFile.isJson(text, objects)) {
-      return Format.JSON;
+      return !objects && ItemJsonFile.areNames(OtherFormats.names(text), listed)
+          ? doubtfulLines(rows)
+          : Format.JSON;
     }
-    if (ItemCsv.isCertain(text, column)) {
+    boolean namedAsTable = name.matches("(?i).*\\.[ct]sv");
+    boolean certain = ItemCsv.isCertain(text, column);
+    boolean doubtful = !certain && OtherFormats.check(text, listed, rows);
+    if (column.isPresent() || ItemCsv.isUsualTable(text, namedAsTable)) {
       return Format.CSV;
     }
-    OtherFormats.refuse(text, rows);
-    if (column.isPresent() || ItemCsv.isTable(text, name.matches("(?i).*\\.[ct]sv"))) {
-      return Format.CSV;
+    if (certain || ItemCsv.isTable(text, namedAsTable)) {
+      return beginsWithItem(text) ? doubtfulLines(rows) : Format.CSV;
     }
-    if (ItemCsv.isOneColumn(text)) {
+    if (ItemCsv.isOneColumn(text, listed) && !beginsWithItem(text)) {
       rows.note("The first line is taken as a heading. If it is an item, use --format=lines.");
       return Format.CSV;
     }
+    return doubtful ? doubtfulLines(rows) : Format.LINES;
+  }
+
+  private boolean beginsWithItem(String text) {
+    return OtherFormats.names(text).stream().limit(1).anyMatch(listed.get()::contains);
+  }
+
+  private static Format doubtfulLines(ItemRows rows) {
+    rows.note(DoubtfulItems.WHOLE_LINES);
     return Format.LINES;
   }
 

@@ -3,6 +3,8 @@ package io.ringdaemon.feature.pools.commands;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import tools.jackson.core.JacksonException;
@@ -28,6 +30,9 @@ final class ItemJsonFile {
   private static final Pattern START =
       Pattern.compile("\\s*+(\\[\\s*+[\"'{\\]]|\\[\\s*+\\d+\\s*,|[\\[{]\\h*\\R|\\{\\s*+[\"}])");
 
+  /** A whole object whose first field isn't a list. */
+  private static final Pattern OBJECT_LINE = Pattern.compile("(\\{ *\"[^\"]*\") *: *+(?!\\[).*}");
+
   private static final Pattern ERROR = Pattern.compile("(?i)errors?|details?");
   private static final Pattern RESPONSE = Pattern.compile(ERROR + "|message|stack|items|results");
 
@@ -48,7 +53,7 @@ final class ItemJsonFile {
     private int line = 1;
     private boolean beginsWithList;
     private boolean hasListOfObjects;
-    private boolean named; // it has the column of names
+    private Optional<String> name = Optional.empty(); // in the column of names
     private boolean alone; // nothing follows it
 
     Outline(String text, String column) {
@@ -64,7 +69,9 @@ final class ItemJsonFile {
                 parser.skipChildren();
               }
             } else {
-              named |= field.equalsIgnoreCase(column);
+              if (field.equalsIgnoreCase(column)) {
+                name = Optional.of(parser.getString());
+              }
               parser.skipChildren();
             }
           }
@@ -76,7 +83,7 @@ final class ItemJsonFile {
     }
 
     boolean isWrapper() {
-      return beginsWithList && !named;
+      return beginsWithList && name.isEmpty();
     }
   }
 
@@ -93,8 +100,23 @@ final class ItemJsonFile {
     return (expected && body.startsWith("{")) || START.matcher(body).lookingAt();
   }
 
+  /**
+   * Whether lines such as {@code {"topic":"orders"}} are names as they stand. That is so if the
+   * pool has items that begin with the same field, or has none and the objects have no names.
+   */
+  static boolean areNames(List<String> lines, Supplier<Set<String>> listed) {
+    Matcher first = OBJECT_LINE.matcher(lines.isEmpty() ? "" : lines.get(0));
+    if (!first.matches() || OtherFormats.reportsError(lines, listed.get())) {
+      return false;
+    }
+    return listed.get().isEmpty()
+        ? lines.size() > 1 && new Outline(lines.get(0), "name").name.isEmpty()
+        : listed.get().stream().anyMatch(item -> item.startsWith(first.group(1)));
+  }
+
   /** Refuses a single object that would be read, but is an error or holds the real list. */
-  static void refuseResponse(String text, String column, ItemRows items) {
+  static void refuseResponse(
+      String text, String column, Supplier<Set<String>> listed, ItemRows items) {
     Outline object = new Outline(text, column);
     if (!object.alone) {
       return;
@@ -105,8 +127,8 @@ final class ItemJsonFile {
     }
     boolean isList = object.isWrapper() && !ERROR.matcher(object.fields.get(0)).matches();
     if (!isList
-        && (object.hasListOfObjects
-            || object.fields.stream().anyMatch(RESPONSE.asMatchPredicate()))) {
+        && (object.hasListOfObjects || object.fields.stream().anyMatch(RESPONSE.asMatchPredicate()))
+        && object.name.filter(name -> listed.get().contains(name)).isEmpty()) {
       throw items.refusal(
           object.line,
           "This looks like an error or the whole response of an API. Check the command that wrote it, and give only the list, as with \"jq .items\". If this object is meant, use --format=json.");

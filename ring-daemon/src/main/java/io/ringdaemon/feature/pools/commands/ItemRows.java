@@ -7,13 +7,14 @@ import io.ringdaemon.pool.PoolLimits;
 import io.ringdaemon.text.Passwords;
 import io.ringdaemon.text.Printable;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Collects and checks the items that a file has. Each refusal names the file, the line and the
@@ -23,7 +24,7 @@ final class ItemRows {
   private final String file;
   private final Map<String, String> items = new LinkedHashMap<>();
   private final Map<String, Integer> lines = new HashMap<>();
-  private final List<String> notes = new ArrayList<>();
+  private final Set<String> notes = new LinkedHashSet<>();
   private long bytes;
 
   ItemRows(String file) {
@@ -37,7 +38,7 @@ final class ItemRows {
 
   /** What the user should know about how the file was read. */
   List<String> notes() {
-    return notes;
+    return List.copyOf(notes);
   }
 
   void note(String text) {

@@ -20,7 +20,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -134,6 +136,8 @@ public final class PoolCommand extends ClientCommand {
   @Option(names = "--force", description = "Allow an empty list, or --evict. Includes --yes.")
   private boolean force;
 
+  private @Nullable Set<String> listed;
+
   @Override
   protected int ask(DaemonClient daemon) {
     boolean edits = checkOptions();
@@ -150,9 +154,9 @@ public final class PoolCommand extends ClientCommand {
     } else if (export.isPresent()) {
       export(forOperator(body(daemon.get(path)), "--export"), export.get());
     } else if (edits && dryRun) {
-      dryRun(change(), daemon.get(path));
+      dryRun(change(daemon, path), daemon.get(path));
     } else if (edits) {
-      ListChange change = change();
+      ListChange change = change(daemon, path);
       confirm(change, daemon, path);
       apply(change, daemon, path);
     } else if (name.isPresent()) {
@@ -236,9 +240,19 @@ public final class PoolCommand extends ClientCommand {
         .println("The worker's renewals are refused. All its items move when its lease has ended.");
   }
 
-  private ListChange change() {
+  /** Reads the pool's items once. A pool that can't be read must not count as empty. */
+  private Set<String> listed(DaemonClient daemon, String path) {
+    if (listed == null) {
+      Answer pool = daemon.get(path);
+      listed = pool.isProblem("unknown-pool") ? Set.of() : ListChange.listOf(body(pool)).keySet();
+    }
+    return listed;
+  }
+
+  private ListChange change(DaemonClient daemon, String path) {
     if (items.isPresent()) {
-      ItemRows rows = new ItemFile(givenFormat(), column).read(items.get());
+      ItemRows rows =
+          new ItemFile(givenFormat(), column, () -> listed(daemon, path)).read(items.get());
       rows.notes().forEach(err()::println);
       err().flush();
       return new ListChange(Verb.SET, rows.items());

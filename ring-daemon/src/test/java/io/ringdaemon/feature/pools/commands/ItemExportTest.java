@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -59,7 +60,7 @@ class ItemExportTest {
           "$1");
 
   private static Map<String, String> loaded(String export) {
-    return new ItemFile(Optional.empty(), Optional.empty())
+    return new ItemFile(Optional.empty(), Optional.empty(), Set::of)
         .parse("standard input", export.getBytes(UTF_8))
         .items();
   }

@@ -13,6 +13,7 @@ import java.nio.charset.Charset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,14 +21,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A list is read as it is meant, or refused with its line and the cause. */
 class ItemFileTest {
-  private static final ItemFile ANY = new ItemFile(Optional.empty(), Optional.empty());
+  private static final Set<String> LISTED = Set.of("lobby", "roof");
+  private static final ItemFile ANY =
+      new ItemFile(Optional.empty(), Optional.empty(), () -> LISTED);
 
   private static ItemRows read(String text) {
     return ANY.parse("list", text.getBytes(UTF_8));
   }
 
   private static ItemRows read(String text, String column) {
-    return new ItemFile(Optional.empty(), Optional.of(column)).parse("list", text.getBytes(UTF_8));
+    return new ItemFile(Optional.empty(), Optional.of(column), () -> LISTED)
+        .parse("list", text.getBytes(UTF_8));
   }
 
   private static void assertRefused(String text, String... words) {
@@ -58,7 +62,7 @@ class ItemFileTest {
         .singleElement()
         .asString()
         .contains("line 1", "comment");
-    var literal = new ItemFile(Optional.of(Format.LITERAL), Optional.empty());
+    var literal = new ItemFile(Optional.of(Format.LITERAL), Optional.empty(), () -> LISTED);
     assertThat(literal.parse("list", cameras.getBytes(UTF_8)).items().keySet())
         .containsExactly("Camera #1", "Camera #2", "Lobby");
   }
@@ -131,7 +135,7 @@ class ItemFileTest {
 
   @Test
   void otherFormatsAreRefusedUnlessTheFormatIsGiven() {
-    var literal = new ItemFile(Optional.of(Format.LITERAL), Optional.empty());
+    var literal = new ItemFile(Optional.of(Format.LITERAL), Optional.empty(), () -> LISTED);
     Map.of(
             "HTML or XML",
                 List.of(
@@ -228,7 +232,7 @@ class ItemFileTest {
             "Front door\nyard", "camera\nsensor", "total-eu\n10.0.0.1", "tulip\nrose", "A\nB")) {
       assertThat(read(plain).notes()).isEmpty();
     }
-    var lines = new ItemFile(Optional.of(Format.LINES), Optional.empty());
+    var lines = new ItemFile(Optional.of(Format.LINES), Optional.empty(), () -> LISTED);
     assertThat(lines.parse("list", "Name\nTotal".getBytes(UTF_8)).notes()).isEmpty();
   }
 
