@@ -112,7 +112,7 @@ sealed interface CommitRule {
               ? "the leader needs the tables of %d voters that have kept their data_dir, or of all %s, but has %d and %d"
                   .formatted(
                       voters.needed(),
-                      voters.size(),
+                      voters.size() == Majority.UNKNOWN_SIZE ? "voters" : voters.size(),
                       voters.count(tables.complete::contains),
                       voters.count(tables.heard::contains))
               : "the first leader with voters needs the tables of all hosts and voters, but some don't answer");

@@ -59,6 +59,10 @@ abstract class GossipedTables extends SharedTableContract {
   final Set<Integer> nonVoters = new HashSet<>();
 
   Optional<Majority.Transfer> transfer = Optional.empty();
+
+  /** False for a {@link Majority} that was written before it had {@code size()}. */
+  boolean sizeKnown = true;
+
   long sentBytes;
   Duration latency = Duration.ofMillis(2);
   int leader = -1;
@@ -252,12 +256,12 @@ abstract class GossipedTables extends SharedTableContract {
 
     @Override
     public int size() {
-      return nodes.size() - nonVoters.size();
+      return sizeKnown ? nodes.size() - nonVoters.size() : Majority.super.size();
     }
 
     @Override
     public int needed() {
-      return size() / 2 + 1;
+      return (nodes.size() - nonVoters.size()) / 2 + 1;
     }
 
     @Override
