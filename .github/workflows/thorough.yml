@@ -15,13 +15,11 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [tests, upgrades, seeds, nodes, mesh, size, daemons, referee, locks, votes, paths, jobs, targets, routing, fuzz, interop, clients, packages]
+        part: [tests, upgrades, seeds, nodes, mesh, size, daemons, referee, two, locks, votes, paths, jobs, targets, routing, fuzz, interop, clients, packages]
         include:
-          - {part: votes, packages: faketime}
-          - {part: paths, packages: faketime}
-          - {part: jobs, packages: faketime cron}
-          - {part: targets, packages: faketime victoria-metrics}
-          - {part: routing, packages: faketime bind9-dnsutils dnsmasq-base unbound}
+          - {part: jobs, packages: cron}
+          - {part: targets, packages: victoria-metrics}
+          - {part: routing, packages: bind9-dnsutils dnsmasq-base unbound}
           - {part: packages, packages: systemd-container dbus cron lintian}
     runs-on: ubuntu-24.04
     timeout-minutes: 180

@@ -29,6 +29,7 @@ def begin(*programs: str, own_clocks: bool = True) -> None:
         sys.exit("install these programs first: " + ", ".join(missing))
     FOLDER.chmod(0o755)
     atexit.register(print, "logs:", FOLDER)
+    shell("mount -t tmpfs shm /dev/shm")  # libfaketime names its files after process IDs, which a test beside this one has too
     shell(f"ip link set lo up; ip link add switch up address 02:00:00:00:00:01 type bridge; ip address add {SWITCH}/24 dev switch")
 
 
@@ -106,7 +107,7 @@ class Host:
         """Before a command: it follows set_clock."""
         library = next(Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1"))
         options = [f"TIMESTAMP_FILE={self.folder}/clock", "CACHE_DURATION=1", "DONT_FAKE_MONOTONIC=1", "FORCE_MONOTONIC_FIX=0"]
-        return ["env", f"LD_PRELOAD={library}", "NO_FAKE_STAT=1", *("FAKETIME_" + it for it in options)]
+        return ["env", f"LD_PRELOAD={library}", "NO_FAKE_STAT=1", "FAKE_UTIME=0", *("FAKETIME_" + it for it in options)]
 
     def set_clock(self, seconds_ahead: int) -> None:
         self.write("clock", f"{seconds_ahead:+}\n")
@@ -157,8 +158,9 @@ class Host:
             process.wait(60)
 
     def fill_disk(self) -> None:
-        with suppress(OSError):
-            (self.data / "ballast").write_bytes(bytes(5 << 20))
+        with suppress(OSError), open(self.data / "ballast", "ab", buffering=0) as ballast:
+            while True:
+                ballast.write(bytes(1 << 20))
 
     def repair(self) -> None:
         self.run("nft", "flush ruleset")

@@ -1,5 +1,6 @@
-"""Tests from outside that work runs once, or somebody is told. Three hosts that "init" has set up run leaders, a pool, "once", "job", "lead"
-and a registered service, in Java, Python and Go. A seed draws faults and procedures of the manual. docs/dev/referee.md has the rules."""
+"""Tests from outside that work runs once, and what was confirmed stays, or somebody is told. Hosts that "init" has set up run leaders,
+a pool, "once", "job", "lead" and a registered service, in Java, Python and Go. A seed draws faults and procedures of the manual.
+docs/dev/referee.md has the rules."""
 
 import argparse
 import random
@@ -8,8 +9,8 @@ import sys
 import time
 
 from network import begin
-from referee_cluster import BrokenPromise, Cluster, say
-from referee_events import Events, draw_items
+from referee_cluster import BrokenPromise, Cluster, Setup, say
+from referee_events import CLOCK_EVENTS, Events, draw_items
 
 
 def main() -> None:
@@ -19,20 +20,25 @@ def main() -> None:
     parser.add_argument("--events", nargs="+", metavar="EVENT", help="only these, in this order")
     parser.add_argument("--without", nargs="+", metavar="EVENT", default=[], help="never these")
     parser.add_argument("--patience", type=int, default=4, help="of the voters; 4 suits a busy machine, and init leaves it at 1")
-    parser.add_argument("--fallbacks", action="store_true", help="the daemons stand in for each other; leaves out the upgrade")
-    parser.add_argument("--locks", action="store_true", help="also \"consul lock\" and Patroni's client; leaves out the upgrade")
+    parser.add_argument("--fallbacks", action="store_true", help="the daemons stand in for each other")
+    parser.add_argument("--locks", action="store_true", help="also \"consul lock\" and Patroni's client")
+    parser.add_argument("--two-hosts", action="store_true", help="instead of three voters; the rules are weaker")
     options = parser.parse_args()
-    chance, cluster = random.Random(options.seed), Cluster(options.patience, options.fallbacks, options.locks)
+    if options.two_hosts and (options.locks or options.fallbacks):
+        parser.error("the rules for --locks and --fallbacks need voters, so leave out --two-hosts")
+    own_clocks = bool(CLOCK_EVENTS.intersection(options.events) if options.events else CLOCK_EVENTS.difference(options.without))
+    setup = Setup(options.patience, not options.two_hosts, options.fallbacks, options.locks, own_clocks)
+    chance, cluster = random.Random(options.seed), Cluster(setup)
     events = Events(cluster, chance)
     if unknown := {*(options.events or []), *options.without} - events.by_name.keys():
         parser.error(f"no event {', '.join(unknown)}; there are: {' '.join(events.by_name)}")
-    begin("go", "javac", "su", "tc", own_clocks=False)
+    begin("go", "javac", "su", "tc", own_clocks=own_clocks)
     say(f"seed {options.seed}")
     done = []
     try:
         cluster.start(draw_items(chance))
         deadline = time.monotonic() + 60 * options.minutes
-        for name in options.events or events.draw(options.without + (["upgrade"] if options.fallbacks or options.locks else [])):
+        for name in options.events or events.draw(options.without):
             if time.monotonic() > deadline:
                 break
             say(name)
@@ -50,6 +56,8 @@ def main() -> None:
         f"all checks held through {len(done)} events and {sum(it.begins for it in rules.progress.values())} tasks. "
         f"{rules.excused_meetings} met a frozen one after its lease. The longest rest without a warning took {rules.longest_silent_rest:.0f} s"
     )
+    if options.two_hosts:
+        say(f"{rules.begins_in_splits} tasks began under the weaker rules of a split")
 
 
 main()

@@ -1,19 +1,23 @@
-"""The referee's cluster: three voters with all kinds of work, and what must be true of them once the faults have ended."""
+"""The referee's cluster: three voters, or two hosts, with all kinds of work, and what must be true of them once the faults have ended."""
 
 import json
 import re
+import shutil
 import threading
 import time
+from base64 import b64decode
 from collections.abc import Callable
 from datetime import datetime
-from typing import Any
+from pathlib import Path
+from typing import Any, NamedTuple
 
 from network import FOLDER
 from referee_host import LOCK_CLIENTS, PROGRAMS, RefereeHost, build_programs
-from referee_rules import STOP_TIME, Line, Rules, Work
+from referee_rules import MERGE_TIME, STOP_TIME, Line, Rules, Work
 
 # In seconds, for anything that must happen. With full tables on a busy machine, recovery can take most of it.
 MAX_WAIT = 180
+DAY = 86400
 BALLAST = "ballast"
 # The referee itself causes these for minutes, and they would excuse every rest: its ballast has no workers, a service that was lost
 # twice counts as failing, and frozen leaders step down.
@@ -26,11 +30,13 @@ WORKS = {
     "lead": Work(lease=3, keeps_epoch=True),
     "backup": Work(period=10),  # job --every
     "report": Work(period=10, has_due_times=True),  # once
-    "daily": Work(period=86400),  # once, in each application at its start
+    "daily": Work(period=DAY),  # once, in each application at its start
 }
 # A lock is free again after twice its TTL and its lock-delay.
 LOCK_WORKS = {"consul": Work(lease=50), "patroni": Work(lease=30)}
 JOBS = ("scheduler", "backup", "report", "daily")
+PAUSED_JOB = "archive"  # runs once, and is then only paused and resumed
+KEY = "/v1/kv/referee/edits"
 Items = dict[str, str]  # the data of each item
 
 
@@ -42,15 +48,26 @@ class BrokenPromise(Exception):
     pass
 
 
+class Setup(NamedTuple):
+    patience: int
+    has_voters: bool
+    has_fallbacks: bool
+    has_locks: bool
+    has_own_clocks: bool
+
+
 class Cluster:
-    def __init__(self, patience: int, has_fallbacks: bool, has_locks: bool) -> None:
-        self.has_locks = has_locks
-        self._patience = patience
-        self._has_fallbacks = has_fallbacks
+    def __init__(self, setup: Setup) -> None:
+        self.setup = setup
         self.hosts: list[RefereeHost] = []
         self.items: Items = {}
         self.added_rings: list[str] = []
         self.full_pools: dict[str, int] = {}  # how many items each pool of ballast has
+        self._edits = 0  # the value of KEY; PAUSED_JOB is paused while it is odd
+        # These three last until the cluster has recovered from an event.
+        self.damaged: dict[Path, bool] = {}  # the files that the referee has damaged, and whether a warning is still due
+        self._may_undo = not setup.has_voters
+        self._undone = ""  # the warnings of what was undone
         self.rules = Rules()
         self._rules_lock = threading.Lock()
         self._watcher = threading.Thread(target=self._watch)
@@ -59,14 +76,15 @@ class Cluster:
     def start(self, items: Items) -> None:
         """As docs/getting-started.md does."""
         build_programs()
-        for name, work in (WORKS | LOCK_WORKS if self.has_locks else WORKS).items():
+        for name, work in (WORKS | LOCK_WORKS if self.setup.has_locks else WORKS).items():
             self.rules.expect(name, work, float("inf"))  # a rest counts only once the cluster has started
-        first, *others = self.hosts = [RefereeHost() for _ in range(3)]
+        first, *others = self.hosts = [RefereeHost() for _ in range(3 if self.setup.has_voters else 2)]
         self.run(first, "init", f"--dir={first.folder}", f"--node-name={first.name}", "--hosts=" + ",".join(it.ip for it in self.hosts))
         self._run_daemon(first)
         for host in others:
             self.join(host, first)
-        self.set_list(first, items)
+        self.run(first, "job", PAUSED_JOB, "--every=24h", "--now", "--", "true")
+        self.edit(first, items)
         for host in self.hosts:
             self.run_programs(host)
         self.rules.expected = dict.fromkeys(self.rules.expected, time.time())
@@ -84,18 +102,34 @@ class Cluster:
         self._run_daemon(host)
 
     def _run_daemon(self, host: RefereeHost) -> None:
-        host.set_patience(self._patience)
-        if self._has_fallbacks:
+        host.has_own_clock = self.setup.has_own_clocks
+        if self.setup.has_voters:
+            host.set_patience(self.setup.patience)
+        if self.setup.has_fallbacks:
             host.set_fallbacks([it.ip for it in self.hosts])
-        if self.has_locks:
+        if self.setup.has_locks:
             host.serve_locks()
         for ring in self.added_rings:
             host.add_ring(ring)
         host.run_daemon()
 
     def run_programs(self, host: RefereeHost) -> None:
-        for name, command in (PROGRAMS | LOCK_CLIENTS if self.has_locks else PROGRAMS).items():
+        for name, command in (PROGRAMS | LOCK_CLIENTS if self.setup.has_locks else PROGRAMS).items():
             host.run_program(name, command)
+
+    def edit(self, host: RefereeHost, items: Items) -> None:
+        """Changes all that only an operator can bring back: the list, a pause, and a strong key."""
+        self._edits += 1
+        self.set_list(host, items)
+        self._set_pause(host)
+        if self.setup.has_locks:
+            self._set_key(host)
+
+    def _set_pause(self, host: RefereeHost) -> None:
+        self.run(host, "jobs", PAUSED_JOB, "--pause" if self._edits % 2 else "--resume")
+
+    def _set_key(self, host: RefereeHost) -> None:
+        self.wait_out(lambda: "" if host.request("PUT", KEY, self._edits, timeout=30, prefix="") == (200, True) else f"{host.name} refuses {KEY}")
 
     def set_list(self, host: RefereeHost, items: Items) -> None:
         with self._rules_lock:
@@ -146,6 +180,18 @@ class Cluster:
             began = time.time()
             self.rules.frozen(stop(), began)
 
+    def split(self) -> None:
+        """Until the cluster has recovered, the hosts may not know what the other does. With voters that excuses nothing."""
+        if not self.setup.has_voters:
+            with self._rules_lock:
+                self.rules.splits.add(time.time())
+
+    def lose_most_disks(self) -> None:
+        """That exceeds the guarantee. Until the cluster has recovered, anything may be lost if a warning says so."""
+        self._may_undo = True
+        self.rules.without_jobs.add(time.time())
+        (FOLDER / "confirmed").write_bytes(b"")  # see programs/primary.py
+
     def repair(self) -> None:
         for host in self.hosts:
             host.repair()
@@ -166,10 +212,57 @@ class Cluster:
         self.wait_out(lambda: self._resting(since))
 
     def recover(self) -> None:
-        """Ends all faults. Then all work must go on, nothing may be lost, and all daemons must be healthy."""
+        """Ends all faults. Then all work must go on, nothing may be lost in silence, and all daemons must be healthy."""
         self.repair()
         since = time.time()
-        self.wait_out(lambda: self._resting(since) or next(filter(None, map(self._fault_of, self.hosts)), ""))
+        self.wait_out(lambda: self._follow_warnings() or self._resting(since) or next(filter(None, map(self._fault_of, self.hosts)), ""))
+        self.damaged, self._may_undo, self._undone = {}, not self.setup.has_voters, ""
+        with self._rules_lock:
+            now = time.time()
+            was_split = self.rules.splits.overlap(now, now)
+            for periods in (self.rules.splits, self.rules.without_due_times, self.rules.without_jobs):
+                periods.end(now)
+        if was_split:
+            self.pause(MERGE_TIME + 2)  # so that all rules hold again before the next event
+
+    def _follow_warnings(self) -> str:
+        """Does the operator's part for files that a daemon has set aside. Returns the warning that is missing, if any."""
+        silent = []
+        for host in self.hosts:
+            for file in [*host.data.glob("*.damaged*"), *host.data.glob("*.undone*")]:
+                if file.suffix != ".tmp" and not self._take_away(host, file):
+                    silent.append(file)
+            if self._undone:
+                self._redo_edits(host)
+        silent += [file for file, is_due in self.damaged.items() if is_due]
+        return "no warning names " + ", ".join(str(it.relative_to(FOLDER)) for it in silent) if silent else ""
+
+    def _take_away(self, host: RefereeHost, file: Path) -> bool:
+        """Only if a warning names the file."""
+        table, is_damaged, _ = file.name.partition(".damaged")
+        if not (host.data / table in self.damaged if is_damaged else self._may_undo):
+            raise BrokenPromise(f"{host.name} has set aside {file.name}, which no fault explains")
+        warnings = " ".join(text for text in map(json.dumps, warnings_in(host.get("/health"))) if file.name in text)
+        if warnings:
+            say(f"  takes away {file.name}, of which {host.name} warns")
+            shutil.move(file, host.folder / file.name)
+            if is_damaged:
+                self.damaged[host.data / table] = False
+            else:
+                self._undone += warnings
+        return bool(warnings)
+
+    def _redo_edits(self, host: RefereeHost) -> None:
+        """Only those that a warning has named. With full tables, it may have room only for the names of ballast."""
+        if re.search(f"cameras|{BALLAST}", self._undone) and self._lost_list(host):
+            self.set_list(host, self.items)
+        if re.search(f"{PAUSED_JOB}|{BALLAST}", self._undone) and self._lost_pause(host):
+            host.command("job", PAUSED_JOB, "--every=24h", "--now", "--", "true")
+            self._set_pause(host)
+        if "strong-locks" in self._undone and self._lost_key(host):
+            self._set_key(host)
+        if BALLAST in self._undone:
+            self.full_pools = {pool: count for pool, count in self.full_pools.items() if host.request("GET", f"/pools/{pool}/items/1")[0] != 404}
 
     def problems(self) -> list[str]:
         return [f"{host.name}: {problem}" for host in self.hosts for problem in problems_in(host.get("/health"))]
@@ -192,14 +285,27 @@ class Cluster:
         problems = [it for it in problems_in(health) if not ("failing item" in it and any(map(self._is_blamed, self.items)))]
         if not health or problems:
             return f"{host.name} isn't healthy: {problems or 'no answer'}"
-        fault = self._lost_list(host) or self._lost_run(host) or self._lost_due_time() or self._absent_program(host)
+        fault = self._lost_list(host) or self._lost_ballast(host) or self._lost_pause(host) or self._lost_key(host)
+        fault = fault or self._lost_run(host) or self._lost_due_time() or self._absent_program(host)
         return fault and f"on {host.name}, {fault}"
 
     def _lost_list(self, host: RefereeHost) -> str:
         items = host.get("/pools/cameras").get("items", [])
         shown = {it["item"]: json.loads(it["data"])["url"] if it.get("data") else "" for it in items}
-        if shown != self.items:
-            return f"the pool cameras has {shown} instead of {self.items}"
+        return f"the pool cameras has {shown} instead of {self.items}" if shown != self.items else ""
+
+    def _lost_pause(self, host: RefereeHost) -> str:
+        shown, wanted = host.get(f"/jobs/{PAUSED_JOB}").get("status", "missing"), "paused" if self._edits % 2 else "healthy"
+        return f"the job {PAUSED_JOB} is {shown} instead of {wanted}" if shown != wanted else ""
+
+    def _lost_key(self, host: RefereeHost) -> str:
+        if not self.setup.has_locks:
+            return ""
+        status, entries = host.request("GET", KEY, prefix="")
+        shown = b64decode(entries[0]["Value"]).decode(errors="replace") if status == 200 else f"status {status}"
+        return f"{KEY} has {shown} instead of {self._edits}" if shown != str(self._edits) else ""
+
+    def _lost_ballast(self, host: RefereeHost) -> str:
         for pool, count in self.full_pools.items():
             if not host.get(f"/pools/{pool}/items/{count - 1}"):
                 return f"the pool {pool} lacks its last item"
@@ -232,6 +338,7 @@ class Cluster:
                 unfinished = ""
                 logged: list[str] = []
                 while not self._stopped.wait(1):
+                    asked = time.time()
                     answers = {host.name: host.request("GET", "/health", timeout=1) for host in self.hosts}
                     problems = [
                         f"{name}: {problem}"
@@ -244,8 +351,11 @@ class Cluster:
                     reports = [host.request("GET", "/jobs/report", timeout=1)[1] for host in self.hosts if answers.get(host.name, [0])[0]]
                     with self._rules_lock:
                         for first, last in (it for report in reports for it in due_times_in(report)):
-                            self.rules.shown("report", first, last)
+                            if last - first < DAY:  # a wrong clock may miss millions
+                                self.rules.shown("report", first, last)
                         now = time.time()
+                        if not self.setup.has_voters and now - asked > 1 and not all(status for status, _ in answers.values()):
+                            self.rules.splits.add(asked, now)  # a daemon stands still, so the other may take it for dead
                         *lines, unfinished = (unfinished + journal.read()).split("\n")
                         for line in lines:
                             self.rules.read(Line.parse(line))
@@ -254,11 +364,14 @@ class Cluster:
             self.rules.violations.append("the referee has stopped watching")
 
 
+def warnings_in(health: Any) -> list[Any]:
+    parts = [health.get("node", {}), *health.get("rings", [])]
+    return [problem for part in parts for problem in part.get("problems", []) if problem["level"] in ("warning", "critical")]
+
+
 def problems_in(health: Any) -> list[str]:
     """What "status" warns of, without the LASTING warnings."""
-    parts = [health.get("node", {}), *health.get("rings", [])]
-    warnings = [problem["what"] for part in parts for problem in part.get("problems", []) if problem["level"] in ("warning", "critical")]
-    return [it for it in warnings if not LASTING.search(it)]
+    return [it["what"] for it in warnings_in(health) if ".undone" in it["what"] or not LASTING.search(it["what"])]
 
 
 def due_times_in(job: Any) -> list[tuple[float, float]]:

@@ -9,15 +9,20 @@ import subprocess
 import time
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 
 from network import PROGRAM, ROOT
-from referee_cluster import BALLAST, BrokenPromise, Cluster, Items, say
+from referee_cluster import BALLAST, DAY, BrokenPromise, Cluster, Items, say
 from referee_host import CROWD, PROGRAMS, RefereeHost
 from referee_rules import Work
 
 MAX_POOL_ITEMS = 10_000
 MAX_ELECTIONS = 200
 MAX_JOBS = 10_000
+LAST_WITHOUT_STRONG_LOCKS = "9f43d5e8"
+CLOCK_EVENTS = {"clock-ahead", "clock-behind"}
+# These lie in the first third of a round. So most others meet full tables, and half an hour has all faults of disks and clocks.
+EARLY = {"fill", "slow-return", "full-disk", "full-disks", "damage", "old-files", "wipe-two", *CLOCK_EVENTS}
 
 
 def draw_items(chance: random.Random) -> Items:
@@ -26,11 +31,11 @@ def draw_items(chance: random.Random) -> Items:
     return {f"camera-{it}": f"rtsp://camera/{chance.randrange(2)}" if with_data else "" for it in chance.sample(range(16), 12)}
 
 
-def latest_release() -> str:
-    """Its launcher."""
+def release(commit: str = "") -> str:
+    """The launcher of that release, by default of the latest."""
     released = ROOT / "scripts/released"
-    latest = subprocess.check_output([released, "--list"], text=True).split()[-1]
-    return subprocess.check_output([released, latest], text=True).strip()
+    commit = commit or subprocess.check_output([released, "--list"], text=True).split()[-1]
+    return subprocess.check_output([released, commit], text=True).strip()
 
 
 class Events:
@@ -56,20 +61,29 @@ class Events:
             "upgrade": self.upgrade,
             "drain": self.drain,
             "rotate": self.rotate,
-            "replace-voter": self.replace_voter,
             "add-ring": self.add_ring,
             "replace-list": self.replace_list,
             "fill": self.fill,
             "crowd": self.crowd,
+            "slow-return": self.slow_return,
+            "full-disk": self.full_disk,
+            "full-disks": self.full_disks,
+            "damage": self.damage,
+            "old-files": self.old_files,
+            "clock-ahead": lambda: self.jump_clocks(1),
+            "clock-behind": lambda: self.jump_clocks(-1),
         }
-        if cluster.has_locks:
+        if cluster.setup.has_voters:
+            self.by_name |= {"replace-voter": self.replace_voter, "wipe-two": self.wipe_two}
+        if cluster.setup.has_locks and not cluster.setup.has_fallbacks:
             self.by_name["older-leader"] = self.older_leader
 
     def draw(self, left_out: list[str]) -> Iterator[str]:
-        """All events in random order, again and again. "fill" lies in the first third, so that most others meet full tables."""
+        """All events in random order, again and again."""
         while True:
-            positions = {name: self._chance.random() / (3 if name == "fill" else 1) for name in self.by_name}
-            positions["upgrade"], positions["add-ring"] = sorted([positions["upgrade"], positions["add-ring"]])  # see upgrade()
+            positions = {name: self._chance.random() / (3 if name in EARLY else 1) for name in self.by_name}
+            if "older-leader" in positions:  # see older_leader()
+                positions["older-leader"], positions["add-ring"] = sorted([positions["older-leader"], positions["add-ring"]])
             yield from sorted(positions.keys() - left_out, key=positions.__getitem__)
 
     def lose_host(self) -> None:
@@ -77,8 +91,74 @@ class Events:
         self._cluster.await_work()
 
     def blackout(self) -> None:
+        say("  cuts the power of all hosts")
+        self._cluster.split()
         for host in self._cluster.hosts:
-            self._power_off(host)
+            host.power_off()
+
+    def slow_return(self) -> None:
+        """After a blackout the hosts return one by one, most often first the one that has missed an edit."""
+        outdated = self._victim()
+        self._edit_without(outdated)
+        self.blackout()
+        hosts = self._shuffled_hosts()
+        if self._chance.random() < 0.7:
+            hosts.sort(key=lambda it: it is not outdated)
+        for host in hosts[:-1]:
+            self._run_early(host)
+
+    def full_disk(self) -> None:
+        self._fill_and_restart([self._leader_or_follower(self._edit_with_most_voters())])
+
+    def full_disks(self) -> None:
+        hosts = self._edit_with_most_voters()
+        self._cluster.split()  # without voters, runs begin although no disk has them
+        self._fill_and_restart(hosts)
+
+    def damage(self) -> None:
+        """The host with the damaged files returns from a blackout before the one that has all edits."""
+        damaged, sound = self._chance.sample(self._edit_with_most_voters(), 2)
+        self.blackout()
+        files = damaged.table_files()
+        for file in self._chance.sample(files, self._chance.choice([1, len(files) - 1, len(files)])):
+            self._damage(damaged, file)
+        self._run_early(*self._others(sound))
+
+    def old_files(self) -> None:
+        """As after a copy or a restore that sets other dates."""
+        self._edit_with_most_voters()
+        self.blackout()
+        ages = random.Random(self._chance.random())  # the number of files must not change what the seed draws next
+        for host in self._cluster.hosts:
+            for file in sorted(host.data.iterdir()):
+                date = time.time() - ages.uniform(401, 800) * DAY
+                os.utime(file, (date, date))
+
+    def wipe_two(self) -> None:
+        """They form a new cluster before the survivor returns."""
+        wiped = self._others(self._victim())
+        self.blackout()
+        self._cluster.lose_most_disks()
+        for host in wiped:
+            say(f"  wipes the disk of {host.name}")
+            host.wipe_disk()
+        self._run_early(*wiped)
+
+    def jump_clocks(self, direction: int) -> None:
+        """One daemon's clock at a time. Work must go on when it is right again, also while a voter is still off."""
+        cluster, hosts = self._cluster, self._edit_with_most_voters()
+        cluster.await_work()
+        cluster.rules.without_due_times.add(time.time())  # the applications keep the right time
+        for seconds in (600, 2 * DAY, 365 * DAY):
+            host = self._leader_or_follower(hosts)
+            say(f"  moves the clock of {host.name} by {direction * seconds:+} s while {cluster.leading_host().name} leads")
+            if seconds > DAY:
+                cluster.split()  # gossip ignores such dates
+            host.set_clock(direction * seconds)
+            cluster.pause(self._chance.choice([3, 20, 20]) + self._chance.uniform(0, 10))
+            say("  corrects it")
+            host.set_clock(0)
+            cluster.await_work()
 
     def kill_holders(self) -> None:
         """Only the leading host runs the command of "lead", so that program is started again at once, as systemd would."""
@@ -103,7 +183,7 @@ class Events:
         say(f"  wipes the disk of {host.name}")
         host.wipe_disk()
         self._cluster.recover()
-        others = [it for it in self._cluster.hosts if it is not host]
+        others = self._others(host)
         leading = self._cluster.leading_host()
         self._power_off(leading if leading in others else self._chance.choice(others))
         self._cluster.await_work()
@@ -129,26 +209,21 @@ class Events:
 
     def upgrade(self) -> None:
         """Takes the hosts back to the latest release, and upgrades them again."""
-        if self._cluster.added_rings:
-            say("  is left out: the latest release would move the pools to the added ring")
-            return
-        self._cluster.rules.older_daemons_start(time.time())
-        for launcher in (latest_release(), PROGRAM):
+        for launcher in (release(), PROGRAM):
             for host in self._rollout():
                 host.set_launcher(launcher)
                 host.restart_daemon()
-        self._cluster.rules.older_daemons_end(time.time())
 
     def older_leader(self) -> None:
-        """One host goes back to the latest release, and leads. It must not grant locks by itself."""
+        """One host goes back to a release without strong locks, and leads. It must not grant locks by itself."""
         if self._cluster.added_rings:
-            say("  is left out: the latest release would move the pools to the added ring")
+            say("  is left out: that release would move the pools to the added ring")
             return
         host = self._victim()
-        self._cluster.rules.older_daemons_start(time.time())
+        self._cluster.rules.without_due_times.add(time.time())
         host.stop("patroni")  # an older daemon answers reads with what it knows, and says "advisory"
         del host.commands["patroni"]
-        host.set_launcher(latest_release())
+        host.set_launcher(release(LAST_WITHOUT_STRONG_LOCKS), knows_strong_locks=False)
         host.restart_daemon()
 
         def follows() -> str:
@@ -165,7 +240,6 @@ class Events:
         host.restart_daemon()
         self._cluster.wait_out(lambda: "" if host.is_ready() else f"{host.name} isn't ready")
         self._cluster.run_programs(host)
-        self._cluster.rules.older_daemons_end(time.time())
 
     def drain(self) -> None:
         host = self._victim()
@@ -270,6 +344,54 @@ class Events:
         del host.commands["crowd"]
         host.stop("crowd")
 
+    def _edit_with_most_voters(self) -> list[RefereeHost]:
+        """Three times in four, a voter misses the edit and stays off. Returns the hosts that run."""
+        return self._edit_without(self._victim() if self._cluster.setup.has_voters and self._chance.random() < 0.75 else None)
+
+    def _edit_without(self, off: RefereeHost | None) -> list[RefereeHost]:
+        if off:
+            self._power_off(off)
+        running = self._others(off)
+        self._cluster.edit(self._chance.choice(running), draw_items(self._chance))
+        if not self._cluster.setup.has_voters:
+            self._cluster.pause(3)  # no answer has waited for a disk
+        return running
+
+    def _run_early(self, *hosts: RefereeHost) -> None:
+        """Starts them, and leaves them enough time to elect a leader and to grant work, if they can."""
+        for host in hosts:
+            say(f"  starts {host.name}")
+            host.repair()
+        self._cluster.wait_out(lambda: next((f"{it.name} doesn't answer" for it in hosts if not it.request("GET", "/health")[0]), ""))
+        self._cluster.pause(self._chance.uniform(25, 40))
+
+    def _fill_and_restart(self, hosts: list[RefereeHost]) -> None:
+        """The daemons stop before there is room again."""
+        say(f"  fills the disk of {', '.join(it.name for it in hosts)}")
+        end = time.monotonic() + self._chance.uniform(55, 70)
+        while time.monotonic() < end:
+            for host in hosts:
+                host.fill_disk()  # again and again, because a daemon gives up its reserves
+            self._cluster.pause(0.1)
+        for host in hosts:
+            host.stop("daemon", self._chance.choice([signal.SIGTERM, signal.SIGKILL]))
+
+    def _damage(self, host: RefereeHost, file: Path) -> None:
+        content = bytearray(file.read_bytes())
+        kind = self._chance.choice(["removes", "empties", "cuts off", "flips a bit of"])
+        place, bit = divmod(int(self._chance.random() * len(content) * 8), 8)
+        if kind == "removes" or not content:
+            kind = "removes"
+            file.unlink()
+        elif kind == "flips a bit of":
+            content[place] ^= 1 << bit
+            file.write_bytes(content)
+        else:
+            os.truncate(file, place if kind == "cuts off" else 0)
+        has_content = file.exists() and file.stat().st_size > 0
+        say(f"  {kind} {file.name} on {host.name}" + (f", at byte {place} of {len(content)}" if has_content else ""))
+        self._cluster.damaged[file] = has_content
+
     def _is_accepted(self, host: RefereeHost, method: str, path: str, body: object = None) -> bool:
         status = 0
 
@@ -319,6 +441,7 @@ class Events:
         host.power_off()
 
     def _freeze(self, host: RefereeHost) -> None:
+        self._cluster.split()
         if self._chance.random() < 0.4:
             self._freeze_program(host, "daemon")
         else:
@@ -334,9 +457,10 @@ class Events:
         self._cluster.freeze(stop)
 
     def _cut(self, host: RefereeHost) -> None:
-        other = self._chance.choice([it for it in self._cluster.hosts if it is not host])
+        other = self._chance.choice(self._others(host))
         dropped = self._chance.choice(["", "", f"ip saddr {other.ip}", "numgen random mod 100 lt 30"])
         say(f"  drops {dropped or 'all packets'} at {host.name}")
+        self._cluster.split()
         if dropped:
             host.drop(dropped)
         else:
@@ -344,6 +468,13 @@ class Events:
 
     def _victim(self) -> RefereeHost:
         return self._chance.choice([self._cluster.leading_host(), self._cluster.leading_host(), *self._cluster.hosts])
+
+    def _leader_or_follower(self, hosts: list[RefereeHost]) -> RefereeHost:
+        leader_first = sorted(hosts, key=lambda it: it is not self._cluster.leading_host())
+        return self._chance.choice(leader_first[:2])
+
+    def _others(self, host: RefereeHost | None) -> list[RefereeHost]:
+        return [it for it in self._cluster.hosts if it is not host]
 
     def _shuffled_hosts(self) -> list[RefereeHost]:
         return self._chance.sample(self._cluster.hosts, len(self._cluster.hosts))

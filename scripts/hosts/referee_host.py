@@ -9,6 +9,7 @@ import signal
 import socket
 import subprocess
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 from typing import Any
 
 from network import FOLDER, PROGRAM, ROOT, Host
@@ -20,7 +21,7 @@ CLASS_PATH = ":".join(map(str, [BUILT, *(jar for name in ("ring-*", "protobuf-*"
 CRON = 'while sleep $((10 - $(date +%s) % 10)); do "$0" job backup --every=10s -- sh -c \'exec "$0" backup "$JOB_EPOCH" "$1"\' "$1" "$(date +%s%3N)"; done'
 
 PROGRAMS = {
-    "java": ["java", "-Xmx32m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", CLASS_PATH, "App"],
+    "java": ["java", "-Xmx32m", "-XX:-UsePerfData", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", CLASS_PATH, "App"],
     "python": ["env", f"PYTHONPATH={ROOT}/clients/python", "python3", "-B", str(SOURCES / "app.py")],
     "go": [TASK],
     "work": [PROGRAM, "work", "cameras", "--", "sh", "-c", 'exec "$0" "$POOL_ITEM" "$POOL_EPOCH"', TASK],
@@ -36,6 +37,7 @@ LOCK_CLIENTS = {
     "patroni": ["sh", "-c", 'exec "$REFEREE_PATRONI/bin/python" -B "$@"', "sh", str(SOURCES / "primary.py"), TASK],
 }
 CROWD = ["python3", "-B", str(SOURCES / "crowd.py")]
+TABLES = ("jobs", "pools", "elections", "large-pools", "pool-pieces", "strong-locks")
 
 
 def build_programs() -> None:
@@ -54,6 +56,7 @@ class RefereeHost(Host):
         self.run("tc", "qdisc", "add", "dev", "eth0", "root", "tbf", "rate", "100mbit", "burst", "256k", "latency", "50ms")
         self.config = self.folder / "ring-daemon.yaml"
         self.launcher = PROGRAM
+        self.has_own_clock = False
         self._options: list[str] = []
         self._stopped: set[subprocess.Popen[bytes]] = set()  # by the referee
         # Only this thread enters the host's network, because "init" lets the daemon serve HTTP on loopback alone.
@@ -68,7 +71,8 @@ class RefereeHost(Host):
         return ["env", f"RING_DAEMON_TOKEN_FILE={self.folder}/{role}.token", f"REFEREE_FOLDER={FOLDER}", f"REFEREE_HOST={self.name}"]
 
     def run_daemon(self) -> None:
-        self.start("daemon", "env", f"RUNTIME_DIRECTORY={self.folder}", self.launcher, "run", f"--config.file={self.config}", *self._options)
+        env = self.own_clock() if self.has_own_clock else ["env"]
+        self.start("daemon", *env, f"RUNTIME_DIRECTORY={self.folder}", self.launcher, "run", f"--config.file={self.config}", *self._options)
 
     def run_program(self, name: str, command: list[str]) -> None:
         self.start(name, *self._environment("worker"), "RING_DAEMON_WAIT=10m", *command)
@@ -112,14 +116,16 @@ class RefereeHost(Host):
     def serve_locks(self) -> None:
         self._options.append("--set=locks.enabled=true")
 
-    def set_launcher(self, launcher: str) -> None:
-        """No release knows the option locks.strong."""
+    def set_launcher(self, launcher: str, knows_strong_locks: bool = True) -> None:
         option, without = "\nlocks:\n  strong: true\n", "\n# locks.strong\n"
         self.launcher = launcher
-        self.config.write_text(self.config.read_text().replace(*((without, option) if launcher == PROGRAM else (option, without))))
+        self.config.write_text(self.config.read_text().replace(*((without, option) if knows_strong_locks else (option, without))))
 
     def is_ready(self) -> bool:
         return self.request("GET", "/ready", prefix="")[0] == 200
+
+    def table_files(self) -> list[Path]:
+        return [file for table in TABLES if (file := self.data / f"default.{table}").exists()]
 
     def wipe_disk(self) -> None:
         for path in self.data.iterdir():

@@ -1,4 +1,4 @@
-"""The referee's rules. They see only what the tasks write, what the referee has frozen, and whether the daemons say "healthy"."""
+"""The referee's rules. They see only what the tasks write, what the referee has done, and whether the daemons say "healthy"."""
 
 from collections.abc import Iterable
 from dataclasses import dataclass, field
@@ -9,6 +9,8 @@ STOP_TIME = 2
 WAKE_TIME = 5
 # Covers an election, the start of a program, and a busy machine.
 REST_MARGIN = 15
+# After a split, the tasks of the side that has lost may go on for their lease and their stop time.
+MERGE_TIME = 15 + STOP_TIME
 
 
 class Work(NamedTuple):
@@ -62,12 +64,29 @@ class Period(NamedTuple):
     ended: float = float("inf")
 
 
+class Periods:
+    """The times during which a rule is weaker."""
+
+    def __init__(self) -> None:
+        self._periods: list[Period] = []
+
+    def add(self, began: float, ended: float = float("inf")) -> None:
+        self._periods.append(Period(began, ended))
+
+    def end(self, now: float) -> None:
+        self._periods = [Period(it.began, min(it.ended, now)) for it in self._periods]
+
+    def overlap(self, first: float, last: float) -> bool:
+        return any(it.began <= last and first <= it.ended for it in self._periods)
+
+
 @dataclass
 class Progress:
     """Of one work. "unfinished" has the begins of the tasks that have neither ended nor lost their file lock by dying."""
 
     latest: Line | None = None
     unfinished: list[Line] = field(default_factory=list)
+    highest: dict[str, Line] = field(default_factory=dict)  # the begin with the highest epoch on each host
     last_active: float = 0
     begins: int = 0
     # Due times that a task has begun, and those of which a daemon has shown a run or a skip.
@@ -81,13 +100,19 @@ class Rules:
     def __init__(self) -> None:
         self.violations: list[str] = []
         self.excused_meetings = 0
+        self.begins_in_splits = 0
         self.longest_silent_rest = 0.0
+        # Two hosts without voters don't hear each other, so each may do all work.
+        self.splits = Periods()
+        # Daemons measure turns between starts, so they may repeat or drop a due time: older ones, and those with a wrong clock.
+        self.without_due_times = Periods()
+        # The daemons that run have lost their jobs, so they may repeat a turn.
+        self.without_jobs = Periods()
         self.progress: dict[str, Progress] = {}
         self.expected: dict[str, float] = {}  # since when each work must be done
         self._works: dict[str, Work] = {}
         self._freezes: dict[int, Period] = {}  # the latest of each process
         self._last_warning = 0.0
-        self._older_daemons: list[Period] = []
 
     def expect(self, name: str, work: Work, now: float) -> None:
         self._works[name] = work
@@ -103,12 +128,8 @@ class Rules:
     def thawed(self, now: float) -> None:
         self._freezes = {pid: Period(it.began, min(it.ended, now)) for pid, it in self._freezes.items()}
 
-    def older_daemons_start(self, now: float) -> None:
-        """They measure turns between starts, so they may repeat or drop a due time."""
-        self._older_daemons.append(Period(now))
-
-    def older_daemons_end(self, now: float) -> None:
-        self._older_daemons.append(Period(self._older_daemons.pop().began, now))
+    def is_split(self, at: float) -> bool:
+        return self.splits.overlap(at - MERGE_TIME, at)
 
     def shown(self, name: str, first: float, last: float) -> None:
         """A daemon shows a run or a skip for each due time from first to last."""
@@ -133,7 +154,10 @@ class Rules:
         elif line.event == "end":
             progress.unfinished = [it for it in progress.unfinished if it.task() != line.task()]
         elif line.event == "step" and progress.latest and progress.latest.task() != line.task() and not self._is_waking(line.pid, line.at):
-            self._violate(line.work, f"{line} goes on after {progress.latest} has begun")
+            if not self.is_split(line.at):
+                self._violate(line.work, f"{line} goes on after {progress.latest} has begun")
+            elif line.epoch >= progress.latest.epoch:
+                progress.latest = line  # it may be the one that remains
 
     def health(self, all_healthy: bool, now: float) -> None:
         """Takes one round of answers of the running daemons. The journal must have been read up to now."""
@@ -159,19 +183,29 @@ class Rules:
         if self._is_waking(line.pid, line.at) and before and 0 < line.epoch < before.epoch:
             progress.unfinished.append(line)  # it was frozen between its grant and its first line
             return
-        if line.event == "meet":
-            self._meet(line, progress.unfinished, work)
-        else:
+        is_split = self.is_split(line.at)
+        self.begins_in_splits += is_split
+        if line.event == "begin":
             progress.unfinished = []
-        if before and line.epoch:
-            restarted = work.keeps_epoch and (line.epoch, line.host) == (before.epoch, before.host)
-            if line.epoch <= before.epoch and not restarted:
-                self._violate(line.work, f"{line} begins after {before}")
+        elif not is_split:
+            self._meet(line, progress.unfinished, work)
+        if line.epoch:
+            self._check_epoch(line, progress, work)
+        keeps_turns = work.period and not work.has_due_times and not is_split and not self.without_jobs.overlap(line.asked, line.at)
         # Each turn was granted between its request and its begin, so no delay explains two within less than a turn.
-        if before and work.period and not work.has_due_times and line.at - min(before.asked, line.asked) < work.period * 5 / 6:
+        if before and keeps_turns and line.at - min(before.asked, line.asked) < work.period * 5 / 6:
             self._violate(line.work, f"{line} runs it {line.at - before.at:.1f} s after {before}, in the same period")
         progress.latest = line
         progress.unfinished.append(line)
+
+    def _check_epoch(self, line: Line, progress: Progress, work: Work) -> None:
+        """In a split, a host knows only its own epochs."""
+        known = [it for it in progress.highest.values() if it.host == line.host or not self.is_split(line.at)]
+        before = max(known, key=lambda it: (it.epoch, it.host == line.host), default=None)
+        if not before or line.epoch > before.epoch:
+            progress.highest[line.host] = line
+        elif not (work.keeps_epoch and (line.epoch, line.host) == (before.epoch, before.host)):
+            self._violate(line.work, f"{line} begins after {before}")
 
     def _count_due_time(self, line: Line, progress: Progress, work: Work) -> None:
         due = line.due(work.period)
@@ -180,8 +214,8 @@ class Rules:
         progress.begun.add(due)
 
     def _is_due_time_kept(self, work: Work, due: float) -> bool:
-        """Older daemons also affect a due time that was under way when they started, and the first turn after them."""
-        return not any(it.began - 2 * work.period <= due <= it.ended + work.period for it in self._older_daemons)
+        """Each exception also affects a due time that was under way when it began, and the first turn after it."""
+        return not any(it.overlap(due - work.period, due + 2 * work.period) for it in (self.without_due_times, self.without_jobs, self.splits))
 
     def _meet(self, line: Line, others: list[Line], work: Work) -> None:
         """The manual allows a meeting only with a frozen process whose lease has ended. A part of it may have passed before the freeze."""

@@ -67,10 +67,10 @@ class RulesTest(unittest.TestCase):
         self.rules.expect("report", Work(period=10, has_due_times=True), 0)
         self.write(19, "begin", 1, pid=1, work="report", asked=19)
         self.write(20, "begin", 2, pid=2, work="report", asked=20)
-        self.rules.older_daemons_start(50)
+        self.rules.without_due_times.add(50)
         self.write(60, "begin", 3, pid=1, work="report", asked=60)
         self.write(69, "begin", 4, pid=2, work="report", asked=69)
-        self.rules.older_daemons_end(70)
+        self.rules.without_due_times.end(70)
         self.write(90, "begin", 5, pid=1, work="report", asked=90)
         self.assertEqual(self.rules.violations, [])
         self.write(99, "begin", 6, pid=2, work="report", asked=99)
@@ -91,6 +91,49 @@ class RulesTest(unittest.TestCase):
         self.assertEqual(self.rules.violations, [])
         self.rules.health(True, 135)
         self.assert_violated("has rested")
+
+    def split(self) -> None:
+        """From 10 to 40, in which both hosts work."""
+        self.write(1, "begin", 1, pid=1)
+        self.rules.splits.add(10)
+        self.write(20, "meet", 7, pid=2)
+        self.write(21, "meet", 5, pid=1)
+        self.write(22, "step", 7, pid=2)
+        self.rules.splits.end(40)
+        self.write(50, "step", 5, pid=1)
+        self.assertEqual(self.rules.violations, [])
+
+    def test_after_a_split_only_the_highest_epoch_goes_on(self) -> None:
+        self.split()
+        self.write(60, "step", 7, pid=2)
+        self.assertEqual(self.rules.violations, [])
+        self.write(60, "step", 5, pid=1)
+        self.assert_violated("goes on after")
+
+    def test_after_a_split_no_tasks_meet(self) -> None:
+        self.split()
+        self.write(60, "meet", 8, pid=1)
+        self.assert_violated("has the file lock")
+
+    def test_after_a_split_an_epoch_exceeds_those_of_both_hosts(self) -> None:
+        self.split()
+        self.write(60, "begin", 6, pid=1)
+        self.assert_violated("begins after")
+
+    def test_in_a_split_the_epochs_of_each_host_rise(self) -> None:
+        self.split()
+        self.write(51, "begin", 6, pid=2)
+        self.assert_violated("begins after")
+
+    def test_a_turn_is_repeated_only_in_a_split_or_without_the_jobs(self) -> None:
+        self.rules.expect("daily", Work(period=86400), 0)
+        self.rules.splits.add(10, 20)
+        self.rules.without_jobs.add(100, 120)
+        for at in (1, 15, 110):
+            self.write(at, "begin", at, pid=at, work="daily", asked=at)
+        self.assertEqual(self.rules.violations, [])
+        self.write(130, "begin", 130, pid=1, work="daily", asked=130)
+        self.assert_violated("in the same period")
 
 
 if __name__ == "__main__":
