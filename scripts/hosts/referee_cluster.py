@@ -22,6 +22,7 @@ BALLAST = "ballast"
 # The referee itself causes these for minutes, and they would excuse every rest: its ballast has no workers, a service that was lost
 # twice counts as failing, and frozen leaders step down.
 LASTING = re.compile(rf"{BALLAST}|^Jobs that are failing: scheduler\.$|^Leaders stepped down")
+KEPT_FILE = re.compile(r"(.+)\.(damaged|replaced|undone)(?:\.\d+)?")
 WORKS = {
     "billing": Work(),  # an election
     "web": Work(),  # the leader of a registered service
@@ -66,8 +67,8 @@ class Cluster:
         self._edits = 0  # the value of KEY; PAUSED_JOB is paused while it is odd
         # These three last until the cluster has recovered from an event.
         self.damaged: dict[Path, bool] = {}  # the files that the referee has damaged, and whether a warning is still due
-        self._may_undo = not setup.has_voters
-        self._undone = ""  # the warnings of what was undone
+        self._has_lost_most_disks = False
+        self._losses = ""  # what the warnings have named
         self.rules = Rules()
         self._rules_lock = threading.Lock()
         self._watcher = threading.Thread(target=self._watch)
@@ -186,9 +187,15 @@ class Cluster:
             with self._rules_lock:
                 self.rules.splits.add(time.time())
 
+    def delay_workers(self) -> None:
+        """After this blackout the pool may be unknown, so recover() starts the workers that need it once the list is back."""
+        for host in self.hosts:
+            host.starts_workers = False
+
     def lose_most_disks(self) -> None:
         """That exceeds the guarantee. Until the cluster has recovered, anything may be lost if a warning says so."""
-        self._may_undo = True
+        self._has_lost_most_disks = True
+        self.delay_workers()
         self.rules.without_jobs.add(time.time())
         (FOLDER / "confirmed").write_bytes(b"")  # see programs/primary.py
 
@@ -214,9 +221,14 @@ class Cluster:
     def recover(self) -> None:
         """Ends all faults. Then all work must go on, nothing may be lost in silence, and all daemons must be healthy."""
         self.repair()
+        if not all(host.starts_workers for host in self.hosts):
+            self.wait_out(lambda: self._follow_warnings() or next(filter(None, map(self._lost_list, self.hosts)), ""))
+            for host in self.hosts:
+                host.starts_workers = True
+                host.boot()
         since = time.time()
         self.wait_out(lambda: self._follow_warnings() or self._resting(since) or next(filter(None, map(self._fault_of, self.hosts)), ""))
-        self.damaged, self._may_undo, self._undone = {}, not self.setup.has_voters, ""
+        self.damaged, self._has_lost_most_disks, self._losses = {}, False, ""
         with self._rules_lock:
             now = time.time()
             was_split = self.rules.splits.overlap(now, now)
@@ -229,39 +241,40 @@ class Cluster:
         """Does the operator's part for files that a daemon has set aside. Returns the warning that is missing, if any."""
         silent = []
         for host in self.hosts:
-            for file in [*host.data.glob("*.damaged*"), *host.data.glob("*.undone*")]:
-                if file.suffix != ".tmp" and not self._take_away(host, file):
+            for file in sorted(host.data.iterdir()):
+                if KEPT_FILE.fullmatch(file.name) and not self._take_away(host, file):
                     silent.append(file)
-            if self._undone:
+            if self._losses and host.is_ready():
                 self._redo_edits(host)
         silent += [file for file, is_due in self.damaged.items() if is_due]
         return "no warning names " + ", ".join(str(it.relative_to(FOLDER)) for it in silent) if silent else ""
 
     def _take_away(self, host: RefereeHost, file: Path) -> bool:
         """Only if a warning names the file."""
-        table, is_damaged, _ = file.name.partition(".damaged")
-        if not (host.data / table in self.damaged if is_damaged else self._may_undo):
+        table, kind = KEPT_FILE.findall(file.name)[0]
+        is_explained = {"damaged": host.data / table in self.damaged, "replaced": self._has_lost_most_disks, "undone": not self.setup.has_voters}
+        if not is_explained[kind]:
             raise BrokenPromise(f"{host.name} has set aside {file.name}, which no fault explains")
         warnings = " ".join(text for text in map(json.dumps, warnings_in(host.get("/health"))) if file.name in text)
         if warnings:
             say(f"  takes away {file.name}, of which {host.name} warns")
             shutil.move(file, host.folder / file.name)
-            if is_damaged:
+            if kind == "damaged":
                 self.damaged[host.data / table] = False
             else:
-                self._undone += warnings
+                self._losses += warnings
         return bool(warnings)
 
     def _redo_edits(self, host: RefereeHost) -> None:
-        """Only those that a warning has named. With full tables, it may have room only for the names of ballast."""
-        if re.search(f"cameras|{BALLAST}", self._undone) and self._lost_list(host):
+        """Only those that a warning has named, or whose whole table was replaced."""
+        if re.search(r"cameras|pools\.replaced", self._losses) and self._lost_list(host):
             self.set_list(host, self.items)
-        if re.search(f"{PAUSED_JOB}|{BALLAST}", self._undone) and self._lost_pause(host):
+        if re.search(rf"{PAUSED_JOB}|jobs\.replaced", self._losses) and self._lost_pause(host):
             host.command("job", PAUSED_JOB, "--every=24h", "--now", "--", "true")
             self._set_pause(host)
-        if "strong-locks" in self._undone and self._lost_key(host):
+        if "strong-locks.replaced" in self._losses and self._lost_key(host):
             self._set_key(host)
-        if BALLAST in self._undone:
+        if "pools.replaced" in self._losses:
             self.full_pools = {pool: count for pool, count in self.full_pools.items() if host.request("GET", f"/pools/{pool}/items/1")[0] != 404}
 
     def problems(self) -> list[str]:
@@ -371,7 +384,7 @@ def warnings_in(health: Any) -> list[Any]:
 
 def problems_in(health: Any) -> list[str]:
     """What "status" warns of, without the LASTING warnings."""
-    return [it["what"] for it in warnings_in(health) if ".undone" in it["what"] or not LASTING.search(it["what"])]
+    return [it["what"] for it in warnings_in(health) if not LASTING.search(it["what"])]
 
 
 def due_times_in(job: Any) -> list[tuple[float, float]]:

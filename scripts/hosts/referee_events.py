@@ -119,6 +119,8 @@ class Events:
         """The host with the damaged files returns from a blackout before the one that has all edits."""
         damaged, sound = self._chance.sample(self._edit_with_most_voters(), 2)
         self.blackout()
+        if not self._cluster.setup.has_voters:
+            self._cluster.delay_workers()
         files = damaged.table_files()
         for file in self._chance.sample(files, self._chance.choice([1, len(files) - 1, len(files)])):
             self._damage(damaged, file)

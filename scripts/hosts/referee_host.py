@@ -36,6 +36,7 @@ LOCK_CLIENTS = {
     "consul": ["sh", "-c", CONSUL_LOCK, TASK],
     "patroni": ["sh", "-c", 'exec "$REFEREE_PATRONI/bin/python" -B "$@"', "sh", str(SOURCES / "primary.py"), TASK],
 }
+WORKERS = ("go", "work")  # those that exit if their pool is unknown at their start
 CROWD = ["python3", "-B", str(SOURCES / "crowd.py")]
 TABLES = ("jobs", "pools", "elections", "large-pools", "pool-pieces", "strong-locks")
 
@@ -57,6 +58,7 @@ class RefereeHost(Host):
         self.config = self.folder / "ring-daemon.yaml"
         self.launcher = PROGRAM
         self.has_own_clock = False
+        self.starts_workers = True
         self._options: list[str] = []
         self._stopped: set[subprocess.Popen[bytes]] = set()  # by the referee
         # Only this thread enters the host's network, because "init" lets the daemon serve HTTP on loopback alone.
@@ -79,6 +81,8 @@ class RefereeHost(Host):
 
     def needs_start(self, name: str) -> bool:
         """A process that has exited by itself isn't started again, so that own_exits() finds it."""
+        if name in WORKERS and not self.starts_workers:
+            return False
         return name not in self.processes or self.processes[name] in self._stopped
 
     def stop(self, name: str, how: int = signal.SIGKILL) -> None:
