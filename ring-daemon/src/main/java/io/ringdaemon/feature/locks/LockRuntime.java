@@ -9,12 +9,10 @@ import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.daemon.runtime.RingStore;
 import io.ringdaemon.daemon.runtime.RingValue;
 import io.ringdaemon.lock.LockCommand;
-import io.ringdaemon.lock.LockKeeper;
 import io.ringdaemon.lock.LockMember;
 import io.ringdaemon.lock.LockResult;
 import io.ringdaemon.lock.LockTable;
 import io.ringdaemon.lock.LockView;
-import io.ringdaemon.lock.Operation;
 import io.ringdaemon.lock.SavedLocks;
 import io.ringdaemon.lock.internal.StrongTable;
 import io.ringdaemon.member.RingMember;
@@ -37,8 +35,6 @@ final class LockRuntime implements LockService, ChosenRing.Running {
   static final long MAX_MEMORY = Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 16);
 
   private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
-  private static final LockCommand PROBE =
-      new LockCommand.Transaction(List.of(Operation.of(Operation.Verb.CHECK_NOT_EXISTS, "")));
 
   private final NodeContext node;
   private final RingStore store;
@@ -49,10 +45,8 @@ final class LockRuntime implements LockService, ChosenRing.Running {
   private final ValueFile<LockTable> file;
   private final VotedLocks voted;
   private final Optional<StrongTable<LockTable>> strong;
-  private final SharedReads reads;
+  private final LeaderContact leader;
   private final PeriodicTask probes;
-  private boolean probing;
-  private volatile boolean leaderless; // the latest probe has failed
   private boolean saves; // not before the saved locks are restored
 
   /** Reads the saved locks, so not on the loop. */
@@ -114,8 +108,14 @@ final class LockRuntime implements LockService, ChosenRing.Running {
               saves = gossips(store);
               save();
             });
-    this.reads = new SharedReads(command -> member.submit(command, ""));
-    this.probes = PeriodicTask.start(node.world(), PROBE_INTERVAL, 0.1, this::probe);
+    SharedReads reads = new SharedReads(command -> member.submit(command, ""));
+    this.leader = new LeaderContact(reads::submit, polls::wakeAll);
+    this.probes =
+        PeriodicTask.start(
+            node.world(),
+            PROBE_INTERVAL,
+            0.1,
+            () -> leader.probe(readsAskLeader() && polls.waiting() > 0));
     this.loaded = node.offLoop(member.loaded());
     node.metrics()
         .gauge(
@@ -142,28 +142,6 @@ final class LockRuntime implements LockService, ChosenRing.Running {
           file.stop();
         },
         node.world().loop());
-  }
-
-  /**
-   * A holder such as {@code consul lock} notices a loss only through its blocking query. So if this
-   * node is cut off, those queries and their repetitions must fail before the other side has ended
-   * the holder's session.
-   */
-  private void probe() {
-    if (!probing && (leaderless || (readsAskLeader() && polls.waiting() > 0))) {
-      probing = true;
-      member
-          .submit(PROBE, "")
-          .handle((result, failure) -> failure != null || result.effect().isEmpty())
-          .thenAccept(
-              failed -> {
-                probing = false;
-                leaderless = failed;
-                if (failed) {
-                  polls.wakeAll();
-                }
-              });
-    }
   }
 
   private void save() {
@@ -223,12 +201,9 @@ final class LockRuntime implements LockService, ChosenRing.Running {
         readsAskLeader()
             && command instanceof LockCommand.Transaction transaction
             && transaction.operations().stream().allMatch(it -> it.verb().reads());
-    if (strongRead && leaderless) {
-      return CompletableFuture.completedFuture(Result.refused("", LockKeeper.NO_LEADER));
-    }
     CompletionStage<Result<LockResult>> done =
         CompletableFuture.supplyAsync(
-                () -> strongRead ? reads.submit(command) : member.submit(command, actor),
+                () -> strongRead ? leader.read(command) : member.submit(command, actor),
                 node.world().loop())
             .thenCompose(result -> result);
     return writesOneKey(command) ? done : node.offLoop(done);
