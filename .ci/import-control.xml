@@ -23,7 +23,7 @@
   </subpackage>
   <subpackage name="metrics"/>
   <subpackage name="time">
-    <allow pkg="io.ringdaemon.metrics"/>
+    <allow pkg="io.ringdaemon.(time|collect|metrics)" regex="true"/>
   </subpackage>
   <subpackage name="node"/>
   <subpackage name="kv">

@@ -356,7 +356,10 @@ final class Candidacy {
   private boolean viewsHaveConverged(ElectionView view) {
     return view.ring()
         .instance(config.instanceId())
-        .filter(own -> own.stateSince().plus(FIRST_CLAIM_DELAY).isBefore(view.wall()))
+        .filter(
+            own ->
+                Duration.between(own.stateSince(), view.wall()).abs().compareTo(FIRST_CLAIM_DELAY)
+                    > 0)
         .isPresent();
   }
 

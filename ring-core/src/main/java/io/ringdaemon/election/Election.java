@@ -314,6 +314,7 @@ public final class Election {
   private void onRecord(LeaderRecord value) {
     leaderRecord = value;
     onChange();
+    store.onEpoch(value.epoch());
     if (store.clockTrouble().isEmpty()) { // otherwise the epoch can't be checked
       epochs.onEpoch(value.epoch());
     }
@@ -528,12 +529,14 @@ public final class Election {
 
   /**
    * Valid for a second times the patience, and while the lock is held. Both clocks count, because
-   * elapsed time stands still while the host is suspended, and the wall clock may be set back.
+   * elapsed time stands still while the host is suspended, and the wall clock may be set back. A
+   * long suspension doesn't move the trusted time, but makes the host's clock count as wrong.
    */
   private LongPredicate confirmation() {
     long confirmed = candidacy.lastTick() + CONFIRMATION.toNanos() * patience();
     long until = lock == null || lock.heldUntil() - confirmed > 0 ? confirmed : lock.heldUntil();
     Instant wallUntil = candidacy.lastWall().plusNanos(until - candidacy.lastTick());
-    return nanoTime -> until - nanoTime > 0 && world.now().isBefore(wallUntil);
+    return nanoTime ->
+        until - nanoTime > 0 && world.now().isBefore(wallUntil) && store.clockTrouble().isEmpty();
   }
 }

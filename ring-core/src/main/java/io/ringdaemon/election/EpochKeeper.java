@@ -73,7 +73,7 @@ final class EpochKeeper {
 
   private IllegalStateException refusal(long epoch) {
     return new IllegalStateException(
-        "%s holds %d, more than a day ahead of this host's clock (%d). Set the clock; if it is right, write the highest epoch any other node shows into the file, or remove it"
+        "%s holds %d, more than a day ahead of this host's clock (%d). Set the clock; if it is right, write the highest epoch any other node shows into the file, or remove it. Epochs will fall if this one was ever used"
             .formatted(store.place(), epoch, world.now().getEpochSecond()));
   }
 

@@ -12,7 +12,7 @@ public record Obstacle(Kind kind, String text) {
     EPOCH_UNREADABLE("Fix data_dir."),
     /** An epoch can't be written to disk. */
     EPOCH_UNWRITABLE("Fix data_dir."),
-    /** Its clock differs by a day or more from those of most nodes. */
+    /** Its clock differs by half a day or more from the time of its peers. */
     CLOCK_WRONG("Set the clock of this host."),
     /** It may not belong to its cluster, which may have a leader. */
     CLUSTER_NOT_FOUND(

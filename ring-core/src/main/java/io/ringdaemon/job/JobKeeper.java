@@ -90,7 +90,11 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
     this.key = key;
     this.self = self;
     this.member = member;
-    this.clocks = new LeaderClocks(world, member::clockAhead, this::otherNodes);
+    this.clocks =
+        new LeaderClocks(
+            world,
+            node -> node.equals(self.name()) ? OptionalLong.of(0) : member.clockAhead(node),
+            this::otherNodes);
     this.started = millis();
     var context =
         new SharedTable.Context(

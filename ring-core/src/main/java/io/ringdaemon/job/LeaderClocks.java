@@ -21,8 +21,8 @@ import java.util.stream.Stream;
  * theirs. Any node can compare that with its own distance later, whichever clock has jumped since.
  *
  * <p>Otherwise, as with two nodes whose clocks differ, each node keeps the offset that it measured
- * to the leader when it first saw the run. If its own clock jumps afterwards, that offset no longer
- * holds, and it takes the present one.
+ * to the leader when it first saw the run. If its own clock jumps back afterwards, it adds the
+ * jump. A jump ahead may be the end of a suspension, so then it takes the present offset.
  *
  * <p>Confined to the loop, except for {@link #ahead}. <b>Bounds:</b> one entry for each job.
  */
@@ -38,8 +38,9 @@ final class LeaderClocks {
    * The offset of the clock that dated a run, in seconds.
    *
    * @param boot this node's {@link #boot} when it first saw the run
+   * @param first the offset at that time
    */
-  private record Sighting(long epoch, long seconds, long boot) {}
+  private record Sighting(long epoch, long seconds, long boot, long first) {}
 
   private final World world;
   private final Function<String, OptionalLong> measured;
@@ -106,16 +107,21 @@ final class LeaderClocks {
   /** Empty if this node has never heard from the node that dated the latest run. */
   private Optional<Sighting> sighting(Job job) {
     JobRun run = job.getRuns(0);
-    Optional<Sighting> first =
-        Optional.ofNullable(sightings.get(job.getName())).filter(it -> it.epoch == run.getEpoch());
-    if (first.filter(it -> Math.abs(it.boot - boot()) <= MIN_AHEAD).isPresent()) {
-      return first;
-    }
     OptionalLong present = measured.apply(run.getClock());
-    long boot = first.map(Sighting::boot).orElseGet(this::boot);
-    return present.isPresent()
-        ? Optional.of(new Sighting(run.getEpoch(), present.getAsLong(), boot))
-        : first;
+    Sighting seen = sightings.get(job.getName());
+    if (seen == null || seen.epoch != run.getEpoch()) {
+      return present.stream()
+          .mapToObj(it -> new Sighting(run.getEpoch(), it, boot(), it))
+          .findAny();
+    }
+    long jump = boot() - seen.boot;
+    long seconds = seen.first;
+    if (jump > MIN_AHEAD) {
+      seconds = present.orElse(seen.seconds);
+    } else if (jump < -MIN_AHEAD) {
+      seconds = seen.first - jump;
+    }
+    return Optional.of(new Sighting(seen.epoch, seconds, seen.boot, seen.first));
   }
 
   /** The Unix second at which elapsed time was 0. It changes only if this node's clock jumps. */

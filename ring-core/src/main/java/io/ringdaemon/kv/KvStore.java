@@ -106,6 +106,9 @@ public interface KvStore {
     return Optional.empty();
   }
 
+  /** A leader record has this epoch. A store that compares clocks learns which time is in use. */
+  default void onEpoch(long epoch) {}
+
   /**
    * Why this node may not belong to the cluster that shares these values, so that it must not lead;
    * empty if no problem is known.

@@ -330,9 +330,9 @@ public final class RingMember {
     return new Key<>(config.key() + "/leader", LeaderRecordCodec.INSTANCE);
   }
 
-  /** By how many seconds the clock of a node is ahead; empty if unknown. On the loop. */
+  /** By how many seconds the time that a node uses is ahead; empty if unknown. On the loop. */
   public OptionalLong clockAhead(String node) {
-    return liveness.clockAhead(node);
+    return liveness.timeAhead(node);
   }
 
   /** Adds an event about this node's instance to the journal. On the loop. */

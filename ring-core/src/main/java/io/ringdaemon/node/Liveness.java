@@ -81,6 +81,11 @@ public interface Liveness {
     return OptionalLong.empty();
   }
 
+  /** The same for the time that the node uses, which differs while its clock counts as wrong. */
+  default OptionalLong timeAhead(String node) {
+    return clockAhead(node);
+  }
+
   /** How long ago a process announced its restart; empty if that isn't known. */
   default Optional<Duration> restartAge(NodeLife process) {
     return Optional.empty();

@@ -12,6 +12,7 @@ import java.util.TreeMap;
 
 /**
  * Compares the clocks of other nodes with this node's, and provides the time for checking values.
+ * It remains for programs that use it. The daemon uses {@code TrustedClock}.
  *
  * <p>That time comes from this node's clock, unless it differs by a day or more from the median of
  * all clocks, including its own. Then this node's clock is wrong and the median is used. If there

@@ -72,6 +72,11 @@ public final class Vote implements Majority {
   private static final String BLANK =
       "started with an empty data_dir, and still lacks the leader's copy of the jobs and pools (check the network between them, and that both run the latest release)";
 
+  private static final String FUTURE_EPOCH =
+      "would need an epoch more than a day ahead of this node's clock";
+  private static final String FUTURE_EPOCH_REPAIR =
+      "Voters hold an epoch from a clock that was ahead. If all clocks are right now, put the list of voters in use into each configuration, stop all daemons, remove the files RING.vote and RING.epoch from each data_dir, and start them. Epochs will fall, so first read docs/runbooks.md, \"Epochs from the future\".";
+
   private enum State {
     IDLE,
     PRE_VOTE,
@@ -567,7 +572,7 @@ public final class Vote implements Majority {
     contact.answered = request.getSent();
     contact.refusal =
         Math.max(highest, answer.getHighest()) > DateLimit.seconds(world.now())
-            ? "would need an epoch more than a day ahead of this node's clock"
+            ? FUTURE_EPOCH
             : Printable.text(answer.getProblem(), MAX_PROBLEM, '?');
     updateProblems();
     if (!contact.refusal.isEmpty()) {
@@ -640,7 +645,10 @@ public final class Vote implements Majority {
             .filter(this::isOtherNode)
             .mapToLong(contact -> contact.answer.getTimeouts())
             .sum();
-    advice = Timeouts.advice(timeouts.recent(world.nanoTime()) + ofOthers, patience);
+    advice =
+        contacts.values().stream().anyMatch(contact -> contact.problem.equals(FUTURE_EPOCH))
+            ? Optional.of(FUTURE_EPOCH_REPAIR)
+            : Timeouts.advice(timeouts.recent(world.nanoTime()) + ofOthers, patience);
   }
 
   /** A daemon without voters in its configuration ignores requests. */

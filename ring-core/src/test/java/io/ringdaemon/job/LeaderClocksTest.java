@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -43,6 +44,20 @@ class LeaderClocksTest {
         .build();
   }
 
+  @Test
+  void aJumpAheadAndBackLeavesTheTurnWhereItWas() {
+    set("self", 0);
+    set("old", 0);
+    Job job = datedBy("old");
+    LeaderClocks clocks = clocks("self");
+    for (long seconds : List.of(0L, 600L, 0L)) {
+      set("self", seconds);
+      clocks.see(List.of(job));
+    }
+    set("old", 900); // the clocks differ, so only what this node has seen counts
+    assertThat(clocks.local(job).getTurn()).isEqualTo(turn);
+  }
+
   @ParameterizedTest
   @CsvSource({
     // nodes, who dates it, its offset then, who jumps, to which offset, whether self saw the run
@@ -55,6 +70,8 @@ class LeaderClocksTest {
     "2, old, 0, old, 600, true",
     "2, old, 600, old, 0, true",
     "2, old, 0, self, 600, true",
+    "2, self, 0, self, -300, true",
+    "1, self, 600, self, 0, true",
     "2, old, -300, old, -300, false"
   })
   void theTurnIsByThisNodesPresentClock(

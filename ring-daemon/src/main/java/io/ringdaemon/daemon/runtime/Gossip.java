@@ -4,6 +4,7 @@ import io.ringdaemon.daemon.config.DaemonConfig;
 import io.ringdaemon.daemon.config.MemberlistConfig;
 import io.ringdaemon.daemon.config.MemberlistConfig.ZoneAwareRouting;
 import io.ringdaemon.daemon.config.MemberlistConfig.ZoneAwareRouting.Role;
+import io.ringdaemon.daemon.disk.ClockFile;
 import io.ringdaemon.daemon.disk.DataDir;
 import io.ringdaemon.daemon.disk.PeersFile;
 import io.ringdaemon.gossip.mesh.memberlist.MemberlistEngine;
@@ -47,7 +48,8 @@ public record Gossip(PeerMesh mesh, GossipKvStore store) {
             options.leftIngestersTimeout(),
             new GossipConfig.ZoneRouting(
                 routing.enabled(), meshConfig.zone(), routing.role() == Role.BRIDGE));
-    return new Gossip(mesh, new GossipKvStore(world, mesh, gossip, codecs, metrics));
+    return new Gossip(
+        mesh, new GossipKvStore(world, mesh, gossip, codecs, metrics, ClockFile.open(dataDir)));
   }
 
   private static PeerMesh mesh(
@@ -113,8 +115,10 @@ public record Gossip(PeerMesh mesh, GossipKvStore store) {
             });
   }
 
-  /** Problems with peers, one line each. Any thread. */
+  /** Problems with peers and the time, one line each. Any thread. */
   public List<String> problems() {
-    return Stream.concat(mesh.problems().stream(), store.problems().stream()).toList();
+    return Stream.of(mesh.problems(), store.problems(), store.clockWarnings())
+        .flatMap(List::stream)
+        .toList();
   }
 }

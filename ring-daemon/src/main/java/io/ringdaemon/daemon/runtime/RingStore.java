@@ -135,6 +135,11 @@ public record RingStore(
     public OptionalLong clockAhead(String node) {
       return mesh.clockAhead(node);
     }
+
+    @Override
+    public OptionalLong timeAhead(String node) {
+      return mesh.timeAhead(node);
+    }
   }
 
   /** Two stores mirror only what is watched, and this node may run neither locks nor jobs. */

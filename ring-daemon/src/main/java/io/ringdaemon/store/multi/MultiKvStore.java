@@ -174,6 +174,11 @@ public final class MultiKvStore implements KvStore {
   }
 
   @Override
+  public void onEpoch(long epoch) {
+    primary().onEpoch(epoch);
+  }
+
+  @Override
   public Optional<String> awaitedValues() {
     return primary().awaitedValues();
   }

@@ -28,9 +28,11 @@ import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.Liveness;
 import io.ringdaemon.node.NodeLife;
-import io.ringdaemon.time.PeerClocks;
 import io.ringdaemon.time.PeriodicTask;
 import io.ringdaemon.time.World;
+import io.ringdaemon.time.internal.ClockReading;
+import io.ringdaemon.time.internal.ClockStore;
+import io.ringdaemon.time.internal.TrustedClock;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
@@ -42,7 +44,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -70,6 +71,7 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
   /** Replicas are compared for this long after a change. */
   private static final long COMPARE_AFTER_CHANGE = Duration.ofSeconds(30).toNanos();
 
+  private static final Duration CLOCK_INTERVAL = Duration.ofSeconds(1);
   private static final Duration PURGE_INTERVAL = Duration.ofMinutes(1);
   private static final Duration DRAIN_TIMEOUT = Duration.ofMillis(500);
   private static final Duration NEW_PEERS_DELAY = Duration.ofMillis(350);
@@ -84,7 +86,7 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
 
   private final World world;
   private final Mesh mesh;
-  private final PeerClocks clocks;
+  private final TrustedClock clocks;
   private final GossipConfig config;
   private final MessageCodec codec;
   private final List<String> codecIds;
@@ -144,9 +146,19 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
 
   public GossipKvStore(
       World world, Mesh mesh, GossipConfig config, Collection<Codec<?>> codecs, Metrics metrics) {
+    this(world, mesh, config, codecs, metrics, ClockStore.NONE);
+  }
+
+  public GossipKvStore(
+      World world,
+      Mesh mesh,
+      GossipConfig config,
+      Collection<Codec<?>> codecs,
+      Metrics metrics,
+      ClockStore clockStore) {
     this.world = world;
     this.mesh = mesh;
-    this.clocks = new PeerClocks(world);
+    this.clocks = new TrustedClock(world, clockStore);
     this.changedAt = world.nanoTime();
     this.config = config;
     this.codec = new MessageCodec(codecs);
@@ -180,6 +192,7 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
         .thenRun(
             () -> {
               monitor.start();
+              checkClock();
               timers.add(
                   PeriodicTask.start(
                       world, config.pullPushInterval(), 0.2, this::exchangeWithRandomPeer));
@@ -451,6 +464,16 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
     return clocks.trouble();
   }
 
+  /** What else an operator must know about the time. Any thread. */
+  public List<String> clockWarnings() {
+    return clocks.warnings();
+  }
+
+  @Override
+  public void onEpoch(long epoch) {
+    clocks.onEpoch(epoch);
+  }
+
   @Override
   public Optional<String> clusterTrouble() {
     return mesh.clusterTrouble();
@@ -506,10 +529,10 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
       metrics.malformed();
       return;
     }
-    OptionalLong clock = MessageCodec.clock(bytes);
+    Optional<ClockReading> clock = MessageCodec.clock(bytes);
     if (clock.isPresent()
         && liveness.isMember(from) // offsets of other nodes would never be removed
-        && clocks.heard(from.name(), clock.getAsLong())) {
+        && clocks.heard(from.name(), clock.get())) {
       livenessChanged(from.name());
     }
     metrics.received(message.kind(), bytes.length);
@@ -690,7 +713,6 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
   /** Until the first state exchange is complete, exchanges state with any reachable peer. */
   private void compareWithRandomPeer() {
     routing.changed(); // a peer's zone may have changed
-    logClock();
     boolean contacted = firstContact.isDone();
     boolean settled = contacted && world.nanoTime() - changedAt >= COMPARE_AFTER_CHANGE;
     if (comparisons != null && (settled || routing.reachable().isEmpty())) {
@@ -710,7 +732,6 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
 
   private void exchangeWithRandomPeer() {
     routing.changed();
-    logClock();
     routing.randomPeer().ifPresent(peer -> execute(replica.exchange(peer, world.nanoTime())));
   }
 
@@ -818,15 +839,24 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
     world.loop().after(Duration.ofNanos(delayNanos), () -> notifyWatchers(watchedKey));
   }
 
-  private void logClock() {
-    Optional<String> trouble = clocks.trouble();
-    if (trouble.isPresent() != clockProblemLogged) {
-      clockProblemLogged = trouble.isPresent();
+  private void checkClock() {
+    if (stopped) {
+      return;
+    }
+    world.loop().after(CLOCK_INTERVAL, this::checkClock);
+    if (clocks.tick(mesh.hasHadPeers()) && firstContact.isDone()) {
+      routing.reachable().forEach(peer -> execute(replica.compare(peer))); // it carries the clock
+    }
+    Optional<String> problem =
+        clocks
+            .trouble()
+            .map(text -> "This node " + text + ": it uses their time and does not lead")
+            .or(() -> clocks.warnings().stream().findFirst());
+    if (problem.isPresent() != clockProblemLogged) {
+      clockProblemLogged = problem.isPresent();
       LOG.log(
           clockProblemLogged ? Level.WARNING : Level.INFO,
-          trouble
-              .map(text -> "This node " + text + ": it uses their time and does not lead")
-              .orElse("This node's clock agrees with most nodes again"));
+          problem.orElse("This node uses its host's clock again"));
     }
   }
 
@@ -845,7 +875,7 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
   private Encoded encoded(Message message) {
     Message whole =
         message instanceof Updates updates ? restarts.addedTo(updates, world.nanoTime()) : message;
-    return new Encoded(message, codec.encode(whole, world.now()));
+    return new Encoded(message, codec.encode(whole, clocks.reading()));
   }
 
   private void send(NodeLife to, Encoded message) {

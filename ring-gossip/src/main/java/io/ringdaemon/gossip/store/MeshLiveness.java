@@ -7,8 +7,8 @@ import io.ringdaemon.gossip.replica.GoneProcesses;
 import io.ringdaemon.gossip.replica.Message.Gone;
 import io.ringdaemon.node.Liveness;
 import io.ringdaemon.node.NodeLife;
-import io.ringdaemon.time.PeerClocks;
 import io.ringdaemon.time.World;
+import io.ringdaemon.time.internal.TrustedClock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -38,14 +38,14 @@ final class MeshLiveness implements Liveness {
 
   private final World world;
   private final Mesh mesh;
-  private final PeerClocks clocks;
+  private final TrustedClock clocks;
   private final RestartAges restarts;
   private final Map<NodeLife, Report> reported = new LinkedHashMap<>();
   private @Nullable GoneProcesses gone; // null if it has to be made again
   private List<Peer> gonePeers = List.of(); // the mesh's, when it was made
   private long heardOtherProgramsAt;
 
-  MeshLiveness(World world, Mesh mesh, PeerClocks clocks, RestartAges restarts) {
+  MeshLiveness(World world, Mesh mesh, TrustedClock clocks, RestartAges restarts) {
     this.restarts = restarts;
     this.world = world;
     this.mesh = mesh;
@@ -179,7 +179,12 @@ final class MeshLiveness implements Liveness {
 
   @Override
   public OptionalLong clockAhead(String node) {
-    return clocks.offset(node);
+    return clocks.clockAhead(node);
+  }
+
+  @Override
+  public OptionalLong timeAhead(String node) {
+    return clocks.timeAhead(node);
   }
 
   @Override

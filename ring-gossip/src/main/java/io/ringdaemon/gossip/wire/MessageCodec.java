@@ -25,15 +25,17 @@ import io.ringdaemon.kv.MalformedValueException;
 import io.ringdaemon.kv.Mergeable;
 import io.ringdaemon.kv.ProtobufLimit;
 import io.ringdaemon.node.NodeLife;
+import io.ringdaemon.proto.ClockState;
 import io.ringdaemon.proto.GossipMessage;
 import io.ringdaemon.proto.KeyValuePair;
 import io.ringdaemon.proto.SenderClock;
+import io.ringdaemon.time.internal.ClockReading;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -66,8 +68,24 @@ public final class MessageCodec {
     this.codecs = codecs.stream().collect(Collectors.toMap(Codec::id, Function.identity()));
   }
 
-  /** Each message carries this node's time, so that peers can measure its clock error. */
+  /** For a sender that knows nothing about its clock. */
   public byte[] encode(Message message, Instant now) {
+    return withTime(message, now).build().toByteArray();
+  }
+
+  /** Each message carries this node's time, so that peers can compare it with theirs. */
+  public byte[] encode(Message message, ClockReading clock) {
+    return withTime(message, Instant.ofEpochSecond(clock.time()))
+        .setClockState(
+            ClockState.newBuilder()
+                .setBasis(ClockState.Basis.valueOf(clock.basis().name()))
+                .setError(clock.error())
+                .setUnset(clock.unset()))
+        .build()
+        .toByteArray();
+  }
+
+  private GossipMessage.Builder withTime(Message message, Instant now) {
     GossipMessage.Builder proto = GossipMessage.newBuilder().setClock(now.getEpochSecond());
     if (message instanceof Updates updates) {
       proto
@@ -94,21 +112,27 @@ public final class MessageCodec {
     } else {
       throw new IllegalStateException("no such message: " + message);
     }
-    return proto.build().toByteArray();
+    return proto;
   }
 
   /**
-   * What the sender's clock showed, in Unix seconds, of a message that {@link #decode} accepts;
-   * empty: it doesn't say, or shows a time that no clock can.
+   * The sender's time, of a message that {@link #decode} accepts; empty: it doesn't say, or shows a
+   * time that no clock can.
    */
-  public static OptionalLong clock(byte[] message) {
+  public static Optional<ClockReading> clock(byte[] message) {
     try {
-      long seconds = CLOCK.parseFrom(message).getClock();
-      return seconds <= 0 || seconds > LATEST_CLOCK
-          ? OptionalLong.empty()
-          : OptionalLong.of(seconds);
+      SenderClock sender = CLOCK.parseFrom(message);
+      ClockState state = sender.getClockState();
+      ClockReading.Basis basis =
+          state.getBasis() == ClockState.Basis.UNRECOGNIZED
+              ? ClockReading.Basis.UNCHECKED
+              : ClockReading.Basis.valueOf(state.getBasis().name());
+      long error = Math.max(-LATEST_CLOCK, Math.min(LATEST_CLOCK, state.getError()));
+      return sender.getClock() <= 0 || sender.getClock() > LATEST_CLOCK
+          ? Optional.empty()
+          : Optional.of(new ClockReading(sender.getClock(), error, basis, state.getUnset()));
     } catch (InvalidProtocolBufferException malformed) {
-      return OptionalLong.empty();
+      return Optional.empty();
     }
   }
 

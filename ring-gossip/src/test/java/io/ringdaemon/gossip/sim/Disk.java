@@ -11,6 +11,7 @@ import io.ringdaemon.pool.PoolKind;
 import io.ringdaemon.pool.PoolTable;
 import io.ringdaemon.table.TableDisk;
 import io.ringdaemon.time.Loop;
+import io.ringdaemon.time.internal.ClockStore;
 import io.ringdaemon.token.Tokens;
 import io.ringdaemon.vote.VoteStore;
 import java.io.IOException;
@@ -30,6 +31,7 @@ import java.util.function.Consumer;
 public final class Disk {
   private Optional<Tokens> tokens = Optional.empty();
   private ReadOnly readOnly = ReadOnly.NEVER;
+  private Optional<ClockStore.Saved> clock = Optional.empty();
   private OptionalLong epoch = OptionalLong.empty();
   private Optional<String> cluster = Optional.empty();
   private Optional<VoteStore.Saved> vote = Optional.empty();
@@ -82,6 +84,7 @@ public final class Disk {
   public void lose() {
     tokens = Optional.empty();
     readOnly = ReadOnly.NEVER;
+    clock = Optional.empty();
     epoch = OptionalLong.empty();
     cluster = Optional.empty();
     peers.clear();
@@ -181,6 +184,10 @@ public final class Disk {
             });
       }
     };
+  }
+
+  ClockStore clockStore() {
+    return new ClockStore(clock, saved -> writeNow(() -> clock = Optional.of(saved)));
   }
 
   public EpochStore epochStore() {

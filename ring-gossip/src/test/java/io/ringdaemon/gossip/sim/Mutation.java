@@ -493,6 +493,48 @@ record Mutation(String name, String source, String text, String replacement, Str
               "job",
               "jobs-with-a-wrong-clock"),
           new Mutation(
+              "clocks: a clock that jumped feeds epochs",
+              CORE + "time/internal/TrustedClock.java",
+              "? clock : expected",
+              "? clock : clock",
+              "one-clock-jumps"),
+          new Mutation(
+              "clocks: one of two clocks pulls the time away in steps",
+              CORE + "time/internal/TrustedClock.java",
+              "Math.max(lowMedian, Math.min(highMedian, reference))",
+              "highMedian",
+              "one-clock-jumps-in-steps"),
+          new Mutation(
+              "clocks: a restart forgets the saved time",
+              CORE + "time/internal/TrustedClock.java",
+              "store.atStart().ifPresent(this::resume);",
+              "",
+              "one-clock-wrong-at-a-restart"),
+          new Mutation(
+              "clocks: the later time wins whatever its basis",
+              CORE + "time/internal/TrustedClock.java",
+              "it.basis().compareTo(needed) >= 0",
+              "true",
+              "one-clock-wrong-after-a-blackout"),
+          new Mutation(
+              "clocks: a jump that most clocks make is no correction",
+              CORE + "time/internal/TrustedClock.java",
+              "clocks.length < 2",
+              "clocks.length < 9",
+              "all-clocks-corrected-in-turn"),
+          new Mutation(
+              "clocks: a leader that was suspended for days still leads",
+              CORE + "election/Election.java",
+              "&& store.clockTrouble().isEmpty()",
+              "",
+              "one-clock-resumes"),
+          new Mutation(
+              "clocks: a jump back delays the next turn",
+              CORE + "job/LeaderClocks.java",
+              "seen.first - jump",
+              "seen.first",
+              "one-clock-jumps-a-little"),
+          new Mutation(
               "pools: a removed item is free at once",
               CORE + "pool/PoolDraft.java",
               "recall(item, list.contains(item) ? Cause.DATA_CHANGED : Cause.REMOVED);",

@@ -53,6 +53,7 @@ public final class Scenarios {
             Elections.ALL,
             RareFaults.ALL,
             ClockStories.ALL,
+            WrongClockStories.ALL,
             Votes.ALL,
             VoterStories.ALL,
             PatienceStories.ALL,

@@ -131,7 +131,8 @@ public final class SimNode {
                     ApplicationRingCodec.INSTANCE)
                 .filter(codec -> codec.quota() == Quota.CLUSTER || !sim.older.contains(name))
                 .toList(),
-            gauges);
+            gauges,
+            disk.clockStore());
   }
 
   void begin() {

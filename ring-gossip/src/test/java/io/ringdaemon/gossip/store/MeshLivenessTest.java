@@ -7,8 +7,9 @@ import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.gossip.replica.Message.Gone;
 import io.ringdaemon.node.Liveness;
 import io.ringdaemon.node.NodeLife;
-import io.ringdaemon.time.PeerClocks;
 import io.ringdaemon.time.VirtualTime;
+import io.ringdaemon.time.internal.ClockStore;
+import io.ringdaemon.time.internal.TrustedClock;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -33,7 +34,8 @@ class MeshLivenessTest {
     TestMesh.End self = net.join("self", loop);
     self.start(DEAF);
     MeshLiveness liveness =
-        new MeshLiveness(loop.world(), self, new PeerClocks(loop.world()), new RestartAges());
+        new MeshLiveness(
+            loop.world(), self, new TrustedClock(loop.world(), ClockStore.NONE), new RestartAges());
     for (int i = 1; i <= 1_500; i++) {
       liveness.onReport(List.of(new Gone("n" + i, 1, false, 0)));
     }
@@ -51,7 +53,8 @@ class MeshLivenessTest {
     other.start(DEAF);
     time.runFor(Duration.ofSeconds(1));
     MeshLiveness liveness =
-        new MeshLiveness(loop.world(), self, new PeerClocks(loop.world()), new RestartAges());
+        new MeshLiveness(
+            loop.world(), self, new TrustedClock(loop.world(), ClockStore.NONE), new RestartAges());
     NodeLife id = other.self().id();
     assertThat(liveness.of(id).state()).isEqualTo(Liveness.State.ALIVE);
     assertThat(liveness.of(new NodeLife(id.name(), id.life() - 1)).state())
@@ -74,7 +77,8 @@ class MeshLivenessTest {
     others.forEach(other -> other.start(DEAF));
     time.runFor(Duration.ofSeconds(1));
     MeshLiveness liveness =
-        new MeshLiveness(loop.world(), self, new PeerClocks(loop.world()), new RestartAges());
+        new MeshLiveness(
+            loop.world(), self, new TrustedClock(loop.world(), ClockStore.NONE), new RestartAges());
     assertThat(liveness.full()).isTrue();
     others.get(0).stop();
     time.runFor(Duration.ofSeconds(5));
@@ -91,7 +95,8 @@ class MeshLivenessTest {
     other.start(DEAF);
     time.runFor(Duration.ofSeconds(1));
     MeshLiveness liveness =
-        new MeshLiveness(loop.world(), self, new PeerClocks(loop.world()), new RestartAges());
+        new MeshLiveness(
+            loop.world(), self, new TrustedClock(loop.world(), ClockStore.NONE), new RestartAges());
     long life = other.self().id().life();
     Gone dead = new Gone("dead", 7, false, 1_000);
     assertThat(liveness.onReport(List.of(dead, new Gone("other", life - 1, true, 0))))
@@ -112,7 +117,8 @@ class MeshLivenessTest {
     self.start(DEAF);
     time.runFor(Duration.ofSeconds(1));
     MeshLiveness liveness =
-        new MeshLiveness(loop.world(), self, new PeerClocks(loop.world()), new RestartAges());
+        new MeshLiveness(
+            loop.world(), self, new TrustedClock(loop.world(), ClockStore.NONE), new RestartAges());
     net.linked = (from, to) -> to.equals("a");
     time.runFor(Duration.ofHours(23));
     assertThat(liveness.reachesMost()).isFalse();

@@ -1,0 +1,5 @@
+/** The time that a cluster trusts. Not for applications, and not promised to stay. */
+@NullMarked
+package io.ringdaemon.time.internal;
+
+import org.jspecify.annotations.NullMarked;
