@@ -15,6 +15,7 @@ import io.ringdaemon.pool.PoolKind;
 import io.ringdaemon.pool.PoolTable;
 import io.ringdaemon.table.TableDisk;
 import io.ringdaemon.time.Loop;
+import io.ringdaemon.time.internal.ClockStore;
 import io.ringdaemon.token.Tokens;
 import io.ringdaemon.vote.VoteStore;
 import java.io.IOException;
@@ -37,6 +38,7 @@ public final class Disk {
 
   private Optional<Tokens> tokens = Optional.empty();
   private ReadOnly readOnly = ReadOnly.NEVER;
+  private Optional<ClockStore.Saved> clock = Optional.empty();
   private OptionalLong epoch = OptionalLong.empty();
   private Optional<String> cluster = Optional.empty();
   private Optional<VoteStore.Saved> vote = Optional.empty();
@@ -91,6 +93,7 @@ public final class Disk {
   public void lose() {
     tokens = Optional.empty();
     readOnly = ReadOnly.NEVER;
+    clock = Optional.empty();
     epoch = OptionalLong.empty();
     cluster = Optional.empty();
     peers.clear();
@@ -189,6 +192,10 @@ public final class Disk {
             });
       }
     };
+  }
+
+  ClockStore clockStore() {
+    return new ClockStore(clock, saved -> writeNow(() -> clock = Optional.of(saved)));
   }
 
   public EpochStore epochStore() {
