@@ -408,10 +408,21 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
     if (seen != null && !ended.isEmpty() && now - endsSessionsFrom >= 0) {
       var unused = apply(state -> end(state.table(), notRenewed(ended, seen, state.table())));
     }
+    // With many writers, one whose clock is behind would cut short the delays of all others.
+    long date = world.now().toEpochMilli();
+    if (seen != null
+        && !shared.hasManyWriters()
+        && seen.keys("").stream().anyMatch(it -> LockRules.hasOverlongDelay(it, date))) {
+      var unused =
+          apply(state -> change(LockRules.shortenDelays(state.table(), nextIndex(), date)));
+    }
   }
 
   private SharedTable.Outcome<LockTable, LockResult> end(LockTable table, List<String> sessions) {
-    var outcome = rules.invalidate(table, sessions, nextIndex(), world.now().toEpochMilli());
+    return change(rules.invalidate(table, sessions, nextIndex(), world.now().toEpochMilli()));
+  }
+
+  private static SharedTable.Outcome<LockTable, LockResult> change(LockRules.Outcome outcome) {
     return new SharedTable.Outcome<>(
         outcome.result(), outcome.table(), outcome.result().entries(), Map.of());
   }

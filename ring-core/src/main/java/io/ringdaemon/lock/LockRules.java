@@ -83,12 +83,11 @@ public final class LockRules {
 
     /** When the key can be acquired, in Unix ms; 0 if that is now. */
     long delayedUntil(String key) {
-      LockEntry.Content content =
-          table.entry(LockEntry.key(key)).map(LockEntry::content).orElse(new LockEntry.Removed(0));
       long until =
-          content instanceof LockedKey held
-              ? held.delayedUntil()
-              : content instanceof LockEntry.Removed removed ? removed.delayedUntil() : 0;
+          table
+              .entry(LockEntry.key(key))
+              .map(it -> LockRules.delayedUntil(it.content()))
+              .orElse(0L);
       return until > now ? until : 0;
     }
 
@@ -181,6 +180,34 @@ public final class LockRules {
     Edit edit = new Edit(table, index, now);
     end(edit, new HashSet<>(sessions));
     return new Outcome(edit.table, new LockResult(List.of(), List.of(), edit.changes()));
+  }
+
+  /** Whether a lock-delay was dated by a clock that was ahead, and would last far too long. */
+  static boolean hasOverlongDelay(LockEntry entry, long now) {
+    return delayedUntil(entry.content()) > now + 2 * Session.MAX_LOCK_DELAY.toMillis();
+  }
+
+  /** Makes such delays end after the longest time that a session can ask for. */
+  static Outcome shortenDelays(LockTable table, long index, long now) {
+    Edit edit = new Edit(table, index, now);
+    long until = now + Session.MAX_LOCK_DELAY.toMillis();
+    for (LockEntry entry : table.keys("")) {
+      if (hasOverlongDelay(entry, now)) {
+        edit.put(
+            entry.id(),
+            entry.content() instanceof LockedKey key
+                ? key.released(until)
+                : new LockEntry.Removed(until));
+      }
+    }
+    return new Outcome(edit.table, new LockResult(List.of(), List.of(), edit.changes()));
+  }
+
+  private static long delayedUntil(LockEntry.Content content) {
+    if (content instanceof LockedKey key) {
+      return key.delayedUntil();
+    }
+    return content instanceof LockEntry.Removed removed ? removed.delayedUntil() : 0;
   }
 
   /**

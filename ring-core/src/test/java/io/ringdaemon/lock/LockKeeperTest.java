@@ -52,6 +52,24 @@ class LockKeeperTest {
   }
 
   @Test
+  void aLockDelayFromAClockThatWasAheadLastsAMinute() {
+    a.done(createSession("s", Duration.ofHours(1)));
+    long ahead = all.time.now().plus(Duration.ofHours(5)).toEpochMilli();
+    a.merge(
+        LockTable.of(
+            List.of(
+                new LockEntry(LockEntry.key("key"), ahead * 1_000, new LockEntry.Removed(ahead)))));
+
+    runFor(59);
+    var unused = a.execute(operation(Verb.LOCK, "s"));
+    runFor(3);
+    assertThat(holder(a)).isEmpty();
+    a.done(operation(Verb.LOCK, "s"));
+
+    assertThat(holder(a)).isEqualTo("s");
+  }
+
+  @Test
   void aChangeThatGetsLostIsSentAgain() {
     a.done(createSession("s", TTL));
     all.arrives = message -> !message.is(LockMessage.KindCase.COPY);
