@@ -1,0 +1,103 @@
+package io.ringdaemon.daemon.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringdaemon.daemon.harness.Cluster;
+import io.ringdaemon.daemon.harness.DaemonProcess;
+import io.ringdaemon.table.internal.FileHeader;
+import java.io.IOException;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Two real hosts without voters: the warnings of docs/data.md appear, and end as it says. */
+@Tag("slow")
+class KeptDataIT {
+  private static final Duration SOON = Duration.ofMinutes(2);
+  private static final String POOL = "/api/v1/pools/cameras";
+
+  @TempDir Path folder;
+
+  private Cluster cluster;
+
+  @Test
+  void aListStaysOrSomebodyIsTold() throws Exception {
+    try (Cluster daemons = Cluster.of(2, folder)) {
+      cluster = daemons;
+      DaemonProcess one = cluster.nodes.get(0);
+      DaemonProcess two = cluster.nodes.get(1);
+      cluster.settled(cluster.nodes, SOON);
+      setList(one, "door");
+      awaitList(two, "door");
+
+      two.kill();
+      setList(one, "gate");
+      one.kill();
+      two.start();
+      setList(two, "roof");
+      one.start();
+      assertThat(endWarning(one, "default.pools.undone")).contains("pool cameras", "gate");
+      awaitList(one, "roof");
+
+      one.kill();
+      Files.write(one.dataDir.resolve("default.pools"), new byte[0]);
+      one.start();
+      assertThat(endWarning(one, "default.pools.damaged")).isEmpty();
+      awaitList(one, "roof");
+
+      one.kill();
+      two.kill();
+      makeOveraged(two.dataDir.resolve("default.pools"));
+      two.start();
+      cluster.until(SOON, "it leads", two::saysItLeads);
+      assertThat(put(two, "yard")).isEqualTo(503);
+      endWarning(two, "default.pools.hold");
+      awaitList(two, "roof");
+      setList(two, "yard");
+    }
+  }
+
+  private static void makeOveraged(Path file) throws IOException {
+    byte[] bytes = Files.readAllBytes(file);
+    byte[] header =
+        new FileHeader(1, 0).encode(Arrays.copyOfRange(bytes, FileHeader.BYTES, bytes.length));
+    System.arraycopy(header, 0, bytes, 0, header.length);
+    Files.write(file, bytes);
+  }
+
+  /** Returns what the file had. */
+  private String endWarning(DaemonProcess node, String name) throws IOException {
+    cluster.until(SOON, "a warning of " + name, () -> node.page("/health").contains(name));
+    String content = Files.readString(node.dataDir.resolve(name));
+    Files.delete(node.dataDir.resolve(name));
+    cluster.until(SOON, "it ends", () -> !node.page("/health").contains(name));
+    return content;
+  }
+
+  private static int put(DaemonProcess node, String item) throws InterruptedException {
+    return node.ask(
+            node.to(POOL)
+                .timeout(SOON)
+                .header("Content-Type", "application/json")
+                .PUT(HttpRequest.BodyPublishers.ofString("{\"items\": [\"" + item + "\"]}")))
+        .map(HttpResponse::statusCode)
+        .orElse(0);
+  }
+
+  private void setList(DaemonProcess node, String item) {
+    cluster.until(SOON, "the list is set", () -> put(node, item) / 100 == 2);
+  }
+
+  private void awaitList(DaemonProcess node, String item) {
+    cluster.until(
+        SOON,
+        node.name + " has " + item,
+        () -> node.json(POOL).at("/items/0/item").asString("").equals(item));
+  }
+}
