@@ -2,7 +2,6 @@ package io.ringdaemon.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringdaemon.daemon.console.Table;
 import io.ringdaemon.election.Leadership;
 import io.ringdaemon.election.Majority;
 import io.ringdaemon.election.Obstacle;

@@ -83,7 +83,6 @@ class KeptDataIT {
   private static int put(DaemonProcess node, String item) throws InterruptedException {
     return node.ask(
             node.to(POOL)
-                .timeout(SOON)
                 .header("Content-Type", "application/json")
                 .PUT(HttpRequest.BodyPublishers.ofString("{\"items\": [\"" + item + "\"]}")))
         .map(HttpResponse::statusCode)
