@@ -215,7 +215,7 @@ public final class KeptFiles {
   /** Writes all that is to be kept of this file. */
   synchronized void finish(Path original) throws IOException {
     String edits = pendingEdits.get(original); // first, because a step may keep what it has dropped
-    for (Step step : steps) {
+    for (Step step : List.copyOf(steps)) {
       if (step.original.equals(original)) {
         step.action.run();
         steps.remove(step);
