@@ -100,8 +100,10 @@ final class WrongClockStories {
     for (int step = 1; step <= 3; step++) {
       setClock(wrong, Duration.ofHours((long) step * hours));
       allWorks();
+      if (step > 1) {
+        onlyTheWrongHostIsTold();
+      }
     }
-    onlyTheWrongHostIsTold();
     end();
   }
 

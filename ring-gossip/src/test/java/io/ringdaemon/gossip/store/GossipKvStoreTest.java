@@ -296,13 +296,15 @@ class GossipKvStoreTest {
         });
     net.runFor(Duration.ofMillis(1));
     assertThat(node.store.clockTrouble()).isEmpty();
+    assertThat(node.store.liveness().clockAhead("a-1").orElse(0)).isLessThan(5);
     net.mesh.linked = (a, b) -> false; // noticed after up to 3 s
     net.runFor(Duration.ofMillis(50));
     node.loop.execute(() -> node.store.received(member, ahead));
     net.runFor(Duration.ofMillis(1));
-    assertThat(node.store.clockTrouble()).isPresent();
+    assertThat(node.store.liveness().clockAhead("a-1").orElseThrow()).isGreaterThan(86_400);
+    assertThat(node.store.clockTrouble()).as("the member's clock has jumped").isEmpty();
     net.runFor(Duration.ofSeconds(4));
-    assertThat(node.store.clockTrouble()).as("the member has gone").isEmpty();
+    assertThat(node.store.liveness().clockAhead("a-1")).as("the member has gone").isEmpty();
   }
 
   @Test
