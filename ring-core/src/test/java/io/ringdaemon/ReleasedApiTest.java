@@ -82,6 +82,7 @@ final class ReleasedApiTest {
             public interface Task { void run(); }
             public @interface Once {}
             public enum State { UP }
+            public interface Sized { int size(); void stop(); }
             interface Hidden { record Inner() {} }
             Api(int hidden) {}
             """);
@@ -93,6 +94,7 @@ final class ReleasedApiTest {
             public interface Task { void run(); default void cancel() {} static void make() {} }
             public @interface Once { String name() default ""; }
             public enum State { UP, DOWN }
+            public interface Sized { default int size() { return 0; } void stop(); }
             public interface Added { void run(); }
             public void added() {}
             Api() {}

@@ -18,6 +18,7 @@ import japicmp.model.JApiBehavior;
 import japicmp.model.JApiClass;
 import japicmp.model.JApiCompatibility;
 import japicmp.model.JApiCompatibilityChange;
+import japicmp.model.JApiCompatibilityChangeType;
 import japicmp.model.JApiHasAccessModifier;
 import japicmp.model.JApiMethod;
 import japicmp.model.JApiParameter;
@@ -190,6 +191,9 @@ public final class ReleasedClasses {
 
   /** By default japicmp accepts other type arguments, although a caller then doesn't compile. */
   private static boolean breaks(JApiCompatibilityChange change) {
+    if (change.getType() == JApiCompatibilityChangeType.METHOD_ABSTRACT_NOW_DEFAULT) {
+      return false; // a program's classes have their own method, which wins over the default
+    }
     return !change.isBinaryCompatible()
         || !change.isSourceCompatible()
         || change.getType().name().contains("GENERIC");
