@@ -160,6 +160,7 @@ class Events:
             cluster.pause(self._chance.choice([3, 20, 20]) + self._chance.uniform(0, 10))
             say("  corrects it")
             host.set_clock(0)
+            cluster.pause(Work().lease)  # tasks go on for that long without a leader
             cluster.await_work()
 
     def kill_holders(self) -> None:

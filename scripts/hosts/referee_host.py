@@ -73,7 +73,8 @@ class RefereeHost(Host):
         return ["env", f"RING_DAEMON_TOKEN_FILE={self.folder}/{role}.token", f"REFEREE_FOLDER={FOLDER}", f"REFEREE_HOST={self.name}"]
 
     def run_daemon(self) -> None:
-        env = self.own_clock() if self.has_own_clock else ["env"]
+        """With a higher priority, because all programs of all hosts start at once after a blackout, and a leader that stalls steps down."""
+        env = ["nice", "-n", "-5", *(self.own_clock() if self.has_own_clock else ["env"])]
         self.start("daemon", *env, f"RUNTIME_DIRECTORY={self.folder}", self.launcher, "run", f"--config.file={self.config}", *self._options)
 
     def run_program(self, name: str, command: list[str]) -> None:
