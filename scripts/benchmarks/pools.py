@@ -5,6 +5,7 @@ scripts/bench leader: how long an application has no leader.
 """
 
 import contextlib
+import functools
 import http.client
 import itertools
 import json
@@ -23,6 +24,8 @@ import time
 import uuid
 from collections.abc import Callable, Collection, Iterator
 from typing import Any
+
+import waiting
 
 BASE = 24000
 PORTS = [BASE, BASE + 1, BASE + 2]
@@ -66,12 +69,7 @@ def ask_once(method: str, path: str, body: object = None) -> Any:
         return ask(connection, method, path, body)
 
 
-def until(what: str, condition: Callable[[], object]) -> None:
-    end = time.monotonic() + 300
-    while not condition():
-        if time.monotonic() > end:
-            raise SystemExit("timed out: " + what)
-        time.sleep(0.5)
+until = functools.partial(waiting.until, limit=300, pause=0.5)
 
 
 def python(program: str, port: int, *arguments: str) -> subprocess.Popen[bytes]:

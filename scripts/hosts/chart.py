@@ -10,25 +10,17 @@ import math
 import subprocess
 import sys
 import time
-from dataclasses import dataclass
-from itertools import pairwise
 from typing import Any
 
-from network import PROGRAM, ROOT, begin, check, end, now, until
+from grants import Grant, moves, violations
+from network import PROGRAM, ROOT, begin, check, end, now
 from pods import Cluster, Pod, parse
+from waiting import until
 
 ITEMS = [f"camera-{number}" for number in range(6)]
 WORK = sorted([*ITEMS, "billing", "lead of the ring"])  # see chart_app.py
 DEFAULT_LEASE = 15
 GRACE = 120  # twice the default, because five daemons that start at once can take a minute on a busy machine
-
-
-@dataclass
-class Grant:
-    name: str
-    epoch: int
-    start: float
-    stop: float = math.inf
 
 
 def events(app: Pod) -> list[dict[str, Any]]:
@@ -42,7 +34,7 @@ def grants() -> list[Grant]:
         latest = {}
         for event in events(app):
             if "start" in event:
-                latest[event["start"]] = Grant(event["start"], event["epoch"], event["at"])
+                latest[event["start"]] = Grant(event["start"], event["epoch"], app.name, event["at"])
                 found.append(latest[event["start"]])
             elif "stop" in event:
                 latest[event["stop"]].stop = event["at"]
@@ -159,8 +151,7 @@ replace_all()
 restart_applications()
 
 check([it["item"] for it in ask("pools/cameras")["items"]] == ITEMS, "no pool is lost")
-successions = [pair for name in WORK for pair in pairwise(it for it in grants() if it.name == name)]
-check(all(earlier.stop <= later.start for earlier, later in successions), f"no item or lead has two holders, in {len(successions)} moves")
-check(all(earlier.epoch < later.epoch for earlier, later in successions), "no epoch of an item or lead goes back")
+wrong = violations(grants())
+check(not wrong, f"no item or lead has two holders, and no epoch goes back, in {len(moves(grants()))} moves {wrong or ''}")
 check(leader_epochs == sorted(leader_epochs) and leader_epochs[0] < leader_epochs[-1], "the epoch of the daemons' leader grows")
 end()

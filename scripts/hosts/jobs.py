@@ -10,7 +10,8 @@ from collections import Counter
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 
-from network import FOLDER, PROGRAM, Host, begin, check, end, leader, until
+from network import FOLDER, PROGRAM, Host, begin, check, end, leader
+from waiting import until
 
 
 def spread(hosts: list[Host]) -> None:

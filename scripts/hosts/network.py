@@ -10,10 +10,11 @@ import subprocess
 import sys
 import tempfile
 import time
-from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
 from typing import Any
+
+from waiting import until
 
 ROOT = Path(__file__).resolve().parents[2]
 PROGRAM = str(ROOT / "scripts/ring-daemon")
@@ -50,16 +51,6 @@ def shell(script: str) -> None:
 def now() -> float:
     """The clock of /proc/uptime, which all hosts share."""
     return time.clock_gettime(time.CLOCK_BOOTTIME)
-
-
-def until(what: str, condition: Callable[[], object], limit: float = 180) -> float:
-    """Returns how long it took."""
-    began = now()
-    while not condition():
-        if now() - began > limit:
-            raise TimeoutError(f"not within {limit} s: {what}")
-        time.sleep(0.1)
-    return now() - began
 
 
 class Host:

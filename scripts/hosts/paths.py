@@ -3,7 +3,8 @@
 import argparse
 import json
 
-from network import Host, begin, check, end, leader, now, until
+from network import Host, begin, check, end, leader, now
+from waiting import until
 
 RING = {"rings": {"default": {"num_tokens": 512, "replication_factor": 1, "tokens_observe_period": "1s"}}}
 

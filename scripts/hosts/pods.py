@@ -1,4 +1,4 @@
-"""Stands in for the kubelet, kube-proxy and DNS: runs the pods of Kubernetes objects as processes, each with a network of its own."""
+"""Simulates the kubelet, kube-proxy and DNS: runs the pods of Kubernetes objects as processes, each with a network of its own."""
 
 import base64
 import http.client

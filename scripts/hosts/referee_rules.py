@@ -4,6 +4,8 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
+from grants import Grant, two_at_once
+
 STOP_TIME = 2
 # How long a process that was frozen may take to notice that its lease has ended.
 WAKE_TIME = 5
@@ -51,6 +53,11 @@ class Line(NamedTuple):
 
     def task(self) -> tuple[int, int, float]:
         return self.pid, self.epoch, self.asked
+
+    def overlaps(self, latest: "Line") -> bool:
+        """Whether this step falls into another task's grant. The journal's order, not a time, shows that "latest" began before it."""
+        step = Grant(self.work, self.epoch, str(self.task()), start=self.at, stop=self.at)
+        return two_at_once(step, Grant(latest.work, latest.epoch, str(latest.task()), start=float("-inf")))
 
     def due(self, period: float) -> float:
         return self.asked // period * period
@@ -153,7 +160,7 @@ class Rules:
             self._begin(line, progress)
         elif line.event == "end":
             progress.unfinished = [it for it in progress.unfinished if it.task() != line.task()]
-        elif line.event == "step" and progress.latest and progress.latest.task() != line.task() and not self._is_waking(line.pid, line.at):
+        elif line.event == "step" and progress.latest and line.overlaps(progress.latest) and not self._is_waking(line.pid, line.at):
             if not self.is_split(line.at):
                 self._violate(line.work, f"{line} goes on after {progress.latest} has begun")
             elif line.epoch >= progress.latest.epoch:

@@ -11,7 +11,8 @@ from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
 
-from network import PROGRAM, ROOT, Host, begin, check, end, leader, now, until
+from network import PROGRAM, ROOT, Host, begin, check, end, leader, now
+from waiting import until
 
 PAGE = (ROOT / "docs/routing.md").read_text()
 PROXIES = {"nginx": 8000, "haproxy": 8001}

@@ -8,7 +8,8 @@ import time
 from collections import Counter, defaultdict
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
-from network import PROGRAM, ROOT, SWITCH, Host, begin, check, end, now, until
+from network import PROGRAM, ROOT, SWITCH, Host, begin, check, end, now
+from waiting import until
 
 PORTS = range(9100, 9160)
 SERVERS = {

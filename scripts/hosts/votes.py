@@ -13,7 +13,9 @@ from collections import defaultdict
 from collections.abc import Callable
 from typing import NamedTuple
 
-from network import FOLDER, PROGRAM, Host, begin, check, end, leader, now, until
+from grants import Grant, overlaps
+from network import FOLDER, PROGRAM, Host, begin, check, end, leader, now
+from waiting import until
 
 # Hosts, voters and witnesses.
 SETUPS = {"two": (2, 0, 0), "five": (5, 0, 0), "witness": (3, 3, 1), "voters": (5, 3, 0)}
@@ -39,12 +41,8 @@ def overlap(signs: list[Sign]) -> float:
     terms = defaultdict(list)
     for sign in signs:
         terms[sign.host, sign.epoch].append(sign)
-    spans = [(host, min(it.latest for it in own), max(it.earliest for it in own)) for (host, _), own in terms.items()]
-    longest = 0.0
-    for (a, a_from, a_to), (b, b_from, b_to) in itertools.combinations(spans, 2):
-        if a != b and a_from < b_to and b_from < a_to:
-            longest = max(longest, 0.01, min(a_to, b_to) - max(a_from, b_from))
-    return longest
+    grants = [Grant("lead", epoch, host, min(it.latest for it in own), max(it.earliest for it in own)) for (host, epoch), own in terms.items()]
+    return max((max(0.01, min(a.stop, b.stop) - max(a.start, b.start)) for a, b in overlaps(grants)), default=0)
 
 
 class Cluster:
@@ -124,25 +122,29 @@ class Cluster:
             self.hosts.remove(host)
             self.voters.remove(host)
 
+    def change_voters(self, removed: list[Host], added: list[Host], *options: str) -> None:
+        host = self.voters[0]
+        changes = [*(f"--remove={it.ip}" for it in removed), *(f"--add={it.ip}" for it in added)]
+        print(host.run(PROGRAM, "voters", f"--config.file={host.folder}/ring.yaml", *changes, *options), end="")
+        self.voters += added
+        self.recover()
+
     def runbooks(self) -> None:
-        """Those of docs/voters.md: replaces one voter, then most."""
-        self.lose(self.voters[:1])
-        for added in ([], self.hosts[2:3]):
-            self.voters += added
-            for host in self.hosts:
-                host.stop("daemon", signal.SIGTERM)
-                self.configure(host)
-                until("it is ready", lambda: all(it.ask("/ready")[0] == 200 for it in self.hosts))
-            self.recover()
-        self.lose(self.voters[:2])
-        for host in self.hosts:
-            host.stop("daemon", signal.SIGTERM)
-            (host.data / "default.vote").unlink()
-        self.hosts.append(Host())
-        self.voters = self.hosts.copy()
-        for host in self.hosts[:-1]:
-            self.configure(host)
-        self.add(self.hosts[-1])
+        """Follows docs/voters.md, "Replace a voter", and then docs/voters-reference.md, "Most voters are gone for good"."""
+        one, most = self.voters[:1], self.voters[1:]
+        spare, other = (it for it in self.hosts if it not in self.voters)
+        self.lose(one)
+        self.recover()
+        self.change_voters(one, [spare])
+        self.lose(most)
+        self.change_voters(most, [], "--force")
+        for lost in one + most:
+            spare.run(PROGRAM, "forget", "default", lost.name, "--yes")
+        self.hosts.append(new := Host())
+        self.add(new)
+        self.recover()
+        self.change_voters([], [other, new])
+        self.lose([spare])  # only the added voters can elect a leader now
 
 
 def main() -> None:

@@ -123,7 +123,7 @@ def check_crash() -> None:
     until("a new term begins", lambda: ledger.started(LEAD, began))
     term = ledger.started(LEAD, began)
     assert term
-    check(term.start - began <= 20, f"{'the restarted container' if term.pod == app.name else 'another pod'} leads {term.start - began:.1f} s after the crash")
+    check(term.start - began <= 20, f"{'the restarted container' if term.holder == app.name else 'another pod'} leads {term.start - began:.1f} s after the crash")
 
 
 def check_daemon_away() -> None:
@@ -144,7 +144,7 @@ def check_node_shutdown() -> None:
     """All pods of the leader's node are stopped together, and their work is handed over."""
     defaults()
     app = ledger.holder(LEAD)
-    grants = [it for it in ledger.held() if it.pod == app.name and it.name != RING_LEAD]
+    grants = [it for it in ledger.held() if it.holder == app.name and it.name != RING_LEAD]
     kubectl("cordon", app.node)
     try:
         with no_new_daemons():
@@ -232,7 +232,7 @@ def check_dead_node() -> None:
     """A dead node's work moves, the budget keeps the other voters, and the other nodes' daemons are updated."""
     defaults()
     node = pods(VOTERS)[2].node  # a StatefulSet replaces no pod before this one, so the majority stays
-    names = [it.name for it in ledger.held() if it.pod in {app.name for app in pods(APPS, node)} and it.name != RING_LEAD]
+    names = [it.name for it in ledger.held() if it.holder in {app.name for app in pods(APPS, node)} and it.name != RING_LEAD]
     began = now()
     run("ip", "link", "set", node, "nomaster")
     try:
@@ -394,7 +394,7 @@ for name in options.checks or CHECKS:
         if ledger.grants:
             ledger.settle()
             ledger.check_successions()
-    except Failure as failure:
+    except (Failure, TimeoutError) as failure:
         print("  FAILED:", failure)
         print(kubectl("get", "pods", "--all-namespaces", "--output=wide"), api("health"), *ledger.held(), *ledger.messages[-40:], sep="\n")
         for pod in pods(DAEMONS):

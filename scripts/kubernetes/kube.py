@@ -11,9 +11,11 @@ import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
-from itertools import pairwise
 from pathlib import Path
 from typing import Any, BinaryIO
+
+import waiting
+from grants import Grant, moves, violations
 
 ROOT = Path(__file__).resolve().parents[2]
 MANIFESTS = ROOT / "docs/kubernetes"
@@ -40,12 +42,7 @@ def now() -> float:
 
 
 def until(what: str, condition: Callable[[], object], limit: float = 400) -> None:
-    began = now()
-    while not condition():
-        if now() - began > limit:
-            raise Failure(f"not within {limit} s: {what}")
-        time.sleep(1)
-    print(f"  ok: {what}, after {now() - began:.0f} s")
+    print(f"  ok: {what}, after {waiting.until(what, condition, limit, pause=1):.0f} s")
 
 
 def attempt(*command: str, text: str = "") -> subprocess.CompletedProcess[str]:
@@ -159,15 +156,6 @@ def no_new_daemons() -> Iterator[None]:
         kubectl("annotate", "--overwrite", "daemonsets,statefulsets", "--all", f"retry={now()}")  # ends the controllers' pause
 
 
-@dataclass
-class Grant:
-    name: str
-    epoch: int
-    pod: str
-    start: float
-    stop: float = math.inf
-
-
 class Ledger:
     """Follows the logs of the applications that start from now on. The kubelet deletes a log with its pod."""
 
@@ -212,7 +200,7 @@ class Ledger:
         return [it for it in self.grants if it.stop == math.inf]
 
     def holder(self, name: str) -> Pod:
-        [pod] = [it.pod for it in self.held() if it.name == name]
+        [pod] = [it.holder for it in self.held() if it.name == name]
         return next(it for it in pods(APPS) if it.name == pod)
 
     def started(self, name: str, since: float) -> Grant | None:
@@ -222,7 +210,7 @@ class Ledger:
         return [it.name for it in self.grants if since < it.stop < math.inf]
 
     def crash(self, app: Pod) -> None:
-        grants = [it for it in self.held() if it.pod == app.name]
+        grants = [it for it in self.held() if it.holder == app.name]
         app.crash()
         for grant in grants:
             grant.stop = now()
@@ -230,7 +218,7 @@ class Ledger:
     def is_settled(self) -> bool:
         """Whether the cluster is healthy, all work is done, and the three applications share the pool evenly."""
         held = self.held()
-        holders = [it.pod for it in held if it.name in ITEMS]
+        holders = [it.holder for it in held if it.name in ITEMS]
         if sorted(it.name for it in held) != WORK or any(holders.count(it) != 2 for it in holders):
             return False
         apps = pods(APPS)
@@ -240,7 +228,5 @@ class Ledger:
         until("all work is done, and the cluster is healthy", self.is_settled)
 
     def check_successions(self) -> None:
-        grants = sorted(self.grants, key=lambda it: it.start)
-        moves = [pair for name in WORK for pair in pairwise(it for it in grants if it.name == name)]
-        wrong = [(earlier, later) for earlier, later in moves if earlier.stop > later.start or earlier.epoch >= later.epoch]
-        check(not wrong, f"nothing had two holders and no epoch went back, in {len(moves)} moves {wrong or ''}")
+        wrong = violations(self.grants)
+        check(not wrong, f"nothing had two holders and no epoch went back, in {len(moves(self.grants))} moves {wrong or ''}")

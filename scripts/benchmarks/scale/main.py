@@ -42,7 +42,7 @@ def row(what: str, measured: object, goal: object = "") -> None:
 
 
 def daemon(options: argparse.Namespace) -> None:
-    print(f"{'One real daemon among stand-in hosts':<54}{'measured':>10}{'goal':>8}")
+    print(f"{'One real daemon among fake hosts':<54}{'measured':>10}{'goal':>8}")
     for hosts, tokens, goals in (
         (2000, 128, {"most connections": 200, "heap, MiB": 30}),
         (450, 2048, {"received, MB": 7, "sent, MB": 2}),

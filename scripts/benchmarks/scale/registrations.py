@@ -1,6 +1,6 @@
 """What registered processes cost real daemons: at rest, and in deploys that give each process a new ID.
 
-The processes are stand-ins in this program. Each has its own connection and sends the requests of a client library, but doesn't
+The processes are fakes in this program. Each has its own connection and sends the requests of a client library, but doesn't
 follow the ring. One further connection does, and shows what each process with a library would receive.
 """
 
@@ -261,7 +261,7 @@ async def measure(launcher: str, size: int) -> tuple[dict[str, str], Counter[str
 
 
 def registrations(options: argparse.Namespace) -> None:
-    print(f"Processes at {DAEMONS} real daemons, and {DEPLOYS} deploys with new IDs. The processes are stand-ins that don't follow the ring")
+    print(f"Processes at {DAEMONS} real daemons, and {DEPLOYS} deploys with new IDs. The processes are fakes that don't follow the ring")
     results = [asyncio.run(measure(options.launcher, size)) for size in SIZES]
     print(f"  {'each daemon, with so many processes in all':<52}" + "".join(f"{size:>10,}" for size in SIZES))
     for name in results[0][0]:

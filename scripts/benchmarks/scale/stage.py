@@ -1,4 +1,4 @@
-"""One real daemon, set up by `init`, among the hosts of io.ringdaemon.gossip.bench.StandIns."""
+"""One real daemon, set up by `init`, among the hosts of io.ringdaemon.gossip.bench.FakeHosts."""
 
 import json
 import re
@@ -8,10 +8,12 @@ import tempfile
 import time
 import urllib.request
 from collections.abc import Callable, Iterator
-from contextlib import ExitStack, contextmanager
+from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
+
+from waiting import until
 
 DIRECT = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
@@ -49,20 +51,20 @@ def find(pattern: str, text: str) -> str:
 
 @dataclass
 class Stage:
-    """The daemon at `url`, and the stand-ins around it."""
+    """The daemon at `url`, and the fakes around it."""
 
     url: str
     log: Path
     daemon: subprocess.Popen[bytes]
-    stand_ins: subprocess.Popen[str]
+    fake_hosts: subprocess.Popen[str]
     started: float
 
     def ask(self, command: str = "figures") -> dict[str, int]:
         """The daemon's mostConnections, bytes sent and received, and falseSuspicions. "join" adds a host first."""
-        assert self.stand_ins.stdin is not None
-        self.stand_ins.stdin.write(command + "\n")
-        self.stand_ins.stdin.flush()
-        return read_figures(self.stand_ins)
+        assert self.fake_hosts.stdin is not None
+        self.fake_hosts.stdin.write(command + "\n")
+        self.fake_hosts.stdin.flush()
+        return read_figures(self.fake_hosts)
 
     def get(self, path: str) -> str:
         """Empty unless the daemon answers with success."""
@@ -76,11 +78,11 @@ class Stage:
         return json.loads(self.get(path) or "{}")
 
     def wait(self, what: str, condition: Callable[[], object], seconds: float = 600) -> None:
-        deadline = time.monotonic() + seconds
-        while not condition():
-            if self.daemon.poll() is not None or time.monotonic() > deadline:
-                raise BenchError(f"waited in vain until {what}; the daemon's log ends with:\n{self.log.read_text()[-1000:]}")
-            time.sleep(0.5)
+        with suppress(TimeoutError):
+            until(what, lambda: condition() or self.daemon.poll() is not None, seconds, pause=0.5)
+            if self.daemon.poll() is None:
+                return
+        raise BenchError(f"waited in vain until {what}; the daemon's log ends with:\n{self.log.read_text()[-1000:]}")
 
     def wait_for_hosts(self, hosts: int) -> None:
         """Until the daemon is ready, and knows so many hosts and their entries, its own included."""
@@ -96,11 +98,11 @@ class Stage:
         return int(find(r"Total\s+\d+\s+(\d+)", output("jcmd", str(self.daemon.pid), "GC.class_histogram")))
 
 
-def read_figures(stand_ins: subprocess.Popen[str]) -> dict[str, int]:
-    assert stand_ins.stdout is not None
-    line = stand_ins.stdout.readline()
+def read_figures(fake_hosts: subprocess.Popen[str]) -> dict[str, int]:
+    assert fake_hosts.stdout is not None
+    line = fake_hosts.stdout.readline()
     if not line:
-        raise BenchError("the stand-in hosts have ended; see their message above")
+        raise BenchError("the fake hosts have ended; see their message above")
     return {name: int(value) for name, value in json.loads(line).items()}
 
 
@@ -116,13 +118,13 @@ def stage(launcher: str, classpath: str, hosts: int, tokens: int) -> Iterator[St
         config.write_text(re.sub(r"num_tokens: \d+", f"num_tokens: {tokens}", config.read_text()))
         label = find(r'cluster_label: "(.*)"', config.read_text())
 
-        command = java(classpath, "bench.StandIns", folder / "gossip.keys", label, port, hosts - 1, tokens)
-        stand_ins = cleanup.enter_context(subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True))
-        cleanup.callback(stand_ins.kill)
-        read_figures(stand_ins)
+        command = java(classpath, "bench.FakeHosts", folder / "gossip.keys", label, port, hosts - 1, tokens)
+        fake_hosts = cleanup.enter_context(subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True))
+        cleanup.callback(fake_hosts.kill)
+        read_figures(fake_hosts)
 
         log = folder / "log"
         command = [launcher, "run", f"--config.file={config}"]
         daemon = cleanup.enter_context(subprocess.Popen(command, stdout=cleanup.enter_context(log.open("w")), stderr=subprocess.STDOUT))
         cleanup.callback(daemon.kill)
-        yield Stage(f"http://127.0.0.1:{http_port}", log, daemon, stand_ins, time.monotonic())
+        yield Stage(f"http://127.0.0.1:{http_port}", log, daemon, fake_hosts, time.monotonic())

@@ -10,7 +10,6 @@ import subprocess
 import threading
 import time
 import urllib.request
-from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
 
@@ -32,14 +31,6 @@ def call(port: int, path: str, put: bytes | None = None) -> bytes:
     with suppress(OSError), urllib.request.urlopen(request, timeout=20) as answer:
         return bytes(answer.read())
     return b""
-
-
-def until(what: str, condition: Callable[[], object]) -> None:
-    deadline = time.monotonic() + 180
-    while not condition():
-        if time.monotonic() > deadline:
-            raise TimeoutError(f"not within 3 minutes: {what}")
-        time.sleep(0.2)
 
 
 class Program:

@@ -17,7 +17,8 @@ from contextlib import ExitStack, closing
 from functools import partial
 from pathlib import Path
 
-from loopback import Program, Relay, call, free_port, until
+from loopback import Program, Relay, call, free_port
+from waiting import until
 
 NODES = range(5)
 KEYS = 1000
