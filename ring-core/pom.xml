@@ -99,6 +99,19 @@
                 <include>io/ringdaemon/shard/*.java</include>
                 <include>io/ringdaemon/token/*.java</include>
               </sourceFileIncludes>
+              <!-- Plumbing. WorkerSession is @hidden instead: if it is excluded, javadoc 17 crashes on a type inside a record. -->
+              <sourceFileExcludes>
+                <exclude>io/ringdaemon/model/*Codec.java</exclude>
+                <exclude>io/ringdaemon/model/SortedTokens.java</exclude>
+                <exclude>io/ringdaemon/model/TokenConflicts.java</exclude>
+                <exclude>io/ringdaemon/ring/AnnouncedHashes.java</exclude>
+                <exclude>io/ringdaemon/ring/RingWatcher.java</exclude>
+                <exclude>io/ringdaemon/shard/GoRandom.java</exclude>
+                <exclude>io/ringdaemon/shard/SubringCache.java</exclude>
+                <exclude>io/ringdaemon/token/RandomTokens.java</exclude>
+                <exclude>io/ringdaemon/token/SpreadMinimizingTokens.java</exclude>
+                <exclude>io/ringdaemon/token/TokenGenerator.java</exclude>
+              </sourceFileExcludes>
             </configuration>
           </plugin>
         </plugins>

@@ -27,7 +27,7 @@ const (
 	forever         = 100 * 365 * 24 * time.Hour
 )
 
-// What a daemon accepts. The cases of ring-core/src/test/resources/client/stand-ins.txt are run against it and the stand-ins.
+// What a daemon accepts. The cases of ring-core/src/test/resources/client/fakes.txt are run against it and the fakes.
 var (
 	validJob     = regexp.MustCompile(`^\w[\w.@:-]{0,127}$`)
 	validRing    = regexp.MustCompile(`^[[:alnum:]]([\w.-]{0,126}[[:alnum:]])?$`)
@@ -155,9 +155,9 @@ func must(err error) {
 	}
 }
 
-// announce keeps a stand-in that has got into a real program from going unnoticed.
-func announce(standIn, effect string) {
-	slog.Warn("ringdaemon: " + standIn + " is a stand-in for tests, and asks no daemon: each instance of this program " + effect)
+// announce keeps a fake that has got into a real program from going unnoticed.
+func announce(fake, effect string) {
+	slog.Warn("ringdaemon: " + fake + " is a fake for tests, and asks no daemon: each instance of this program " + effect)
 }
 
 // require returns an error unless a value is valid.

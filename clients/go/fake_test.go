@@ -166,8 +166,8 @@ func TestTheFakeRefusesWhatADaemonWould(t *testing.T) {
 	fake.Remove("typo")
 }
 
-func TestTheStandInsAnswerAsADaemonDoes(t *testing.T) {
-	text, err := os.ReadFile("../../ring-core/src/test/resources/client/stand-ins.txt")
+func TestTheFakesAnswerAsADaemonDoes(t *testing.T) {
+	text, err := os.ReadFile("../../ring-core/src/test/resources/client/fakes.txt")
 	check(t, err)
 	for _, line := range strings.Split(string(text), "\n") {
 		words := strings.Fields(line)
@@ -182,7 +182,7 @@ func TestTheStandInsAnswerAsADaemonDoes(t *testing.T) {
 		}
 		var ran bool
 		guard(func() (err error) {
-			ran, err = askStandIn(t, words[1], words[2:])
+			ran, err = askFake(t, words[1], words[2:])
 			return err
 		}, func(err error) {
 			if answer := map[bool]string{true: "accepted", false: "skipped"}[ran]; err == nil && answer != words[0] || err != nil && words[0] != "refused" {
@@ -198,7 +198,7 @@ func numberIn(text string) int {
 	return number
 }
 
-func askStandIn(t *testing.T, kind string, values []string) (bool, error) {
+func askFake(t *testing.T, kind string, values []string) (bool, error) {
 	seconds := func(i int) time.Duration { return time.Duration(numberIn(values[i])) * time.Second }
 	jobs, pool := NewFakeJobs(), NewFakePool(func(context.Context, *Item) error { return nil })
 	value, ring, options := values[0], "test", RegisterOptions{ID: "a"}
@@ -267,11 +267,11 @@ func TestAFakeRingRefusesACandidateWithTooShortALease(t *testing.T) {
 	expectError(t, candidate.Problem(), "invalid Lease", "5s to 10m")
 }
 
-func TestEachStandInSaysThatItIsOne(t *testing.T) {
+func TestEachFakeSaysThatItIsOne(t *testing.T) {
 	logs := captureLog(t)
 	NewFakeRing(FakeOptions{})
 	NewFakeElection(nil)
 	NewFakePool(nil)
 	NewFakeJobs()
-	expect(t, []int{logs.count("is a stand-in"), logs.count("each instance of this program leads")}, "[4 2]")
+	expect(t, []int{logs.count("is a fake"), logs.count("each instance of this program leads")}, "[4 2]")
 }

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// FakeJobs stands in for [Once] in unit tests, without a daemon. Its clock stands still until the test advances it.
+// FakeJobs replaces [Once] in unit tests, without a daemon. Its clock stands still until the test advances it.
 // Let your code call Once through a variable, and set that to [FakeJobs.Once] in tests. Any goroutine can use it.
 type FakeJobs struct {
 	mutex sync.Mutex

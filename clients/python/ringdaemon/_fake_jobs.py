@@ -11,7 +11,7 @@ from typing import NamedTuple
 from ._calls import _Call
 from ._checks import _check_seconds, _checked_job, _JobCall
 from ._errors import JobError
-from ._fake_rules import _announce_stand_in, _job_refusal
+from ._fake_rules import _announce_fake, _job_refusal
 from ._loops import _BoolOrAwaitable
 from ._once import _run_in_epoch, _run_turn
 
@@ -34,7 +34,7 @@ class FakeJobs:
     """
 
     def __init__(self) -> None:
-        _announce_stand_in("FakeJobs", "leads, and runs every job")
+        _announce_fake("FakeJobs", "leads, and runs every job")
         self.now = 0.0  # seconds
         self.runs: list[FakeRun] = []
         self._lock = threading.Lock()

@@ -12,7 +12,7 @@ from typing import Any
 from ._calls import _Function
 from ._checks import _check_function, _check_name, _checked_list
 from ._errors import PoolError
-from ._fake_rules import _announce_stand_in, _item_refusal, _ring_refusal
+from ._fake_rules import _announce_fake, _item_refusal, _ring_refusal
 from ._item import Item, Term, _Grant, _ItemType
 from ._loops import _in_thread, _running_loop
 from ._passwords import _masked
@@ -64,7 +64,7 @@ class FakePool:
     """
 
     def __init__(self, function: Callable[[Item], object]):
-        _announce_stand_in("FakePool", "leads, and holds every item that it grants")
+        _announce_fake("FakePool", "leads, and holds every item that it grants")
         self._grants = _FakeGrants(function)
 
     def __enter__(self) -> FakePool:  # noqa: PYI034 - typing.Self needs Python 3.11
@@ -132,7 +132,7 @@ class FakeElection:
         _check_name("name", name)
         if refusal := _ring_refusal(name):
             raise PoolError(f"can't take part in election {name}: {refusal}")
-        _announce_stand_in("FakeElection", "leads")
+        _announce_fake("FakeElection", "leads")
         self._name = name
         self._grants = _FakeGrants(function)
 

@@ -14,7 +14,7 @@ from ._calls import _Function
 from ._checks import _check_labels, _check_listener, _check_name, _check_number, _check_placement
 from ._errors import RegistrationError
 from ._fake_leader import _FakeCandidate, _FakeRingElection
-from ._fake_rules import _announce_stand_in, _candidate_refusal, _instance_refusal, _ring_refusal
+from ._fake_rules import _announce_fake, _candidate_refusal, _instance_refusal, _ring_refusal
 from ._follower import _Follower
 from ._handover import Handover, _Listener
 from ._loops import _in_thread, _running_loop
@@ -46,7 +46,7 @@ class FakeRing:
         _check_placement(replicas, spread)
         if refusal := _ring_refusal(name):
             raise RegistrationError(f"can't register in ring {name}: {refusal}")
-        _announce_stand_in("FakeRing", "leads, and has a ring of its own")
+        _announce_fake("FakeRing", "leads, and has a ring of its own")
         self._name = name
         self._replicas = replicas
         self._spread = spread

@@ -1,4 +1,4 @@
-"""What daemons refuse, so that the stand-ins refuse it too. Each function returns the reason, or an empty text."""
+"""What daemons refuse, so that the fakes refuse it too. Each function returns the reason, or an empty text."""
 
 from __future__ import annotations
 
@@ -10,8 +10,8 @@ from typing import Any
 from ._errors import _logger
 
 
-def _announce_stand_in(kind: str, effect: str) -> None:
-    _logger.warning("%s is a stand-in for tests, and asks no daemon: each instance of this program %s", kind, effect)
+def _announce_fake(kind: str, effect: str) -> None:
+    _logger.warning("%s is a fake for tests, and asks no daemon: each instance of this program %s", kind, effect)
 
 
 def _is_printable(text: str) -> bool:

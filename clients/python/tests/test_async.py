@@ -257,7 +257,7 @@ class Listeners(Case):
         self.assertEqual(sizes, [0, 1, 2] * 2)
 
 
-class StandIns(Case):
+class Fakes(Case):
     def test_they_cancel_tasks_and_raise_what_those_raise(self) -> None:
         async def forgets_await(item: Item) -> None:
             while item.wait(1):

@@ -1,4 +1,4 @@
-"""Leaders, refusals in the background, pools made by programs, and once(), with a scripted daemon and with the stand-ins."""
+"""Leaders, refusals in the background, pools made by programs, and once(), with a scripted daemon and with the fakes."""
 
 from __future__ import annotations
 
@@ -137,7 +137,7 @@ class Warnings(HttpCase):
                 wait()
             self.assertRegex("\n".join(logs.output), f"^WARNING:ringdaemon:{subject} has waited .* Detail of 503.$")
 
-    def test_each_stand_in_says_that_each_instance_leads(self) -> None:
+    def test_each_fake_says_that_each_instance_leads(self) -> None:
         with self.assertLogs("ringdaemon", "WARNING") as logs:
             FakeJobs(), FakeElection(print), ringdaemon.FakePool(print), self.fake()
         self.assertEqual(["each instance of this program leads" in line for line in logs.output], [True] * 4)
@@ -336,7 +336,7 @@ class Once(HttpCase):
         self.assert_given_back("answer")
 
 
-class StandIns(Case):
+class Fakes(Case):
     def test_a_fake_election(self) -> None:
         with FakeElection(work_while_held) as election:
             first = election.elect()
@@ -385,7 +385,7 @@ class StandIns(Case):
             "due": due,
             "millis": lambda value: jobs.once("report", int, 60, due=datetime.fromtimestamp(int(value) / 1000, timezone.utc)),
         }
-        lines = (PROJECT.parents[1] / "ring-core/src/test/resources/client/stand-ins.txt").read_text(encoding="utf-8").splitlines()
+        lines = (PROJECT.parents[1] / "ring-core/src/test/resources/client/fakes.txt").read_text(encoding="utf-8").splitlines()
         cases = [words for words in map(str.split, lines) if words and words[0] != "#" and words[1] in kinds]
         self.assertEqual({words[1] for words in cases}, set(kinds))
         for expected, kind, *values in cases:

@@ -91,7 +91,7 @@ class Verbs(WithDaemon):
         until(lambda: held == {"w"})
 
 
-class StandIns(WithDaemon):
+class Fakes(WithDaemon):
     def agree(self, values: Iterable[_T], real: Callable[[_T], object], fake: Callable[[_T], object]) -> None:
         def outcome(function: Callable[[_T], object], value: _T) -> str:
             try:

@@ -686,10 +686,10 @@ def _checked_due(name: str, value: datetime | None) -> int:
     return millis
 
 
-# ---- What daemons refuse, so that the stand-ins refuse it too. Each function returns the reason, or an empty text.
+# ---- What daemons refuse, so that the fakes refuse it too. Each function returns the reason, or an empty text.
 
-def _announce_stand_in(kind: str, effect: str) -> None:
-    _logger.warning("%s is a stand-in for tests, and asks no daemon: each instance of this program %s", kind, effect)
+def _announce_fake(kind: str, effect: str) -> None:
+    _logger.warning("%s is a fake for tests, and asks no daemon: each instance of this program %s", kind, effect)
 
 
 def _is_printable(text: str) -> bool:
@@ -1967,7 +1967,7 @@ class FakeJobs:
     """
 
     def __init__(self) -> None:
-        _announce_stand_in("FakeJobs", "leads, and runs every job")
+        _announce_fake("FakeJobs", "leads, and runs every job")
         self.now = 0.0  # seconds
         self.runs: list[FakeRun] = []
         self._lock = threading.Lock()
@@ -2090,7 +2090,7 @@ class FakePool:
     """
 
     def __init__(self, function: Callable[[Item], object]):
-        _announce_stand_in("FakePool", "leads, and holds every item that it grants")
+        _announce_fake("FakePool", "leads, and holds every item that it grants")
         self._grants = _FakeGrants(function)
 
     def __enter__(self) -> FakePool:  # noqa: PYI034 - typing.Self needs Python 3.11
@@ -2158,7 +2158,7 @@ class FakeElection:
         _check_name("name", name)
         if refusal := _ring_refusal(name):
             raise PoolError(f"can't take part in election {name}: {refusal}")
-        _announce_stand_in("FakeElection", "leads")
+        _announce_fake("FakeElection", "leads")
         self._name = name
         self._grants = _FakeGrants(function)
 
@@ -5067,7 +5067,7 @@ class FakeRing:
         _check_placement(replicas, spread)
         if refusal := _ring_refusal(name):
             raise RegistrationError(f"can't register in ring {name}: {refusal}")
-        _announce_stand_in("FakeRing", "leads, and has a ring of its own")
+        _announce_fake("FakeRing", "leads, and has a ring of its own")
         self._name = name
         self._replicas = replicas
         self._spread = spread

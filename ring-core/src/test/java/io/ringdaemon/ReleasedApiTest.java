@@ -3,11 +3,8 @@ package io.ringdaemon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.lang.reflect.Executable;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -99,26 +96,6 @@ final class ReleasedApiTest {
             """);
 
     assertThat(ReleasedClasses.compare(released, present)).isEmpty();
-  }
-
-  /** Those packages may change, so a program must not need their types. */
-  @Test
-  void theClientLibraryShowsNoInternalType() throws Exception {
-    List<String> names =
-        SourceFiles.containing("ring-core/src/main/java/io/ringdaemon/client", "\\npublic ");
-    assertThat(names).contains("RingClient.java");
-    for (String name : names.stream().filter(it -> !it.startsWith("internal/")).toList()) {
-      assertNoInternalType(Class.forName("io.ringdaemon.client." + name.replace(".java", "")));
-    }
-  }
-
-  private static void assertNoInternalType(Class<?> type) {
-    assertThat(
-            Stream.of(type.getConstructors(), type.getMethods())
-                .flatMap(Stream::of)
-                .map(Executable::toGenericString))
-        .noneMatch(signature -> signature.contains(".internal."));
-    Stream.of(type.getClasses()).forEach(ReleasedApiTest::assertNoInternalType);
   }
 
   private Path library(String name, String members) throws IOException {

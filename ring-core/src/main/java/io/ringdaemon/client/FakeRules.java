@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * What a daemon refuses, so that the stand-ins refuse it too. Each check throws {@link
- * IllegalArgumentException}. The cases of ring-core/src/test/resources/client/stand-ins.txt are run
+ * What a daemon refuses, so that the fakes refuse it too. Each check throws {@link
+ * IllegalArgumentException}. The cases of ring-core/src/test/resources/client/fakes.txt are run
  * against both.
  */
 final class FakeRules {
@@ -28,12 +28,12 @@ final class FakeRules {
 
   private FakeRules() {}
 
-  /** A stand-in that has got into a real program must not go unnoticed. */
-  static void announce(Class<?> standIn, String effect) {
+  /** A fake that has got into a real program must not go unnoticed. */
+  static void announce(Class<?> fake, String effect) {
     LOG.log(
         Level.WARNING,
-        "%s is a stand-in for tests, and asks no daemon: each instance of this program %s."
-            .formatted(standIn.getSimpleName(), effect));
+        "%s is a fake for tests, and asks no daemon: each instance of this program %s."
+            .formatted(fake.getSimpleName(), effect));
   }
 
   static void checkJob(String name) {

@@ -80,7 +80,7 @@ final class PoolRoutes implements AutoCloseable {
         daemon::close);
   }
 
-  /** A user's transport and the stand-ins for tests can't reach a URL. */
+  /** A user's transport and the fakes for tests can't reach a URL. */
   private static Optional<StandIns> standInsOf(Object transport) {
     return transport instanceof StandIns it ? Optional.of(it) : Optional.empty();
   }

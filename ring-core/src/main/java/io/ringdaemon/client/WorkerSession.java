@@ -24,6 +24,8 @@ import java.util.stream.Stream;
  *
  * <p>Pure. Times are milliseconds of a clock that starts at 0 or later. The end of one call or
  * timer never causes a pass over all items, because there may be 10,000.
+ *
+ * @hidden
  */
 public final class WorkerSession {
   /** A time that never comes. */
@@ -54,9 +56,17 @@ public final class WorkerSession {
 
   private static final long SECOND = 1_000;
 
-  /** What to do with the work on an item. */
+  /**
+   * What to do with the work on an item.
+   *
+   * @hidden
+   */
   public record Action(Kind kind, String item, long epoch) {
-    /** {@code OVERDUE}: the work has outlasted the stop time. Interrupt it if you can. */
+    /**
+     * {@code OVERDUE}: the work has outlasted the stop time. Interrupt it if you can.
+     *
+     * @hidden
+     */
     public enum Kind {
       START,
       STOP,
@@ -64,7 +74,11 @@ public final class WorkerSession {
     }
   }
 
-  /** {@code waits}: whether the daemon may delay its answer. */
+  /**
+   * {@code waits}: whether the daemon may delay its answer.
+   *
+   * @hidden
+   */
   public record Request(
       long sent,
       boolean waits,
@@ -75,7 +89,11 @@ public final class WorkerSession {
       Map<String, String> failed,
       boolean leaving) {}
 
-  /** {@code lease} counts from before the request was sent. */
+  /**
+   * {@code lease} counts from before the request was sent.
+   *
+   * @hidden
+   */
   public record Answer(
       long version,
       long lease,

@@ -1,8 +1,9 @@
 /**
- * The client library: {@link io.ringdaemon.client.RingClient} follows a ring of a ring-daemon and
- * looks up the owners of keys in the application's own memory. With a {@link
- * io.ringdaemon.client.Registration} a process becomes an instance itself. docs/clients.md has
- * examples.
+ * The client library: {@link io.ringdaemon.client.Candidate} elects a leader, {@link
+ * io.ringdaemon.client.Worker} shares a list of items, {@link io.ringdaemon.client.Once} runs a
+ * task once in each period, and {@link io.ringdaemon.client.Registration} shares the keys of a
+ * ring. Each of them begins with an example. {@link io.ringdaemon.client.RingClient} looks up the
+ * owners of keys without joining the ring. docs/clients.md is the guide.
  *
  * <p>Only this package of ring-core and its subpackage have threads and sockets. The subpackage
  * {@code internal} isn't for applications.

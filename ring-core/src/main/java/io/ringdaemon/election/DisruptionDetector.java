@@ -15,7 +15,8 @@ import java.util.Optional;
 final class DisruptionDetector {
   /**
    * A longer pause between two ticks is a disruption: other nodes suspect this one sooner. Patience
-   * multiplies it, but not for a suspended host, whose votes age unnoticed.
+   * multiplies it, but not for a suspended host: its monotonic clock stood still, so its votes may
+   * have expired.
    */
   static final Duration MAX_PAUSE = Duration.ofSeconds(1);
 

@@ -67,7 +67,7 @@ final class Contests {
   private static Place place(Job job, JobRequest request, List<String> owners) {
     String node = request.getRun().getNode();
     if (!job.getRemoved()
-        && job.getEvery() == 0
+        && JobRules.isService(job)
         && job.getRuns(0).getState() == JobRun.State.LOST
         && job.getRuns(0).getNode().equals(node)) {
       return Place.LOST_IT;

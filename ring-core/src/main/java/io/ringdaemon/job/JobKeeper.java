@@ -268,7 +268,7 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
   private boolean mayRunUnknown(JobRequest request) {
     JobRun run = request.getRun();
     long longest = run.getStopTime() + Math.max(0, WITHOUT_LEASE - run.getLease());
-    return request.getEvery() == 0
+    return JobRules.isService(request)
         && millis() - started <= longest
         && shared.limitedTo().filter(member::missesNodes).isPresent();
   }

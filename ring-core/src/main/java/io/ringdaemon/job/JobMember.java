@@ -187,7 +187,9 @@ public final class JobMember {
     }
     world.loop().after(WATCH_INTERVAL, this::watchServices);
     List<Job> services =
-        table.jobs().stream().filter(it -> it.getEvery() == 0 && JobRules.isRunning(it)).toList();
+        table.jobs().stream()
+            .filter(it -> JobRules.isService(it) && JobRules.isRunning(it))
+            .toList();
     // In a store every node sees each renewal, and needn't ask.
     contact.watch(services.stream().filter(any -> !keeper.inStore()).map(Job::getName).findFirst());
     long epoch = member.decider().map(Leadership::epoch).orElse(0L);
@@ -302,7 +304,9 @@ public final class JobMember {
     if (member.drained()) {
       return Optional.of(
           JobRules.result(
-                  request.getEvery() == 0 ? Decision.WAIT : Decision.REFUSED, job, LocalRun.DRAINED)
+                  JobRules.isService(request) ? Decision.WAIT : Decision.REFUSED,
+                  job,
+                  LocalRun.DRAINED)
               .toBuilder()
               .setDrained(true)
               .build());

@@ -4,6 +4,7 @@ import io.ringdaemon.proto.Job;
 import io.ringdaemon.proto.JobEvent;
 import io.ringdaemon.proto.JobRequest;
 import io.ringdaemon.proto.JobRequest.Verb;
+import io.ringdaemon.proto.JobRequestOrBuilder;
 import io.ringdaemon.proto.JobResult;
 import io.ringdaemon.proto.JobResult.Decision;
 import io.ringdaemon.proto.JobRun;
@@ -48,7 +49,26 @@ public final class JobRules {
     return NAME.matcher(name).matches();
   }
 
-  /** Whether the table says that it runs. */
+  /** A service runs all the time, so it has no period. */
+  public static boolean isService(Job job) {
+    return job.getEvery() == 0;
+  }
+
+  /** Whether the request is for a run of a service. */
+  public static boolean isService(JobRequestOrBuilder request) {
+    return request.getEvery() == 0;
+  }
+
+  /** A cron job runs once in each period. */
+  static boolean isCronJob(Job job) {
+    return job.getEvery() > 0;
+  }
+
+  static boolean isCronJob(JobRequest request) {
+    return request.getEvery() > 0;
+  }
+
+  /** Whether the table says that the job is running. */
   public static boolean isRunning(Job job) {
     return !job.getRemoved() && job.getRuns(0).getState() == State.RUNNING;
   }
@@ -58,13 +78,13 @@ public final class JobRules {
     return isRunning(job) && RunKind.of(job) instanceof RunKind.Leased;
   }
 
-  /** Whether it should have begun by now. */
+  /** Whether a new run of the job should have begun by now. */
   public static boolean isOverdue(Job job, long now) {
     long limit = Turns.limit(job);
     JobRun last = job.getRuns(0);
     return !job.getPaused()
         && now - job.getResumed() > limit
-        && (job.getEvery() == 0
+        && (isService(job)
             ? !isRunning(job) && now - last.getEnded() > limit
             : now - last.getBegan() > limit && !awaitsDueTime(job, now));
   }
@@ -78,7 +98,7 @@ public final class JobRules {
 
   /** How many runs in a row have failed. */
   public static int failures(Job job, long now) {
-    return job.getEvery() == 0
+    return isService(job)
             && isRunning(job)
             && now - job.getRuns(0).getBegan() >= RECOVERED.toMillis()
         ? 0
@@ -139,7 +159,7 @@ public final class JobRules {
       return Optional.empty();
     }
     JobRun last = job.getRuns(0);
-    boolean service = request.getEvery() == 0;
+    boolean service = isService(request);
     boolean own = isOf(last, request.getRun()); // it repeats a request whose answer was lost
     if (own && (isRunning(job) || last.getState() == State.BEGUN)) {
       return Optional.of(marked(job, false));
@@ -192,7 +212,7 @@ public final class JobRules {
   }
 
   private static String warningOfLostRun(Job job, JobRun asking) {
-    if (job.getRemoved() || job.getEvery() == 0) {
+    if (job.getRemoved() || isService(job)) {
       return "";
     }
     JobRun last = job.getRuns(0);
@@ -253,7 +273,10 @@ public final class JobRules {
     return granted(next.getUndeliveredCount() > MAX_UNDELIVERED ? next.removeUndelivered(0) : next);
   }
 
-  /** Notes which hooks are done with an event. Without any, all are, and the event is removed. */
+  /**
+   * Notes which hooks are done with an event. If the request names no hook, all are done, and the
+   * event is removed.
+   */
   private static JobResult delivered(Job job, JobEvent progress) {
     Job.Builder next = job.toBuilder().clearUndelivered();
     for (JobEvent event : job.getUndeliveredList()) {
@@ -280,7 +303,7 @@ public final class JobRules {
     if (!isOf(last, asking)) {
       return result(Decision.REFUSED, job, "A later run began on " + last.getNode() + ".");
     }
-    if (job.getEvery() > 0 && last.getState() == State.LOST) {
+    if (isCronJob(job) && last.getState() == State.LOST) {
       return granted(
           job.toBuilder()
               .setRuns(0, last.toBuilder().setState(State.RUNNING).clearEnded().clearReason()));
@@ -288,7 +311,7 @@ public final class JobRules {
     if (!isRunning(job)) {
       return result(Decision.REFUSED, job, "The run has ended.");
     }
-    return job.getPaused() && job.getEvery() == 0 && !graceful
+    return job.getPaused() && isService(job) && !graceful
         ? result(Decision.REFUSED, job, "The job is paused.")
         : marked(job, false);
   }
@@ -298,7 +321,10 @@ public final class JobRules {
     return granted(job.toBuilder().setRuns(0, job.getRuns(0).toBuilder().setSilent(silent)));
   }
 
-  /** Records how a run has ended. Its holder knows better than a leader that took it for lost. */
+  /**
+   * Records how a run has ended. The holder's report also counts if a leader has already declared
+   * the run lost.
+   */
   static JobResult end(Job job, JobRun told, long now) {
     int index = indexOf(job, told);
     if (index < 0) {
@@ -338,7 +364,7 @@ public final class JobRules {
   private static boolean isFailure(Job job, State end, long now) {
     return end == State.FAILED
         || (end == State.LOST
-            && job.getEvery() == 0
+            && isService(job)
             && isRunning(job)
             && job.getRunsList().stream()
                 .anyMatch(

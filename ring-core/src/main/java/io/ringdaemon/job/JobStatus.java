@@ -62,7 +62,7 @@ public enum JobStatus {
     }
     boolean mayBeTakenOver = run.getUnstarted() && now - run.getEnded() < TIME_TO_TAKE_OVER;
     if ((state == State.STOPPED && !mayBeTakenOver)
-        || (job.getEvery() == 0 && state != State.RUNNING)) {
+        || (JobRules.isService(job) && state != State.RUNNING)) {
       return STOPPED;
     }
     if (conflict(job, now).isPresent()) {
@@ -83,7 +83,7 @@ public enum JobStatus {
   public static JobRun decisiveRun(Job job, long now) {
     JobRun last = job.getRuns(0);
     boolean undecided =
-        JobRules.isRunning(job) && (job.getEvery() > 0 || JobRules.failures(job, now) > 0);
+        JobRules.isRunning(job) && (JobRules.isCronJob(job) || JobRules.failures(job, now) > 0);
     return job.getRunsList().stream()
         .filter(run -> undecided && run.getEpoch() <= last.getEpoch())
         .skip(1)
@@ -146,7 +146,7 @@ public enum JobStatus {
   public boolean warns(Job job) {
     return switch (this) {
       case HEALTHY, PAUSED -> false;
-      case LOST, STOPPED -> job.getEvery() > 0;
+      case LOST, STOPPED -> JobRules.isCronJob(job);
       case FAILING, OVERDUE, CONFLICT, UNKNOWN, OVERLAPPED, SKIPPED -> true;
     };
   }

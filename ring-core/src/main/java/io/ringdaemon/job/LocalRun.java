@@ -30,7 +30,7 @@ final class LocalRun {
     this.renewal = request.toBuilder().setVerb(JobRequest.Verb.RENEW).build();
     this.kind = RunKind.of(granted.getJob());
     this.epoch = granted.getJob().getRuns(0).getEpoch();
-    this.service = granted.getJob().getEvery() == 0;
+    this.service = JobRules.isService(granted.getJob());
     this.last = granted;
     this.confirmed = sent;
     this.sent = sent;

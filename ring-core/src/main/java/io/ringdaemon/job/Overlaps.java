@@ -20,8 +20,8 @@ final class Overlaps {
       "The run wasn't renewed in time and counted as lost, so another one could have begun beside it.";
 
   /**
-   * An overlap that lasts is stored again this seldom, because each change of a job counts as a
-   * renewal of its latest run.
+   * An overlap that continues is stored again only at this interval, because each change of a job
+   * counts as a renewal of its latest run.
    */
   private static final long REFRESH = 60_000;
 
@@ -30,7 +30,7 @@ final class Overlaps {
   /** Adds to the answer to a renewal or an end what became of the run while it wasn't renewed. */
   static JobResult checked(Job before, JobRequest request, JobResult result, long now) {
     JobRun told = request.getRun();
-    if (before.getEvery() == 0 || told.getState() == State.LOST || told.getUnstarted()) {
+    if (JobRules.isService(before) || told.getState() == State.LOST || told.getUnstarted()) {
       return result;
     }
     int index = JobRules.indexOf(before, told);

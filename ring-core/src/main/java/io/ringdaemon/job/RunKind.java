@@ -29,7 +29,7 @@ sealed interface RunKind {
   /** The kind of the job's latest run. */
   static RunKind of(Job job) {
     JobRun run = job.getRuns(0);
-    if (job.getEvery() > 0) {
+    if (JobRules.isCronJob(job)) {
       return new Cron(run.getStopTime());
     }
     return run.getLease() > 0

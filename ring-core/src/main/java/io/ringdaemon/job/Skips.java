@@ -76,7 +76,7 @@ final class Skips {
               "A line with --every=%s didn't run, because %s has the same name. Give each its own name. If they do the same work, give them the same options instead."
                   .formatted(
                       Turns.text(request.getEvery()),
-                      job.getEvery() == 0
+                      JobRules.isService(job)
                           ? "a service"
                           : "one with --every=" + Turns.text(job.getEvery()))));
     }
@@ -183,7 +183,7 @@ final class Skips {
 
   /** Before a new turn, records the turns since the last one that have no skip yet. */
   static Job withGap(Job job, JobRequest request, long now) {
-    if (job.getRemoved() || job.getEvery() == 0 || job.getTurn() == 0) {
+    if (job.getRemoved() || JobRules.isService(job) || job.getTurn() == 0) {
       return job;
     }
     if (DueTimes.measuredFrom(job, request, now).isPresent()) {

@@ -23,7 +23,7 @@ final class Turns {
 
   /** Whether a run has already taken the turn that the request is for. */
   static boolean hadTurn(Job job, JobRequest request, long now) {
-    return request.getEvery() > 0
+    return JobRules.isCronJob(request)
         && !request.getNow()
         && DueTimes.measuredFrom(job, request, now)
             .map(last -> DueTimes.hadTurn(last, request))

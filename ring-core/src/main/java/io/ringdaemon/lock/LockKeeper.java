@@ -147,7 +147,7 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
   /**
    * Starts without saved locks.
    *
-   * @deprecated Use the constructor with {@link SavedLocks}.
+   * @deprecated Use the constructor with a {@link LockContext}.
    */
   @Deprecated
   @SuppressWarnings("InlineMeSuggester")
@@ -164,11 +164,12 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
   }
 
   /**
-   * Starts to manage the locks at {@code key}.
+   * Starts with saved locks.
    *
-   * @param courier null if the store itself orders changes, as etcd and Consul do
-   * @param saved merged as soon as it is known what the peers have
+   * @deprecated Use the constructor with a {@link LockContext}.
    */
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester")
   public LockKeeper(
       World world,
       KvStore store,
@@ -179,38 +180,34 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
       @Nullable Courier courier,
       long maxMemory,
       SavedLocks saved) {
-    this(world, store, key, self, ring, leadership, courier, maxMemory, saved, Optional.empty());
+    this(
+        LockContext.of(world, store, key, self, courier, maxMemory).withSaved(saved),
+        ring,
+        leadership);
   }
 
-  LockKeeper(
-      World world,
-      KvStore store,
-      Key<LockTable> key,
-      NodeLife self,
-      Supplier<Ring> ring,
-      Supplier<Optional<Leadership>> leadership,
-      @Nullable Courier courier,
-      long maxMemory,
-      SavedLocks saved,
-      Optional<StrongTable<LockTable>> strong) {
-    this.strong = strong;
-    this.world = world;
-    this.store = store;
-    this.key = key;
-    this.self = self;
+  /** Starts to manage the locks. */
+  public LockKeeper(
+      LockContext context, Supplier<Ring> ring, Supplier<Optional<Leadership>> leadership) {
+    this.strong = context.strong;
+    this.world = context.world;
+    this.store = context.store;
+    this.key = context.key;
+    this.self = context.self;
     this.ring = ring;
-    this.rules = new LockRules(maxMemory);
+    this.rules = new LockRules(context.maxMemory);
     this.sweptAt = world.nanoTime();
     this.troubledAt = sweptAt;
-    this.saved = saved.table().entries().isEmpty() ? null : saved;
-    boolean anySession = !saved.table().sessions().stream().allMatch(LockEntry::isTombstone);
+    this.saved = context.saved.table().entries().isEmpty() ? null : context.saved;
+    boolean anySession =
+        !context.saved.table().sessions().stream().allMatch(LockEntry::isTombstone);
     this.endsSessionsFrom = sweptAt + (anySession ? LATE_NETWORK : 0);
     // Advisory locks wait for no majority.
-    var context = new SharedTable.Context(world, store, self, ring, leadership, Optional.empty());
+    var advisory = new SharedTable.Context(world, store, self, ring, leadership, Optional.empty());
     this.shared =
         SharedTable.open(
-            context,
-            courier,
+            advisory,
+            context.courier,
             StrongTable.ADVISORY_TOPIC,
             key,
             TableDisk.none(LockTable.EMPTY),

@@ -46,13 +46,12 @@ public final class LockMember {
   private LockView view = LockView.EMPTY;
 
   /**
-   * Starts to take part.
+   * Starts without a copy on voters.
    *
-   * @param instances this node's part in the ring
-   * @param courier null if the store orders changes itself
-   * @param maxMemory limit for all sessions and keys, in bytes
-   * @param listener receives each new view
+   * @deprecated Use the constructor with a {@link LockContext}.
    */
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester")
   public LockMember(
       World world,
       KvStore store,
@@ -78,7 +77,13 @@ public final class LockMember {
         listener);
   }
 
-  /** The same for the daemon, whose rings with voters have a {@code strong} table. */
+  /**
+   * Starts with the voters' copy, if the ring has voters.
+   *
+   * @deprecated Use the constructor with a {@link LockContext}.
+   */
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester")
   public LockMember(
       World world,
       KvStore store,
@@ -91,25 +96,39 @@ public final class LockMember {
       Optional<StrongTable<LockTable>> strong,
       Metrics metrics,
       Consumer<LockView.Step> listener) {
-    this.world = world;
+    this(
+        LockContext.of(
+                world, store, new Key<>(key, LockTableCodec.INSTANCE), self, courier, maxMemory)
+            .withSaved(saved)
+            .withStrong(strong),
+        instances,
+        metrics,
+        listener);
+  }
+
+  /**
+   * Starts to take part.
+   *
+   * @param instances this node's part in the ring
+   * @param listener receives each new view
+   */
+  public LockMember(
+      LockContext context,
+      RingMember instances,
+      Metrics metrics,
+      Consumer<LockView.Step> listener) {
+    this.world = context.world;
     this.listener = listener;
-    Key<LockTable> at = new Key<>(key, LockTableCodec.INSTANCE);
-    this.keeper =
-        new LockKeeper(
-            world,
-            store,
-            at,
-            self,
-            instances::ring,
-            instances::leadership,
-            courier,
-            maxMemory,
-            saved,
-            strong);
+    this.keeper = new LockKeeper(context, instances::ring, instances::leadership);
     this.commands =
         instances.commands(
-            key, courier, keeper, LockCommandCodec.INSTANCE, LockResult::memory, metrics);
-    this.watch = store.watch(at, this::onValue);
+            context.key.name(),
+            context.courier,
+            keeper,
+            LockCommandCodec.INSTANCE,
+            LockResult::memory,
+            metrics);
+    this.watch = context.store.watch(context.key, this::onValue);
   }
 
   private void onValue(LockTable table) {

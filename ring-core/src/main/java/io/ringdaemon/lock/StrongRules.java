@@ -60,8 +60,9 @@ final class StrongRules {
   }
 
   /**
-   * The entries to write again with {@code index}, because gossip has something later or else. That
-   * comes from nodes that return with the advisory locks of their disks.
+   * The entries to write again with {@code index}, because gossip has a conflicting entry that
+   * isn't older, or one that the voters lack. Such entries come from nodes that return with
+   * advisory locks on their disks.
    */
   static LockTable corrections(LockTable table, LockTable gossiped, long index) {
     List<LockEntry> again = new ArrayList<>();

@@ -15,15 +15,16 @@ interface Place {
   /**
    * What the next version is made from.
    *
-   * @param term the lowest that it may have
-   * @param lastVersion the highest that this pool, or one that had its name, may have had
+   * @param term the lowest term that the next version may have
+   * @param lastVersion the highest version that this pool, or an earlier pool of the same name, may
+   *     have had
    */
   record Base(Room room, long term, long lastVersion) {}
 
   /** A version, and the decisions on the requests that it contains. */
   record Version(Pool pool, List<PoolResult> decisions) {}
 
-  /** Makes a version when the table takes one. */
+  /** Makes the next version, once the table is ready to store it. */
   interface Author {
     /** Returns the base's own version to store nothing, or empty to fail. */
     Optional<Version> next(Base base);
@@ -38,7 +39,7 @@ interface Place {
   /** Whether a version that was made in this room can be stored here now. */
   boolean accepts(Room room, Pool version);
 
-  /** Has an effect once the voters have stored the version, and it counts. */
+  /** Completes with the version once it is committed, or with a refusal. */
   CompletionStage<Result<Version>> store(Author author);
 
   /** Adds a stored version to the decision on an edit, so that the client's daemon can show it. */

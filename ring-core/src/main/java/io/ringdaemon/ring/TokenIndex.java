@@ -106,19 +106,22 @@ final class TokenIndex {
     return size;
   }
 
-  /** Ordinal of the instance that owns the token at {@code index}; the size means 0. */
+  /**
+   * Ordinal of the instance that owns the token at {@code index}. An index of {@link #size} wraps
+   * to the first token.
+   */
   int ordinal(int index) {
     return sets == null ? owners[index] : (int) sets[index] & OwnerSets.NOBODY;
   }
 
-  /** The owner sets, index of the token by index, one more than tokens; null if there are none. */
+  /** The owner set for each index from 0 to {@link #size}, inclusive; null if there are no sets. */
   long @Nullable [] sets() {
     return sets;
   }
 
   /**
-   * Index of the first token strictly greater than {@code key}: the one that owns it. The size, if
-   * there is none: then that is the first of all.
+   * Index of the first token strictly greater than {@code key}: the one that owns it. If there is
+   * none, returns {@link #size}, which wraps to the first token.
    */
   int above(int key) {
     int bucket = key >>> shift;

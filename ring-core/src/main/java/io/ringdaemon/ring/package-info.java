@@ -1,7 +1,4 @@
-/**
- * The immutable view that answers lookups: {@link io.ringdaemon.ring.Ring}, made by {@link
- * io.ringdaemon.ring.RingWatcher}.
- */
+/** The immutable view that answers lookups: {@link io.ringdaemon.ring.Ring}. */
 @NullMarked
 package io.ringdaemon.ring;
 

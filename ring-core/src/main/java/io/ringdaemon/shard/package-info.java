@@ -1,6 +1,6 @@
 /**
  * Shuffle sharding: {@link io.ringdaemon.shard.ShuffleShard} selects the instances that serve one
- * tenant. {@link io.ringdaemon.shard.SubringCache} caches them for the client library.
+ * tenant.
  */
 @NullMarked
 package io.ringdaemon.shard;

@@ -77,6 +77,22 @@ public final class Vote implements Majority {
   private static final String FUTURE_EPOCH_REPAIR =
       "Voters hold an epoch from a clock that was ahead. If all clocks are right now, put the list of voters in use into each configuration, stop all daemons, remove the files RING.vote and RING.epoch from each data_dir, and start them. Epochs will fall, so first read docs/runbooks.md, \"Epochs from the future\".";
 
+  /**
+   * What a vote needs from its node.
+   *
+   * @param key of the ring
+   * @param nodeAt the reachable node at an address of the list
+   * @param patience see {@link Majority#patience}; nodes may differ in it
+   */
+  public record Context(
+      World world,
+      String key,
+      NodeLife self,
+      Function<String, Optional<NodeLife>> nodeAt,
+      Courier courier,
+      VoteStore store,
+      int patience) {}
+
   private enum State {
     IDLE,
     PRE_VOTE,
@@ -134,7 +150,13 @@ public final class Vote implements Majority {
   private volatile List<VoterStatus> statuses = List.of();
   private volatile Optional<String> advice = Optional.empty();
 
-  /** Starts to vote, with a patience of 1. */
+  /**
+   * Starts to vote, with a patience of 1.
+   *
+   * @deprecated Use the constructor with a {@link Context}.
+   */
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester")
   public Vote(
       World world,
       String key,
@@ -147,12 +169,12 @@ public final class Vote implements Majority {
   }
 
   /**
-   * Starts to vote.
+   * Starts to vote with the configured list.
    *
-   * @param key of the ring
-   * @param patience see {@link Majority#patience}; nodes may differ in it
-   * @param nodeAt the reachable node at an address of the list
+   * @deprecated Use the constructor with a {@link Context}.
    */
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester")
   public Vote(
       World world,
       String key,
@@ -165,7 +187,13 @@ public final class Vote implements Majority {
     this(world, key, self, StampedList.configured(list), list, patience, nodeAt, courier, store);
   }
 
-  /** The same for a node that has {@linkplain FirstVoters#promisedIn promised} another list. */
+  /**
+   * Starts to vote with another list than the configured one.
+   *
+   * @deprecated Use the constructor with a {@link Context}.
+   */
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester")
   public Vote(
       World world,
       String key,
@@ -176,18 +204,28 @@ public final class Vote implements Majority {
       Function<String, Optional<NodeLife>> nodeAt,
       Courier courier,
       VoteStore store) {
-    this.world = world;
-    this.self = self;
+    this(new Context(world, key, self, nodeAt, courier, store, patience), list, configured);
+  }
+
+  /**
+   * Starts to vote.
+   *
+   * @param list the configured list, unless this node has {@linkplain FirstVoters#promisedIn
+   *     promised} another one
+   */
+  public Vote(Context context, StampedList list, VoterList configured) {
+    this.world = context.world();
+    this.self = context.self();
     this.list = list;
     this.hash = list.voters().hash();
-    this.patience = patience;
+    this.patience = context.patience();
     this.timing = VoteTiming.of(patience);
-    this.nodeAt = nodeAt;
-    this.courier = courier;
-    this.topic = topic(key);
-    this.voter = new DurableVoter(world, list, store, timing.grant());
+    this.nodeAt = context.nodeAt();
+    this.courier = context.courier();
+    this.topic = topic(context.key());
+    this.voter = new DurableVoter(world, list, context.store(), timing.grant());
     this.steps = new ListSteps(world, this);
-    this.changes = new VoterChanges(world, key, this, voter, steps, courier, configured);
+    this.changes = new VoterChanges(world, context.key(), this, voter, steps, courier, configured);
     this.ballot = new Ballot(0, list.voters(), world.nanoTime());
     this.compared = world.nanoTime();
     list.voters().addresses().forEach(address -> contacts.put(address, new Contact()));

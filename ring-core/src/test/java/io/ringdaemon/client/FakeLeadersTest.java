@@ -10,7 +10,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** The stand-ins for elections. Those of a fake ring are the real candidates. */
+/** The fakes for elections. Those of a fake ring are the real candidates. */
 class FakeLeadersTest {
   private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
 
@@ -30,13 +30,13 @@ class FakeLeadersTest {
   }
 
   @Test
-  void eachStandInSaysThatItIsOne() {
+  void eachFakeSaysThatItIsOne() {
     try (CapturedLog log = new CapturedLog()) {
       new FakeRing().close();
       new FakeElection(task("a")).close();
       new FakePool(item -> {}).close();
       assertThat(new FakeJobs().runs()).isEmpty();
-      assertThat(log.count("is a stand-in")).isEqualTo(4);
+      assertThat(log.count("is a fake")).isEqualTo(4);
       assertThat(log.count("each instance of this program leads")).isEqualTo(2);
     }
   }

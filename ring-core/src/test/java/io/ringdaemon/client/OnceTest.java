@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The answers that a real daemon seldom gives, and the stand-in. LeadersIT has real daemons. */
+/** The answers that a real daemon seldom gives, and the fake. LeadersIT has real daemons. */
 class OnceTest {
   private static final Duration HOUR = Duration.ofHours(1);
   private static final Instant DUE = Instant.ofEpochSecond(1_800_000_000);

@@ -57,15 +57,9 @@ class LockKeeperInStoreTest {
           () ->
               started.complete(
                   new LockKeeper(
-                      loop.world(),
-                      this,
-                      KEY,
-                      self,
+                      LockContext.of(loop.world(), this, KEY, self, null, 1 << 20),
                       () -> LockNodes.ring(health, time.now()),
-                      Optional::empty,
-                      null,
-                      1 << 20,
-                      SavedLocks.NONE)));
+                      Optional::empty)));
       keeper = started.join();
     }
 

@@ -159,15 +159,16 @@ final class LockNodes {
           () ->
               keeper =
                   new LockKeeper(
-                      loop.world(),
-                      new Uncontacted(store, contact),
-                      KEY,
-                      new NodeLife(name, 1),
+                      LockContext.of(
+                              loop.world(),
+                              new Uncontacted(store, contact),
+                              KEY,
+                              new NodeLife(name, 1),
+                              this,
+                              3 << 20)
+                          .withSaved(saved),
                       LockNodes.this::ring,
-                      this::leadership,
-                      this,
-                      3 << 20,
-                      saved));
+                      this::leadership));
     }
 
     private Optional<Leadership> leadership() {

@@ -8,10 +8,10 @@ import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.Mergeable;
 import io.ringdaemon.lifecycle.LifecyclerConfig;
 import io.ringdaemon.lifecycle.TokenStore;
+import io.ringdaemon.lock.LockContext;
 import io.ringdaemon.lock.LockMember;
 import io.ringdaemon.lock.LockTableCodec;
 import io.ringdaemon.lock.LockView;
-import io.ringdaemon.lock.SavedLocks;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.model.RingCodec;
 import io.ringdaemon.node.Courier;
@@ -149,14 +149,14 @@ final class TestMembers {
                   event -> {}));
       locks =
           new LockMember(
-              loop.world(),
-              store,
-              "locks",
-              self,
+              LockContext.of(
+                  loop.world(),
+                  store,
+                  new Key<>("locks", LockTableCodec.INSTANCE),
+                  self,
+                  this,
+                  1 << 20),
               member,
-              this,
-              1 << 20,
-              SavedLocks.NONE,
               Metrics.noop(),
               seen::add);
       partitions =

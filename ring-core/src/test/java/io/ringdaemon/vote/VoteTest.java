@@ -35,15 +35,19 @@ class VoteTest {
 
     private Node(String name) {
       self = new NodeLife(name, 1);
+      var voters = new VoterList(List.of("a", "b"));
       vote =
           new Vote(
-              time.node().world(),
-              "ring",
-              self,
-              new VoterList(List.of("a", "b")),
-              address -> Optional.of(new NodeLife(address, 1)),
-              this,
-              this);
+              new Vote.Context(
+                  time.node().world(),
+                  "ring",
+                  self,
+                  address -> Optional.of(new NodeLife(address, 1)),
+                  this,
+                  this,
+                  1),
+              StampedList.configured(voters),
+              voters);
     }
 
     private void acquire() {

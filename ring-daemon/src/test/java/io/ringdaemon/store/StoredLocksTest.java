@@ -6,10 +6,10 @@ import io.ringdaemon.Sample;
 import io.ringdaemon.command.Request;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.lock.LockClients;
+import io.ringdaemon.lock.LockContext;
 import io.ringdaemon.lock.LockKeeper;
 import io.ringdaemon.lock.LockTable;
 import io.ringdaemon.lock.LockTableCodec;
-import io.ringdaemon.lock.SavedLocks;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.ring.Ring;
@@ -98,16 +98,16 @@ class StoredLocksTest {
           () ->
               keeper =
                   new LockKeeper(
-                      loop.world(),
-                      new RemoteKvStore(
-                          loop.world(), line, RemoteKvStore.Settings.DEFAULTS, Metrics.noop()),
-                      KEY,
-                      new NodeLife(name, 1),
+                      LockContext.of(
+                          loop.world(),
+                          new RemoteKvStore(
+                              loop.world(), line, RemoteKvStore.Settings.DEFAULTS, Metrics.noop()),
+                          KEY,
+                          new NodeLife(name, 1),
+                          null,
+                          1 << 20),
                       () -> nobody,
-                      Optional::empty,
-                      null,
-                      1 << 20,
-                      SavedLocks.NONE));
+                      Optional::empty));
     }
   }
 

@@ -19,6 +19,7 @@ import io.ringdaemon.proto.TableMessage;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.table.SharedTable;
 import io.ringdaemon.table.TableDisk;
+import io.ringdaemon.table.VotedCopy;
 import io.ringdaemon.time.PeriodicTask;
 import io.ringdaemon.time.World;
 import java.time.Duration;
@@ -46,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings(
     "FutureReturnValueIgnored") // a decision that fails is made again in the next term
-public final class StrongTable<V extends EntryMap<?, V>> {
+public final class StrongTable<V extends EntryMap<?, V>> implements VotedCopy<V> {
   /** Of all sessions and keys. Each revision is sent and written whole. */
   public static final int MAX_BYTES = 256 << 10;
 
@@ -208,6 +209,7 @@ public final class StrongTable<V extends EntryMap<?, V>> {
   }
 
   /** The table that the next rule would see; empty unless the mode is strong. */
+  @Override
   public Optional<V> current() {
     return shared
         .current()

@@ -97,15 +97,16 @@ public final class Voters {
     first.voters().addresses().forEach(voters::follow);
     Vote vote =
         new Vote(
-            store.world(),
-            store.key(),
-            node.self(),
+            new Vote.Context(
+                store.world(),
+                store.key(),
+                node.self(),
+                voters::nodeAt,
+                observed.apply(gossip.store().courier()),
+                file(node, store.ring()),
+                patience),
             first,
-            inFile,
-            patience,
-            voters::nodeAt,
-            observed.apply(gossip.store().courier()),
-            file(node, store.ring()));
+            inFile);
     node.metrics()
         .gauge(
             "ring_daemon_voters_missing",

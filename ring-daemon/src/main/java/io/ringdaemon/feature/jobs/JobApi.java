@@ -228,7 +228,7 @@ record JobApi(JobRings rings, JobErrors errors, GuardWatch guards) {
   private static void readDueTimes(Params query, JobRequest.Builder begin) {
     long due = unixMillis(query, "due");
     long next = unixMillis(query, "next");
-    if (due > 0 && begin.getEvery() == 0) {
+    if (due > 0 && JobRules.isService(begin)) {
       throw HttpProblem.invalidParameter(
           "due",
           "Only a cron job has a due time. Add \"every\", the shortest pause of its schedule.");

@@ -29,7 +29,7 @@ record JobView(Job job, JobRing ring, long now, boolean unconfirmed) {
   }
 
   boolean isService() {
-    return job.getEvery() == 0;
+    return JobRules.isService(job);
   }
 
   /** Empty for a service. */

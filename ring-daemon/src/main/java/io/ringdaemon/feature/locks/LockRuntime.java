@@ -9,6 +9,7 @@ import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.daemon.runtime.RingStore;
 import io.ringdaemon.daemon.runtime.RingValue;
 import io.ringdaemon.lock.LockCommand;
+import io.ringdaemon.lock.LockContext;
 import io.ringdaemon.lock.LockMember;
 import io.ringdaemon.lock.LockResult;
 import io.ringdaemon.lock.LockTable;
@@ -80,22 +81,23 @@ final class LockRuntime implements LockService, ChosenRing.Running {
     this.file = file;
     this.node = node;
     this.store = store;
-    // Elsewhere the store itself puts changes in a row.
+    // etcd and Consul order changes themselves, so they need no courier.
     @Nullable Courier courier =
         gossips(store) ? node.gossip().map(it -> it.store().courier()).orElse(null) : null;
     this.polls =
         new LockPolls(node.world().loop(), node.answers(), node.world().chance().nextLong());
     this.member =
         new LockMember(
-            store.world(),
-            store.store(),
-            RingValue.LOCKS.key(store.key()).name(),
-            node.self(),
+            LockContext.of(
+                    store.world(),
+                    store.store(),
+                    RingValue.LOCKS.key(store.key()),
+                    node.self(),
+                    courier,
+                    MAX_MEMORY)
+                .withSaved(saved)
+                .withStrong(strong),
             instances,
-            courier,
-            MAX_MEMORY,
-            saved,
-            strong,
             node.metrics(),
             step -> {
               polls.changed(step);

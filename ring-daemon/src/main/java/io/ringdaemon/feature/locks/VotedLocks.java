@@ -7,9 +7,9 @@ import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.daemon.runtime.RingStore;
 import io.ringdaemon.daemon.runtime.RingValue;
+import io.ringdaemon.lock.LockContext;
 import io.ringdaemon.lock.LockMember;
 import io.ringdaemon.lock.LockTable;
-import io.ringdaemon.lock.SavedLocks;
 import io.ringdaemon.lock.internal.RevisionCodec;
 import io.ringdaemon.lock.internal.Revisions;
 import io.ringdaemon.lock.internal.StrongTable;
@@ -96,15 +96,15 @@ final class VotedLocks implements Feature {
         node.create(
             () ->
                 new LockMember(
-                    place.world(),
-                    place.store(),
-                    key.name(),
-                    node.self(),
+                    LockContext.of(
+                            place.world(),
+                            place.store(),
+                            key,
+                            node.self(),
+                            courier,
+                            LockRuntime.MAX_MEMORY)
+                        .withStrong(Optional.of(table)),
                     ring.member(),
-                    courier,
-                    LockRuntime.MAX_MEMORY,
-                    SavedLocks.NONE,
-                    Optional.of(table),
                     node.metrics(),
                     step -> {}));
     return new Kept(place.ring(), file, table, Optional.of(granting));

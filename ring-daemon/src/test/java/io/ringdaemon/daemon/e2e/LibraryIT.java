@@ -40,7 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The Java library beside a real daemon: its stand-ins, and the exit of a program. */
+/** The Java library beside a real daemon: its fakes, and the exit of a program. */
 @Tag("slow")
 class LibraryIT {
   private static final Duration SOON = Duration.ofMinutes(2);
@@ -67,15 +67,15 @@ class LibraryIT {
     cluster.close();
   }
 
-  /** Go's stand-ins pass them too. */
+  /** Go's fakes pass them too. */
   static Stream<String> cases() throws IOException {
-    Path file = Programs.ROOT.resolve("ring-core/src/test/resources/client/stand-ins.txt");
+    Path file = Programs.ROOT.resolve("ring-core/src/test/resources/client/fakes.txt");
     return Files.readAllLines(file).stream().filter(it -> !it.isEmpty() && !it.startsWith("#"));
   }
 
   @ParameterizedTest
   @MethodSource("cases")
-  void theStandInsAnswerAsTheDaemonDoes(String line) throws Exception {
+  void theFakesAnswerAsTheDaemonDoes(String line) throws Exception {
     List<String> words = Stream.of(line.split(" ")).map(LibraryIT::decoded).toList();
     for (boolean fake : List.of(false, true)) {
       String answer;
@@ -85,7 +85,7 @@ class LibraryIT {
       } catch (IOException | IllegalArgumentException refused) {
         answer = "refused: " + refused.getMessage();
       }
-      assertThat(answer).as(fake ? "the stand-in" : "the daemon").startsWith(words.get(0));
+      assertThat(answer).as(fake ? "the fake" : "the daemon").startsWith(words.get(0));
     }
   }
 
@@ -186,9 +186,9 @@ class LibraryIT {
   private static boolean register(boolean fake, String ring, String kind, List<String> values)
       throws Exception {
     String value = values.get(0);
-    try (FakeRing standIn = new FakeRing(ring, 1, Spread.HOSTS)) {
+    try (FakeRing fakeRing = new FakeRing(ring, 1, Spread.HOSTS)) {
       Registration.Builder options =
-          fake ? standIn.registration("a") : Registration.builder(ring).daemon(url).id("a");
+          fake ? fakeRing.registration("a") : Registration.builder(ring).daemon(url).id("a");
       switch (kind) {
         case "id" -> options.id(value);
         case "zone" -> options.zone(value);

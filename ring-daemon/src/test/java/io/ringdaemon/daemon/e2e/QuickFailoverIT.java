@@ -179,7 +179,7 @@ class QuickFailoverIT {
     }
   }
 
-  /** A stand-in for {@code setsid} sees the whole line that starts a child. */
+  /** A fake for {@code setsid} sees the whole line that starts a child. */
   @Test
   void dataReachesTheChildAsItIsAndIsInNoCommandLine() throws Exception {
     String data = "s3cret $(exit 1) ${HOME} * #";

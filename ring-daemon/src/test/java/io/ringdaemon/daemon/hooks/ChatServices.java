@@ -19,8 +19,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Stand-ins for the webhooks of Slack, Discord and Teams, by their documented formats and limits.
- * They also refuse a message that would mention somebody or be read as markup.
+ * Fakes for the webhooks of Slack, Discord and Teams, by their documented formats and limits. They
+ * also refuse a message that would mention somebody or be read as markup.
  */
 public final class ChatServices implements AutoCloseable {
   /** Mentions in the syntax of each service, and markup. */

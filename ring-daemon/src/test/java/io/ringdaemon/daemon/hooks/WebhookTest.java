@@ -22,7 +22,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Requests go only to stand-ins on loopback. Those for real services are made, but not sent. */
+/** Requests go only to fakes on loopback. Those for real services are made, but not sent. */
 @Timeout(120)
 class WebhookTest {
   private static ObjectNode event(String text) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringdaemon.LoneNode;
 import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.NodeLife;
+import io.ringdaemon.vote.StampedList;
 import io.ringdaemon.vote.Vote;
 import io.ringdaemon.vote.VoteStore;
 import io.ringdaemon.vote.VoterList;
@@ -29,17 +30,21 @@ public class HostChangesTest {
   }
 
   private static Feature feature(LoneNode node, String voter, String refusal) {
+    var voters = new VoterList(List.of(voter));
     Vote vote =
         node.create(
             () ->
                 new Vote(
-                    node.world,
-                    "default",
-                    SELF,
-                    new VoterList(List.of(voter)),
-                    address -> Optional.of(SELF).filter(any -> address.equals("self:1")),
-                    new Silence(),
-                    new Silence()));
+                    new Vote.Context(
+                        node.world,
+                        "default",
+                        SELF,
+                        address -> Optional.of(SELF).filter(any -> address.equals("self:1")),
+                        new Silence(),
+                        new Silence(),
+                        1),
+                    StampedList.configured(voters),
+                    voters));
     return new HostChanges(
         node.world.loop(),
         "self:1",

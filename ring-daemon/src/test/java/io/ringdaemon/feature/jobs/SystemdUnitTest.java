@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The scripts of a unit, with stand-ins for systemd. The package tests use the real one. */
+/** The scripts of a unit, with fakes for systemd. The package tests use the real one. */
 class SystemdUnitTest {
   /** Notes the guard's command line, starts it, and fails, which ends the job's command. */
   private static final String SYSTEMD_RUN =

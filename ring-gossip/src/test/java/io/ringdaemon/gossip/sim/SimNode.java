@@ -16,11 +16,11 @@ import io.ringdaemon.kv.Quota;
 import io.ringdaemon.lifecycle.Lifecycler;
 import io.ringdaemon.lifecycle.LifecyclerConfig;
 import io.ringdaemon.lifecycle.Phase;
+import io.ringdaemon.lock.LockContext;
 import io.ringdaemon.lock.LockMember;
 import io.ringdaemon.lock.LockTable;
 import io.ringdaemon.lock.LockTableCodec;
 import io.ringdaemon.lock.LockView;
-import io.ringdaemon.lock.SavedLocks;
 import io.ringdaemon.lock.internal.StrongTable;
 import io.ringdaemon.member.ApplicationRing;
 import io.ringdaemon.member.PartitionMember;
@@ -223,15 +223,16 @@ public final class SimNode {
     return list.map(
         first ->
             new Vote(
-                store.world(),
-                RING.name(),
-                mesh.self().id(),
+                new Vote.Context(
+                    store.world(),
+                    RING.name(),
+                    mesh.self().id(),
+                    this::nodeAt,
+                    store.courier(),
+                    disk.voteStore(loop),
+                    sim.patience),
                 first,
-                configured,
-                sim.patience,
-                this::nodeAt,
-                store.courier(),
-                disk.voteStore(loop)));
+                configured));
   }
 
   private Optional<NodeLife> nodeAt(String voter) {
@@ -281,15 +282,10 @@ public final class SimNode {
 
   LockMember locks(Optional<StrongTable<LockTable>> strong, Consumer<LockView.Step> listener) {
     return new LockMember(
-        store.world(),
-        store,
-        LOCKS.name(),
-        new NodeLife(name, life()),
+        LockContext.of(
+                store.world(), store, LOCKS, new NodeLife(name, life()), store.courier(), 16 << 20)
+            .withStrong(strong),
         member,
-        store.courier(),
-        16 << 20,
-        SavedLocks.NONE,
-        strong,
         gauges,
         listener);
   }

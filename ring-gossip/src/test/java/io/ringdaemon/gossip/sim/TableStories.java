@@ -6,11 +6,13 @@ import com.google.protobuf.ByteString;
 import io.ringdaemon.command.Result;
 import io.ringdaemon.job.JobMember;
 import io.ringdaemon.kv.InMemoryKvStore;
+import io.ringdaemon.kv.Key;
 import io.ringdaemon.lock.LockCommand;
+import io.ringdaemon.lock.LockContext;
 import io.ringdaemon.lock.LockMember;
 import io.ringdaemon.lock.LockResult;
+import io.ringdaemon.lock.LockTableCodec;
 import io.ringdaemon.lock.Operation;
-import io.ringdaemon.lock.SavedLocks;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.proto.JobRequest;
 import io.ringdaemon.proto.JobResult;
@@ -93,14 +95,14 @@ final class TableStories {
                 locks.put(
                     name,
                     new LockMember(
-                        world,
-                        new InMemoryKvStore(world),
-                        "locks",
-                        new NodeLife(name, node.life()),
+                        LockContext.of(
+                            world,
+                            new InMemoryKvStore(world),
+                            new Key<>("locks", LockTableCodec.INSTANCE),
+                            new NodeLife(name, node.life()),
+                            node.store().courier(),
+                            1 << 20),
                         node.member(),
-                        node.store().courier(),
-                        1 << 20,
-                        SavedLocks.NONE,
                         node.gauges(),
                         step -> {})));
   }

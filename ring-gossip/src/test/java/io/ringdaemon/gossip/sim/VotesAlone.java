@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.time.VirtualTime;
+import io.ringdaemon.vote.StampedList;
 import io.ringdaemon.vote.Vote;
 import io.ringdaemon.vote.VoterList;
 import java.time.Duration;
@@ -79,14 +80,16 @@ final class VotesAlone {
       addresses.put(id, name);
       vote =
           new Vote(
-              loop.world(),
-              "ring",
-              id,
-              list,
-              chance.nextInt(1, maxPatience + 1),
-              voter -> Optional.of(nodes.get(voter).id),
-              this,
-              sim.disk(name).voteStore(loop));
+              new Vote.Context(
+                  loop.world(),
+                  "ring",
+                  id,
+                  voter -> Optional.of(nodes.get(voter).id),
+                  this,
+                  sim.disk(name).voteStore(loop),
+                  chance.nextInt(1, maxPatience + 1)),
+              StampedList.configured(list),
+              list);
     }
 
     private void ask() {

@@ -16,14 +16,14 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Makes scalecube's choices of peers and its correlation IDs follow from a seed. Three of its
- * classes in use draw random numbers from the JDK. They are loaded with the stand-ins below in
- * place of the JDK's classes. {@link MembershipLoader} finds this class as a service, so that
- * happens before scalecube's first use, whichever test comes first.
+ * classes in use draw random numbers from the JDK. They are loaded with the fakes below in place of
+ * the JDK's classes. {@link MembershipLoader} finds this class as a service, so that happens before
+ * scalecube's first use, whichever test comes first.
  */
 public final class SeededScalecube implements MembershipLoader.Patch {
   private static final ThreadLocal<Random> CHANCE = ThreadLocal.withInitial(Random::new);
 
-  private static final Map<Class<?>, Class<?>> STAND_INS =
+  private static final Map<Class<?>, Class<?>> FAKES =
       Map.of(
           Collections.class, SeededCollections.class,
           ThreadLocalRandom.class, SeededRandom.class,
@@ -38,12 +38,12 @@ public final class SeededScalecube implements MembershipLoader.Patch {
   public String apply(String membershipProtocol) {
     loadBeside(GossipAccess.class, "GossipProtocolImpl.class");
     loadBeside(MetadataAccess.class, "MetadataStoreImpl.class");
-    return withStandIns(membershipProtocol);
+    return withFakes(membershipProtocol);
   }
 
   private static void loadBeside(Class<?> neighbor, String file) {
     try (InputStream in = neighbor.getResourceAsStream(file)) {
-      String code = withStandIns(new String(in.readAllBytes(), ISO_8859_1));
+      String code = withFakes(new String(in.readAllBytes(), ISO_8859_1));
       MethodHandles.privateLookupIn(neighbor, MethodHandles.lookup())
           .defineClass(code.getBytes(ISO_8859_1));
     } catch (IOException | IllegalAccessException e) {
@@ -52,11 +52,11 @@ public final class SeededScalecube implements MembershipLoader.Patch {
   }
 
   /** Replaces each class where its methods are called, and where it is their result. */
-  private static String withStandIns(String original) {
+  private static String withFakes(String original) {
     String code = original;
-    for (var standIn : STAND_INS.entrySet()) {
+    for (var fake : FAKES.entrySet()) {
       for (String use : List.of("%s", "()L%s;")) {
-        code = code.replace(constant(use, standIn.getKey()), constant(use, standIn.getValue()));
+        code = code.replace(constant(use, fake.getKey()), constant(use, fake.getValue()));
       }
     }
     return code;

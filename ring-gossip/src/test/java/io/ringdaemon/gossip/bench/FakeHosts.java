@@ -46,16 +46,16 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
 /**
- * Stands in for the other hosts of a large cluster, so that one real daemon can be measured among
- * them. Connections, encryption and state exchanges are the real ones, from one shared {@link
- * Replica}. Who calls the daemon, and when, is a model of hosts that run the daemon's own release.
+ * Simulates the other hosts of a large cluster, so that one real daemon can be measured among them.
+ * Connections, encryption and state exchanges are the real ones, from one shared {@link Replica}.
+ * Who calls the daemon, and when, is a model of hosts that run the daemon's own release.
  *
  * <p>Arguments: the file with the keys, the cluster label, the port, the number of hosts, and their
  * tokens. It prints one line of JSON when it listens, and one for each line of input: {@code join}
  * adds a host first, anything else only asks. It ends with its input. scripts/benchmarks/scale runs
  * it.
  */
-public final class StandIns {
+public final class FakeHosts {
   private static final Key<RingDesc> RING = new Key<>("collectors/default", RingCodec.INSTANCE);
   private static final List<Codec<?>> CODECS =
       List.of(RingCodec.INSTANCE, LeaderRecordCodec.INSTANCE, JobCodec.INSTANCE);
@@ -74,8 +74,8 @@ public final class StandIns {
           new Replica.Retention(Duration.ofDays(2), 10_000),
           CODECS,
           () -> new GoneProcesses(List.of(), 0));
-  private final List<StandInHost> hosts = new ArrayList<>();
-  private final Map<String, StandInHost> byAddress = new HashMap<>();
+  private final List<FakeHost> hosts = new ArrayList<>();
+  private final Map<String, FakeHost> byAddress = new HashMap<>();
   private final LongAdder sentByDaemon = new LongAdder();
   private final LongAdder receivedByDaemon = new LongAdder();
   private final String label;
@@ -89,7 +89,7 @@ public final class StandIns {
   private int mostConnections;
   private int falseSuspicions;
 
-  private StandIns(Path keys, String label, int port, int tokens) {
+  private FakeHosts(Path keys, String label, int port, int tokens) {
     this.label = label;
     this.port = port;
     this.tokens = tokens;
@@ -97,13 +97,13 @@ public final class StandIns {
   }
 
   public static void main(String[] args) throws IOException {
-    StandIns all =
-        new StandIns(
+    FakeHosts all =
+        new FakeHosts(
             Path.of(args[0]), args[1], Integer.parseInt(args[2]), Integer.parseInt(args[4]));
     long anHourAgo = System.currentTimeMillis() - Duration.ofHours(1).toMillis();
     List<InstanceDesc> entries = new ArrayList<>();
     for (int i = 0; i < Integer.parseInt(args[3]); i++) {
-      StandInHost host = all.listen(anHourAgo);
+      FakeHost host = all.listen(anHourAgo);
       all.add(host);
       entries.add(all.entry(host));
     }
@@ -112,7 +112,7 @@ public final class StandIns {
     BufferedReader input =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     for (String line = input.readLine(); line != null; line = input.readLine()) {
-      Optional<StandInHost> newcomer =
+      Optional<FakeHost> newcomer =
           line.equals("join")
               ? Optional.of(all.listen(System.currentTimeMillis()))
               : Optional.empty();
@@ -132,25 +132,21 @@ public final class StandIns {
         .formatted(mostConnections, sentByDaemon.sum(), receivedByDaemon.sum(), falseSuspicions);
   }
 
-  private StandInHost listen(long life) {
+  private FakeHost listen(long life) {
     Hello.Builder common =
-        Wire.hello()
-            .setClusterLabel(label)
-            .setLife(life)
-            .setRelease("stand-in")
-            .setLargeClusters(true);
-    StandInHost host = new StandInHost(this, world, wire, hosts.size(), common, port);
+        Wire.hello().setClusterLabel(label).setLife(life).setRelease("fake").setLargeClusters(true);
+    FakeHost host = new FakeHost(this, world, wire, hosts.size(), common, port);
     host.bind(wire, port).toCompletableFuture().join();
     return host;
   }
 
-  private void add(StandInHost host) {
+  private void add(FakeHost host) {
     hosts.add(host);
     byAddress.put(host.hello.getAddress(), host);
   }
 
   /** No token is very low, so that the real daemon is the one to lead. */
-  private InstanceDesc entry(StandInHost host) {
+  private InstanceDesc entry(FakeHost host) {
     long lowest = Math.min(1L << 30, (20L << 32) / tokens);
     long second = host.id().life() / 1_000;
     return InstanceDesc.of(host.id().name(), host.hello.getHttpAddress(), "")
@@ -169,7 +165,7 @@ public final class StandIns {
         .withTimestamp(second, 1);
   }
 
-  private void join(StandInHost host) {
+  private void join(FakeHost host) {
     add(host);
     fromSomeHosts(other -> other.sendRumor(host.record(fewCalls())));
     hearOfDaemon(host, !fewCalls());
@@ -186,10 +182,10 @@ public final class StandIns {
   /**
    * The first connection is that to a seed. The news then reaches three times more in each round.
    */
-  void onConnection(StandInHost seed, Hello caller) {
+  void onConnection(FakeHost seed, Hello caller) {
     if (daemon.getAddress().isEmpty()) {
       daemon = caller;
-      for (StandInHost host : hosts) {
+      for (FakeHost host : hosts) {
         double rounds = 1 + Math.log(1 + world.chance().nextInt(hosts.size())) / Math.log(3);
         loop.after(
             Duration.ofNanos((long) (rounds * GOSSIP_INTERVAL.toNanos())),
@@ -198,11 +194,11 @@ public final class StandIns {
       PeriodicTask.start(world, PING_INTERVAL, 0, this::everyPingInterval);
     }
     mostConnections =
-        Math.max(mostConnections, hosts.stream().mapToInt(StandInHost::connections).sum());
+        Math.max(mostConnections, hosts.stream().mapToInt(FakeHost::connections).sum());
   }
 
   /** A call that isn't answered is repeated when the next table of members arrives. */
-  private void hearOfDaemon(StandInHost host, boolean calls) {
+  private void hearOfDaemon(FakeHost host, boolean calls) {
     if (!calls) {
       onMet(host);
     } else if (!host.hasMet()) {
@@ -213,7 +209,7 @@ public final class StandIns {
     }
   }
 
-  void onMet(StandInHost host) {
+  void onMet(FakeHost host) {
     if (host.meet()
         && (!fewCalls() || world.chance().nextInt(hosts.size()) < EXCHANGES_WITH_NEWCOMER)) {
       follow(host, replica.exchange(host.id(), world.nanoTime()));
@@ -225,9 +221,9 @@ public final class StandIns {
    * with one. One is hit.
    */
   private void everyPingInterval() {
-    Optional.of(any()).filter(StandInHost::hasMet).ifPresent(StandInHost::ping);
+    Optional.of(any()).filter(FakeHost::hasMet).ifPresent(FakeHost::ping);
     comparing = pingIntervals++ % 4 == 0 ? world.chance().nextInt(hosts.size()) : comparing;
-    StandInHost host = hosts.get(comparing);
+    FakeHost host = hosts.get(comparing);
     if (host.hasMet() && world.nanoTime() - changedAt < COMPARE_AFTER_CHANGE.toNanos()) {
       follow(host, replica.compare(host.id()));
     }
@@ -237,7 +233,7 @@ public final class StandIns {
   }
 
   /** The replica knows the daemon by the name of the host that talks to it. */
-  void onGossip(StandInHost host, byte[] bytes) {
+  void onGossip(FakeHost host, byte[] bytes) {
     Message message = codec.decode(bytes);
     if (message instanceof Message.Direct) {
       return;
@@ -254,13 +250,13 @@ public final class StandIns {
   }
 
   /** Gossip reaches each node about ln N + 1 times, the one that began it too. */
-  private void fromSomeHosts(Consumer<StandInHost> send) {
+  private void fromSomeHosts(Consumer<FakeHost> send) {
     for (int i = 0; i < 1 + Math.log(hosts.size()); i++) {
       send.accept(any());
     }
   }
 
-  private void follow(StandInHost host, List<Directive> todo) {
+  private void follow(FakeHost host, List<Directive> todo) {
     for (Directive directive : todo) {
       if (directive instanceof Directive.Send send) {
         host.sendGossip(codec.encode(send.message(), world.now()));
@@ -281,10 +277,7 @@ public final class StandIns {
   SwimSync table() {
     SwimSync.Builder table = SwimSync.newBuilder();
     hosts.forEach(host -> table.addRecords(host.record(daemon.getLargeClusters())));
-    table
-        .addRecordsBuilder()
-        .setMember(StandInHost.member(daemon))
-        .setIncarnation(daemonIncarnation);
+    table.addRecordsBuilder().setMember(FakeHost.member(daemon)).setIncarnation(daemonIncarnation);
     return table.build();
   }
 
@@ -299,7 +292,7 @@ public final class StandIns {
         .sum();
   }
 
-  Optional<StandInHost> hostAt(String address) {
+  Optional<FakeHost> hostAt(String address) {
     return Optional.ofNullable(byAddress.get(address));
   }
 
@@ -313,7 +306,7 @@ public final class StandIns {
     receivedByDaemon.add(received);
   }
 
-  private StandInHost any() {
+  private FakeHost any() {
     return hosts.get(world.chance().nextInt(hosts.size()));
   }
 }

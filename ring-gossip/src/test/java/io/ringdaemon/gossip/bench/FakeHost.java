@@ -25,15 +25,15 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
 /**
- * One of the {@link StandIns}: real connections at a loopback address of its own, and the answers
+ * One of the {@link FakeHosts}: real connections at a loopback address of its own, and the answers
  * that a daemon gives to membership messages. Confined to the loop.
  */
-final class StandInHost implements IgnoredEvents {
+final class FakeHost implements IgnoredEvents {
   /** The length of a frame, and what encryption adds. */
   private static final int FRAME_OVERHEAD = 22;
 
   final Hello hello;
-  private final StandIns all;
+  private final FakeHosts all;
   private final Links links;
   private final MeshMetrics metrics = new MeshMetrics(Metrics.noop(), List::of);
   private final String ip;
@@ -41,7 +41,7 @@ final class StandInHost implements IgnoredEvents {
   private long rumors;
   private boolean met;
 
-  StandInHost(StandIns all, World world, Wire wire, int number, Hello.Builder common, int port) {
+  FakeHost(FakeHosts all, World world, Wire wire, int number, Hello.Builder common, int port) {
     this.all = all;
     ip = "127.1." + number / 250 + "." + (1 + number % 250);
     hello =
