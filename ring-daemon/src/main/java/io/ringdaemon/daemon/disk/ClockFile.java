@@ -1,9 +1,9 @@
 package io.ringdaemon.daemon.disk;
 
 import io.ringdaemon.kv.Hashes;
+import io.ringdaemon.text.Failures;
 import io.ringdaemon.time.internal.ClockStore;
 import java.io.IOException;
-import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  * checksum. Without it the daemon believes its host's clock until it hears a peer.
  */
 public final class ClockFile {
-  private static final System.Logger LOG = System.getLogger("io.ringdaemon");
+
   private static final Pattern NUMBERS = Pattern.compile("(\\d{1,12}) (-?\\d{1,12}) ");
 
   private ClockFile() {}
@@ -31,11 +31,7 @@ public final class ClockFile {
       Optional<String> text = dir.readNow(file);
       return text.isEmpty() ? Optional.empty() : Optional.of(parse(text.get()));
     } catch (IOException unreadable) {
-      LOG.log(
-          Level.WARNING,
-          "{0} isn''t used, and will be replaced: {1}. Check that this host''s clock is right.",
-          file,
-          DataDir.text(unreadable));
+      dir.kept().setAsideDamaged(file, Failures.message(unreadable));
       return Optional.empty();
     }
   }
@@ -49,7 +45,7 @@ public final class ClockFile {
         return saved;
       }
     }
-    throw new IOException("it is damaged");
+    throw new IOException("its checksum is wrong");
   }
 
   static String line(ClockStore.Saved saved) {

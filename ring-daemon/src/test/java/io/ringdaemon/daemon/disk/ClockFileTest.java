@@ -30,6 +30,7 @@ class ClockFileTest {
         Files.write(file, Arrays.copyOf(whole, i));
         assertThat(ClockFile.open(dir).atStart()).as("cut off at %d", i).isEmpty();
       }
+      assertThat(dir.kept().has(KeptFiles.Kind.DAMAGED, file)).isTrue();
     }
   }
 }
