@@ -393,7 +393,7 @@ class Events:
             os.truncate(file, place if kind == "cuts off" else 0)
         has_content = file.exists() and file.stat().st_size > 0
         say(f"  {kind} {file.name} on {host.name}" + (f", at byte {place} of {len(content)}" if has_content else ""))
-        self._cluster.damaged[file] = has_content
+        self._cluster.damaged[file] = file.exists()
 
     def _is_accepted(self, host: RefereeHost, method: str, path: str, body: object = None) -> bool:
         status = 0

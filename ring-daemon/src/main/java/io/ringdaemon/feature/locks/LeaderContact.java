@@ -5,7 +5,8 @@ import io.ringdaemon.lock.LockCommand;
 import io.ringdaemon.lock.LockKeeper;
 import io.ringdaemon.lock.LockResult;
 import io.ringdaemon.lock.Operation;
-import java.util.HashSet;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -29,7 +30,8 @@ final class LeaderContact {
 
   private final Function<LockCommand, CompletionStage<Result<LockResult>>> leader;
   private final Runnable endBlockingQueries;
-  private final Set<CompletableFuture<Result<LockResult>>> unanswered = new HashSet<>();
+  private final Set<CompletableFuture<Result<LockResult>>> unanswered =
+      Collections.newSetFromMap(new IdentityHashMap<>());
   private boolean lost; // the latest read or probe has failed
   private boolean probing;
 
@@ -40,6 +42,7 @@ final class LeaderContact {
     this.endBlockingQueries = endBlockingQueries;
   }
 
+  @SuppressWarnings("CollectionUndefinedEquality") // the set compares identities
   CompletionStage<Result<LockResult>> read(LockCommand read) {
     if (lost) {
       return CompletableFuture.completedFuture(NO_LEADER);
