@@ -27,6 +27,7 @@ import java.util.stream.Stream;
  *
  * @hidden
  */
+@SuppressWarnings("InvalidBlockTag") // javadoc knows @hidden, but Error Prone does not
 public final class WorkerSession {
   /** A time that never comes. */
   public static final long NEVER = Long.MAX_VALUE;
