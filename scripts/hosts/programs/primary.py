@@ -51,7 +51,8 @@ class Primary:
             self._store.delete_leader(cluster.leader)
             time.sleep(2)
         else:
-            self._task = self._task or subprocess.Popen([sys.argv[1], "patroni", "0"])
+            # If the referee kills this process, the task ends too, as with the watchdog of Patroni.
+            self._task = self._task or subprocess.Popen(["setpriv", "--pdeathsig=KILL", sys.argv[1], "patroni", "0"])
             if self._store.set_config_value(json.dumps({"count": count + 1}), cluster.config.version if cluster.config else 0):
                 with CONFIRMED.open("ab") as file:
                     file.write(b".")
