@@ -44,6 +44,10 @@ class Primary:
             leads = self._store.attempt_to_acquire_leader()
         else:
             leads = cluster.leader.name == NAME and self._store.update_leader(cluster, None)
+            if leads and not self._task:
+                # With a new session, Patroni's client deletes the key and acquires it again, but ignores whether another was faster.
+                holder = self._store.get_cluster().leader
+                leads = holder is not None and holder.name == NAME
         if not leads:
             self._demote()
         elif self._task and random.random() < 0.01:  # a switchover
