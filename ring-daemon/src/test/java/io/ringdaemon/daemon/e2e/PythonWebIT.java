@@ -37,6 +37,9 @@ class PythonWebIT {
       """
       set -e
       venv=${XDG_CACHE_HOME:-$HOME/.cache}/ring-daemon/python-$(cksum <'%1$s' | cut -d ' ' -f 1)
+      mkdir -p "$(dirname "$venv")"
+      exec 9>"$venv.lock"
+      flock 9 # another test may be installing the same
       if [ ! -e "$venv/complete" ]; then
         python3 -m venv --clear "$venv"
         "$venv/bin/pip" install -q --disable-pip-version-check -r '%1$s'
