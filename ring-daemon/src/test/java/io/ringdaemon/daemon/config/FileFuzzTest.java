@@ -76,7 +76,8 @@ class FileFuzzTest {
     long seed = Long.getLong("fuzz.seed", System.nanoTime());
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(Long.getLong("fuzz.seconds", 5));
     Path file = folder.resolve("damaged");
-    Path aside = folder.resolve("damaged.corrupt");
+    List<Path> places =
+        List.of(file, folder.resolve("damaged.corrupt"), folder.resolve("damaged.damaged"));
     byte[] whole = sample.getBytes(StandardCharsets.UTF_8);
     for (long i = seed; System.nanoTime() < end; i++) {
       byte[] input = damaged(whole, new SplittableRandom(i));
@@ -90,7 +91,9 @@ class FileFuzzTest {
           }
           assertThat(refused).hasMessageContaining("damaged");
         }
-        assertThat(Files.readAllBytes(Files.exists(file) ? file : aside)).isEqualTo(input);
+        Path kept = places.stream().filter(Files::exists).findFirst().orElseThrow();
+        assertThat(Files.readAllBytes(kept)).isEqualTo(input);
+        Files.delete(kept);
       } catch (Exception | Error fault) {
         String text = new String(input, 0, Math.min(input.length, 2000), StandardCharsets.UTF_8);
         throw new AssertionError("repeat with -Dfuzz.seed=" + i + "; input:\n" + text, fault);
