@@ -56,7 +56,9 @@ public interface Recovery<V> {
   /** Keeps edits that a merge has undone for good, in words. The first line names them. */
   default void keepUndoneEdits(String text) {}
 
-  /** Completes when the latest copy is on the disk, or its failure is reported. Never fails. */
+  /**
+   * Completes when the latest copy is on the disk, or the disk has failed or is slow. Never fails.
+   */
   default CompletionStage<Void> sync() {
     return CompletableFuture.completedFuture(null);
   }

@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,9 @@ public final class TableFile<V> implements TableDisk<V>, Recovery<V> {
    * worse than bringing back a removed one.
    */
   public static final Duration MAX_AGE = Duration.ofDays(400);
+
+  /** A request fails after four seconds, and without voters a slow disk must not cause that. */
+  private static final Duration MAX_SYNC = Duration.ofMillis(500);
 
   private static final Duration HOLD_CHECK = Duration.ofSeconds(1);
 
@@ -147,7 +151,10 @@ public final class TableFile<V> implements TableDisk<V>, Recovery<V> {
 
   @Override
   public CompletionStage<Void> sync() {
-    return file.sync().exceptionally(reported -> null);
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    world.loop().after(MAX_SYNC, () -> done.complete(null));
+    var unused = file.sync().whenComplete((written, reported) -> done.complete(null));
+    return done;
   }
 
   /** Why the last write failed; empty if it didn't. Any thread. */

@@ -11,6 +11,7 @@ import io.ringdaemon.time.World;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -59,6 +60,19 @@ class TableFileTest {
       assertThat(flush(file(), complete)).isTrue();
       assertThat(file().atStart()).contains(new Copy<>(JobTable.EMPTY, complete));
     }
+  }
+
+  @Test
+  void anEditDoesNotWaitForADiskThatHangs() {
+    TableFile<JobTable> file = file();
+    CompletableFuture<String> hanging = new CompletableFuture<>();
+    var unused = dir.write(folder.resolve("other"), hanging::join);
+    loop.execute(() -> file.save(new Copy<>(JobTable.EMPTY, true)));
+
+    assertThat(CompletableFuture.supplyAsync(file::sync, loop).thenCompose(it -> it))
+        .succeedsWithin(Duration.ofMinutes(1));
+    assertThat(folder.resolve("ring.jobs")).doesNotExist();
+    hanging.complete("");
   }
 
   @Test
