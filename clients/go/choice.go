@@ -6,6 +6,7 @@ const (
 	maxHold     = 2 * time.Second // for which a daemon holds a request that waits
 	returnPause = 5 * time.Second // between attempts to return to the own daemon
 	maxLate     = 14
+	shortLease  = 10 * time.Second // with a lease below it, an attempt may only take a share of what is left
 )
 
 // attempt says where a request goes, and how.
@@ -27,6 +28,7 @@ type daemonChoice struct {
 	misses       int  // attempts in a row without an answer
 	late         int  // grows with each overdue attempt and shrinks with each answer, so that a slow cluster still gets through
 	returnAt     time.Duration
+	shortEnd     time.Duration // of the last lease; 0 unless it was short
 }
 
 func (c *daemonChoice) attempt(waits bool, now time.Duration) attempt {
@@ -43,7 +45,21 @@ func (c *daemonChoice) attempt(waits bool, now time.Duration) attempt {
 	if next.waits = waits && c.misses == 0 && !next.isReturn; next.waits {
 		next.overdueAfter = min(leaderTimeout, next.overdueAfter+maxHold)
 	}
+	if left := c.shortEnd - now; left > 0 { // one silent daemon must not use up the lease
+		share := max(400*time.Millisecond, left/5)
+		if next.waits {
+			share = max(1200*time.Millisecond, left/3)
+		}
+		next.overdueAfter = min(next.overdueAfter, share)
+	}
 	return next
+}
+
+// leased notes that any daemon has granted a lease, to a request that was sent at that time.
+func (c *daemonChoice) leased(sent, length time.Duration) {
+	if c.shortEnd = 0; length < shortLease {
+		c.shortEnd = sent + length
+	}
 }
 
 func (c *daemonChoice) answered(last attempt) {

@@ -63,7 +63,8 @@ type fallbackOffer struct {
 func (g *daemonGrantor) renew(ctx context.Context, request workRequest) (workAnswer, error) {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
-	next := g.choice.attempt(request.waits, leaseClock())
+	sent := leaseClock()
+	next := g.choice.attempt(request.waits, sent)
 	if next.fallback != nil {
 		request.Fallback, request.proof = g.offer.Host, ""
 	}
@@ -97,6 +98,7 @@ func (g *daemonGrantor) renew(ctx context.Context, request workRequest) (workAns
 	if err = g.noteResult(ctx, next, err); err != nil {
 		return workAnswer{}, explainTooOld(err, g.feature)
 	}
+	g.choice.leased(sent, time.Duration(answer.LeaseMillis)*time.Millisecond)
 	if next.fallback == nil {
 		g.learn(answer.Fallback)
 		return answer.workAnswer, nil

@@ -42,7 +42,11 @@ func TestTheChoicesOfAllClients(t *testing.T) {
 			if found += map[bool]string{true: " return"}[next.isReturn]; found != want {
 				t.Fatalf("%s: got %s", line, found)
 			}
-			if words[3] == "answer" {
+			result, lease, leased := strings.Cut(words[3], ":")
+			if leased {
+				choice.leased(seconds(words[0]), seconds(lease))
+			}
+			if result == "answer" {
 				choice.answered(next)
 			} else if words[3] != "abort" {
 				choice.missed(next, words[3] == "overdue", seconds(words[1]))

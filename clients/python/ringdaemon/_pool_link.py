@@ -92,7 +92,7 @@ class _HttpPoolLink:
         self._connection = self._connections[attempt.fallback]
 
     def ask(self, request: _PoolRequest, proof: _ProofConnection) -> _PoolAnswer:
-        attempt, fields = self._attempt, {**self._fields, **request.fields}
+        attempt, fields, sent = self._attempt, {**self._fields, **request.fields}, time.monotonic()
         query = {"wait": "3s" if attempt.waits else "0s", "canFallBack": "true", "known": self._digest}
         if attempt.fallback:
             fields["fallback"] = self._host
@@ -115,6 +115,7 @@ class _HttpPoolLink:
             with self._connection.failing_as_request():
                 answer = json.loads(text)
                 version, lease = int(answer["version"]), answer["leaseMillis"] / 1000
+                self._choice.leased(sent, lease)
                 if not attempt.fallback:
                     self._learn(answer.get("fallback") or {})
                     proof.offered(answer.get("proofSocket") or "")

@@ -53,6 +53,9 @@ class Choice(Case):
                 one = choice.attempt(waits == "waits", float(begin))
                 found = [one.fallback or "own", "3s" if one.waits else "0s", f"{one.overdue_after or 0:g}"] + ["return"] * one.is_return
                 self.assertEqual(found, expected, line)
+                result, _, lease = result.partition(":")
+                if lease:
+                    choice.leased(float(begin), float(lease))
                 if result == "answer":
                     choice.answered(one)
                 elif result != "abort":

@@ -1121,6 +1121,7 @@ _RETURN_PAUSE = 5.0  # seconds between attempts to return to the own daemon
 _MAX_LATE = 14
 _OVERDUE = 1.0  # seconds
 _MAX_OVERDUE = 8.0
+_SHORT_LEASE = 10.0  # seconds; with a lease below it, an attempt may only take a share of what is left
 
 
 class _Attempt(NamedTuple):
@@ -1146,6 +1147,7 @@ class _DaemonChoice:
         self._misses = 0  # attempts in a row without an answer
         self._late = 0  # grows with each overdue attempt and shrinks with each answer, so that a slow cluster still gets through
         self._return_at = -math.inf
+        self._short_lease_end = -math.inf  # unless the last lease was short
 
     def attempt(self, waits: bool, now: float) -> _Attempt:
         if not self.fallbacks:
@@ -1157,7 +1159,13 @@ class _DaemonChoice:
             self._return_at = now + _RETURN_PAUSE
         waits = waits and not self._misses and not is_return
         overdue_after = min(_MAX_OVERDUE, (_MAX_HOLD if waits else 0) + _OVERDUE + 0.5 * self._late)
+        if (left := self._short_lease_end - now) > 0:  # one silent daemon must not use up the lease
+            overdue_after = min(overdue_after, max(1.2, left / 3) if waits else max(0.4, left / 5))
         return _Attempt("" if own else self.fallbacks[self._next_fallback % len(self.fallbacks)], waits, overdue_after, is_return)
+
+    def leased(self, sent: float, length: float) -> None:
+        """Any daemon has granted a lease, to a request that was sent at that time."""
+        self._short_lease_end = sent + length if length < _SHORT_LEASE else -math.inf
 
     def answered(self, attempt: _Attempt) -> None:
         self.is_away, self._misses, self._late = bool(attempt.fallback), 0, max(0, self._late - 1)
@@ -1540,7 +1548,7 @@ class _HttpPoolLink:
         self._connection = self._connections[attempt.fallback]
 
     def ask(self, request: _PoolRequest, proof: _ProofConnection) -> _PoolAnswer:
-        attempt, fields = self._attempt, {**self._fields, **request.fields}
+        attempt, fields, sent = self._attempt, {**self._fields, **request.fields}, time.monotonic()
         query = {"wait": "3s" if attempt.waits else "0s", "canFallBack": "true", "known": self._digest}
         if attempt.fallback:
             fields["fallback"] = self._host
@@ -1563,6 +1571,7 @@ class _HttpPoolLink:
             with self._connection.failing_as_request():
                 answer = json.loads(text)
                 version, lease = int(answer["version"]), answer["leaseMillis"] / 1000
+                self._choice.leased(sent, lease)
                 if not attempt.fallback:
                     self._learn(answer.get("fallback") or {})
                     proof.offered(answer.get("proofSocket") or "")

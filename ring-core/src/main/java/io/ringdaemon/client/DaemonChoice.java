@@ -1,5 +1,6 @@
 package io.ringdaemon.client;
 
+import io.ringdaemon.time.LeaseTimes;
 import java.util.List;
 
 /**
@@ -24,6 +25,13 @@ final class DaemonChoice {
   private static final int ROUND = 3;
 
   private static final long RETURN_INTERVAL = 5_000;
+
+  /** With a short lease, a request may take this share of what is left, but at least so long. */
+  private static final int HELD_SHARE = 3;
+
+  private static final long MIN_HELD = 1_200;
+  private static final int URGENT_SHARE = 5;
+  private static final long MIN_URGENT = 400;
 
   /** What the own daemon has named. {@code host} is a text for the stand-in. */
   record Fallbacks(List<String> urls, String host) {
@@ -56,6 +64,8 @@ final class DaemonChoice {
   /** Lengthens the timeout, so that a cluster that is slow everywhere still gets through. */
   private int lateness;
 
+  private long shortLeaseEnd; // 0 unless the last lease was short
+
   /** {@code waits}: whether the worker has nothing urgent to say. */
   Target next(boolean waits, long now) {
     if (fallbacks.urls.isEmpty()) {
@@ -68,16 +78,22 @@ final class DaemonChoice {
       returnAt = now + RETURN_INTERVAL;
     }
     lastUrl = asksOwn ? "" : fallbacks.urls.get(position % fallbacks.urls.size());
-    return target(waits && misses == 0 && !returns);
+    return target(waits && misses == 0 && !returns, now);
   }
 
   /** For a request beside one that is held. Only the same daemon can keep the two in order. */
-  Target beside() {
-    return fallbacks.urls.isEmpty() ? new Target("", "", false, TIMEOUT) : target(false);
+  Target beside(long now) {
+    return fallbacks.urls.isEmpty() ? new Target("", "", false, TIMEOUT) : target(false, now);
   }
 
-  private Target target(boolean waits) {
+  private Target target(boolean waits, long now) {
     long timeout = (waits ? HOLD : 0) + OVERDUE + lateness * LATENESS_STEP;
+    long left = shortLeaseEnd - now;
+    if (left > 0) { // one silent daemon must not use up the lease
+      long share =
+          waits ? Math.max(MIN_HELD, left / HELD_SHARE) : Math.max(MIN_URGENT, left / URGENT_SHARE);
+      timeout = Math.min(timeout, share);
+    }
     return new Target(lastUrl, fallbacks.host, waits, Math.min(timeout, TIMEOUT));
   }
 
@@ -92,6 +108,11 @@ final class DaemonChoice {
   /** The own daemon has renewed the lease, and named these. */
   void onNamed(Fallbacks named) {
     fallbacks = named;
+  }
+
+  /** Any daemon has granted a lease, to a request that was sent at that time. */
+  void onLease(long sent, long length) {
+    shortLeaseEnd = length < LeaseTimes.SHORT.toMillis() ? sent + length : 0;
   }
 
   void onAnswer(Target target) {

@@ -336,7 +336,9 @@ final class WorkerLoop {
     }
     Request request = session.request(clock.millis());
     Target target =
-        underWay.isEmpty() ? choice.next(request.waits(), request.sent()) : choice.beside();
+        underWay.isEmpty()
+            ? choice.next(request.waits(), request.sent())
+            : choice.beside(request.sent());
     underWay.add(request);
     atOwnDaemon = target.isOwn() && !choice.usesFallback();
     eligible = settings.eligibility.holds(atOwnDaemon);
@@ -396,6 +398,7 @@ final class WorkerLoop {
     underWay.remove(request);
     boolean usedFallback = choice.usesFallback();
     choice.onAnswer(target);
+    choice.onLease(request.sent(), renewed.answer().lease());
     if (target.isOwn()) {
       choice.onNamed(renewed.fallbacks());
       logUnusable(renewed.unusable());

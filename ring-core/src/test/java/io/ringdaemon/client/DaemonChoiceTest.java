@@ -37,8 +37,12 @@ class DaemonChoiceTest {
       assertThat(List.of(target.isOwn() ? "own" : target.url(), target.waits(), target.timeout()))
           .as(line)
           .isEqualTo(List.of(words[5], words[6].equals("3s"), timeout));
-      assertThat(choice.beside().url()).as(line).isEqualTo(target.url());
-      switch (words[3]) {
+      assertThat(choice.beside(millis(words[0])).url()).as(line).isEqualTo(target.url());
+      String[] result = words[3].split(":", -1);
+      if (result.length > 1) {
+        choice.onLease(millis(words[0]), millis(result[1]));
+      }
+      switch (result[0]) {
         case "answer" -> choice.onAnswer(target);
         case "miss", "overdue" ->
             choice.onMiss(target, words[3].equals("overdue"), millis(words[1]));

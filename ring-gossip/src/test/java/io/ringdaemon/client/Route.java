@@ -20,6 +20,10 @@ public final class Route {
       return target.isOwn();
     }
 
+    public String url() {
+      return target.url();
+    }
+
     public boolean waits() {
       return target.waits();
     }
@@ -37,15 +41,19 @@ public final class Route {
     }
   }
 
-  public void nameFallback() {
-    choice.onNamed(new Fallbacks(List.of("service"), ""));
+  public void nameFallbacks(List<String> urls) {
+    choice.onNamed(new Fallbacks(urls, ""));
   }
 
   public Attempt next(boolean waits, long now) {
     return new Attempt(choice.next(waits, now));
   }
 
-  public Attempt beside() {
-    return new Attempt(choice.beside());
+  public void onLease(long sent, long length) {
+    choice.onLease(sent, length);
+  }
+
+  public Attempt beside(long now) {
+    return new Attempt(choice.beside(now));
   }
 }
