@@ -2,10 +2,13 @@ package io.ringdaemon.client;
 
 import io.ringdaemon.client.internal.DaemonCaller;
 import io.ringdaemon.client.internal.Json;
+import io.ringdaemon.collect.BoundedMap;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Answers the candidates of a {@link FakeRing} as a daemon would. A vacancy goes to the first one
@@ -13,8 +16,13 @@ import java.util.Optional;
  */
 final class FakeElectionApi implements DaemonCaller {
   private static final long LEASE = Duration.ofDays(1).toMillis();
+  private static final int MAX_GONE = 1_000;
 
   private final Runnable onChange;
+
+  /** The incarnations that have left. A renewal of theirs may still be under way. */
+  private final Set<String> gone = Collections.newSetFromMap(BoundedMap.fifo(MAX_GONE));
+
   private volatile Optional<Leader> leader = Optional.empty();
   private String incarnation = ""; // of the leader
   private long version = 1;
@@ -39,14 +47,16 @@ final class FakeElectionApi implements DaemonCaller {
   }
 
   private synchronized String leave(String path) {
-    if (path.endsWith("?incarnation=" + incarnation)) {
+    String leaving = path.substring(path.lastIndexOf('=') + 1);
+    gone.add(leaving);
+    if (leaving.equals(incarnation)) {
       leader = Optional.empty();
     }
     return "";
   }
 
   private synchronized String renew(Json.Fields request) throws IOException {
-    boolean eligible = !request.has("max");
+    boolean eligible = !request.has("max") && !gone.contains(request.text("incarnation"));
     boolean asksAsLeader = request.text("incarnation").equals(incarnation);
     if (asksAsLeader && request.object("released").numbers().containsValue(version)) {
       leader = Optional.empty();

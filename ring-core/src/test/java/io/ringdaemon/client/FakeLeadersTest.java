@@ -83,6 +83,19 @@ class FakeLeadersTest {
   }
 
   @Test
+  void aRenewalThatArrivesAfterItsCandidateHasLeftGetsNoLead() throws Exception {
+    FakeElectionApi election = new FakeElectionApi(() -> {});
+    String renewal = "{\"incarnation\": \"i\", \"instance\": \"b\", \"released\": {}}";
+    election.call("POST", "/candidates/b", renewal, Signal.FOREVER);
+    assertThat(election.leader()).isPresent();
+
+    election.call("DELETE", "/candidates/b?incarnation=i", "", Signal.FOREVER);
+    election.call("POST", "/candidates/b", renewal, Signal.FOREVER);
+
+    assertThat(election.leader()).isEmpty();
+  }
+
+  @Test
   void theLeaseOfADaemonSaysWhyARingOfApplicationsNeverGrantsIt() throws Exception {
     try (FakeRing ring = new FakeRing();
         LeaderLease lease = ring.client().lead()) {
