@@ -143,7 +143,8 @@
   <subpackage name="table">
     <allow pkg="io.ringdaemon.(table|time|node|kv|ring|election|command|proto)" regex="true"/>
     <allow pkg="com.google.protobuf"/>
-    <file name="FileHeader">
+    <allow class="io.ringdaemon.text.Printable"/>
+    <file name="(FileHeader|TableFiles|TableLog)" regex="true">
       <allow class="java.io.IOException"/>
       <allow class="java.nio.ByteOrder"/>
     </file>
@@ -317,6 +318,7 @@
   <subpackage name="store">
     <allow pkg="io.ringdaemon.store"/>
     <allow pkg="io.ringdaemon.(text|metrics|time|node|kv|token|model|election)" regex="true"/>
+    <allow pkg="io.ringdaemon.table.internal"/>
     <allow class="io.ringdaemon.gossip.wire.SnappyBlock"/>
     <file name="Tls">
       <allow pkg="io.netty.handler.ssl"/>
@@ -327,6 +329,14 @@
       <allow pkg="io.etcd"/>
       <allow pkg="io.grpc"/>
       <allow class="java.net.URI"/>
+      <allow class="com.google.protobuf.ByteString"/>
+      <allow class="io.netty.channel.ChannelOption"/>
+      <file name="EtcdMetrics">
+        <allow class="java.io.IOException"/>
+        <allow pkg="java.net"/>
+        <allow pkg="javax.net.ssl"/>
+        <allow pkg="io.netty.handler.ssl"/>
+      </file>
       <file name="EtcdLoader">
         <allow class="java.io.File"/>
         <allow pkg="java.net"/>
@@ -356,7 +366,7 @@
     <disallow pkg="io.ringdaemon.(feature|lock|job|pool|hatracker|proto|daemon.cli|daemon.assembly)" regex="true"/>
     <allow pkg="(java|io.ringdaemon|io.prometheus|tools.jackson|picocli)" regex="true"/>
     <subpackage name="locks">
-      <allow pkg="io.ringdaemon.lock"/>
+      <allow pkg="io.ringdaemon.(feature.locks|lock)" regex="true"/>
       <allow class="com.google.protobuf.ByteString"/>
     </subpackage>
     <subpackage name="jobs">
@@ -406,6 +416,9 @@
       <allow pkg="io.ringdaemon.daemon.(setup|console|config|disk|local|process)" regex="true"/>
       <allow pkg="picocli"/>
       <allow pkg="tools.jackson"/>
+      <file name="StoreTrial">
+        <allow pkg="io.ringdaemon.daemon.runtime"/>
+      </file>
     </subpackage>
     <subpackage name="assembly">
       <allow pkg="io.ringdaemon.daemon.(runtime|config|disk|local|process)" regex="true"/>
@@ -413,6 +426,9 @@
       <allow class="io.netty.handler.ssl.SslContext"/>
       <file name="Startup">
         <allow pkg="io.ringdaemon.(feature|lock|job|pool|hatracker)" regex="true"/>
+      </file>
+      <file name="Migration">
+        <allow pkg="io.ringdaemon.pool"/>
       </file>
       <file name="PoolFeatures">
         <allow pkg="io.ringdaemon.(feature.pools|feature.elections|feature.workers|pool)" regex="true"/>

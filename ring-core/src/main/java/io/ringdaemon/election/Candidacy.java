@@ -44,6 +44,9 @@ final class Candidacy {
   /** After this many refusals in a row the node abstains and reports the reason. */
   private static final int MAX_LOCK_FAILURES = 3;
 
+  /** Further refusals double that time, up to the two minutes that every release accepts. */
+  private static final int MAX_DOUBLINGS = 2;
+
   /**
    * How long a leader with an old epoch waits before it claims a new one. By then the views have
    * converged after a partition, and another node has claimed if it should lead.
@@ -515,7 +518,7 @@ final class Candidacy {
     if (lockFailures < MAX_LOCK_FAILURES) {
       return onFailed(step, Optional.empty(), view);
     }
-    int doublings = Math.min(lockFailures - MAX_LOCK_FAILURES, 4);
+    int doublings = Math.min(lockFailures - MAX_LOCK_FAILURES, MAX_DOUBLINGS);
     Duration pause = Eligibility.ABSTENTION.multipliedBy(1L << doublings);
     putOnProbation(pause, view);
     outbox.add(new Directive.Abstain(Abstention.from(view.wall(), pause, 0).asLastResort()));

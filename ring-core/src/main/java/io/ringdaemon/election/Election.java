@@ -114,6 +114,7 @@ public final class Election {
   /** Completes when the last release of a claim is stored. */
   private CompletionStage<Void> released = CompletableFuture.completedFuture(null);
 
+  private Optional<Obstacle> reasonToAbstain = Optional.empty();
   private long acquisitions; // attempts to acquire the lock
   private long lastStorageCheck;
   private long lastChange;
@@ -252,6 +253,18 @@ public final class Election {
     return resign(config.instanceId(), leaderRecord.epoch());
   }
 
+  /**
+   * Keeps this node from leading for a reason that the election can't see, until this is called
+   * without one. A leader steps down at its next tick.
+   */
+  public void abstain(Optional<Obstacle> reason) {
+    assert world.loop().inside() : "outside the loop";
+    if (!reason.equals(reasonToAbstain)) {
+      reasonToAbstain = reason;
+      onChange();
+    }
+  }
+
   /** Merges a leader record from another node. */
   public CompletionStage<LeaderRecord> merge(LeaderRecord record) {
     return store.cas(key, held -> held.merge(record).value());
@@ -297,7 +310,11 @@ public final class Election {
     return new ElectionView(
         watcher.ring(),
         leaderRecord,
-        clock.or(() -> cluster).or(() -> disk).or(() -> majority().flatMap(Majority::obstacle)),
+        clock
+            .or(() -> cluster)
+            .or(() -> disk)
+            .or(() -> reasonToAbstain)
+            .or(() -> majority().flatMap(Majority::obstacle)),
         world.nanoTime(),
         world.now(),
         majority().isPresent());
@@ -450,8 +467,15 @@ public final class Election {
                       execute(
                           failure == null
                               ? candidacy.onLocked(step, view())
-                              : candidacy.onLockRefused(step, Failures.message(failure), view())));
+                              : onLockFailure(step, failure)));
     }
+  }
+
+  /** A store that fails for all nodes must not make each of them abstain for minutes. */
+  private List<Directive> onLockFailure(long step, Throwable failure) {
+    return majority().isEmpty() && store.trouble(key.name()).isPresent()
+        ? candidacy.onFailed(step, Optional.empty(), view())
+        : candidacy.onLockRefused(step, Failures.message(failure), view());
   }
 
   private void saveEpoch(long step) {

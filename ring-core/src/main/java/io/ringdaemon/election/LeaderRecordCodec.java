@@ -19,7 +19,10 @@ public final class LeaderRecordCodec implements Codec<LeaderRecord> {
    */
   private static final long HIGHEST_EPOCH = 1L << 53;
 
-  /** In milliseconds. No node abstains for more than 80 s. */
+  /**
+   * In milliseconds. Older releases can write longer ones, and then refuse the whole record. Here
+   * they are shortened, so the next write repairs it.
+   */
   private static final long MAX_ABSTENTION = 120_000;
 
   /** The claim, the last ended epoch, and two for each abstention. */
@@ -107,10 +110,11 @@ public final class LeaderRecordCodec implements Codec<LeaderRecord> {
   private static Abstention abstention(io.ringdaemon.proto.Abstention proto) {
     long since = proto.getSinceMillis();
     long until = proto.getUntilMillis();
-    if (since < 0 || until < since || until - since > MAX_ABSTENTION) {
+    if (since < 0 || until < since) {
       throw new MalformedValueException("an abstention from %d to %d".formatted(since, until));
     }
-    return new Abstention(since, until, proto.getEpoch(), proto.getLastResort());
+    long lasts = Math.min(until - since, MAX_ABSTENTION);
+    return new Abstention(since, since + lasts, proto.getEpoch(), proto.getLastResort());
   }
 
   private static Claim claim(io.ringdaemon.proto.Claim proto) {

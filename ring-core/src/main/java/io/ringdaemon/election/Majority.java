@@ -4,6 +4,7 @@ import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +36,19 @@ public interface Majority extends LeaderLock {
 
   /** Whether the voters granted nothing between {@code earlier} and {@link #epoch}. */
   boolean follows(long earlier);
+
+  /**
+   * By how much this leader must shorten a lease that it confirms now, because its votes are
+   * overdue. The next leader relies on that. Undefined while the lock isn't held.
+   */
+  default Duration leaseCut() {
+    return Duration.ZERO;
+  }
+
+  /** The least age of all leases that were confirmed before this node won {@code epoch}. */
+  default Duration inheritedLeaseAge(long epoch) {
+    return Duration.ZERO;
+  }
 
   /**
    * The leader record changed. A released claim frees this node's vote, in case the leader's own

@@ -33,7 +33,9 @@ public record Obstacle(Kind kind, String text) {
     /** Most voters don't answer, or don't vote. */
     NO_MAJORITY(""),
     /** In the election of an application: something keeps this host's candidate from leading. */
-    CANDIDATE("");
+    CANDIDATE(""),
+    /** It reaches the store, but not most other daemons, and one that does can lead. */
+    CUT_OFF("");
 
     private final String remedy;
 

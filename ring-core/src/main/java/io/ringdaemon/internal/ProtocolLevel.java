@@ -26,7 +26,13 @@ public enum ProtocolLevel {
   /** Voters keep a copy of the locks, and a leader asks them whether locks are strong. */
   STRONG_LOCKS(9),
   /** Without voters, a leader stamps edits, and makes one again that a merge has undone. */
-  STAMPED_EDITS(10);
+  STAMPED_EDITS(10),
+  /** Pools and elections in etcd and Consul. */
+  FENCED_TABLES(11),
+  /** Tables have logs and deltas, strong locks can be large, and a leader answers for sessions. */
+  TABLE_LOGS(12),
+  /** A leader cuts leases while its votes are overdue, so the next one needn't start them anew. */
+  INHERITED_LEASES(13);
 
   private final long number;
 

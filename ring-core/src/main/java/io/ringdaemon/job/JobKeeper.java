@@ -73,6 +73,7 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
   /** Services that this node has renewed since it began to lead. */
   private final Set<String> renewed = Collections.newSetFromMap(BoundedMap.lru(MAX_JOBS));
 
+  private final RunningJobs running = new RunningJobs();
   private final Contests contests = new Contests();
   private final VersionNumbers versions = new VersionNumbers(MAX_JOBS);
   private boolean awake;
@@ -106,6 +107,11 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
   }
 
   private final class TableOwner implements SharedTable.Owner<JobTable> {
+    @Override
+    public void onTakeover(Duration leaseAge) {
+      timers.onTakeover(running(), leaseAge, millis());
+    }
+
     @Override
     public void onLeading() {
       timers.countAnew();
@@ -190,11 +196,35 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
     }
     long arrived = millis();
     return change(
-        asked.getName(),
-        table ->
-            decide(
-                table,
-                asked.toBuilder().setWaited(asked.getWaited() + millis() - arrived).build()));
+            asked.getName(),
+            table -> {
+              long waited = asked.getWaited() + millis() - arrived;
+              return withLeaseCut(
+                  asked, decide(table, asked.toBuilder().setWaited(waited).build()));
+            })
+        .thenApply(result -> unlessCutIsIgnored(asked, result));
+  }
+
+  private JobResult withLeaseCut(JobRequest asked, JobResult result) {
+    boolean confirmsLease =
+        (asked.getVerb() == Verb.BEGIN || asked.getVerb() == Verb.RENEW)
+            && result.getDecision() == Decision.GRANTED
+            && JobRules.hasLease(result.getJob());
+    return member
+        .majority()
+        .filter(any -> confirmsLease)
+        .map(votes -> result.toBuilder().setLeaseCut(votes.leaseCut().toMillis()).build())
+        .orElse(result);
+  }
+
+  /**
+   * An older daemon would give its holder the whole lease. Leaders cut none once they know of it.
+   */
+  private static Result<JobResult> unlessCutIsIgnored(JobRequest asked, Result<JobResult> result) {
+    return !asked.getTakesLeaseCut()
+            && result.effect().filter(it -> it.getLeaseCut() > 0).isPresent()
+        ? Result.refused("", "the leader's votes are overdue")
+        : result;
   }
 
   private JobResult decide(JobTable table, JobRequest asked) {
@@ -377,14 +407,19 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
     if (member.ring().instances().stream().anyMatch(one -> one.desc().ofOlderDaemon())) {
       timers.seeOlderDaemon(millis());
     }
-    store.get(key).jobs().forEach(job -> timers.see(job, millis()));
-    clocks.see(store.get(key).jobs());
+    running().forEach(job -> timers.see(job, millis()));
+    clocks.see(store.get(key));
     shared.tick();
     if (leads) {
       shared.current().ifPresent(this::sweep);
     } else {
-      store.get(key).jobs().forEach(this::silence);
+      running().forEach(this::silence);
     }
+  }
+
+  /** The jobs that run, according to this node's copy. */
+  List<Job> running() {
+    return running.in(store.get(key));
   }
 
   private void sweep(JobTable table) {
@@ -393,7 +428,8 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
     }
     sweeping = true;
     var ends =
-        table.jobs().stream()
+        running().stream()
+            .map(job -> table.job(job.getName()))
             .filter(job -> isLost(job) || needsMark(job))
             .map(
                 job ->

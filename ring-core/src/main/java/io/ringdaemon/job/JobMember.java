@@ -144,6 +144,12 @@ public final class JobMember {
     return table;
   }
 
+  /** How much of its limit the table takes: from 0 to 1. Any thread. */
+  public double fullness() {
+    JobTable known = table;
+    return (double) (known.entries().size() - known.tombstones()) / JobKeeper.MAX_JOBS;
+  }
+
   /** The time by the clock that dated a job, in Unix milliseconds. Any thread. */
   public long now(Job job) {
     return keeper.now(job);
@@ -186,10 +192,7 @@ public final class JobMember {
       return;
     }
     world.loop().after(WATCH_INTERVAL, this::watchServices);
-    List<Job> services =
-        table.jobs().stream()
-            .filter(it -> JobRules.isService(it) && JobRules.isRunning(it))
-            .toList();
+    List<Job> services = keeper.running().stream().filter(JobRules::isService).toList();
     // In a store every node sees each renewal, and needn't ask.
     contact.watch(services.stream().filter(any -> !keeper.inStore()).map(Job::getName).findFirst());
     long epoch = member.decider().map(Leadership::epoch).orElse(0L);
@@ -231,7 +234,10 @@ public final class JobMember {
    */
   public void submit(JobRequest asked, Duration wait, CompletableFuture<JobResult> answer) {
     JobRequest request =
-        asked.toBuilder().setRun(asked.getRun().toBuilder().setNode(self.name())).build();
+        asked.toBuilder()
+            .setRun(asked.getRun().toBuilder().setNode(self.name()))
+            .setTakesLeaseCut(true)
+            .build();
     LocalRun run = request.getVerb() == Verb.END ? runs.remove(id(request)) : runs.get(id(request));
     if (request.getRun().getUnstarted()) {
       givenBack.put(id(request), request);

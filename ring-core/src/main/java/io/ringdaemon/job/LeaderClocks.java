@@ -1,13 +1,14 @@
 package io.ringdaemon.job;
 
+import io.ringdaemon.kv.Difference;
 import io.ringdaemon.proto.Job;
 import io.ringdaemon.proto.JobRun;
 import io.ringdaemon.time.World;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
@@ -45,8 +46,16 @@ final class LeaderClocks {
   private final World world;
   private final Function<String, OptionalLong> measured;
   private final Supplier<Stream<String>> others;
-  private Map<String, Sighting> sightings = new HashMap<>(); // by job
-  private volatile Map<String, Long> published = Map.of(); // by job, without those that are 0
+  private final Map<String, Sighting> sightings = new HashMap<>(); // by job
+
+  /** By job, without those that are 0. */
+  private final Map<String, Long> published = new ConcurrentHashMap<>();
+
+  // What all offsets were derived from.
+  private JobTable table = JobTable.EMPTY;
+  private OptionalLong lastOwn = OptionalLong.empty();
+  private long lastBoot;
+  private final Map<String, Optional<Long>> nodes = new HashMap<>(); // see offsetOf
 
   /**
    * Starts without any run.
@@ -61,20 +70,48 @@ final class LeaderClocks {
     this.others = others;
   }
 
-  /** Must be called regularly, with all jobs. */
-  void see(List<Job> jobs) {
-    OptionalLong own = jobs.isEmpty() ? OptionalLong.empty() : ownAhead();
-    Map<String, Sighting> seen = new HashMap<>();
-    Map<String, Long> offsets = new HashMap<>();
-    for (Job job : jobs) {
-      sighting(job).ifPresent(it -> seen.put(job.getName(), it));
-      long ahead = offset(job, own);
-      if (ahead != 0) {
-        offsets.put(job.getName(), ahead);
-      }
+  /** Must be called regularly. Unless a clock has changed, it reads only the jobs that have. */
+  void see(JobTable next) {
+    Difference<JobTable> difference = table.differenceTo(next);
+    table = next;
+    difference.dropped().forEach(this::forget);
+    if (next.entries().isEmpty()) {
+      return;
     }
-    sightings = seen;
-    published = offsets;
+    OptionalLong own = ownAhead();
+    boolean clocksChanged =
+        !own.equals(lastOwn)
+            || Math.abs(boot() - lastBoot) > 1
+            || nodes.entrySet().stream()
+                .anyMatch(it -> !it.getValue().equals(offsetOf(it.getKey())));
+    if (clocksChanged) {
+      lastOwn = own;
+      lastBoot = boot();
+      nodes.clear();
+    }
+    (clocksChanged ? next : difference.entries()).entries().forEach(entry -> see(entry.job()));
+  }
+
+  private void see(Job job) {
+    if (job.getRemoved()) {
+      forget(job.getName());
+      return;
+    }
+    nodes.computeIfAbsent(job.getRuns(0).getClock(), this::offsetOf);
+    Optional<Sighting> sighting = sighting(job);
+    sightings.compute(job.getName(), (name, old) -> sighting.orElse(null));
+    long ahead = offset(job, lastOwn);
+    published.compute(job.getName(), (name, old) -> ahead == 0 ? null : ahead);
+  }
+
+  private void forget(String job) {
+    sightings.remove(job);
+    published.remove(job);
+  }
+
+  /** That of a node's clock, in milliseconds; empty if it is unknown. */
+  private Optional<Long> offsetOf(String node) {
+    return measured.apply(node).stream().mapToObj(LeaderClocks::significant).findAny();
   }
 
   /** In milliseconds, as of the last {@link #see}. Any thread. */

@@ -21,7 +21,8 @@ final class LocalRun {
   private final long epoch;
   private final boolean service;
   private JobResult last; // the leader's latest answer
-  private long confirmed; // when the request of that answer was sent
+  private long answered; // when the request of that answer was sent
+  private long confirmed; // the lease counts from then
   private long sent; // when the latest request was
   private long asked; // when the holder last asked
 
@@ -32,7 +33,8 @@ final class LocalRun {
     this.epoch = granted.getJob().getRuns(0).getEpoch();
     this.service = JobRules.isService(granted.getJob());
     this.last = granted;
-    this.confirmed = sent;
+    this.answered = sent;
+    this.confirmed = sent - granted.getLeaseCut();
     this.sent = sent;
     this.asked = now;
   }
@@ -57,9 +59,10 @@ final class LocalRun {
 
   /** Answers may arrive in another order than their requests were sent in. */
   void onAnswer(JobResult answer, long requestSent) {
-    if (requestSent > confirmed) {
+    if (requestSent > answered) {
       last = answer;
-      confirmed = requestSent;
+      answered = requestSent;
+      confirmed = Math.max(confirmed, requestSent - answer.getLeaseCut());
     }
   }
 

@@ -2,8 +2,11 @@ package io.ringdaemon.job;
 
 import io.ringdaemon.lease.Lease;
 import io.ringdaemon.lease.LeaseTimers;
+import io.ringdaemon.lease.internal.InheritedLeases;
 import io.ringdaemon.proto.Job;
 import io.ringdaemon.time.LeaseTimes;
+import java.time.Duration;
+import java.util.List;
 import java.util.OptionalLong;
 
 /**
@@ -13,7 +16,7 @@ import java.util.OptionalLong;
  * <p>Daemons that don't know leases confirm renewals without removing the mark. So while one is in
  * the ring no run is marked, and a mark counts only from when the last of them has gone.
  *
- * <p>Pure; times are elapsed milliseconds. <b>Bounds:</b> two entries for each job.
+ * <p>Pure; times are elapsed milliseconds. <b>Bounds:</b> three entries for each job.
  */
 final class RunTimers {
   private record Version(long term, long index) {
@@ -22,10 +25,23 @@ final class RunTimers {
     }
   }
 
+  private record Run(String job, long epoch) {
+    Run(Job job) {
+      this(job.getName(), job.getRuns(0).getEpoch());
+    }
+  }
+
+  private final InheritedLeases<Run> inherited = new InheritedLeases<>();
   private final LeaseTimers<String, Version> timers = new LeaseTimers<>(JobKeeper.MAX_JOBS);
 
   /** Until then a daemon that doesn't know leases may have confirmed renewals. */
   private long olderUntil = Long.MIN_VALUE / 2;
+
+  /** The leases of these running jobs are at least this old. That marks none of them sooner. */
+  void onTakeover(List<Job> running, Duration age, long now) {
+    inherited.onTakeover(
+        running.stream().filter(JobRules::hasLease).map(Run::new).toList(), age, now);
+  }
 
   /** This node has become the leader. */
   void countAnew() {
@@ -34,6 +50,7 @@ final class RunTimers {
 
   void renewed(Job job, long now) {
     timers.renewed(job.getName(), new Version(job), now);
+    inherited.onRenewed(new Run(job));
   }
 
   /** Must be called regularly on every node, with each job. */
@@ -60,10 +77,9 @@ final class RunTimers {
 
   /** Whether a running job is lost. For {@code hostGone} see {@link RunKind.Silence}. */
   boolean isLost(Job job, boolean hostGone, long now) {
+    long age = Math.max(silence(job, now), inherited.age(new Run(job), now));
     return RunKind.of(job)
-        .isLost(
-            new RunKind.Silence(
-                silence(job, now), sinceMark(job, now), now < olderUntil, hostGone));
+        .isLost(new RunKind.Silence(age, sinceMark(job, now), now < olderUntil, hostGone));
   }
 
   /** For how long this node has seen the run's mark; empty if it has none. */

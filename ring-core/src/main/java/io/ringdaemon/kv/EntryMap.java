@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <p>When entries are replaced, the new map shares the ids and all other entries with the old one.
  * So the cost of a heartbeat barely depends on the size of the map.
  *
- * <p><b>Threading:</b> immutable except for the cached version; any thread.
+ * <p><b>Threading:</b> immutable except for the cached version and totals; any thread.
  *
  * @param <V> the map itself, as in {@code class Things extends EntryMap<Thing, Things>}
  */
@@ -78,6 +79,8 @@ public abstract class EntryMap<E extends EntryMap.Entry<E>, V extends EntryMap<E
   final String[] ids;
   final SharedList<E> entries;
   private volatile @Nullable String version;
+  volatile @Nullable Totals
+      totals; // once they are known, the next versions of the map inherit them
 
   /** {@code version} is null if it has to be computed. */
   protected EntryMap(String[] ids, SharedList<E> entries, @Nullable String version) {
@@ -149,10 +152,25 @@ public abstract class EntryMap<E extends EntryMap.Entry<E>, V extends EntryMap<E
     int at = Arrays.binarySearch(ids, entry.id());
     return at < 0
         ? withAll(List.of(entry))
-        : create(
-            ids,
-            entries.with(at, entry),
-            entry.sameButForHeartbeat(entries.get(at)) ? version : null);
+        : inheritTotals(
+            create(
+                ids,
+                entries.with(at, entry),
+                entry.sameButForHeartbeat(entries.get(at)) ? version : null),
+            List.of(entry));
+  }
+
+  /** {@code next} is this map with the {@code changed} entries. */
+  private V inheritTotals(V next, List<E> changed) {
+    Totals sum = totals;
+    if (sum != null) {
+      for (E entry : changed) {
+        E held = find(entry.id());
+        sum = (held == null ? sum : sum.minus(held)).plus(entry);
+      }
+      next.totals = sum;
+    }
+    return next;
   }
 
   /** Returns a copy without the entry. {@link #changeTo} turns the removal into a tombstone. */
@@ -162,18 +180,47 @@ public abstract class EntryMap<E extends EntryMap.Entry<E>, V extends EntryMap<E
 
   /** Returns a copy with {@code more} entries, which must be sorted by id. */
   private V withAll(List<E> more) {
+    List<E> old = entries.toList();
     List<E> all = new ArrayList<>(ids.length + more.size());
-    int at = 0;
+    String[] names = new String[ids.length + more.size()];
+    int from = 0;
     for (E entry : more) {
-      for (; at < ids.length && ids[at].compareTo(entry.id()) <= 0; at++) {
-        if (!ids[at].equals(entry.id())) {
-          all.add(entries.get(at));
-        }
-      }
+      int found = Arrays.binarySearch(ids, from, ids.length, entry.id());
+      int to = found < 0 ? -found - 1 : found;
+      System.arraycopy(ids, from, names, all.size(), to - from);
+      all.addAll(old.subList(from, to));
+      names[all.size()] = entry.id();
       all.add(entry);
+      from = found < 0 ? to : to + 1;
     }
-    all.addAll(entries.subList(at, ids.length));
-    return sorted(all);
+    System.arraycopy(ids, from, names, all.size(), ids.length - from);
+    all.addAll(old.subList(from, ids.length));
+    names = names.length == all.size() ? names : Arrays.copyOf(names, all.size());
+    return inheritTotals(create(names, SharedList.of(all), null), more);
+  }
+
+  /**
+   * What makes this map into {@code next}. It reads only that, unless ids were added or removed.
+   */
+  public Difference<V> differenceTo(V next) {
+    List<E> changed = new ArrayList<>();
+    List<String> dropped = new ArrayList<>(0);
+    addDifferences(next, changed, gone -> dropped.add(gone.id()));
+    return new Difference<>(sorted(changed), dropped);
+  }
+
+  /** The opposite of {@link #differenceTo}: it replaces, and doesn't merge. */
+  public V after(Difference<V> difference) {
+    Set<String> dropped = new HashSet<>(difference.dropped());
+    EntryMap<E, V> next = dropped.isEmpty() ? this : filtered(it -> !dropped.contains(it.id()));
+    List<E> changed = difference.entries().entries;
+    if (changed.stream().anyMatch(entry -> find(entry.id()) == null)) {
+      return next.withAll(changed);
+    }
+    for (E entry : changed) {
+      next = next.with(entry);
+    }
+    return next.self();
   }
 
   /**
@@ -267,34 +314,37 @@ public abstract class EntryMap<E extends EntryMap.Entry<E>, V extends EntryMap<E
     if (changed.isEmpty()) {
       return new Merged<>(self(), Optional.empty());
     }
-    V merged = added ? withAll(changed) : create(ids, replaced, onlyHeartbeats ? version : null);
+    V merged =
+        added
+            ? withAll(changed)
+            : inheritTotals(create(ids, replaced, onlyHeartbeats ? version : null), changed);
     return new Merged<>(merged, Optional.of(allFromOther ? other : sorted(changed)));
   }
 
   @Override
   public Optional<V> changeTo(V updated, Instant now) {
     List<E> changed = new ArrayList<>();
+    addDifferences(updated, changed, gone -> addRemoval(gone, now, changed));
+    changed.replaceAll(entry -> corrected(entry, now));
+    return changed.isEmpty() ? Optional.empty() : Optional.of(holding(changed));
+  }
+
+  /** Adds new and different entries to {@code changed}, and reports the missing ones, by id. */
+  private void addDifferences(V updated, List<E> changed, Consumer<E> missing) {
     if (ids == updated.ids) {
       for (int at : updated.entries.differing(entries)) {
         if (!updated.entries.get(at).equals(entries.get(at))) {
           changed.add(updated.entries.get(at));
         }
       }
-    } else {
-      addDifferences(updated, now, changed);
+      return;
     }
-    changed.replaceAll(entry -> corrected(entry, now));
-    return changed.isEmpty() ? Optional.empty() : Optional.of(holding(changed));
-  }
-
-  /** Adds all differences to {@code changed}, in one pass over both maps. */
-  private void addDifferences(V updated, Instant now, List<E> changed) {
     int at = 0;
     for (int i = 0; i < updated.ids.length; i++) {
       E entry = updated.entries.get(i);
       int order = -1;
       while (at < ids.length && (order = compare(ids[at], updated.ids[i])) < 0) {
-        addRemoval(entries.get(at++), now, changed);
+        missing.accept(entries.get(at++));
       }
       E held = order == 0 && at < ids.length ? entries.get(at++) : null;
       if (entry != held && !entry.equals(held)) {
@@ -302,7 +352,7 @@ public abstract class EntryMap<E extends EntryMap.Entry<E>, V extends EntryMap<E
       }
     }
     while (at < ids.length) {
-      addRemoval(entries.get(at++), now, changed);
+      missing.accept(entries.get(at++));
     }
   }
 
@@ -399,28 +449,35 @@ public abstract class EntryMap<E extends EntryMap.Entry<E>, V extends EntryMap<E
 
   @Override
   public int tombstones() {
-    int count = 0;
-    for (E entry : entries) {
-      count += entry.isTombstone() ? 1 : 0;
-    }
-    return count;
+    return totals().tombstones();
   }
 
   @Override
   public long memory() {
-    long memory = 0;
-    for (E entry : entries) {
-      memory += entry.memory();
+    return totals().memory() + totals().tombstoneMemory();
+  }
+
+  /** The first call reads all entries. Maps that are made from this one then inherit the sums. */
+  public Totals totals() {
+    Totals sum = totals;
+    if (sum == null) {
+      sum = Totals.NONE;
+      for (E entry : entries) {
+        sum = sum.plus(entry);
+      }
+      totals = sum;
     }
-    return memory;
+    return sum;
   }
 
   @Override
+  @SuppressWarnings("unchecked") // entries of another type just differ
   public boolean equals(Object other) {
     return this == other
         || (other instanceof EntryMap<?, ?> map
             && (ids == map.ids || Arrays.equals(ids, map.ids))
-            && entries.equals(map.entries));
+            && Arrays.stream(entries.differing(((EntryMap<E, ?>) map).entries))
+                .allMatch(at -> entries.get(at).equals(map.entries.get(at))));
   }
 
   @Override

@@ -1,8 +1,10 @@
 package io.ringdaemon.kv;
 
 import java.util.AbstractList;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.List;
 import java.util.RandomAccess;
 
 /**
@@ -53,6 +55,17 @@ public final class SharedList<E> extends AbstractList<E> implements RandomAccess
   @Override
   public int size() {
     return size;
+  }
+
+  /** A plain list with the same elements, made faster than by iterating. */
+  @SuppressWarnings("unchecked") // only elements of E are ever put in
+  List<E> toList() {
+    Object[] all = new Object[size];
+    for (int at = 0; at < size; at += WIDTH) {
+      Object[] piece = parts[at >> (2 * BITS)][at >> BITS & MASK];
+      System.arraycopy(piece, 0, all, at, piece.length);
+    }
+    return (List<E>) new ArrayList<>(Arrays.asList(all));
   }
 
   /** Returns a copy with one element replaced. */

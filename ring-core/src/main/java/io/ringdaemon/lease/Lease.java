@@ -13,11 +13,11 @@ import java.util.OptionalLong;
  *       #isOver}). So the holder's time always ends first, however long messages take.
  * </ul>
  *
- * <p>A new leader doesn't know what the last one confirmed, and must assume that it has just
- * renewed every lease. Frequent elections would then postpone a failover for ever. So a leader
- * stores a <i>mark</i> on a lease that hasn't been renewed for {@link LeaseTimes#SILENT}, and no
- * leader confirms a renewal before the mark's removal is stored. Every node can therefore count the
- * rest of the lease from when it first saw the mark.
+ * <p>A new leader doesn't know what the last one confirmed, and must assume that it has renewed
+ * every lease until it failed. Frequent elections would then postpone a failover for ever. So a
+ * leader stores a <i>mark</i> on a lease that hasn't been renewed for {@link LeaseTimes#SILENT},
+ * and no leader confirms a renewal before the mark's removal is stored. Every node can therefore
+ * count the rest of the lease from when it first saw the mark.
  *
  * <p>Pure. All times are elapsed milliseconds, each on one host; no clocks are compared.
  */

@@ -11,6 +11,9 @@ public sealed interface LockCommand extends Command {
   /** Restarts the TTL of a session. */
   record RenewSession(String id) implements LockCommand {}
 
+  /** Reads the sessions whose ids begin with {@code prefix}. Needs protocol level 12. */
+  record ReadSessions(String prefix) implements LockCommand {}
+
   /** Ends a session. */
   record DestroySession(String id) implements LockCommand {}
 

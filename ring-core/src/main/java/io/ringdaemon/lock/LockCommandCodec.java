@@ -25,6 +25,8 @@ public final class LockCommandCodec extends CommandCodec<LockCommand, LockResult
       proto.setCreate(LockTableCodec.toProto(entry));
     } else if (command instanceof LockCommand.RenewSession renew) {
       proto.setRenew(renew.id());
+    } else if (command instanceof LockCommand.ReadSessions read) {
+      proto.setReadSessions(read.prefix());
     } else if (command instanceof LockCommand.DestroySession destroy) {
       proto.setDestroy(destroy.id());
     } else if (command instanceof LockCommand.Transaction transaction) {
@@ -58,6 +60,7 @@ public final class LockCommandCodec extends CommandCodec<LockCommand, LockResult
         throw new MalformedValueException("no session");
       }
       case RENEW -> new LockCommand.RenewSession(proto.getRenew());
+      case READ_SESSIONS -> new LockCommand.ReadSessions(proto.getReadSessions());
       case DESTROY -> new LockCommand.DestroySession(proto.getDestroy());
       case TRANSACTION -> transaction(proto.getTransaction());
       case COMMAND_NOT_SET ->

@@ -7,6 +7,7 @@ import io.ringdaemon.command.Result;
 import io.ringdaemon.election.Leadership;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.KvStore;
+import io.ringdaemon.lock.internal.Capacity;
 import io.ringdaemon.lock.internal.StrongTable;
 import io.ringdaemon.lock.internal.StrongTable.Mode;
 import io.ringdaemon.node.Courier;
@@ -85,6 +86,8 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
   private final SessionTimers timers = new SessionTimers();
 
   private final PeriodicTask ticks;
+  private TableSurvey survey = TableSurvey.of(LockTable.EMPTY);
+  private final GossipCheck gossipCheck = new GossipCheck();
 
   private long lastIndex;
   private long sweptAt;
@@ -109,7 +112,7 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
     @Override
     public void onLeading() {
       restore();
-      lastIndex = 0;
+      lastIndex = strong.flatMap(StrongTable::current).map(LockTable::index).orElse(0L);
       timers.restart();
       loaded.complete(null);
     }
@@ -138,6 +141,7 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
 
     @Override
     public void onCommitted(LockTable table) {
+      lastIndex = Math.max(lastIndex, table.index());
       timers.restart();
       missing.clear();
       var unused = publish(table).thenRun(() -> loaded.complete(null));
@@ -298,6 +302,10 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
     return strong.map(StrongTable::mode).orElse(Mode.ADVISORY);
   }
 
+  private LockRules rules() {
+    return mode() == Mode.STRONG ? LockRules.STRONG : rules;
+  }
+
   /** Strong changes reach gossip only after the voters have them. */
   private CompletionStage<Result<LockResult>> apply(SharedTable.Rule<LockTable, LockResult> rule) {
     if (mode() == Mode.ADVISORY) {
@@ -305,11 +313,7 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
     }
     return strong
         .orElseThrow()
-        .apply(
-            state -> {
-              lastIndex = Math.max(lastIndex, state.table().index());
-              return rule.apply(state);
-            })
+        .apply(rule)
         .thenCompose(
             result ->
                 merge(result.effect().map(LockResult::entries).orElse(LockTable.EMPTY))
@@ -323,12 +327,13 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
   /** Makes the gossiped copy equal to the strong locks. */
   private SharedTable.Outcome<LockTable, LockResult> correctGossip(
       SharedTable.State<LockTable> state) {
-    LockTable gossiped = store.get(key);
+    List<String> ids = gossipCheck.differing(state.table(), store.get(key));
+    LockTable gossiped = store.get(key).only(ids);
     lastIndex = Math.max(lastIndex, gossiped.index());
     LockTable again = StrongRules.corrections(state.table(), gossiped, nextIndex());
     LockTable table = state.table().merge(again).value();
     LockResult result =
-        new LockResult(List.of(), List.of(), StrongRules.unpublished(table, gossiped));
+        new LockResult(List.of(), List.of(), StrongRules.unpublished(table.only(ids), gossiped));
     return again.entries().isEmpty()
         ? SharedTable.Outcome.unchanged(result, state)
         : new SharedTable.Outcome<>(
@@ -346,9 +351,10 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
     LockRules.Outcome outcome =
         shared.hasManyWriters()
             ? rules.applyInStore(state.table(), command, nextIndex(), now)
-            : rules.apply(state.table(), command, nextIndex(), now);
+            : rules().apply(state.table(), command, nextIndex(), now);
     if (mode() == Mode.STRONG) {
-      outcome = StrongRules.limited(state.table(), outcome, now);
+      Capacity capacity = strong.orElseThrow().capacity();
+      outcome = StrongRules.limited(capacity, state.table(), command, outcome, now);
     }
     LockTable changes = outcome.result().entries();
     return new SharedTable.Outcome<>(
@@ -363,7 +369,7 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
       LockEntry entry = result.results().get(0);
       timers.renew(entry.name(), (Session) entry.content(), world.nanoTime());
     }
-    return result.size() <= LockRules.MAX_RESULTS
+    return rules().fitsMessage(result)
         ? result
         : new LockResult( // the store has the entries
             result.failures(), result.results(), LockTable.EMPTY, result.repeated());
@@ -401,15 +407,17 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
     LockTable seen =
         (mode() == Mode.ADVISORY ? shared.current() : strong.flatMap(StrongTable::current))
             .orElse(null);
-    List<String> ended = seen == null ? List.of() : ended(seen);
-    if (seen != null && !ended.isEmpty() && now - endsSessionsFrom >= 0) {
+    survey = survey.next(seen == null ? LockTable.EMPTY : seen);
+    if (seen == null) {
+      return;
+    }
+    List<String> ended = ended(seen);
+    if (!ended.isEmpty() && now - endsSessionsFrom >= 0) {
       var unused = apply(state -> end(state.table(), notRenewed(ended, seen, state.table())));
     }
     // With many writers, one whose clock is behind would cut short the delays of all others.
     long date = world.now().toEpochMilli();
-    if (seen != null
-        && !shared.hasManyWriters()
-        && seen.keys("").stream().anyMatch(it -> LockRules.hasOverlongDelay(it, date))) {
+    if (!shared.hasManyWriters() && LockRules.isOverlong(survey.latestDelay(), date)) {
       var unused =
           apply(state -> change(LockRules.shortenDelays(state.table(), nextIndex(), date)));
     }
@@ -456,11 +464,13 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
    * is reconnected.
    */
   private List<String> ended(LockTable table) {
-    List<LockEntry> sessions = table.sessions();
-    Set<String> expired = new HashSet<>(timers.expired(sessions, world.nanoTime()));
-    Set<String> failed = failedNodes(sessions);
-    Set<String> ended = new HashSet<>();
-    for (LockEntry entry : sessions) {
+    Set<String> expired = new HashSet<>(timers.expired(table, world.nanoTime()));
+    Set<String> failed = failedNodes();
+    Set<String> ended = new HashSet<>(survey.orphans());
+    if (expired.isEmpty() && failed.isEmpty()) {
+      return List.copyOf(ended);
+    }
+    for (LockEntry entry : table.sessions()) {
       if (entry.content() instanceof Session session
           && (!cutOff || session.node().equals(self.name()))
           && (expired.contains(entry.name())
@@ -468,29 +478,17 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
         ended.add(entry.name());
       }
     }
-    for (LockEntry entry : table.keys("")) {
-      if (entry.content() instanceof LockedKey held
-          && held.isHeld()
-          && table.session(held.session()).isEmpty()) {
-        ended.add(held.session());
-      }
-    }
     return List.copyOf(ended);
   }
 
   /** The nodes that sessions depend on and that have been down or missing for too long. */
-  private Set<String> failedNodes(List<LockEntry> sessions) {
+  private Set<String> failedNodes() {
     List<Instance> instances = ring.get().instances();
     if (cutOff || instances.isEmpty()) { // it isn't known which nodes are up
       missing.clear();
       return Set.of();
     }
-    Set<String> needed = new HashSet<>();
-    for (LockEntry entry : sessions) {
-      if (entry.content() instanceof Session session && session.tied()) {
-        needed.add(session.node());
-      }
-    }
+    Set<String> needed = new HashSet<>(survey.tiedNodes());
     needed.remove(self.name());
     instances.stream()
         .filter(instance -> !instance.health().down())

@@ -9,6 +9,7 @@ import io.ringdaemon.member.RingMember;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.NodeLife;
+import io.ringdaemon.table.internal.ChunkingCourier;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.time.World;
 import java.time.Duration;
@@ -123,7 +124,7 @@ public final class LockMember {
     this.commands =
         instances.commands(
             context.key.name(),
-            context.courier,
+            context.courier == null ? null : new ChunkingCourier(world, context.courier),
             keeper,
             LockCommandCodec.INSTANCE,
             LockResult::memory,

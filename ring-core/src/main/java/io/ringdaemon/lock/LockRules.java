@@ -2,6 +2,7 @@ package io.ringdaemon.lock;
 
 import com.google.protobuf.ByteString;
 import io.ringdaemon.lock.LockResult.Failure;
+import io.ringdaemon.table.internal.ChunkingCourier;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -29,16 +30,48 @@ public final class LockRules {
   private static final int MAX_RETURNED = 4 << 10;
 
   /** The maximum size of results, so that they fit into a message between nodes. */
-  static final int MAX_RESULTS = 640 << 10;
+  private static final int MAX_RESULTS = 640 << 10;
+
+  /** The largest value that still counts as part of a lock, and not as data. */
+  private static final int MAX_LOCK_VALUE = 4 << 10;
+
+  /** For strong locks. {@link StrongRules} limits them, and a read may return all of them. */
+  static final LockRules STRONG =
+      new LockRules(Long.MAX_VALUE, ChunkingCourier.MAX_MESSAGE - (512 << 10));
 
   private static final LockResult TOO_LARGE =
       refused(new Failure(0, true, "the results are too large"));
 
   private final long maxMemory;
+  private final int maxResults;
 
-  /** Commands are refused if the table would need more than {@code maxMemory} bytes. */
+  /**
+   * Commands are refused if the table would need more than {@code maxMemory} bytes. Sessions and
+   * acquisitions may use a quarter more.
+   */
   public LockRules(long maxMemory) {
+    this(maxMemory, MAX_RESULTS);
+  }
+
+  private LockRules(long maxMemory, int maxResults) {
     this.maxMemory = maxMemory;
+    this.maxResults = maxResults;
+  }
+
+  /** Whether a result fits into a message between nodes. */
+  boolean fitsMessage(LockResult result) {
+    return result.size() <= maxResults;
+  }
+
+  /** Whether a command is part of an election, and so may use room that plain writes leave. */
+  static boolean mayUseReserve(LockCommand command) {
+    return !(command instanceof LockCommand.Transaction transaction)
+        || transaction.operations().stream()
+            .allMatch(
+                it ->
+                    it.verb().reads()
+                        || ((it.verb() == Operation.Verb.LOCK || it.verb() == Operation.Verb.UNLOCK)
+                            && it.value().size() <= MAX_LOCK_VALUE));
   }
 
   /** The table after a command, and the command's result. */
@@ -111,6 +144,11 @@ public final class LockRules {
       result = new LockResult(List.of(), List.of(made), edit.changes());
     } else if (command instanceof LockCommand.RenewSession renew) {
       return new Outcome(table, renewed(table, renew.id()));
+    } else if (command instanceof LockCommand.ReadSessions read) {
+      result =
+          new LockResult(
+              List.of(), List.of(), LockTable.of(table.range(LockEntry.session(read.prefix()))));
+      return new Outcome(table, fitsMessage(result) ? result : TOO_LARGE);
     } else if (command instanceof LockCommand.DestroySession destroy) {
       end(edit, Set.of(destroy.id()));
       result = new LockResult(List.of(), List.of(), edit.changes());
@@ -122,7 +160,8 @@ public final class LockRules {
     if (!result.done()) {
       return new Outcome(table, result);
     }
-    if (edit.growth > 0 && isFull(edit.table)) {
+    long reserve = mayUseReserve(command) ? maxMemory / 4 : 0;
+    if (edit.growth > 0 && isFull(edit.table, reserve)) {
       String full = "no room for more locks: remove keys and sessions that nobody needs";
       return new Outcome(table, refused(new Failure(0, true, full)));
     }
@@ -133,10 +172,8 @@ public final class LockRules {
    * Tombstones may take as much memory again. If they counted like entries, a removal wouldn't make
    * room.
    */
-  private boolean isFull(LockTable table) {
-    long inUse =
-        table.entries().stream().filter(it -> !it.isTombstone()).mapToLong(LockEntry::memory).sum();
-    return inUse > maxMemory || table.memory() / 2 > maxMemory;
+  private boolean isFull(LockTable table, long reserve) {
+    return Math.max(table.totals().memory(), table.memory() / 2) - reserve > maxMemory;
   }
 
   /**
@@ -183,8 +220,8 @@ public final class LockRules {
   }
 
   /** Whether a lock-delay was dated by a clock that was ahead, and would last far too long. */
-  static boolean hasOverlongDelay(LockEntry entry, long now) {
-    return delayedUntil(entry.content()) > now + 2 * Session.MAX_LOCK_DELAY.toMillis();
+  static boolean isOverlong(long delayedUntil, long now) {
+    return delayedUntil > now + 2 * Session.MAX_LOCK_DELAY.toMillis();
   }
 
   /** Makes such delays end after the longest time that a session can ask for. */
@@ -192,7 +229,7 @@ public final class LockRules {
     Edit edit = new Edit(table, index, now);
     long until = now + Session.MAX_LOCK_DELAY.toMillis();
     for (LockEntry entry : table.keys("")) {
-      if (hasOverlongDelay(entry, now)) {
+      if (isOverlong(delayedUntil(entry.content()), now)) {
         edit.put(
             entry.id(),
             entry.content() instanceof LockedKey key
@@ -203,7 +240,7 @@ public final class LockRules {
     return new Outcome(edit.table, new LockResult(List.of(), List.of(), edit.changes()));
   }
 
-  private static long delayedUntil(LockEntry.Content content) {
+  static long delayedUntil(LockEntry.Content content) {
     if (content instanceof LockedKey key) {
       return key.delayedUntil();
     }
@@ -230,12 +267,12 @@ public final class LockRules {
     }
   }
 
-  private static LockResult transaction(Edit edit, List<Operation> operations) {
+  private LockResult transaction(Edit edit, List<Operation> operations) {
     LockTable before = edit.table;
     List<Failure> failures = new ArrayList<>();
     List<LockEntry> results = new ArrayList<>();
     for (int i = 0; i < operations.size(); i++) {
-      if (LockResult.sizeOf(results) > MAX_RESULTS) { // stop before they get much larger
+      if (LockResult.sizeOf(results) > maxResults) { // stop before they get much larger
         return TOO_LARGE;
       }
       try {
@@ -248,7 +285,7 @@ public final class LockRules {
     List<LockEntry> returned = done ? results : List.of();
     Map<String, LockEntry> entries = read(done ? edit.table : before, operations);
     LockResult result = new LockResult(failures, returned, LockTable.of(entries.values()));
-    if (LockResult.sizeOf(returned) > MAX_RESULTS || result.size() > MAX_RESULTS) {
+    if (LockResult.sizeOf(returned) > maxResults || !fitsMessage(result)) {
       return TOO_LARGE;
     }
     if (!done || edit.changed.isEmpty()) {

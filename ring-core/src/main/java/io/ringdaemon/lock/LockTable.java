@@ -58,10 +58,11 @@ public final class LockTable extends EntryMap<LockEntry, LockTable> {
     List<String> ids = content();
     int found = Collections.binarySearch(ids, prefix);
     int from = found < 0 ? -found - 1 : found;
-    int to = from;
-    while (to < ids.size() && ids.get(to).startsWith(prefix)) {
-      to++;
-    }
+    // It finds no equal id, but the place after all that begin with the prefix.
+    int to =
+        -Collections.binarySearch(
+                ids, prefix, (id, start) -> id.startsWith(start) ? -1 : id.compareTo(start))
+            - 1;
     return entries().subList(from, to);
   }
 

@@ -1,8 +1,8 @@
 package io.ringdaemon.lock;
 
-import java.util.HashMap;
+import io.ringdaemon.kv.Difference;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -15,13 +15,13 @@ public final class LockView {
   /** The index of a key or session that never existed. */
   public static final long NOTHING = 1;
 
-  public static final LockView EMPTY = new LockView(LockTable.EMPTY, Map.of(), NOTHING);
+  public static final LockView EMPTY = new LockView(LockTable.EMPTY, LockTable.EMPTY, NOTHING);
 
   private final LockTable table;
-  private final Map<String, Long> late; // larger indexes of late entries, by id
+  private final LockTable late; // only for the larger indexes of entries that have been late
   private final long latest;
 
-  private LockView(LockTable table, Map<String, Long> late, long latest) {
+  private LockView(LockTable table, LockTable late, long latest) {
     this.table = table;
     this.late = late;
     this.latest = latest;
@@ -32,27 +32,19 @@ public final class LockView {
 
   /** Creates the view that follows when the table changes to {@code next}. */
   public Step next(LockTable next) {
-    Set<String> changed = new TreeSet<>();
-    Map<String, Long> stillLate = new HashMap<>(late);
+    Difference<LockTable> difference = table.differenceTo(next);
+    List<LockEntry> newlyLate = new ArrayList<>();
     long largest = latest;
-    List<LockEntry> before = table.entries();
-    int at = 0;
-    for (LockEntry entry : next.entries()) {
-      int order = -1;
-      while (at < before.size() && (order = before.get(at).id().compareTo(entry.id())) < 0) {
-        stillLate.remove(before.get(at++).id()); // a tombstone that was dropped
+    for (LockEntry entry : difference.entries().entries()) {
+      if (entry.index() <= latest) {
+        newlyLate.add(new LockEntry(entry.id(), latest + 1, new LockEntry.Removed(0)));
       }
-      LockEntry known = order == 0 && at < before.size() ? before.get(at++) : null;
-      if (!entry.equals(known)) {
-        changed.add(entry.id());
-        stillLate.remove(entry.id());
-        if (entry.index() <= latest) {
-          stillLate.put(entry.id(), latest + 1);
-        }
-        largest = Math.max(largest, Math.max(entry.index(), latest + 1));
-      }
+      largest = Math.max(largest, Math.max(entry.index(), latest + 1));
     }
-    return new Step(new LockView(next, Map.copyOf(stillLate), largest), changed);
+    LockTable stillLate =
+        late.after(new Difference<>(LockTable.of(newlyLate), difference.dropped()));
+    return new Step(
+        new LockView(next, stillLate, largest), new TreeSet<>(difference.entries().content()));
   }
 
   public LockTable table() {
@@ -68,7 +60,7 @@ public final class LockView {
   }
 
   private long indexOf(LockEntry entry) {
-    return late.getOrDefault(entry.id(), entry.index());
+    return Math.max(entry.index(), late.entry(entry.id()).map(LockEntry::index).orElse(0L));
   }
 
   /**

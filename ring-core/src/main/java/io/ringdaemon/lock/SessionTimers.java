@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds expired sessions: those that weren't renewed for twice their TTL. For a session that is new
@@ -15,6 +16,11 @@ final class SessionTimers {
   private record Timer(long renewed, long deadline) {}
 
   private final Map<String, Timer> timers = new HashMap<>();
+
+  /** No timer ends before this. A renewal only postpones one. */
+  private long nextDeadline;
+
+  private @Nullable LockTable checked; // the table that all timers are for
 
   /** Restarts the TTL of a session. */
   void renew(String id, Session session, long nanos) {
@@ -30,18 +36,26 @@ final class SessionTimers {
   /** Restarts the TTL of all sessions. */
   void restart() {
     timers.clear();
+    checked = null;
   }
 
-  /** The ids of the sessions that have expired. Forgets those that aren't among {@code entries}. */
-  List<String> expired(List<LockEntry> entries, long nanos) {
+  /** The ids of the sessions that have expired. Forgets those that the table lacks. */
+  @SuppressWarnings("ReferenceEquality") // tables are immutable
+  List<String> expired(LockTable table, long nanos) {
+    if (table == checked && nanos - nextDeadline < 0) {
+      return List.of();
+    }
+    checked = table;
+    nextDeadline = nanos + Long.MAX_VALUE / 2;
     List<String> expired = new ArrayList<>();
     Map<String, Timer> current = new HashMap<>();
-    for (LockEntry entry : entries) {
+    for (LockEntry entry : table.sessions()) {
       if (entry.content() instanceof Session session && !session.ttl().isZero()) {
         Timer known = timers.get(entry.name());
         Timer timer =
             known == null || known.renewed != session.renewed() ? timer(session, nanos) : known;
         current.put(entry.name(), timer);
+        nextDeadline = timer.deadline - nextDeadline < 0 ? timer.deadline : nextDeadline;
         if (nanos - timer.deadline >= 0) {
           expired.add(entry.name());
         }

@@ -1,6 +1,6 @@
 package io.ringdaemon.lock;
 
-import io.ringdaemon.lock.internal.StrongTable;
+import io.ringdaemon.lock.internal.Capacity;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -15,33 +15,43 @@ final class StrongRules {
   /** Tombstones without a lock-delay only keep the indexes of recent removals. */
   private static final int MAX_TOMBSTONE_BYTES = 16 << 10;
 
-  private static final LockResult FULL =
-      new LockResult(
-          List.of(
-              new LockResult.Failure(
-                  0,
-                  true,
-                  "no room for more locks: with locks.strong, all sessions and keys may take %d KiB. Remove those that nobody needs"
-                      .formatted(StrongTable.MAX_BYTES >> 10))),
-          List.of(),
-          LockTable.EMPTY);
-
   private StrongRules() {}
 
   /** Refuses a change that needs more room than there is. */
   @SuppressWarnings("ReferenceEquality") // rules return the same table if nothing changed
-  static LockRules.Outcome limited(LockTable before, LockRules.Outcome outcome, long now) {
+  static LockRules.Outcome limited(
+      Capacity capacity,
+      LockTable before,
+      LockCommand command,
+      LockRules.Outcome outcome,
+      long now) {
     if (outcome.table() == before) {
       return outcome;
     }
     LockTable after = trimmed(outcome.table(), now);
-    return StrongTable.fits(after) || StrongTable.bytes(after) <= StrongTable.bytes(before)
+    boolean fits =
+        LockRules.mayUseReserve(command)
+            ? capacity.fitsWithReserve(before, after)
+            : capacity.fits(after);
+    return fits || after.totals().bytes() <= before.totals().bytes()
         ? new LockRules.Outcome(after, outcome.result())
-        : new LockRules.Outcome(before, FULL);
+        : new LockRules.Outcome(before, full(capacity));
+  }
+
+  private static LockResult full(Capacity capacity) {
+    String text =
+        "no room for more locks: with locks.strong, all sessions and keys may take %s. Remove those that nobody needs"
+                .formatted(capacity.text())
+            + (capacity == Capacity.SMALL ? ", or set table_log on all daemons" : "");
+    return new LockResult(
+        List.of(new LockResult.Failure(0, true, text)), List.of(), LockTable.EMPTY);
   }
 
   /** Drops old tombstones. The latest stays, so the table's index never goes back. */
   static LockTable trimmed(LockTable table, long now) {
+    if (table.totals().tombstoneBytes() <= MAX_TOMBSTONE_BYTES) {
+      return table;
+    }
     List<LockEntry> kept = new ArrayList<>();
     List<LockEntry> spent = new ArrayList<>();
     for (LockEntry entry : table.entries()) {

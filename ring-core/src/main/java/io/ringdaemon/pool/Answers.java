@@ -46,6 +46,18 @@ final class Answers {
     return answer.build();
   }
 
+  /** The entry of a large pool arrives by gossip, so the answer to an edit only has to name it. */
+  static PoolResult outlined(PoolResult answer) {
+    PoolRecord entry = answer.getPool();
+    PoolRecord.Builder outline =
+        PoolRecord.newBuilder()
+            .setName(entry.getName())
+            .setIndex(entry.getIndex())
+            .setListed(entry.getListed())
+            .addAllWorkers(entry.getWorkersList());
+    return answer.getLarge() ? answer.toBuilder().setPool(outline).build() : answer;
+  }
+
   /** Never 0. It needn't cover the data, because other data means another epoch. */
   private static long digest(Map<String, Grant> grants) {
     long sum = 0;

@@ -98,7 +98,15 @@ final class LargePools {
     latest();
     if (!entries.isWritable() || !pieceTable.isWritable()) {
       return Optional.of(
-          "The leader is waiting for the voters' copies of the pool %s.".formatted(name));
+          "The leader hasn't taken over the pool %s yet%s."
+              .formatted(
+                  name,
+                  entries
+                      .shared()
+                      .obstacle()
+                      .or(pieceTable.shared()::obstacle)
+                      .map(why -> ": " + why)
+                      .orElse("")));
     }
     return latest.incomplete().contains(name) && !isLeftover(name)
         ? Optional.of("The leader lacks a part of the pool %s.".formatted(name))

@@ -1,6 +1,8 @@
 package io.ringdaemon.pool;
 
+import io.ringdaemon.internal.MeshState;
 import io.ringdaemon.internal.ProtocolLevel;
+import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.proto.PoolResult;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
@@ -11,16 +13,26 @@ import java.util.function.Supplier;
 /**
  * Finds the daemons of a ring that lack a feature, and couldn't keep its data if they led. Any
  * thread.
+ *
+ * @param fenced whether the tables are in etcd or Consul. Then a daemon has no feature unless it
+ *     knows such tables, and gossips
  */
-record OlderDaemons(Supplier<Ring> ring) {
+record OlderDaemons(Supplier<Ring> ring, boolean fenced) {
   private static final int MAX_NAMES = 10;
 
   /** The IDs of their instances. */
   List<String> before(ProtocolLevel protocol) {
     return ring.get().instances().stream()
-        .filter(one -> one.desc().protocol() > 0 && !protocol.isSupportedBy(one.desc().protocol()))
+        .filter(one -> one.desc().protocol() > 0 && !has(one.desc(), protocol))
         .map(Instance::id)
         .toList();
+  }
+
+  private boolean has(InstanceDesc daemon, ProtocolLevel protocol) {
+    return protocol.isSupportedBy(daemon.protocol())
+        && (!fenced
+            || (ProtocolLevel.FENCED_TABLES.isSupportedBy(daemon.protocol())
+                && MeshState.gossips(daemon.versions())));
   }
 
   /** Empty if there is none. */
@@ -31,7 +43,9 @@ record OlderDaemons(Supplier<Ring> ring) {
         : Optional.of(
             Decisions.of(
                 PoolResult.Decision.REFUSED,
-                "These daemons run an older release without %s: %s. Upgrade all daemons first, or forget those that are gone."
+                (fenced
+                        ? "These daemons can't keep %s in etcd or Consul: %s. Upgrade them and set memberlist.join_through_store, or forget those that are gone."
+                        : "These daemons run an older release without %s: %s. Upgrade all daemons first, or forget those that are gone.")
                     .formatted(
                         feature, String.join(", ", older.stream().limit(MAX_NAMES).toList()))));
   }

@@ -197,7 +197,7 @@ public final class PoolCodec implements Codec<PoolTable> {
 
     @Override
     protected PoolResult effect(ChangeResult from) {
-      if (from.getPool().hasPool()) {
+      if (from.getPool().hasPool() && !from.getPool().getLarge()) { // it is merged
         checked(from.getPool().getPool());
       }
       return from.getPool();

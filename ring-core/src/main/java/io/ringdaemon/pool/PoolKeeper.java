@@ -60,13 +60,22 @@ final class PoolKeeper implements CommandForwarder.Executor<LeaderRequest, PoolR
     this.world = context.world();
     this.member = member;
     this.reportedLeads = new ReportedLeads(MAX_POOLS, member::hasLeft);
-    this.store =
-        new PoolStore(kind, context, member.config().key(), courier, disks, this::onLeading);
+    this.store = new PoolStore(kind, context, member.config().key(), courier, disks, new Leading());
   }
 
-  private void onLeading() {
-    writers.values().forEach(PoolWriter::restart);
-    reportedLeads.countAnew();
+  private final class Leading implements PoolStore.Listener {
+    @Override
+    public void onTakeover(Duration leaseAge) {
+      PoolTable table = store.local();
+      table.pools().forEach(PoolKeeper.this::writerOf);
+      writers.forEach((name, writer) -> writer.onTakeover(table.pool(name), leaseAge));
+    }
+
+    @Override
+    public void onLeading() {
+      writers.values().forEach(PoolWriter::restart);
+      reportedLeads.countAnew();
+    }
   }
 
   PoolStore store() {
@@ -114,6 +123,7 @@ final class PoolKeeper implements CommandForwarder.Executor<LeaderRequest, PoolR
 
   private CompletionStage<PoolResult> submit(PoolRequest request) {
     Pool pool = store.latest().pool(request.getPool());
+    long cut = member.majority().map(votes -> votes.leaseCut().toMillis()).orElse(0L);
     return store
         .whyUnavailable(pool.name())
         .or(() -> silentVoter(request, pool))
@@ -124,7 +134,17 @@ final class PoolKeeper implements CommandForwarder.Executor<LeaderRequest, PoolR
             () ->
                 store.receive(
                     request, whole -> writerOf(pool).submit(withStoredDrain(whole, pool), pool)))
-        .thenCompose(result -> onceSaved(request, result));
+        .thenApply(result -> request.getTakesOutline() ? Answers.outlined(result) : result)
+        .thenCompose(result -> onceSaved(request, shortened(result, cut)));
+  }
+
+  private static PoolResult shortened(PoolResult result, long cut) {
+    if (result.getLease() == 0 || cut == 0) {
+      return result;
+    }
+    return result.getLease() > cut
+        ? result.toBuilder().setLease(result.getLease() - cut).build()
+        : Decisions.of(Decision.WAIT, "The voters haven't confirmed the leader for a whole lease.");
   }
 
   /** Without voters, this node may be the only one that has an edit. */
@@ -200,7 +220,7 @@ final class PoolKeeper implements CommandForwarder.Executor<LeaderRequest, PoolR
     if (leads && ++ticks % TICKS_PER_SWEEP == 0) {
       // Without voters, a host that seems to be down may be on the other side of a partition.
       boolean complete =
-          member.majority().isPresent()
+          store.isStrong()
               || member.ring().instances().stream().noneMatch(one -> one.health().down());
       store.sweep(writers::containsKey, complete);
     }

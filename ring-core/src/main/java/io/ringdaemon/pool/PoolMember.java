@@ -19,6 +19,7 @@ import io.ringdaemon.table.TableDisk;
 import io.ringdaemon.table.internal.Recovery;
 import io.ringdaemon.table.internal.UndoneEdits;
 import io.ringdaemon.text.Failures;
+import io.ringdaemon.time.LeaseTimes;
 import io.ringdaemon.time.World;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -174,11 +175,11 @@ public final class PoolMember {
     this.world = world;
     this.self = self;
     this.member = member;
-    this.older = new OlderDaemons(member::ring);
     var context =
         new SharedTable.Context(
             world, store, self, member::ring, member::decider, member.majority());
     this.keeper = new PoolKeeper(kind, policy, context, member, courier, disks);
+    this.older = keeper.store().olderDaemons();
     this.commands =
         member.deciderCommands(
             keeper.store().main().key().name(),
@@ -219,7 +220,7 @@ public final class PoolMember {
           .loop()
           .execute(() -> held.stream().filter(Renewal::hasNews).toList().forEach(this::passOn));
     }
-    if (member.majority().isEmpty()) {
+    if (!keeper.store().isStrong()) {
       epochs.see(value);
       reportOutdated();
     }
@@ -290,6 +291,11 @@ public final class PoolMember {
     return table;
   }
 
+  /** How much of its nearest limit the table takes: from 0 to about 1. Any thread. */
+  public double fullness() {
+    return Room.fullness(kind, table.pools());
+  }
+
   /** Why this node leads but can't change pools; empty if it can. Any thread. */
   public Optional<String> obstacle() {
     return keeper.store().obstacle();
@@ -358,13 +364,10 @@ public final class PoolMember {
     return answer;
   }
 
-  /**
-   * Gives gossip some time to bring the new version here, so that the client's next request sees
-   * it.
-   */
+  /** Gives the new version some time to arrive here, so that the client's next request sees it. */
   private void answerWhenShown(
       PoolResult result, long until, CompletableFuture<PoolResult> answer) {
-    if (PoolStore.awaits(table, result) && millis() < until) {
+    if (keeper.store().awaits(table, result) && millis() < until) {
       world.loop().after(CATCH_UP_PAUSE, () -> answerWhenShown(result, until, answer));
     } else {
       answer.complete(result);
@@ -430,11 +433,11 @@ public final class PoolMember {
       return;
     }
     // With many workers, renewals are held twice as long. That is still less than
-    // LeaseTimes.SILENT, after
-    // which the leader would mark the worker.
+    // LeaseTimes.SILENT, after which the leader would mark the worker.
     int intervals = table.pool(request.getPool()).workers().size() > MANY_WORKERS ? 2 : 1;
     long hold = intervals * BATCH_INTERVAL - Math.floorMod(millis(), BATCH_INTERVAL);
-    long limit = Math.min(wait.toMillis(), request.getRenewal().getWorker().getLease() / 5);
+    long lease = request.getRenewal().getWorker().getLease();
+    long limit = Math.min(wait.toMillis(), lease / (lease < LeaseTimes.SHORT.toMillis() ? 10 : 5));
     held.add(renewal);
     world.loop().after(Duration.ofMillis(Math.min(hold, limit)), () -> passOn(renewal));
   }
@@ -479,7 +482,8 @@ public final class PoolMember {
   /** Never fails. */
   private CompletionStage<PoolResult> send(PoolRequest request) {
     return commands
-        .submit(new LeaderRequest(request), "", List.of(), "")
+        .submit(
+            new LeaderRequest(request.toBuilder().setTakesOutline(true).build()), "", List.of(), "")
         .handle(
             (result, failure) ->
                 failure == null

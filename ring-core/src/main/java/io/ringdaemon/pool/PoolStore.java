@@ -12,8 +12,13 @@ import io.ringdaemon.proto.PoolResult;
 import io.ringdaemon.proto.PoolResult.Decision;
 import io.ringdaemon.table.SharedTable;
 import io.ringdaemon.table.TableDisk;
+import io.ringdaemon.table.internal.FencedStore;
 import io.ringdaemon.table.internal.Recovery;
+import io.ringdaemon.table.internal.TableBackend;
 import io.ringdaemon.text.Failures;
+import io.ringdaemon.time.LeaseTimes;
+import io.ringdaemon.time.World;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -39,6 +44,10 @@ final class PoolStore {
   private final Optional<LargePools> large; // if their tables are open
   private final OlderDaemons older;
   private final Optional<NodeLife> stamper;
+  private final World world;
+  private final boolean fenced; // in etcd or Consul
+  private final boolean strong;
+  private long aloneFrom; // elapsed milliseconds from which no earlier leader confirms renewals
   private volatile boolean hasLarge;
 
   /** A disk for the main table. The other tables aren't opened. */
@@ -137,36 +146,71 @@ final class PoolStore {
     }
   }
 
-  /** {@code onLeading} runs before this node's first change of each table as the leader. */
+  /** Hears that this node has begun to lead: see {@link SharedTable.Owner}. */
+  interface Listener {
+    /** Of the main table, without which no lease is confirmed. */
+    void onTakeover(Duration leaseAge);
+
+    /** Of each table. */
+    void onLeading();
+  }
+
+  private final class TableOwner implements SharedTable.Owner<PoolTable> {
+    private final Listener listener;
+    private final boolean isMain;
+
+    private TableOwner(Listener listener, boolean isMain) {
+      this.listener = listener;
+      this.isMain = isMain;
+    }
+
+    @Override
+    public void onTakeover(Duration leaseAge) {
+      if (isMain) {
+        listener.onTakeover(leaseAge);
+      }
+    }
+
+    @Override
+    public void onLeading() {
+      aloneFrom = millis() + (fenced ? TableBackend.LOCK_TIME.toMillis() : 0);
+      listener.onLeading();
+      large.ifPresent(LargePools::countAnew);
+    }
+
+    @Override
+    public boolean hasDataBefore(PoolTable table, long epoch) {
+      return table.pools().stream().anyMatch(pool -> pool.record().getTerm() < epoch);
+    }
+
+    @Override
+    public Duration longestLease(PoolTable table) {
+      return Duration.ofMillis(
+          table.pools().stream()
+              .filter(pool -> !Placeholders.isPlaceholder(pool))
+              .flatMap(pool -> pool.workers().stream())
+              .mapToLong(worker -> worker.getLease() + worker.getStopTime())
+              .reduce(LeaseTimes.DEFAULT.toMillis(), Math::max));
+    }
+  }
+
   PoolStore(
       PoolKind kind,
       SharedTable.Context context,
       String ringKey,
       Courier courier,
       Function<String, TableDisk<PoolTable>> disks,
-      Runnable onLeading) {
+      Listener listener) {
     this.kind = kind;
-    this.older = new OlderDaemons(context.ring());
-
-    this.stamper =
-        Optional.of(context.self())
-            .filter(any -> kind == PoolKind.POOL && context.voters().isEmpty());
-    SharedTable.Owner<PoolTable> owner =
-        new SharedTable.Owner<>() {
-          @Override
-          public void onLeading() {
-            PoolStore.this.onLeading(onLeading);
-          }
-
-          @Override
-          public boolean hasDataBefore(PoolTable table, long epoch) {
-            return table.pools().stream().anyMatch(pool -> pool.record().getTerm() < epoch);
-          }
-        };
-
+    this.world = context.world();
+    this.fenced = context.store() instanceof FencedStore;
+    this.strong = fenced || context.voters().isPresent();
+    this.aloneFrom = millis();
+    this.older = new OlderDaemons(context.ring(), fenced);
+    this.stamper = Optional.of(context.self()).filter(any -> kind == PoolKind.POOL && !strong);
     List<String> names = disks instanceof OneDisk ? List.of(kind.plural()) : kind.tables();
     for (String name : names) {
-
+      var owner = new TableOwner(listener, name.equals(kind.plural()));
       Key<PoolTable> key = new Key<>(ringKey + "/" + name, PoolCodec.INSTANCE);
       TableDisk<PoolTable> disk = disks.apply(name);
       tables.add(
@@ -196,9 +240,25 @@ final class PoolStore {
     return main;
   }
 
-  private void onLeading(Runnable listener) {
-    listener.run();
-    large.ifPresent(LargePools::countAnew);
+  OlderDaemons olderDaemons() {
+    return older;
+  }
+
+  /** Whether voters or the store's lock keep the sides of a partition from both assigning items. */
+  boolean isStrong() {
+    return strong;
+  }
+
+  /**
+   * For how long no other leader has confirmed a renewal; negative while one still may. A store can
+   * end a lock before its holder knows.
+   */
+  long millisAlone(long now) {
+    return now - aloneFrom;
+  }
+
+  private long millis() {
+    return world.nanoTime() / 1_000_000;
   }
 
   private boolean isLarge(String name) {
@@ -348,17 +408,22 @@ final class PoolStore {
         : ListEdits.refusal(request, older);
   }
 
-  /** Keeps the version in the leader's answer. The parts of a large pool come by gossip instead. */
+  /** Keeps the version in the leader's answer, unless it {@link #arrivesLater}. */
   CompletionStage<?> merge(PoolResult answer) {
-    return answer.hasPool() && !answer.getLarge()
+    return answer.hasPool() && !arrivesLater(answer)
         ? main.merge(new Pool(answer.getPool()))
         : CompletableFuture.completedFuture("");
   }
 
-  /** Whether gossip has yet to bring the version in the leader's answer to this table. */
-  static boolean awaits(PoolTable table, PoolResult answer) {
+  /** The parts of a large pool come by gossip, and everything in etcd or Consul by a watch. */
+  private boolean arrivesLater(PoolResult answer) {
+    return fenced || answer.getLarge();
+  }
+
+  /** Whether the version in the leader's answer has yet to reach this table. */
+  boolean awaits(PoolTable table, PoolResult answer) {
     PoolRecord stored = answer.getPool();
-    return answer.getLarge() && table.pool(stored.getName()).version() < stored.getIndex();
+    return arrivesLater(answer) && table.pool(stored.getName()).version() < stored.getIndex();
   }
 
   /** The leader's answer to a renewal, with names and data in place of positions. */

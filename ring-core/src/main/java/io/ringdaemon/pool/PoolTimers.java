@@ -3,12 +3,15 @@ package io.ringdaemon.pool;
 import io.ringdaemon.collect.BoundedMap;
 import io.ringdaemon.lease.Lease;
 import io.ringdaemon.lease.LeaseTimers;
+import io.ringdaemon.lease.internal.InheritedLeases;
 import io.ringdaemon.pool.internal.WorkerState;
 import io.ringdaemon.proto.PoolWorker;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -53,6 +56,7 @@ final class PoolTimers {
   }
 
   private final LeaseTimers<Incarnation, Mark> leases = new LeaseTimers<>(MAX_TIMERS);
+  private final InheritedLeases<Incarnation> inherited = new InheritedLeases<>();
   private final LeaseTimers<String, Long> pauses = new LeaseTimers<>(MAX_TIMERS);
 
   /** Since when each version has been known that has granted or paused an item with a setback. */
@@ -65,13 +69,25 @@ final class PoolTimers {
 
   private final LeaseTimers<String, Long> vacancies = new LeaseTimers<>(1);
   private final Policy policy;
+  private final LongUnaryOperator millisAlone; // see PoolStore
   private OptionalLong gatheringSince = OptionalLong.empty();
 
-  PoolTimers(Policy policy) {
+  PoolTimers(Policy policy, LongUnaryOperator millisAlone) {
     this.policy = policy;
+    this.millisAlone = millisAlone;
   }
 
-  /** Another leader may have just renewed any lease that has no mark. */
+  /** The leases of these workers are at least this old. That ends them sooner, but marks none. */
+  void onTakeover(Pool pool, Duration age, long now) {
+    inherited.onTakeover(pool.workers().stream().map(Incarnation::of).toList(), age, now);
+  }
+
+  /** Another node has led at the same time. */
+  void onOtherLeader() {
+    inherited.clear();
+  }
+
+  /** This node's timers say nothing about what another leader has renewed. */
   void countAnew() {
     leases.countAnew();
     rivals.clear();
@@ -80,6 +96,7 @@ final class PoolTimers {
   /** Only for a worker of the pool. Timers of others would push out theirs. */
   void renewed(PoolWorker worker, long now) {
     leases.renewed(Incarnation.of(worker), Mark.NONE, now);
+    inherited.onRenewed(Incarnation.of(worker));
   }
 
   /** Every node must call this regularly, because any of them may lead later. */
@@ -137,19 +154,24 @@ final class PoolTimers {
    */
   boolean outlives(PoolWorker holder, PoolWorker rival, long now) {
     long firstAsked = rivals.computeIfAbsent(Incarnation.of(rival), any -> now);
-    return now - sinceRenewal(holder, now) > firstAsked + PROOF_OF_LIFE;
+    return now - sinceOwnRenewal(holder, now) > firstAsked + PROOF_OF_LIFE;
   }
 
   private boolean isOver(PoolWorker worker, long now) {
-    return new Lease(worker.getLease(), worker.getStopTime())
-        .isOver(sinceRenewal(worker, now), sinceMark(worker, now));
+    long age = Math.max(sinceRenewal(worker, now), inherited.age(Incarnation.of(worker), now));
+    return new Lease(worker.getLease(), worker.getStopTime()).isOver(age, sinceMark(worker, now));
   }
 
   private boolean needsMark(PoolWorker worker, long now) {
     return !WorkerState.isMarked(worker) && Lease.needsMark(sinceRenewal(worker, now));
   }
 
+  /** The least time since any leader may have confirmed a renewal. */
   private long sinceRenewal(PoolWorker worker, long now) {
+    return Math.min(sinceOwnRenewal(worker, now), millisAlone.applyAsLong(now));
+  }
+
+  private long sinceOwnRenewal(PoolWorker worker, long now) {
     return leases.sinceRenewal(Incarnation.of(worker), Mark.NONE, now);
   }
 

@@ -25,8 +25,9 @@ import org.jspecify.annotations.Nullable;
  * Changes one pool or election while this node leads. It collects requests, and writes them as one
  * version at most four times a second.
  *
- * <p><b>Guarantees:</b> with voters, no two workers hold an item at once. Besides the rules of
- * {@link PoolDraft} and {@link io.ringdaemon.lease.Lease}, that takes three things:
+ * <p><b>Guarantees:</b> with voters, etcd or Consul, no two workers hold an item at once. Below,
+ * "the voters" also stands for these stores. Besides the rules of {@link PoolDraft} and {@link
+ * io.ringdaemon.lease.Lease}, that takes three things:
  *
  * <ul>
  *   <li>Workers are only told versions that the voters have stored.
@@ -72,7 +73,7 @@ final class PoolWriter {
 
   PoolWriter(World world, PoolStore store, VersionNumbers versions, Policy policy, String name) {
     this.policy = policy;
-    this.timers = new PoolTimers(policy);
+    this.timers = new PoolTimers(policy, store::millisAlone);
     this.world = world;
     this.store = store;
     this.versions = versions;
@@ -85,6 +86,10 @@ final class PoolWriter {
     confirmed = null;
     proposed = null;
     timers.countAnew();
+  }
+
+  void onTakeover(Pool pool, Duration leaseAge) {
+    timers.onTakeover(pool, leaseAge, millis());
   }
 
   boolean isIdle() {
@@ -150,6 +155,7 @@ final class PoolWriter {
     if (confirmed != null
         && !latest.isSameVersion(confirmed)
         && (proposed == null || !latest.isSameVersion(proposed))) {
+      timers.onOtherLeader();
       restart();
     }
   }

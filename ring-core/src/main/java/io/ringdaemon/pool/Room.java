@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
+import java.util.stream.DoubleStream;
 
 /**
  * What the other entries of a table leave of the {@link PoolLimits} for the next version of one
@@ -30,6 +31,23 @@ final class Room {
     this.table = table;
     this.name = name;
     this.large = large;
+  }
+
+  /** How much of their nearest limit all pools or all elections take together. */
+  static double fullness(PoolKind kind, List<Pool> all) {
+    if (kind == PoolKind.ELECTION) {
+      return Math.max(
+          (double) all.size() / PoolLimits.MAX_ELECTIONS,
+          (double) sum(all, Pool::bytes) / PoolLimits.MAX_ELECTIONS_BYTES);
+    }
+    // Small pools have no limit of their own here, because further ones become large.
+    List<Pool> large = all.stream().filter(Pool::isLarge).toList();
+    return DoubleStream.of(
+            (double) sum(large, pool -> pool.known().bytes()) / PoolLimits.MAX_LISTS_BYTES,
+            (double) sum(large, Room::listBytes) / PoolLimits.MAX_LARGE_TABLE_BYTES,
+            (double) sum(all, pool -> bytes(pool.workers())) / PoolLimits.MAX_WORKERS_BYTES)
+        .max()
+        .orElseThrow();
   }
 
   /** The version that the next one replaces. */

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
-/** One {@link PoolTable} in gossip. Confined to the loop. */
+/** One {@link PoolTable}. Confined to the loop. */
 record StoredTable(
     KvStore store, Key<PoolTable> key, SharedTable<PoolTable> shared, TableDisk<PoolTable> disk) {
   /** What the disk had when this node started. */

@@ -4,13 +4,13 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.ringdaemon.command.CommandProtocol;
 import io.ringdaemon.command.Result;
-import io.ringdaemon.election.Leadership;
 import io.ringdaemon.election.Majority;
 import io.ringdaemon.kv.DateLimit;
 import io.ringdaemon.kv.EntryMap;
 import io.ringdaemon.kv.Hashes;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.KvStore;
+import io.ringdaemon.kv.Mergeable;
 import io.ringdaemon.kv.ProtobufLimit;
 import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.NodeLife;
@@ -19,6 +19,7 @@ import io.ringdaemon.proto.TableRange;
 import io.ringdaemon.proto.TableState;
 import io.ringdaemon.ring.Health;
 import io.ringdaemon.table.TableProtocol.Directive;
+import io.ringdaemon.table.internal.ChunkingCourier;
 import io.ringdaemon.table.internal.Recovery;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.time.World;
@@ -65,7 +66,8 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
   private final Context context;
   private final World world;
   private final KvStore store;
-  private final Courier courier;
+  private final ChunkingCourier courier;
+  private final CopyEncoder<V> copies;
   private final Key<V> key;
   private final String topic;
   private final Owner<V> owner;
@@ -79,12 +81,12 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
   private CompletableFuture<Void> settled =
       new CompletableFuture<>(); // completes when the term is settled, or ends
   private long settledEpoch; // of the last term
-  private boolean writing;
   private @Nullable StoreFailure storeFailure; // of all batches since the last that was stored
   private volatile Optional<String> obstacle = Optional.empty();
 
   private final class Term {
     private V table = store.get(key); // includes both batches
+    private V watched = table; // what the store's watch has reported last
     private @Nullable Batch sent;
     private @Nullable Batch open; // collects changes until the other one is committed
     private long purgedAt = world.nanoTime();
@@ -97,6 +99,7 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
 
   private final class Batch {
     private V changes = key.codec().empty();
+    private List<V> pieces = List.of(); // of the changes, once it is sent
     private final Map<Long, Long> transactions = new HashMap<>();
     private final CompletableFuture<Boolean> committed = new CompletableFuture<>();
   }
@@ -122,14 +125,15 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
     this.context = context;
     this.world = context.world();
     this.store = context.store();
-    this.courier = courier;
+    this.courier = new ChunkingCourier(world, courier);
+    this.copies = new CopyEncoder<>(key.codec());
     this.key = key;
     this.owner = owner;
     this.topic = Courier.topic(kind, key.name());
     this.recovery = Recovery.of(disk);
     this.protocol = new TableProtocol(context.self(), new ClusterView());
     this.saved = new SavedTable<>(store, key, disk, context.voters().isPresent());
-    courier.receive(topic, this::received);
+    this.courier.receive(topic, this::received);
     this.watch = store.watch(key, this::onValue);
     context.voters().ifPresent(votes -> votes.attach(voted));
   }
@@ -200,12 +204,20 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
       Batch batch = current.open;
       current.sent = batch;
       current.open = null;
-      execute(protocol.replicate(pieces(batch.changes), batch.transactions, world.nanoTime()));
+      batch.pieces = pieces(batch.changes);
+      execute(protocol.replicate(batch.pieces.size(), batch.transactions, world.nanoTime()));
     }
   }
 
-  private List<ByteString> pieces(V entries) {
-    return entries.pieces(PIECE).stream().map(piece -> encode(piece.value())).toList();
+  private List<V> pieces(V entries) {
+    return entries.pieces(PIECE).stream().map(Mergeable.Piece::value).toList();
+  }
+
+  private void sendPiece(Directive.SendPiece send) {
+    if (term != null && term.sent != null && !courier.isBusy(send.to(), topic)) {
+      V entries = term.sent.pieces.get(send.piece());
+      send(send.to(), copies.encode(send.to(), send.copy(), entries, store.get(key)));
+    }
   }
 
   private ByteString encode(V entries) {
@@ -230,6 +242,11 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
   @Override
   public Set<String> silentNodes() {
     return protocol.nodesAwaited();
+  }
+
+  @Override
+  public Optional<Boolean> hasLog(NodeLife node) {
+    return node.equals(context.self()) ? Optional.of(recovery.hasLog()) : copies.hasLog(node);
   }
 
   @Override
@@ -279,7 +296,8 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
     if (message.getFounded() <= DateLimit.seconds(world.now())) {
       onFounded(message.getFounded());
     }
-    if (owner.restored() || !message.hasClaim()) { // otherwise the leader asks again
+    boolean isEarly = message.hasClaim() && !owner.restored(); // the leader asks again
+    if (copies.onMessage(from, message) && !isEarly) {
       execute(protocol.onMessage(from, message, world.nanoTime()));
     }
   }
@@ -293,6 +311,8 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
     for (Directive directive : todo) {
       if (directive instanceof Directive.Send send) {
         send(send.to(), send.message().toBuilder());
+      } else if (directive instanceof Directive.SendPiece send) {
+        sendPiece(send);
       } else if (directive instanceof Directive.Found found) {
         onFounded(found.epoch());
       } else if (directive instanceof Directive.EndTerm) {
@@ -330,6 +350,7 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
   private void endTerm() {
     Term ended = term;
     term = null;
+    copies.endTerm();
     wakeWaiting();
     if (ended != null) {
       ended.batches().forEach(batch -> batch.committed.complete(false));
@@ -338,6 +359,9 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
 
   private void settle() {
     if (term == null && protocol.isSettled()) { // an earlier directive may have ended it
+      if (settledEpoch != protocol.epoch()) {
+        owner.onTakeover(inheritedLeaseAge());
+      }
       owner.onLeading();
       Term begun = new Term();
       term = begun;
@@ -350,6 +374,14 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
       settledEpoch = protocol.epoch();
       wakeWaiting();
     }
+  }
+
+  /** Without voters, a node that doesn't answer is taken to have stopped when the term began. */
+  private Duration inheritedLeaseAge() {
+    return context
+        .voters()
+        .map(votes -> votes.inheritedLeaseAge(protocol.epoch()))
+        .orElseGet(() -> Duration.ofNanos(protocol.sinceLastAnswer(world.nanoTime())));
   }
 
   private void wakeWaiting() {
@@ -375,9 +407,7 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
       return;
     }
     Batch batch = current.sent;
-    writing = true;
     CompletionStage<V> written = store.cas(key, held -> held.merge(batch.changes).value());
-    writing = false;
     var unused =
         written.whenComplete(
             (done, failure) -> {
@@ -403,6 +433,9 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
   }
 
   private void answerPrepare(NodeLife leader, TableMessage prepare) {
+    if (courier.isBusy(leader, topic)) {
+      return; // with an earlier answer
+    }
     String from = prepare.getRange().getFrom();
     boolean same = from.isEmpty() && digest(store.get(key)) == prepare.getClaim();
     V table = same ? key.codec().empty() : store.get(key);
@@ -422,7 +455,7 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
   }
 
   private void sendSnapshot(Directive.SendSnapshot snapshot) {
-    if (term == null) {
+    if (term == null || courier.isBusy(snapshot.to(), topic)) {
       return;
     }
     V table = term.table;
@@ -466,10 +499,10 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
 
   /** For an older daemon. An empty table takes one message, which says that there are no parts. */
   private List<Part> allParts(V table) {
-    List<ByteString> pieces = pieces(table);
+    List<V> pieces = pieces(table);
     List<Part> parts = new ArrayList<>();
     for (int i = 0; i < Math.max(1, pieces.size()); i++) {
-      ByteString piece = pieces.isEmpty() ? encode(table) : pieces.get(i);
+      ByteString piece = encode(pieces.isEmpty() ? table : pieces.get(i));
       var state = TableState.newBuilder().setPart(i).setParts(pieces.size()).setTable(piece);
       parts.add(new Part(state, Optional.empty()));
     }
@@ -477,7 +510,8 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
   }
 
   private void send(NodeLife to, TableMessage.Builder message) {
-    courier.send(to, topic, message.setFounded(recovery.founded()).build().toByteArray());
+    message.setFounded(recovery.founded()).setTakesDeltas(true).setHasLog(recovery.hasLog());
+    courier.send(to, topic, message.build().toByteArray());
   }
 
   private void restore(NodeLife leader, TableMessage part) {
@@ -487,7 +521,14 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
   }
 
   private void store(NodeLife leader, TableMessage replicate) {
-    V changes = key.codec().decode(replicate.getCopy().toByteArray());
+    V changes = copies.decode(replicate, store.get(key)).orElse(null);
+    if (changes == null) {
+      execute(protocol.onStored(leader, replicate, false));
+      send(
+          leader,
+          TableProtocol.message(replicate.getEpoch(), replicate.getId()).setLacksBase(true));
+      return;
+    }
     // Write to disk before changing the store, whose watch would otherwise write the file again.
     CompletionStage<Void> onDisk =
         replicate.getOnDisk() ? saved.flush(changes) : CompletableFuture.completedFuture(null);
@@ -502,6 +543,7 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
 
   private void merge(NodeLife from, TableMessage answer) {
     V entries = key.codec().decode(answer.getState().getTable().toByteArray());
+    copies.onEntries(from, entries);
     store
         .cas(key, held -> held.merge(entries).value())
         .thenRun(
@@ -515,9 +557,12 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
    * Merges changes that arrive by gossip into the leader's table, for example after a partition.
    */
   private void onValue(V value) {
-    if (term != null && !writing) {
-      term.table = term.table.merge(value).value();
-      owner.onMerged(value);
+    Term current = term;
+    if (current != null) {
+      V changes = current.watched.differenceTo(value).entries();
+      current.watched = value;
+      current.table = current.table.merge(changes).value();
+      owner.onMerged(changes);
     }
   }
 
@@ -547,14 +592,7 @@ public final class LeaderTable<V extends EntryMap<?, V>> implements SharedTable<
   private final class ClusterView implements TableProtocol.View {
     @Override
     public long epoch() {
-      long now = world.nanoTime();
-      return context
-          .leadership()
-          .get()
-          .filter(current -> current.selfLeads(now))
-          .flatMap(current -> current.leaderAt(now))
-          .map(Leadership.Leader::epoch)
-          .orElse(0L);
+      return context.ownEpoch();
     }
 
     @Override

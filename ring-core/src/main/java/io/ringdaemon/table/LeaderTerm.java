@@ -2,7 +2,6 @@ package io.ringdaemon.table;
 
 import static io.ringdaemon.table.TableProtocol.message;
 
-import com.google.protobuf.ByteString;
 import io.ringdaemon.election.Majority;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.proto.TableMessage;
@@ -76,7 +75,7 @@ final class LeaderTerm {
     }
   }
 
-  private record Piece(TableMessage message, Set<NodeLife> storedBy) {}
+  private record Piece(int number, TableMessage message, Set<NodeLife> storedBy) {}
 
   private final NodeLife self;
   private final View view;
@@ -87,6 +86,7 @@ final class LeaderTerm {
   private long lastId;
   private long since; // its beginning, or the last progress of a table that has several parts
   private long preparedAt;
+  private long lastAnswer; // to its claim, until it is settled; its beginning if there is none
   private boolean settled;
   private @Nullable Batch pending; // sent, but not committed
   private @Nullable TableTransfer lastTransfer;
@@ -100,6 +100,7 @@ final class LeaderTerm {
     this.prepareId = lastId + 1;
     this.lastId = prepareId;
     this.since = now;
+    this.lastAnswer = now;
   }
 
   long epoch() {
@@ -112,6 +113,11 @@ final class LeaderTerm {
 
   boolean isSettled() {
     return settled;
+  }
+
+  /** A node that led has stopped before it answered the claim. */
+  long lastAnswer() {
+    return lastAnswer;
   }
 
   boolean hasBatch() {
@@ -167,7 +173,7 @@ final class LeaderTerm {
     }
   }
 
-  /** For a {@code state} or a {@code stored}. */
+  /** For a {@code state}, a {@code stored} or a {@code lacks_base}. */
   void onAnswer(NodeLife from, TableMessage answer, long now, List<Directive> todo) {
     if (answer.getEpoch() != epoch) {
       return;
@@ -176,6 +182,8 @@ final class LeaderTerm {
       onSnapshotAnswer(from, answer, now, todo);
     } else if (answer.hasStored()) {
       onPieceStored(from, answer.getId(), now, todo);
+    } else if (answer.hasLacksBase()) {
+      repeatFor(from, todo);
     } else if (answer.getId() == prepareId) {
       todo.add(new Directive.Merge(from, answer));
     }
@@ -219,6 +227,7 @@ final class LeaderTerm {
     if (peer == null || answer.getId() != prepareId) {
       return;
     }
+    lastAnswer = settled ? lastAnswer : now;
     TableState state = answer.getState();
     peer.onAnswer(
         answer, state.getOveraged() || (state.getBlank() && rule.needsVotersDisks()), settled);
@@ -272,16 +281,14 @@ final class LeaderTerm {
         : nodes(PeerProgress::isOnHold).stream().map(NodeLife::name).sorted().findFirst();
   }
 
-  void replicate(
-      List<ByteString> pieces, Map<Long, Long> transactions, long now, List<Directive> todo) {
+  void replicate(int pieces, Map<Long, Long> transactions, long now, List<Directive> todo) {
     Batch batch = new Batch(++lastId, now);
     pending = batch;
-    for (ByteString piece : pieces) {
-      TableMessage.Builder replicate =
-          message(epoch, ++lastId).setCopy(piece).setOnDisk(rule.needsVotersDisks());
+    for (int piece = 0; piece < pieces; piece++) {
+      TableMessage.Builder replicate = message(epoch, ++lastId).setOnDisk(rule.needsVotersDisks());
       // A node with only some of the pieces must not treat the transactions as executed.
-      replicate.putAllTransactions(pieces.size() == 1 ? transactions : Map.of());
-      batch.pieces.put(lastId, new Piece(replicate.build(), new HashSet<>()));
+      replicate.putAllTransactions(pieces == 1 ? transactions : Map.of());
+      batch.pieces.put(lastId, new Piece(piece, replicate.build(), new HashSet<>()));
     }
     send(batch, now, todo);
   }
@@ -333,8 +340,20 @@ final class LeaderTerm {
       if (id > after) {
         batch.targets.stream()
             .filter(to -> !piece.storedBy.contains(to))
-            .forEach(to -> todo.add(new Directive.Send(to, piece.message)));
+            .forEach(to -> todo.add(new Directive.SendPiece(to, piece.message, piece.number)));
       }
+    }
+  }
+
+  /** Sends a node the first piece that it lacks again. */
+  private void repeatFor(NodeLife node, List<Directive> todo) {
+    Batch batch = pending;
+    if (batch != null && batch.targets.contains(node)) {
+      batch.pieces.values().stream()
+          .limit(WINDOW)
+          .filter(piece -> !piece.storedBy.contains(node))
+          .findFirst()
+          .ifPresent(piece -> todo.add(new Directive.SendPiece(node, piece.message, piece.number)));
     }
   }
 

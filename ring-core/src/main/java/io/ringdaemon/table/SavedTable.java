@@ -7,6 +7,7 @@ import io.ringdaemon.kv.KvStore;
 import io.ringdaemon.kv.Mergeable;
 import io.ringdaemon.table.TableDisk.Copy;
 import io.ringdaemon.table.internal.Recovery;
+import io.ringdaemon.table.internal.TableHead;
 import java.time.Instant;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
@@ -45,7 +46,7 @@ public final class SavedTable<V extends EntryMap<?, V>> {
     this.key = key;
     this.disk = disk;
     this.recovery = Recovery.of(disk);
-
+    recovery.setHead(TableHead.NONE); // the ring may have been in etcd or Consul before
     this.confirmed = disk.atStart().orElse(new Copy<>(key.codec().empty(), !hasVoters));
     this.ahead = key.codec().empty();
     this.last = new Copy<>(ahead, confirmed.complete());

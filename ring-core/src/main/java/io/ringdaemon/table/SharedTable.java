@@ -9,7 +9,9 @@ import io.ringdaemon.kv.KvStore;
 import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.ring.Ring;
+import io.ringdaemon.table.internal.FencedStore;
 import io.ringdaemon.time.World;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -20,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A table that the nodes of a ring change by rules: in gossip on the leader ({@link LeaderTable}),
- * in etcd and Consul on any node ({@link StoreTable}).
+ * in etcd and Consul on any node ({@link StoreTable}) or on the leader ({@link FencedTable}).
  *
  * <p><b>Guarantees</b> ({@code SharedTableContract}): a rule sees all changes that were answered
  * before it, and is answered once its changes and all that it saw are stored. A rule that is
@@ -36,12 +38,29 @@ public interface SharedTable<V> {
       NodeLife self,
       Supplier<Ring> ring,
       Supplier<Optional<Leadership>> leadership,
-      Optional<Majority> voters) {}
+      Optional<Majority> voters) {
+    /** The epoch in which this node leads now; 0 if it doesn't. */
+    long ownEpoch() {
+      long now = world.nanoTime();
+      return leadership
+          .get()
+          .filter(current -> current.selfLeads(now))
+          .flatMap(current -> current.leaderAt(now))
+          .map(Leadership.Leader::epoch)
+          .orElse(0L);
+    }
+  }
 
   /** Whoever applies rules to the table. */
   interface Owner<V> {
     /** This node is about to make its first change as the leader. */
     void onLeading();
+
+    /**
+     * Precedes the first {@link #onLeading} of each epoch in gossip. All leases that earlier
+     * leaders have confirmed are at least this old.
+     */
+    default void onTakeover(Duration leaseAge) {}
 
     /** Whether the store has what this node had saved. Until then, leaders aren't sent it. */
     default boolean restored() {
@@ -58,6 +77,11 @@ public interface SharedTable<V> {
       return false;
     }
 
+    /** How long work may go on that was granted from this table, if nothing is renewed. */
+    default Duration longestLease(V table) {
+      return Duration.ZERO;
+    }
+
     default void onPrepared() {}
 
     /** From now on rules see these entries, which other nodes may have written. */
@@ -72,7 +96,7 @@ public interface SharedTable<V> {
   /**
    * What a rule decides on.
    *
-   * @param votedEpoch the epoch that voters granted this node; 0 without voters
+   * @param votedEpoch the epoch that voters or the store's lock granted this node; otherwise 0
    * @param executed whether a transaction is known to have been executed
    */
   record State<V>(V table, long votedEpoch, LongPredicate executed) {}
@@ -94,7 +118,7 @@ public interface SharedTable<V> {
   /**
    * Starts to take part.
    *
-   * @param courier null if the store itself orders changes, as etcd and Consul do
+   * @param courier null if all nodes apply rules, and etcd or Consul orders their changes
    * @param kind the beginning of the topic of its messages
    * @param disk used only with a courier
    */
@@ -105,8 +129,11 @@ public interface SharedTable<V> {
       Key<V> key,
       TableDisk<V> disk,
       Owner<V> owner) {
-    return courier == null
-        ? new StoreTable<>(context.store(), key, owner)
+    if (courier == null) {
+      return new StoreTable<>(context.store(), key, owner);
+    }
+    return context.store() instanceof FencedStore store
+        ? new FencedTable<>(context, store, courier, kind, key, disk, owner)
         : new LeaderTable<>(context, courier, kind, key, disk, owner);
   }
 
@@ -143,6 +170,11 @@ public interface SharedTable<V> {
    */
   default Set<String> silentNodes() {
     return Set.of();
+  }
+
+  /** Whether a node has {@code table_log}; empty if it hasn't said so lately. */
+  default Optional<Boolean> hasLog(NodeLife node) {
+    return Optional.empty();
   }
 
   /** Must be called several times a second while the table is in use. */

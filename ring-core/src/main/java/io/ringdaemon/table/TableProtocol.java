@@ -1,6 +1,5 @@
 package io.ringdaemon.table;
 
-import com.google.protobuf.ByteString;
 import io.ringdaemon.election.Majority;
 import io.ringdaemon.kv.MalformedValueException;
 import io.ringdaemon.node.NodeLife;
@@ -94,6 +93,9 @@ final class TableProtocol {
   sealed interface Directive {
     record Send(NodeLife to, TableMessage message) implements Directive {}
 
+    /** Add the entries of this piece of the batch to the {@code copy}, and send it. */
+    record SendPiece(NodeLife to, TableMessage copy, int piece) implements Directive {}
+
     /** The term is over, and its batches have failed. The next one may have begun. */
     record EndTerm() implements Directive {}
 
@@ -169,6 +171,11 @@ final class TableProtocol {
 
   boolean isSettled() {
     return term != null && term.isSettled();
+  }
+
+  /** The time since the last node that has answered this leader's claim can have led. */
+  long sinceLastAnswer(long now) {
+    return term == null ? 0 : now - term.lastAnswer();
   }
 
   /** The names of the reachable nodes whose tables this leader has. */
@@ -259,7 +266,7 @@ final class TableProtocol {
   }
 
   /** Sends a batch. The term must be settled, and the last batch committed. */
-  List<Directive> replicate(List<ByteString> pieces, Map<Long, Long> transactions, long now) {
+  List<Directive> replicate(int pieces, Map<Long, Long> transactions, long now) {
     if (term == null || !term.isSettled() || term.hasBatch()) {
       throw new IllegalStateException("no term, or a batch is under way");
     }
@@ -278,7 +285,7 @@ final class TableProtocol {
     return switch (message.getKindCase()) {
       case CLAIM, COPY -> fromLeader(from, message);
       case SNAPSHOT -> isValid(message.getSnapshot()) ? fromLeader(from, message) : List.of();
-      case STATE, STORED, REFUSED -> onAnswer(from, message, now);
+      case STATE, STORED, LACKS_BASE, REFUSED -> onAnswer(from, message, now);
       case KIND_NOT_SET -> throw new MalformedValueException("an unknown kind of message");
     };
   }

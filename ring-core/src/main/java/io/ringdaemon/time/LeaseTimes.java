@@ -19,6 +19,9 @@ public final class LeaseTimes {
   public static final Duration MIN = Duration.ofSeconds(5);
   public static final Duration MAX = Duration.ofMinutes(10);
 
+  /** Workers spend a lease below this length sparingly, because an election takes much of it. */
+  public static final Duration SHORT = Duration.ofSeconds(10);
+
   /** The lease that a daemon grants by itself: to {@code lead}, and to runs without a lease. */
   public static final Duration LOCAL = Duration.ofSeconds(3);
 

@@ -17,6 +17,7 @@ final class Ballot {
   private final long began;
   private final Map<String, Long> validUntil = new HashMap<>(); // by voter
   private final Map<String, Long> previous = new HashMap<>();
+  private final LeaseBounds leases = new LeaseBounds();
   private VoterList voters; // only their votes count
 
   Ballot(long epoch, VoterList voters, long now) {
@@ -34,6 +35,11 @@ final class Ballot {
     voters = next;
     validUntil.keySet().retainAll(next.addresses());
     previous.keySet().retainAll(next.addresses());
+    leases.switchTo(next);
+  }
+
+  LeaseBounds leases() {
+    return leases;
   }
 
   long age(long now) {
@@ -41,11 +47,15 @@ final class Ballot {
   }
 
   /** Answers to the requests of earlier ballots are ignored. */
-  void count(VoteRequest request, VoteAnswer answer) {
+  void count(VoteRequest request, VoteAnswer answer, long now) {
     if (request.getEpoch() != epoch || request.getSent() - began < 0) {
       return;
     }
     if (answer.getGranted()) {
+      if (!isWon(now)) {
+        leases.onElecting(request, answer, now);
+      }
+      leases.onGranted(request, answer);
       validUntil.merge(
           request.getVoter(), request.getSent() + VoteTiming.validityOf(answer), Math::max);
       previous.putIfAbsent(request.getVoter(), answer.getPrevious());

@@ -70,7 +70,7 @@ final class DurableVoter {
   private void start(VoteStore.Saved last) {
     Voter started = new Voter(last, grant, world.nanoTime());
     voter = started;
-    started.use(list);
+    started.use(list, world.nanoTime());
     save(started);
     later(Duration.ofNanos(started.startWait(world.nanoTime())), () -> checkDisk(started));
   }
@@ -83,7 +83,7 @@ final class DurableVoter {
   /** Answers only nodes with this list from now on, and saves it. */
   void use(StampedList next) {
     list = next;
-    update(current -> current.use(next));
+    update(current -> current.use(next, world.nanoTime()));
   }
 
   boolean hasSavedList() {
@@ -187,7 +187,8 @@ final class DurableVoter {
       boolean asks = request.getKind() == VoteRequest.Kind.ASK;
       boolean granted =
           asks
-              ? current.ask(request.getEpoch(), candidate, world.nanoTime())
+              ? current.ask(
+                  request.getEpoch(), candidate, request.getCutsLeases(), world.nanoTime())
               : current.isFree(world.nanoTime());
       var answer =
           VoteAnswer.newBuilder()
@@ -196,6 +197,10 @@ final class DurableVoter {
               .setPrevious(current.previous())
               .setGrantMillis((int) Duration.ofNanos(grant).toMillis())
               .setWarning(problem);
+      if (asks && granted) {
+        long age = Duration.ofNanos(current.earlierLeaseAge(world.nanoTime())).toMillis();
+        answer.setLeaseAgeMillis((int) Math.min(age, Integer.MAX_VALUE));
+      }
       if (asks && granted && request.getEpoch() != savedEpoch) {
         reply.accept(answer.clone().setGranted(false).setSaving(true));
         afterWrite = () -> reply.accept(answer);

@@ -50,6 +50,13 @@ record KnownHosts(List<Instance> instances) {
     return find(one -> !knowsStamps(one) && !one.health().down());
   }
 
+  /** Whether all running daemons pass a lease on that the leader has cut. */
+  boolean takeLeaseCuts() {
+    return instances.stream()
+        .filter(one -> !one.health().down())
+        .allMatch(one -> ProtocolLevel.INHERITED_LEASES.isSupportedBy(one.desc().protocol()));
+  }
+
   static String upgradeFirst(String node) {
     return node + " runs an older release, which can't change voters safely. Upgrade or stop it";
   }

@@ -141,6 +141,7 @@ public final class Vote implements Majority {
   private long highest; // of all epochs known, or asked for
   private long deadline; // in CANDIDATE: when it gives up this epoch
   private long renewed; // in ELECTED: when the majority was last extended
+  private boolean cutsLeases; // false beside an older daemon, which would ignore a cut
   private @Nullable Long drainedSince;
   private @Nullable Long blankSince; // as a voter: see Table#isBlank
   private CompletableFuture<Void> acquired = new CompletableFuture<>();
@@ -471,6 +472,7 @@ public final class Vote implements Majority {
     }
     blankSince =
         steps.hasBlankTable() && isVoter() ? Objects.requireNonNullElse(blankSince, now) : null;
+    cutsLeases = state != State.IDLE && hosts.get().takeLeaseCuts();
     updateProblems();
     steps.tick();
     changes.tick();
@@ -532,6 +534,8 @@ public final class Vote implements Majority {
         .setEpoch(ballot.epoch())
         .setLife(self.life())
         .setSent(world.nanoTime())
+        .setSentWall(world.now().toEpochMilli())
+        .setCutsLeases(cutsLeases)
         .setList(hash)
         .setStamped(list.toProto(Stamp.CONFIGURED))
         .setElected(listHasElected)
@@ -618,7 +622,7 @@ public final class Vote implements Majority {
     }
     exceed(answer.getHighest());
     long wonUntil = ballot.wonUntil();
-    ballot.count(request, answer);
+    ballot.count(request, answer, world.nanoTime());
     if (ballot.wonUntil() != wonUntil) {
       renewed = world.nanoTime();
     }
@@ -785,6 +789,19 @@ public final class Vote implements Majority {
   @Override
   public long epoch() {
     return ballot.epoch();
+  }
+
+  @Override
+  public Duration leaseCut() {
+    return ballot.leases().cut(inUse(), world.nanoTime(), world.now());
+  }
+
+  /** First voters know nothing of the leaders before them. */
+  @Override
+  public Duration inheritedLeaseAge(long epoch) {
+    return state == State.ELECTED && epoch == ballot.epoch() && !stamp().isFirst()
+        ? ballot.leases().inheritedAge(world.nanoTime())
+        : Duration.ZERO;
   }
 
   @Override

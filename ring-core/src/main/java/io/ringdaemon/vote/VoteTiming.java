@@ -19,6 +19,15 @@ record VoteTiming(long renewal, long validity, long grant) {
 
   static final VoteTiming LONGEST = of(MAX_PATIENCE);
 
+  /**
+   * A leader lets no lease count from later than this after it has sent a request that most voters
+   * granted. It exceeds {@link #renewal}, so leases are whole while the voters answer promptly.
+   */
+  static final long LEADER_SLACK = nanos(600);
+
+  /** What a voter assumes instead. The difference allows for clocks of different speeds. */
+  static final long VOTER_SLACK = nanos(800);
+
   VoteTiming {
     if (renewal <= 0 || validity <= 2 * renewal) {
       throw new IllegalArgumentException("a vote must count for longer than two renewals");

@@ -7,6 +7,10 @@ import io.ringdaemon.node.NodeLife;
  * expired or was released, and never a lower one. A request that arrives late or twice names an old
  * epoch, so it can't free or take a vote that counts.
  *
+ * <p>It also knows the latest time from which a leader with its vote may let a lease count, and
+ * tells the next leader how long ago that is (docs/dev/decisions.md, "A new leader inherits
+ * leases").
+ *
  * <p>Pure: elapsed time is passed in. The caller must have {@link #state} on disk before it reports
  * a grant.
  */
@@ -17,6 +21,8 @@ final class Voter {
   private long previous; // the epoch granted before; 0 if that was before this process started
   private boolean released;
   private long keptUntil;
+  private long leaseStart; // no lease that rests on any of its grants counts from a later time
+  private long earlierLeaseStart; // the same without the grants of the present epoch
 
   /**
    * Renewals aren't saved, so the last grant counts as just renewed. If none is known, the disk may
@@ -29,6 +35,8 @@ final class Voter {
     boolean unknown = saved.epoch() == 0 && !saved.stamp().isFirst();
     this.startedUntil = now + (unknown ? VoteTiming.LONGEST.grant() : longer);
     this.keptUntil = startedUntil;
+    this.leaseStart = startedUntil;
+    this.earlierLeaseStart = leaseStart;
   }
 
   /** How long grants from before this process may still count; 0 afterwards. */
@@ -47,8 +55,14 @@ final class Voter {
     return state;
   }
 
-  /** The last grant stays, and lasts as long as it would have. */
-  void use(StampedList list) {
+  /**
+   * The last grant stays, and lasts as long as it would have. Leases may rest on the voters of an
+   * earlier list alone, so they count as just renewed.
+   */
+  void use(StampedList list, long now) {
+    if (!list.equals(state.list())) {
+      leaseStart = Math.max(leaseStart, now + grant);
+    }
     state = state.withList(list);
   }
 
@@ -65,17 +79,27 @@ final class Voter {
     return released || now - keptUntil >= 0;
   }
 
-  /** Returns whether the epoch is granted or renewed. */
-  boolean ask(long epoch, NodeLife candidate, long now) {
+  /**
+   * Returns whether the epoch is granted or renewed. Unless the candidate {@code cutsLeases}, it
+   * confirms whole leases for as long as the vote counts.
+   */
+  boolean ask(long epoch, NodeLife candidate, boolean cutsLeases, long now) {
     if (epoch > state.epoch() && isFree(now)) {
       previous = state.epoch();
       state = state.withVote(epoch, candidate);
       released = false;
+      earlierLeaseStart = leaseStart;
     } else if (released || !isGrant(epoch, candidate)) {
       return false;
     }
     keptUntil = now + Math.max(grant, startWait(now));
+    leaseStart = Math.max(leaseStart, cutsLeases ? now + VoteTiming.VOTER_SLACK : keptUntil);
     return true;
+  }
+
+  /** The least age of all leases that rest on its grants of earlier epochs. */
+  long earlierLeaseAge(long now) {
+    return Math.max(0, now - earlierLeaseStart);
   }
 
   void release(long epoch, NodeLife candidate) {

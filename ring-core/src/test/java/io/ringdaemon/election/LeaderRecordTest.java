@@ -85,11 +85,10 @@ class LeaderRecordTest {
   }
 
   @Test
-  void epochsAndAbstentionsWithoutEndAreRefused() {
+  void epochsWithoutEndAndImpossibleAbstentionsAreRefused() {
     for (LeaderRecord harmful :
         List.of(
             LeaderRecord.EMPTY.withClaim(claim(Long.MAX_VALUE, "a", false)),
-            LeaderRecord.EMPTY.withAbstention("a", new Abstention(0, Long.MAX_VALUE, 0, false)),
             LeaderRecord.EMPTY.withAbstention("a", new Abstention(Long.MIN_VALUE, 5, 0, false)),
             LeaderRecord.EMPTY.withMinEpoch(Long.MAX_VALUE),
             LeaderRecord.EMPTY.withEnded(new Ended(Long.MAX_VALUE, "a")),
@@ -97,6 +96,15 @@ class LeaderRecordTest {
       byte[] bytes = LeaderRecordCodec.INSTANCE.encode(harmful);
       assertThatThrownBy(() -> LeaderRecordCodec.INSTANCE.decode(bytes))
           .isInstanceOf(MalformedValueException.class);
+    }
+  }
+
+  @Test
+  void aLongAbstentionIsShortened() {
+    for (long until : List.of(480_005L, Long.MAX_VALUE)) {
+      LeaderRecord read = LeaderRecord.EMPTY.withAbstention("a", new Abstention(5, until, 0, true));
+      assertThat(LeaderRecordCodec.INSTANCE.decode(LeaderRecordCodec.INSTANCE.encode(read)))
+          .isEqualTo(LeaderRecord.EMPTY.withAbstention("a", new Abstention(5, 120_005, 0, true)));
     }
   }
 

@@ -52,7 +52,7 @@ class LeaderClocksTest {
     LeaderClocks clocks = clocks("self");
     for (long seconds : List.of(0L, 600L, 0L)) {
       set("self", seconds);
-      clocks.see(List.of(job));
+      clocks.see(JobTable.EMPTY.with(new JobEntry(job.toBuilder().setTimestamp(1).build())));
     }
     set("old", 900); // the clocks differ, so only what this node has seen counts
     assertThat(clocks.local(job).getTurn()).isEqualTo(turn);
@@ -81,11 +81,11 @@ class LeaderClocksTest {
     Job job = datedBy(leader);
     LeaderClocks clocks = clocks("self");
     if (seen) {
-      clocks.see(List.of(job));
+      clocks.see(JobTable.EMPTY.with(new JobEntry(job.toBuilder().setTimestamp(1).build())));
     }
 
     set(jumps, to);
-    clocks.see(List.of(job));
+    clocks.see(JobTable.EMPTY.with(new JobEntry(job.toBuilder().setTimestamp(1).build())));
 
     assertThat(clocks.local(job).getTurn()).isEqualTo(turn + ahead.get("self") * 1_000);
   }

@@ -19,6 +19,9 @@ import java.util.function.UnaryOperator;
 public final class SharedStore {
   private Duration way = Duration.ofMillis(2);
 
+  /** What each node reports for every key. */
+  public Optional<StoreTrouble> trouble = Optional.empty();
+
   private record Watcher(VirtualTime.Node node, Consumer<Object> told) {}
 
   private final VirtualTime time;
@@ -92,6 +95,11 @@ public final class SharedStore {
         V now = value(key);
         node.execute(() -> watcher.accept(now));
         return () -> watchers.get(key.name()).remove(added);
+      }
+
+      @Override
+      public Optional<StoreTrouble> trouble(String key) {
+        return trouble;
       }
 
       @Override

@@ -197,7 +197,7 @@ class LockRulesTest {
   void aSessionExpiresAfterTwiceItsTtl() {
     Duration ttl = Duration.ofSeconds(10);
     Session session = new Session("", "node", Duration.ZERO, false, ttl, true, 0, 0);
-    List<LockEntry> entries = List.of(new LockEntry(LockEntry.session("c"), 1, session));
+    LockTable entries = LockTable.EMPTY.with(new LockEntry(LockEntry.session("c"), 1, session));
     SessionTimers timers = new SessionTimers();
     assertThat(timers.expired(entries, 0)).isEmpty();
     timers.renew("c", session, ttl.toNanos());

@@ -1,12 +1,16 @@
 package io.ringdaemon.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import com.google.protobuf.ByteString;
 import io.ringdaemon.lock.Operation.Verb;
-import io.ringdaemon.lock.internal.StrongTable;
+import io.ringdaemon.lock.internal.Capacity;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class StrongRulesTest {
   private static final long NOW = 1_000_000;
@@ -14,12 +18,32 @@ class StrongRulesTest {
   private LockTable table = LockTable.EMPTY;
   private long index = NOW * 1_000;
 
+  private Capacity capacity = Capacity.SMALL;
+
   private LockResult apply(Verb verb, String key, int bytes) {
-    var operation = new Operation(verb, key, ByteString.copyFrom(new byte[bytes]), 0, 0, "");
-    var command = new LockCommand.Transaction(List.of(operation));
+    var operation = new Operation(verb, key, ByteString.copyFrom(new byte[bytes]), 0, 0, "s");
+    return apply(new LockCommand.Transaction(List.of(operation)));
+  }
+
+  private LockResult createSession(String id) {
+    var session = new Session("", "node", Duration.ZERO, false, Duration.ZERO, false, 0, 0);
+    return apply(new LockCommand.CreateSession(id, session));
+  }
+
+  /** With plain keys, until not even an empty one fits. */
+  private void fill() {
+    int count = 0;
+    for (int bytes : new int[] {512 << 10, 30_000, 300, 0}) {
+      while (apply(Verb.SET, "plain/" + count, bytes).done()) {
+        count++;
+      }
+    }
+  }
+
+  private LockResult apply(LockCommand command) {
     var outcome =
         StrongRules.limited(
-            table, new LockRules(32 << 20).apply(table, command, ++index, NOW), NOW);
+            capacity, table, command, LockRules.STRONG.apply(table, command, ++index, NOW), NOW);
     table = outcome.table();
     return outcome.result();
   }
@@ -40,6 +64,36 @@ class StrongRulesTest {
     assertThat(apply(Verb.SET, "b", 100 << 10).done()).isTrue();
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void plainWritesLeaveAQuarterForSessionsAndAcquisitions(Capacity given) {
+    capacity = given;
+    fill();
+    assertThat(table.totals().bytes()).isBetween(given.bytes() - 200L, (long) given.bytes());
+
+    assertThat(createSession("s").done()).isTrue();
+    assertThat(apply(Verb.LOCK, "data", 5 << 10).done()).as("no way around the limit").isFalse();
+    int count = 0;
+    while (apply(Verb.LOCK, "leader/" + count, 4 << 10).done()) {
+      count++;
+    }
+    assertThat(table.totals().bytes()).isCloseTo(given.bytes() * 5L / 4, within(5L << 10));
+    assertThat(apply(Verb.UNLOCK, "leader/0", 0).done()).isTrue();
+    assertThat(apply(Verb.GET_TREE, "", 0).results()).hasSameSizeAs(table.keys(""));
+  }
+
+  @Test
+  void electionsGoOnInALargeTableIfADaemonLosesItsLog() {
+    capacity = Capacity.LARGE;
+    fill();
+    capacity = Capacity.SMALL;
+    assertThat(apply(Verb.DELETE, "plain/0", 0).done()).isTrue();
+
+    assertThat(apply(Verb.SET, "more", 0).failures().get(0).text()).contains("table_log");
+    assertThat(createSession("s").done()).isTrue();
+    assertThat(apply(Verb.LOCK, "leader", 100).done()).isTrue();
+  }
+
   @Test
   void removalsNeverFillTheTableOrLowerItsIndexOrEndALockDelay() {
     LockEntry delayed = new LockEntry(LockEntry.key("delayed"), 1, new LockEntry.Removed(NOW + 1));
@@ -50,7 +104,7 @@ class StrongRulesTest {
       apply(Verb.DELETE, name, 0);
       assertThat(table.index()).isEqualTo(index);
     }
-    assertThat(StrongTable.fits(table)).isTrue();
+    assertThat(capacity.fits(table)).isTrue();
     assertThat(table.entries()).contains(delayed);
   }
 

@@ -7,8 +7,11 @@ import io.ringdaemon.change.Effect;
 import io.ringdaemon.command.Result;
 import io.ringdaemon.election.EpochStore;
 import io.ringdaemon.election.LeaderLock;
+import io.ringdaemon.election.LeaderRecordCodec;
 import io.ringdaemon.election.Leadership;
+import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.SharedStore;
+import io.ringdaemon.kv.StoreTrouble;
 import io.ringdaemon.lifecycle.LifecyclerConfig;
 import io.ringdaemon.lifecycle.TokenStore;
 import io.ringdaemon.metrics.Metrics;
@@ -406,10 +409,30 @@ class StrongLeadTest {
       assertThat(leading()).doesNotContain(denied.name);
       led += leading().size();
     }
+    var key = new Key<>("collectors/strong/leader", LeaderRecordCodec.INSTANCE);
+    assertThat(store.from(denied.loop).get(key).abstentions().values())
+        .as("older releases refuse a record with a longer abstention")
+        .allMatch(it -> it.until() - it.since() <= 120_000);
     assertThat(led).isGreaterThan(560);
     refused.clear();
     time.runFor(Duration.ofMinutes(10));
     assertThat(leading()).containsExactly(denied.name);
+  }
+
+  @Test
+  void afterAnOutageOfTheStoreItsRefusalsKeepNobodyFromLeading() {
+    Node first = nodes.get(start());
+    store.trouble = Optional.of(new StoreTrouble("down", time.now(), Optional.empty()));
+    nodes.values().forEach(node -> refused.add(node.loop));
+    first.loop.execute(() -> first.member.election().orElseThrow().resign());
+    time.runFor(Duration.ofMinutes(2));
+    assertThat(leading()).isEmpty();
+    var key = new Key<>("collectors/strong/leader", LeaderRecordCodec.INSTANCE);
+    assertThat(store.from(first.loop).get(key).abstentions().values())
+        .allMatch(it -> it.until() - it.since() <= 30_000);
+    store.trouble = Optional.empty();
+    refused.clear();
+    time.runUntil(Duration.ofSeconds(10), () -> leading().size() == 1);
   }
 
   private String heirOf(String leader) {

@@ -48,7 +48,7 @@ abstract class GossipedTables extends SharedTableContract {
   /** Nodes that get no messages. */
   final Set<Integer> deaf = new HashSet<>();
 
-  /** Nodes that neither send nor read the ranges of messages, like older releases. */
+  /** Nodes that neither send nor read ranges and deltas, like older releases. */
   final Set<Integer> older = new HashSet<>();
 
   /** The most bytes that were ever under way from one node to another. */
@@ -156,7 +156,8 @@ abstract class GossipedTables extends SharedTableContract {
     final NodeLife self;
     Majority.Table voted;
     private SharedTable<RingDesc> table;
-    Receiver receiver;
+    private final Map<String, Receiver> receivers = new HashMap<>();
+    Receiver receiver; // of the table's own topic
 
     private Node(int number, long life, Optional<Copy<RingDesc>> onDisk) {
       this.onDisk = onDisk;
@@ -200,20 +201,22 @@ abstract class GossipedTables extends SharedTableContract {
         maxUnderWay =
             Math.max(maxUnderWay, underWay.merge(other.number, message.length, Integer::sum));
         time.after(latency, () -> underWay.merge(other.number, -message.length, Integer::sum));
-        other.loop.after(latency, () -> other.receiver.received(self, read));
+        other.loop.after(latency, () -> other.receivers.get(topic).received(self, read));
       }
     }
 
     private static byte[] withoutRange(byte[] message) {
       return ProtobufLimit.parse(message, TableMessage.getDefaultInstance()).toBuilder()
           .clearRange()
+          .clearTakesDeltas()
           .build()
           .toByteArray();
     }
 
     @Override
     public void receive(String topic, Receiver next) {
-      receiver = next;
+      receivers.put(topic, next);
+      receiver = receivers.get(Courier.topic("test", KEY.name()));
     }
 
     @Override

@@ -4,14 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.ringdaemon.command.Result;
+import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.RingDesc;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.proto.TableMessage;
+import io.ringdaemon.token.Tokens;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -246,6 +250,58 @@ class VotedTableTest extends GossipedTables {
     loseDisk(2);
     down.add(4);
     assertThat(done(writer(2).apply(READ))).isEqualTo(101);
+  }
+
+  /** Gives one large entry another token. */
+  private SharedTable.Rule<RingDesc, Integer> editLarge(int token) {
+    return state -> {
+      InstanceDesc before = state.table().entry("large-0").orElseThrow();
+      InstanceDesc next =
+          before
+              .withTokens(
+                  Tokens.ofInts(IntStream.range(0, 3_000).map(i -> i == 0 ? token : (1 << 30) + i)))
+              .withTimestamp(before.timestamp() + 1, 1);
+      return new SharedTable.Outcome<>(
+          token, state.table().with(next), RingDesc.of(List.of(next)), Map.of());
+    };
+  }
+
+  private void assertSameOnAllDisks() {
+    runFor(1);
+    assertThat(nodes)
+        .allMatch(it -> it.onDisk.orElseThrow().equals(nodes.get(0).onDisk.orElseThrow()));
+  }
+
+  @Test
+  void aLargeEntryTravelsAsADeltaToThoseThatHaveItsLastVersion() {
+    Writer writer = established();
+    done(writer.apply(fill()));
+    deaf.add(1);
+    done(writer.apply(editLarge(1)));
+    deaf.clear();
+
+    sentBytes = 0;
+    done(writer.apply(editLarge(2)));
+    assertSameOnAllDisks();
+    assertThat(sentBytes).as("whole for the one that missed a change").isBetween(15_000L, 17_000L);
+
+    sentBytes = 0;
+    done(writer.apply(editLarge(3)));
+    assertSameOnAllDisks();
+    assertThat(sentBytes).isLessThan(1_000);
+  }
+
+  @Test
+  void aRepeatedDeltaIsNotConfirmedByThoseThatMissedTheFirst() {
+    Writer writer = established();
+    done(writer.apply(fill()));
+    runFor(1);
+    deaf.addAll(List.of(1, 2, 3, 4));
+    var change = writer.apply(editLarge(1));
+    runFor(1);
+    deaf.clear();
+    done(change);
+    assertSameOnAllDisks();
   }
 
   @Test

@@ -24,6 +24,14 @@ public interface Backend extends AutoCloseable {
   /** Reads a key. Sees every write that has completed. */
   CompletionStage<Stored> read(String key);
 
+  /** Reads up to 64 keys at one moment after the call. Those that don't exist are left out. */
+  CompletionStage<Map<String, Stored>> readTogether(List<String> keys);
+
+  /** The same, but not even a server that wrongly believes it leads can give an old answer. */
+  default CompletionStage<Stored> readConfirmed(String key) {
+    return read(key);
+  }
+
   /** Writes if the key still has this revision; 0 means that the key doesn't exist. */
   CompletionStage<WriteResult> write(String key, byte[] value, long revision);
 

@@ -1,6 +1,7 @@
 package io.ringdaemon.store;
 
 import io.ringdaemon.kv.StoreTrouble;
+import io.ringdaemon.time.Loop;
 import io.ringdaemon.time.World;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -10,7 +11,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks when the backend last answered for a key, and what is wrong. Problems of reads and writes
- * are kept apart, because reads can work while writes are refused.
+ * are kept apart, because reads can work while writes fail, as in a full store.
+ *
+ * <p>A failed write is a problem until a write succeeds. The key may not be written again for a
+ * long time, so the failed write is repeated with a revision that no key has. The backend handles
+ * that like any write, with its checks of rights and space, but changes nothing.
  *
  * <p><b>Threading:</b> changed on the loop, read from any thread.
  */
@@ -19,7 +24,13 @@ final class Contact {
   private static final String NO_ANSWER_YET = "it has not answered yet";
   private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
 
+  private static final long NO_SUCH_REVISION = Long.MAX_VALUE;
+  private static final Duration FIRST_PAUSE = Duration.ofMillis(500);
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(5);
+
   private final World world;
+  private final Requests requests;
+  private final Pause pause;
   private final String name;
   private volatile Optional<StoreTrouble> trouble;
   private volatile long lastAnswerAt;
@@ -30,10 +41,18 @@ final class Contact {
   private Instant since;
   private long loggedAt;
   private boolean logged;
+  private boolean stopped;
+
+  /** Repeats the failed write without effect; null if there is none to repeat. */
+  private @Nullable Runnable trialWrite;
+
+  private Loop.@Nullable Timer nextTrial;
 
   /** {@code name}: the key and its backend, for messages. */
-  Contact(World world, String name) {
-    this.world = world;
+  Contact(Link link, String name) {
+    this.world = link.world();
+    this.requests = link.requests();
+    this.pause = new Pause(world, FIRST_PAUSE, MAX_PAUSE);
     this.name = name;
     this.since = world.now();
     this.lastAnswerAt = world.nanoTime();
@@ -55,29 +74,69 @@ final class Contact {
     if (problem.isEmpty()) {
       lastContact = Optional.of(world.now());
     }
-    readProblem = null;
+    if (readProblem != null) {
+      readProblem = null;
+      pause.reset();
+      scheduleTrial();
+    }
     valueProblem = problem.orElse(null);
     update();
   }
 
   void writeSucceeded() {
     writeProblem = null;
+    trialWrite = null;
+    pause.reset();
+    scheduleTrial();
     update();
   }
 
   void readFailed(StoreException why) {
     readProblem = why.getMessage();
+    scheduleTrial();
     update();
   }
 
-  /** A refusal is shown until a write succeeds, an unreachable backend until it answers. */
-  void writeFailed(StoreException why) {
-    if (why.reason() == StoreException.Reason.UNREACHABLE) {
-      readFailed(why);
-    } else {
-      writeProblem = why.getMessage();
-      update();
+  void writeFailed(StoreException why, String key, byte[] value) {
+    boolean unreachable = why.reason() == StoreException.Reason.UNREACHABLE;
+    writeProblem = (unreachable ? "writes fail: " : "") + why.getMessage();
+    trialWrite = why.reason().retryable() ? () -> tryWrite(key, value) : null;
+    scheduleTrial();
+    update();
+  }
+
+  void stop() {
+    stopped = true;
+    scheduleTrial();
+  }
+
+  /** Replaces the next trial. There is none while reads fail too. */
+  private void scheduleTrial() {
+    if (nextTrial != null) {
+      nextTrial.cancel();
+      nextTrial = null;
     }
+    if (trialWrite != null && readProblem == null && !stopped) {
+      nextTrial = world.loop().after(pause.next(), trialWrite);
+    }
+  }
+
+  private void tryWrite(String key, byte[] value) {
+    Runnable trial = trialWrite;
+    var unused =
+        requests
+            .write(key, value, NO_SUCH_REVISION)
+            .whenComplete(
+                (refused, failure) -> {
+                  if (trialWrite != trial) {
+                    return; // a real write has ended meanwhile
+                  }
+                  if (failure == null) {
+                    writeSucceeded();
+                  } else {
+                    writeFailed(StoreException.of(failure), key, value);
+                  }
+                });
   }
 
   private void update() {

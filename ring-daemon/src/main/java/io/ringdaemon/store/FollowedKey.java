@@ -1,14 +1,29 @@
 package io.ringdaemon.store;
 
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Lets a {@link KeyFollower} follow a single key. */
 record FollowedKey(Link link, String key, RemoteValue<?> value)
     implements KeyFollower.Subject<Stored> {
+  /**
+   * An old state counts as a restore of the backend. So one that is older than the known state is
+   * confirmed first, and so is the first, which is compared with what was known before a restart.
+   */
   @Override
   public CompletionStage<Stored> read() {
-    return link.requests().read(key);
+    if (!value.loaded()) {
+      return link.requests().readConfirmed(key);
+    }
+    long knownAsOf = value.asOf();
+    return link.requests()
+        .read(key)
+        .thenCompose(
+            stored ->
+                stored.asOf() < knownAsOf
+                    ? link.requests().readConfirmed(key)
+                    : CompletableFuture.completedFuture(stored));
   }
 
   @Override

@@ -125,7 +125,7 @@ final class KeyWriter<V extends Mergeable<V>> {
   private void load() {
     var unused =
         link.requests()
-            .read(key.name())
+            .readConfirmed(key.name())
             .whenComplete(
                 (stored, failure) -> {
                   if (failure == null) {
@@ -216,7 +216,7 @@ final class KeyWriter<V extends Mergeable<V>> {
                     answered(changes, outcome);
                   } else {
                     StoreException why = StoreException.of(failure);
-                    contact.writeFailed(why);
+                    contact.writeFailed(why, key.name(), bytes);
                     checkBackend.run();
                     retryAfterFailure(changes, why);
                   }

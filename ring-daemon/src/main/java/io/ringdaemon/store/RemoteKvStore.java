@@ -7,9 +7,11 @@ import io.ringdaemon.kv.StoreTrouble;
 import io.ringdaemon.kv.StoredMap;
 import io.ringdaemon.kv.Watchers;
 import io.ringdaemon.metrics.Metrics;
+import io.ringdaemon.table.internal.TableBackend;
 import io.ringdaemon.time.World;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,11 +41,23 @@ public final class RemoteKvStore implements KvStore {
         new Settings(10, Duration.ofSeconds(5), Duration.ofSeconds(2));
   }
 
+  /** See {@link #observe}. */
+  public interface Observer {
+    void onState(Mergeable<?> stored, long revision);
+
+    /** A read has shown that the key still has the last state. */
+    default void onUnchanged() {}
+  }
+
   private final World world;
   private final Link link;
   private final CompletableFuture<Void> firstContact = new CompletableFuture<>();
   private final Map<String, Slot<?>> slots = new ConcurrentHashMap<>();
   private final List<RemoteMap<?>> maps = new ArrayList<>();
+  private final Map<String, RestoreNote> notes = new HashMap<>();
+  private final Map<String, Observer> observers = new HashMap<>();
+
+  private volatile Optional<KvStore> clock = Optional.empty();
 
   public RemoteKvStore(World world, Backend backend, Settings settings, Metrics metrics) {
     this.world = world;
@@ -65,7 +79,7 @@ public final class RemoteKvStore implements KvStore {
 
   @Override
   public <V extends Mergeable<V>> CompletionStage<V> latest(Key<V> key) {
-    return slot(key).latest();
+    return slot(key).latest.get();
   }
 
   @Override
@@ -99,6 +113,21 @@ public final class RemoteKvStore implements KvStore {
     return slot == null ? Optional.empty() : slot.contact.trouble();
   }
 
+  /** For a store whose world has the time of {@code mesh}, which compares the nodes' clocks. */
+  public void useClockOf(KvStore mesh) {
+    clock = Optional.of(mesh);
+  }
+
+  @Override
+  public Optional<String> clockTrouble() {
+    return clock.flatMap(KvStore::clockTrouble);
+  }
+
+  @Override
+  public void onEpoch(long epoch) {
+    clock.ifPresent(it -> it.onEpoch(epoch));
+  }
+
   /**
    * Follows the entries whose keys begin with {@code prefix}. On the loop.
    *
@@ -111,10 +140,36 @@ public final class RemoteKvStore implements KvStore {
     return map;
   }
 
+  /** The keys of the tables that only the holder of {@code lock} changes. */
+  public TableBackend tables(StoreLock lock, Consumer<String> onRestore) {
+    return new RemoteTables(this, link.requests(), lock, onRestore);
+  }
+
+  /** The backend's type and address. Any thread. */
+  public String name() {
+    return link.backend().name();
+  }
+
+  /** Follows the note about restores of the ring at {@code ringKey}. On the loop. */
+  public RestoreNote restoreNote(String ringKey) {
+    assert world.loop().inside() : "outside the loop";
+    return notes.computeIfAbsent(ringKey, key -> new RestoreNote(link, key));
+  }
+
+  /**
+   * Sets the one observer of a key. Whenever the key is in use, it gets each state as it is stored,
+   * with the key's revision, before any write is based on that state. On the loop.
+   */
+  public void observe(String key, Observer observer) {
+    assert world.loop().inside() : "outside the loop";
+    observers.put(key, observer);
+  }
+
   /** Stops following all keys. The caller closes the backend. On the loop. */
   public void stop() {
     maps.forEach(RemoteMap::stop);
-    slots.values().forEach(slot -> slot.follower.stop());
+    notes.values().forEach(RestoreNote::stop);
+    slots.values().forEach(Slot::stop);
   }
 
   @SuppressWarnings("unchecked") // a key's name and codec belong together
@@ -131,26 +186,40 @@ public final class RemoteKvStore implements KvStore {
   private final class Slot<V extends Mergeable<V>> {
     private final String key;
     private final RemoteValue<V> value;
+    private final FollowedKey followed;
     private final Contact contact;
     private final KeyFollower<Stored> follower;
     private final KeyWriter<V> writer;
     private final Watchers<V> watchers = new Watchers<>(world.loop());
+    private final SharedRead<V> latest = new SharedRead<>(this::read);
     private V lastReported;
 
     private Slot(Key<V> key) {
       this.key = key.name();
-      value = new RemoteValue<>(key);
+      value =
+          new RemoteValue<>(
+              key,
+              (stored, revision) -> observer().ifPresent(it -> it.onState(stored, revision)),
+              () -> observer().ifPresent(Observer::onUnchanged));
       lastReported = value.view();
-      contact = new Contact(world, "key " + key + " in " + link.backend().name());
-      follower =
-          new KeyFollower<>(
-              link, new FollowedKey(link, key.name(), value), contact, this::reportChange);
+      contact = new Contact(link, "key " + key + " in " + link.backend().name());
+      followed = new FollowedKey(link, key.name(), value);
+      follower = new KeyFollower<>(link, followed, contact, this::reportChange);
       writer = new KeyWriter<>(link, key, value, contact, this::reportChange, follower::readNow);
       link.metrics()
           .key(
               key.name(),
               () -> contact.trouble().isEmpty() ? 1 : 0,
               () -> contact.nanosSinceAnswer() / 1e9);
+    }
+
+    private void stop() {
+      follower.stop();
+      contact.stop();
+    }
+
+    private Optional<Observer> observer() {
+      return Optional.ofNullable(observers.get(key));
     }
 
     private void reportChange() {
@@ -162,10 +231,10 @@ public final class RemoteKvStore implements KvStore {
       }
     }
 
-    private CompletionStage<V> latest() {
+    private CompletionStage<V> read() {
       long knownAsOf = value.asOf();
-      return link.requests()
-          .read(key)
+      return followed
+          .read()
           .thenApply(
               stored -> {
                 value.applyState(stored, knownAsOf, world.now());

@@ -64,7 +64,7 @@ final class RemoteMap<V> implements StoredMap<V> {
     this.form = form;
     this.maxMemory = maxMemory;
     this.watchers = new Watchers<>(link.world().loop());
-    this.contact = new Contact(link.world(), "keys " + prefix + "* in " + link.backend().name());
+    this.contact = new Contact(link, "keys " + prefix + "* in " + link.backend().name());
     this.follower = new KeyFollower<>(link, new AllEntries(), contact, () -> {});
     link.metrics()
         .key(
@@ -75,6 +75,7 @@ final class RemoteMap<V> implements StoredMap<V> {
 
   void stop() {
     follower.stop();
+    contact.stop();
   }
 
   @Override
@@ -128,17 +129,15 @@ final class RemoteMap<V> implements StoredMap<V> {
       done.complete(before);
       return;
     }
+    byte[] bytes = SnappyBlock.compress(form.encode(after.get()));
     var unused =
         link.requests()
-            .write(
-                prefix + name,
-                SnappyBlock.compress(form.encode(after.get())),
-                known == null ? 0 : known.revision)
+            .write(prefix + name, bytes, known == null ? 0 : known.revision)
             .whenComplete(
                 (outcome, failure) -> {
                   if (failure != null) {
                     StoreException why = StoreException.of(failure);
-                    contact.writeFailed(why);
+                    contact.writeFailed(why, prefix + name, bytes);
                     follower.readNow();
                     done.completeExceptionally(why);
                     return;
@@ -177,7 +176,7 @@ final class RemoteMap<V> implements StoredMap<V> {
     if (state.bytes().isEmpty() && state.asOf() > asOf) {
       removed.merge(name, state.asOf(), Math::max);
     }
-    applyStates(Map.of(prefix + name, state), false);
+    applyStates(Map.of(prefix + name, state), 0);
   }
 
   private String unreadable(String name) {
@@ -185,13 +184,17 @@ final class RemoteMap<V> implements StoredMap<V> {
         .formatted(prefix, name);
   }
 
-  /** Updates some entries. {@code allowOlder}: also to states older than the known ones. */
-  private void applyStates(Map<String, Stored> states, boolean allowOlder) {
+  /**
+   * Updates some entries. Those with a revision up to {@code replaceUpTo} also get states that are
+   * older than the known ones, as after a restore.
+   */
+  private void applyStates(Map<String, Stored> states, long replaceUpTo) {
     Map<String, Optional<V>> changes = new HashMap<>();
     states.forEach(
         (key, stored) -> {
           String name = key.substring(prefix.length());
           Entry<V> known = entries.get(name);
+          boolean allowOlder = known != null && known.revision <= replaceUpTo;
           if (stored.bytes().isEmpty()) {
             if (known != null && (allowOlder || stored.asOf() > known.revision)) {
               removeEntry(name);
@@ -292,7 +295,8 @@ final class RemoteMap<V> implements StoredMap<V> {
       if (wasReset) {
         removed.clear();
       }
-      applyStates(states, wasReset);
+      // A restore can also raise the backend's revision, while the entries get their old ones.
+      applyStates(states, wasReset ? Long.MAX_VALUE : state.complete() ? state.asOf() : 0);
       asOf = state.asOf();
       removed.values().removeIf(at -> at <= asOf);
       loaded = true;

@@ -6,8 +6,11 @@ import io.ringdaemon.kv.Mergeable;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.ObjLongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The last known value of a key in a backend. Entries that are no longer in the stored value were
@@ -21,14 +24,25 @@ final class RemoteValue<V extends Mergeable<V>> {
   private static final int MAX_TOMBSTONES = 10_000;
 
   private final Key<V> key;
+  private final ObjLongConsumer<V> observer;
+  private final Runnable unchanged;
+  private byte @Nullable [] bytes; // of the last state; null if the key didn't exist
   private V view;
   private long revision;
   private long asOf;
   private boolean loaded;
   private Optional<String> valueProblem = Optional.empty();
 
-  RemoteValue(Key<V> key) {
+  /**
+   * Starts with the empty value.
+   *
+   * @param observer gets each new state, as it is stored, with its revision
+   * @param unchanged is called instead if the key still has the last state
+   */
+  RemoteValue(Key<V> key, ObjLongConsumer<V> observer, Runnable unchanged) {
+    this.unchanged = unchanged;
     this.key = key;
+    this.observer = observer;
     this.view = key.codec().empty();
   }
 
@@ -67,9 +81,16 @@ final class RemoteValue<V extends Mergeable<V>> {
     if (loaded && known && !wasReset) {
       return;
     }
+    byte[] next = stored.bytes().orElse(null);
+    boolean isSame = loaded && stored.revision() == revision && Arrays.equals(next, bytes);
     loaded = true;
     asOf = stored.asOf();
     revision = stored.revision();
+    bytes = next;
+    if (isSame && valueProblem.isEmpty()) {
+      unchanged.run(); // most reads end here, and decoding a large table takes long
+      return;
+    }
     try {
       V value =
           stored.bytes().isPresent()
@@ -77,6 +98,7 @@ final class RemoteValue<V extends Mergeable<V>> {
               : key.codec().empty();
       valueProblem = Optional.empty();
       updateView(value, now);
+      observer.accept(value, revision);
     } catch (MalformedValueException malformed) {
       valueProblem =
           Optional.of(

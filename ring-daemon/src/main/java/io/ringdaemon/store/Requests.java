@@ -2,8 +2,10 @@ package io.ringdaemon.store;
 
 import io.ringdaemon.metrics.Latency;
 import io.ringdaemon.store.Backend.WriteResult;
+import io.ringdaemon.table.internal.TableBackend.Transaction;
 import io.ringdaemon.time.World;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAdder;
@@ -43,8 +45,20 @@ final class Requests {
     return send(read, () -> backend.read(key));
   }
 
+  CompletionStage<Stored> readConfirmed(String key) {
+    return send(read, () -> backend.readConfirmed(key));
+  }
+
   CompletionStage<Backend.Contents> readAll(String prefix) {
     return send(readAll, () -> backend.readAll(prefix));
+  }
+
+  CompletionStage<Map<String, Stored>> readTogether(List<String> keys) {
+    return send(readAll, () -> backend.readTogether(keys));
+  }
+
+  CompletionStage<Long> commit(StoreLock lock, Transaction transaction) {
+    return send(write, () -> lock.commit(transaction));
   }
 
   CompletionStage<WriteResult> write(String key, byte[] value, long revision) {

@@ -12,6 +12,8 @@ public final class StoreException extends RuntimeException {
     CONFLICTS(false),
     /** Wrong credentials or missing permissions. */
     REFUSED(true),
+    /** The store has no space left. The write that fills etcd fails, but is applied. */
+    FULL(true),
     /** Larger than the limit. */
     TOO_LARGE(false),
     /** The key has other data, which isn't overwritten. */

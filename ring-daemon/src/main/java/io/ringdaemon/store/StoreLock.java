@@ -1,6 +1,7 @@
 package io.ringdaemon.store;
 
 import io.ringdaemon.election.LeaderLock;
+import io.ringdaemon.table.internal.TableBackend;
 import io.ringdaemon.time.Loop;
 import io.ringdaemon.time.World;
 import java.time.Duration;
@@ -87,6 +88,22 @@ public abstract class StoreLock implements LeaderLock {
     return answer;
   }
 
+  /** See {@link TableBackend#commit}. The stage completes on any thread. */
+  public final CompletionStage<Long> commit(TableBackend.Transaction transaction) {
+    assert world.loop().inside() : "outside the loop";
+    Hold now = hold;
+    return now != null && now.isHeld()
+        ? now.commit(transaction)
+        : CompletableFuture.failedFuture(fenced());
+  }
+
+  /** The failure of a transaction whose conditions don't hold. */
+  protected static StoreException fenced() {
+    return new StoreException(
+        StoreException.Reason.CONFLICTS,
+        "this daemon has lost the store's lock, or the table has changed meanwhile");
+  }
+
   /** Checks whether nobody holds the lock. */
   protected abstract CompletableFuture<Boolean> isFree();
 
@@ -116,6 +133,9 @@ public abstract class StoreLock implements LeaderLock {
 
     /** After a pause: renews the lock, or checks whether it is free. */
     protected abstract void nextStep();
+
+    /** Sends a transaction that takes effect only while the store sees this hold as the lock's. */
+    protected abstract CompletionStage<Long> commit(TableBackend.Transaction transaction);
 
     /** Ends the lease or session, if there is one, without waiting for the answer. */
     protected abstract void revoke();

@@ -72,7 +72,7 @@ final class StoreMetrics {
   void key(String key, DoubleSupplier reachable, DoubleSupplier age) {
     metrics.gauge(
         "ring_daemon_store_reachable",
-        "1 while the store answers for this key",
+        "1 while the store answers for this key, and its last write hasn't failed",
         reachable,
         "store",
         kind,

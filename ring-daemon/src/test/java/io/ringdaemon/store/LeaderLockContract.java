@@ -1,16 +1,20 @@
 package io.ringdaemon.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringdaemon.daemon.local.NettyLoop;
-import io.ringdaemon.election.LeaderLock;
 import io.ringdaemon.metrics.Metrics;
+import io.ringdaemon.table.internal.TableBackend;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.time.World;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -19,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -36,7 +41,10 @@ public abstract class LeaderLockContract {
   protected abstract RealServer start() throws Exception;
 
   /** A lock of {@code name} with a connection of its own, added to {@link #open}. */
-  protected abstract LeaderLock lock(World world, String name);
+  protected abstract StoreLock lock(World world, String name);
+
+  /** A connection of its own, added to {@link #open}. */
+  protected abstract Backend backend(World world);
 
   /** Takes the lock from whoever has it, by hand. */
   protected abstract void takeAway() throws Exception;
@@ -63,7 +71,7 @@ public abstract class LeaderLockContract {
     private final NettyLoop loop = new NettyLoop(Metrics.noop());
     private final World world = new World(Clock.systemUTC(), loop, new SplittableRandom());
     private final AtomicInteger lost = new AtomicInteger();
-    private final LeaderLock lock;
+    private final StoreLock lock;
 
     public Candidate(String name) {
       lock = lock(world, name);
@@ -96,6 +104,10 @@ public abstract class LeaderLockContract {
 
     public boolean seesItVacant() {
       return on(() -> untilAnswered(lock::vacant, MAX_ATTEMPTS)).join();
+    }
+
+    CompletableFuture<Long> commit(long revision, Map<String, Optional<byte[]>> changes) {
+      return on(() -> lock.commit(new TableBackend.Transaction("t/head", revision, changes)));
     }
 
     public boolean holds() {
@@ -193,6 +205,44 @@ public abstract class LeaderLockContract {
     assertThat(two.seesItVacant()).isFalse();
     two.release().get(30, TimeUnit.SECONDS);
     assertThat(two.seesItVacant()).isTrue();
+  }
+
+  @Test
+  void aTransactionNeedsTheLockAndTheRevisionOfItsGuard() throws Exception {
+    Candidate one = new Candidate("one");
+    Backend backend = backend(one.world);
+    Optional<byte[]> small = Optional.of(new byte[] {1});
+    Optional<byte[]> large = Optional.of(new byte[350_000]);
+    assertRefused(one.commit(0, Map.of("t/head", small)));
+    one.acquire().get(30, TimeUnit.SECONDS);
+    long first = one.commit(0, Map.of("t/head", small, "t/a", small, "t/ab", large)).join();
+    assertRefused(one.commit(0, Map.of("t/a", large)));
+
+    Map<String, Optional<byte[]>> changes = new HashMap<>();
+    IntStream.range(0, 59).forEach(i -> changes.put("t/many-" + i, small));
+    changes.putAll(Map.of("t/head", Optional.of(new byte[] {2}), "t/ab", Optional.empty()));
+    long second = one.commit(first, changes).join();
+    assertRefused(one.commit(first, Map.of("t/a", large)));
+
+    takeAway(); // the holder notices that only at its next renewal
+    assertRefused(one.commit(second, Map.of("t/a", large)));
+    Map<String, Stored> found =
+        backend
+            .readTogether(List.of("t/head", "t/a", "t/ab", "t/many-1"))
+            .toCompletableFuture()
+            .join();
+    assertThat(found).containsOnlyKeys("t/head", "t/a", "t/many-1");
+    assertThat(found.get("t/head").revision()).isEqualTo(second);
+    assertThat(found.get("t/a").bytes().orElseThrow()).containsExactly(1);
+    assertThat(backend.readTogether(List.of("t/none")).toCompletableFuture().join()).isEmpty();
+  }
+
+  private static void assertRefused(CompletableFuture<Long> transaction) {
+    assertThatThrownBy(transaction::join)
+        .cause()
+        .isInstanceOfSatisfying(
+            StoreException.class,
+            refusal -> assertThat(refusal.reason()).isEqualTo(StoreException.Reason.CONFLICTS));
   }
 
   @Test

@@ -11,9 +11,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** A backend in virtual time that can be down, or deaf: it answers, but its watches are silent. */
-final class MemoryBackend implements Backend {
+public final class MemoryBackend implements Backend {
   /** One key, or all that begin with it. */
   private record Watching(
       String key, boolean all, BiConsumer<String, Stored> changed, Follower<?> follower) {
@@ -31,12 +32,13 @@ final class MemoryBackend implements Backend {
   boolean down;
   boolean deaf;
   boolean refusesWrites;
+  StoreException.Reason refusal = StoreException.Reason.REFUSED;
   Duration answerDelay = WAY;
   Duration watchDelay = WAY;
   long revision = 1;
-  int writes;
+  public int writes;
 
-  MemoryBackend(VirtualTime time) {
+  public MemoryBackend(VirtualTime time) {
     this.time = time;
   }
 
@@ -61,6 +63,16 @@ final class MemoryBackend implements Backend {
     fail();
     values.clear();
     down = false;
+  }
+
+  /** Returns a task that restores the present keys, with their revisions, and raises its own. */
+  Runnable backup() {
+    Map<String, Stored> saved = new HashMap<>(values);
+    return () -> {
+      replaceByAnEmptyOne();
+      values.putAll(saved);
+      revision += 1000;
+    };
   }
 
   private <T> CompletionStage<T> answer(Supplier<T> request) {
@@ -116,10 +128,19 @@ final class MemoryBackend implements Backend {
   }
 
   @Override
+  public CompletionStage<Map<String, Stored>> readTogether(List<String> keys) {
+    return answer(
+        () ->
+            keys.stream()
+                .filter(values::containsKey)
+                .collect(Collectors.toMap(key -> key, this::now)));
+  }
+
+  @Override
   public CompletionStage<WriteResult> write(String key, byte[] value, long expected) {
     if (refusesWrites) {
       return CompletableFuture.failedFuture(
-          new StoreException(StoreException.Reason.REFUSED, "writing is not permitted"));
+          new StoreException(refusal, "writing is not permitted"));
     }
     return answer(
         () -> {

@@ -39,6 +39,12 @@ public abstract class RealServer implements AutoCloseable {
   /** Removes every key. */
   public abstract void clear() throws Exception;
 
+  /** Saves a backup, with the program's own means. */
+  public abstract void snapshot(Path file) throws Exception;
+
+  /** Goes back to a backup. It runs before and afterwards. */
+  public abstract void restore(Path file) throws Exception;
+
   /** By the system property {@code name}, then on the path. */
   protected static Optional<String> program(String name) {
     String given = System.getProperty(name);
@@ -70,11 +76,19 @@ public abstract class RealServer implements AutoCloseable {
 
   /** Starts it, again on what it had, and waits until it answers. */
   public void start() throws IOException {
+    launch();
+    awaitAnswer();
+  }
+
+  protected void launch() throws IOException {
     process =
         new ProcessBuilder(command())
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()))
             .start();
+  }
+
+  protected void awaitAnswer() {
     RealClient.until(
         name + " answers",
         () -> {

@@ -117,6 +117,6 @@ public abstract class RealStoreContract extends RemoteStoreContract {
     assertThat(two.seen()).containsOnlyKeys("a", "b");
     two.client.reconnect();
     until("it catches up", () -> two.seen().keySet().equals(one.seen().keySet()));
-    assertThat(two.map.trouble()).isEmpty();
+    until("a trial write ends the warning", () -> two.map.trouble().isEmpty());
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.KvStore;
+import io.ringdaemon.kv.Mergeable;
 import io.ringdaemon.kv.VirtualClient;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.model.InstanceDesc;
@@ -183,6 +184,56 @@ class RemoteKvStoreTest extends RemoteStoreContract {
     assertThat(one.store().trouble(KEY.name())).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource({"FULL", "REFUSED", "UNREACHABLE"})
+  void readsDoNotHideAFailedWriteAndItsWarningEndsWithoutAnother(StoreException.Reason reason) {
+    Client one = client("one");
+    backend.refusesWrites = true;
+    backend.refusal = reason;
+    until("it has failed", put(one, "a")::isCompletedExceptionally);
+    for (int step = 0; step < 600; step++) {
+      time.runFor(Duration.ofMillis(100));
+      assertThat(one.store().trouble(KEY.name())).isPresent();
+    }
+    backend.refusesWrites = false;
+    time.runFor(Duration.ofSeconds(6));
+    assertThat(one.store().trouble(KEY.name())).isEmpty();
+    assertThat(backend.writes).isZero();
+  }
+
+  @Test
+  void aMapFollowsARestoreThatRaisesTheRevision() {
+    Follower one = new Follower("one");
+    done(one.add("a", 1));
+    Runnable restore = backend.backup();
+    done(one.add("a", 1));
+    restore.run();
+    until("the old value is back", () -> one.seen().equals(Map.of("a", 1)));
+  }
+
+  @Test
+  void aRestoreIsNotedOnceTheStoreTakesWritesAndEndsEverywhereWithItsKey() {
+    Client one = client("one");
+    Client two = client("two");
+    RestoreNote first = on(one, () -> ((RemoteKvStore) one.store()).restoreNote("ring"));
+    RestoreNote second = on(two, () -> ((RemoteKvStore) two.store()).restoreNote("ring"));
+    backend.refusesWrites = true;
+    on(
+        one,
+        () -> {
+          first.add("jobs", one.world().now());
+          first.add("locks", one.world().now());
+          return "";
+        });
+    time.runFor(Duration.ofMinutes(1));
+    assertThat(first.lines()).containsOnlyKeys("jobs", "locks");
+    backend.refusesWrites = false;
+    until("the other host has it", () -> second.lines().equals(first.lines()));
+    time.runFor(Duration.ofSeconds(1));
+    backend.delete("ring/restored");
+    until("it has ended", () -> first.lines().isEmpty() && second.lines().isEmpty());
+  }
+
   @Test
   void aKeyIsHealthyAgainSoonAfterAFailedWriteThatIsNotRepeated() {
     Client one = client("one");
@@ -335,6 +386,56 @@ class RemoteKvStoreTest extends RemoteStoreContract {
     }
 
     assertThat(backend.requests.size() - before).isEqualTo(60);
+  }
+
+  @Test
+  void callersShareReadsButNoneGetsAnAnswerFromBeforeItsCall() {
+    Client writer = client("writer");
+    Client reader = client("reader");
+    backend.deaf = true;
+    backend.answerDelay = Duration.ofMillis(500);
+    var early = on(reader, () -> reader.store().latest(KEY).toCompletableFuture());
+    time.runFor(Duration.ofMillis(10));
+    backend.answerDelay = Duration.ofMillis(1);
+    written(put(writer, "a"));
+    int before = backend.requests.size();
+
+    List<CompletableFuture<RingDesc>> late = new ArrayList<>();
+    for (int i = 0; i < 200; i++) {
+      late.add(on(reader, () -> reader.store().latest(KEY).toCompletableFuture()));
+    }
+    assertThat(early).isNotDone();
+    until("all are answered", () -> late.stream().allMatch(CompletableFuture::isDone));
+
+    assertThat(early.join().content()).isEmpty();
+    assertThat(late).allSatisfy(it -> assertThat(it.join().content()).containsExactly("a"));
+    assertThat(backend.requests.size() - before).isEqualTo(1);
+  }
+
+  @Test
+  void aValueThatIsReadAgainIsNotDecodedAgain() {
+    Client one = client("one");
+    List<String> calls = new ArrayList<>();
+    var observer =
+        new RemoteKvStore.Observer() {
+          @Override
+          public void onState(Mergeable<?> stored, long revision) {
+            calls.add("state");
+          }
+
+          @Override
+          public void onUnchanged() {
+            calls.add("unchanged");
+          }
+        };
+    ((VirtualTime.Node) one.world().loop())
+        .enter(() -> ((RemoteKvStore) one.store()).observe(KEY.name(), observer));
+    written(put(one, "a"));
+    backend.revision++; // another key was written
+
+    written(on(one, () -> one.store().latest(KEY).toCompletableFuture()));
+
+    assertThat(calls).containsExactly("state", "unchanged");
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.ringdaemon.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.table.internal.TableBackend;
 import io.ringdaemon.time.VirtualTime;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +32,11 @@ class StoreLockTest {
 
             @Override
             protected void nextStep() {}
+
+            @Override
+            protected CompletionStage<Long> commit(TableBackend.Transaction transaction) {
+              return CompletableFuture.completedFuture(1L);
+            }
 
             @Override
             protected void revoke() {}

@@ -196,6 +196,11 @@ class StoredLocksTest {
     }
 
     @Override
+    public CompletionStage<Map<String, Stored>> readTogether(List<String> keys) {
+      return ask(() -> backend.readTogether(keys));
+    }
+
+    @Override
     public CompletionStage<WriteResult> write(String key, byte[] value, long revision) {
       return ask(() -> backend.write(key, value, revision));
     }

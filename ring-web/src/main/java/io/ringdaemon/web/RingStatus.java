@@ -102,9 +102,10 @@ public record RingStatus(
    *
    * @param hooks those that failed when it last became or stopped being the leader, one line each
    * @param storage why its tokens and read-only flag aren't saved; empty if they are
+   * @param store whether it can't read or write the ring in etcd or Consul; an alert says why
    */
-  public record OwnFailures(List<String> hooks, String storage) {
-    public static final OwnFailures NONE = new OwnFailures(List.of(), "");
+  public record OwnFailures(List<String> hooks, String storage, boolean store) {
+    public static final OwnFailures NONE = new OwnFailures(List.of(), "", false);
   }
 
   public String name() {

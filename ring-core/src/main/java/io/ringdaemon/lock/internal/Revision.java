@@ -1,7 +1,7 @@
 package io.ringdaemon.lock.internal;
 
 import io.ringdaemon.kv.EntryMap;
-import java.util.List;
+import io.ringdaemon.kv.Totals;
 
 /**
  * A whole table as one entry, so that a later revision replaces all of an earlier one. If its
@@ -11,10 +11,10 @@ import java.util.List;
  * @param epoch of the leader that wrote it
  * @param number grows within an epoch
  * @param strong false if locks are advisory; then the table is empty
- * @param executed the ids of the latest transactions, the oldest first
+ * @param large whether all voters and possible leaders have {@code table_log}
  */
 public record Revision<V extends EntryMap<?, V>>(
-    long epoch, long number, boolean strong, V table, List<Long> executed)
+    long epoch, long number, boolean strong, boolean large, V table, ExecutedIds executed)
     implements EntryMap.Entry<Revision<V>> {
   @Override
   public String id() {
@@ -52,11 +52,21 @@ public record Revision<V extends EntryMap<?, V>>(
     return epoch << 32 ^ number;
   }
 
+  /** No leader uses a number twice, so the content needn't be compared. */
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof Revision<?> it && epoch == it.epoch && number == it.number;
+  }
+
+  @Override
+  public int hashCode() {
+    return Long.hashCode(hash());
+  }
+
   @Override
   public int size() {
-    return 32
-        + Long.BYTES * executed.size()
-        + table.entries().stream().mapToInt(it -> it.size()).sum();
+    Totals sum = table.totals();
+    return Math.toIntExact(32 + 8L * executed.size() + sum.bytes() + sum.tombstoneBytes());
   }
 
   @Override

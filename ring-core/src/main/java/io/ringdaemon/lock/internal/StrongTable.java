@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.ringdaemon.command.CommandProtocol;
 import io.ringdaemon.command.Result;
 import io.ringdaemon.election.Leadership;
+import io.ringdaemon.election.Majority;
 import io.ringdaemon.internal.ProtocolLevel;
 import io.ringdaemon.kv.EntryMap;
 import io.ringdaemon.kv.InMemoryKvStore;
@@ -23,7 +24,6 @@ import io.ringdaemon.table.VotedCopy;
 import io.ringdaemon.time.PeriodicTask;
 import io.ringdaemon.time.World;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,23 +41,17 @@ import org.jspecify.annotations.Nullable;
  * <p>Revisions aren't gossiped: they travel only between the leader and the voters.
  *
  * <p><b>Threading:</b> confined to the loop, except for methods that say otherwise. <b>Bounds:</b>
- * see {@link #fits}.
+ * see {@link Capacity}.
  *
  * @param <V> the table of sessions and keys
  */
 @SuppressWarnings(
     "FutureReturnValueIgnored") // a decision that fails is made again in the next term
 public final class StrongTable<V extends EntryMap<?, V>> implements VotedCopy<V> {
-  /** Of all sessions and keys. Each revision is sent and written whole. */
-  public static final int MAX_BYTES = 256 << 10;
-
   /** Begins the topic of the messages about advisory locks. */
   public static final String ADVISORY_TOPIC = "locks";
 
   private static final String TOPIC = "strong-locks";
-
-  /** A request is repeated for a few seconds after its leader has failed. */
-  private static final int MAX_EXECUTED = 2_048;
 
   private static final Duration TICK = Duration.ofMillis(100);
   private static final Duration SURVEY = Duration.ofMillis(500);
@@ -65,11 +59,13 @@ public final class StrongTable<V extends EntryMap<?, V>> implements VotedCopy<V>
   /** Epochs start from Unix seconds, so no leader has one that is this far ahead. */
   private static final Duration SHUT_OUT = Duration.ofHours(1);
 
-  /** In an instance's {@code versions}: "strl", with the two bits below. */
+  /** In an instance's {@code versions}: "strl", with the bits below. */
   private static final long COMPONENT = 0x7374726cL;
 
   private static final long HAS_OPTION = 1;
   private static final long IS_STRONG = 2;
+  private static final long HAS_LOG = 4;
+  private static final long IS_LARGE = 8;
 
   /** Which table the leader may change. */
   public enum Mode {
@@ -99,6 +95,8 @@ public final class StrongTable<V extends EntryMap<?, V>> implements VotedCopy<V>
   private final List<PeriodicTask> tasks;
   private @Nullable Keeper<V> keeper;
   private volatile LockMode mode;
+  private volatile Capacity capacity;
+  private boolean leadersHaveLogs; // this node and all others that can lead, at the last survey
   private long lastNumber; // never used twice, even if a term is resumed with the same epoch
 
   /**
@@ -128,6 +126,8 @@ public final class StrongTable<V extends EntryMap<?, V>> implements VotedCopy<V>
     this.shared = SharedTable.open(context, courier, TOPIC, key, disk, new TableOwner());
     store.watch(
         key, revisions -> revisions.latest().ifPresent(it -> mode = mode.onLearned(it.strong())));
+    this.capacity = Capacity.of(store.get(key).latest().filter(Revision::large).isPresent());
+    this.leadersHaveLogs = capacity == Capacity.LARGE;
     this.tasks =
         List.of(
             PeriodicTask.start(world, TICK, 0, this::tick),
@@ -145,7 +145,10 @@ public final class StrongTable<V extends EntryMap<?, V>> implements VotedCopy<V>
 
     @Override
     public boolean hasDataBefore(Revisions<V> table, long epoch) {
-      return table.latest().filter(it -> it.epoch() < epoch && bytes(it.table()) > 0).isPresent();
+      return table
+          .latest()
+          .filter(it -> it.epoch() < epoch && it.table().totals().bytes() > 0)
+          .isPresent();
     }
 
     /** Older voters never store it, which must not hold up a ring that doesn't use it. */
@@ -161,18 +164,9 @@ public final class StrongTable<V extends EntryMap<?, V>> implements VotedCopy<V>
     mode = mode.onNewTerm();
   }
 
-  /** The size of the sessions and keys, without tombstones. */
-  public static long bytes(EntryMap<?, ?> table) {
-    return table.entries().stream()
-        .filter(it -> !it.isTombstone())
-        .mapToLong(it -> it.size())
-        .sum();
-  }
-
-  /** Whether a revision may have this table. Tombstones may add a quarter to the limit. */
-  public static boolean fits(EntryMap<?, ?> table) {
-    return bytes(table) <= MAX_BYTES
-        && table.entries().stream().mapToLong(it -> it.size()).sum() <= MAX_BYTES * 5L / 4;
+  /** What the leader allows. Other nodes learn it from its instance. Any thread. */
+  public Capacity capacity() {
+    return capacity;
   }
 
   public Mode mode() {
@@ -237,19 +231,26 @@ public final class StrongTable<V extends EntryMap<?, V>> implements VotedCopy<V>
               if (outcome.table() == last.table()) {
                 return SharedTable.Outcome.unchanged(result, state);
               }
-              List<Long> executed = new ArrayList<>(last.executed());
-              executed.addAll(outcome.transactions().values());
-              executed.subList(0, Math.max(0, executed.size() - MAX_EXECUTED)).clear();
+              ExecutedIds executed = last.executed().with(outcome.transactions().values());
               return write(state, result, true, outcome.table(), executed);
             })
         .thenApply(done -> done.effect().orElseGet(() -> Result.refused("", done.why())));
   }
 
   private <R> SharedTable.Outcome<Revisions<V>, R> write(
-      SharedTable.State<Revisions<V>> state, R result, boolean on, V table, List<Long> executed) {
+      SharedTable.State<Revisions<V>> state, R result, boolean on, V table, ExecutedIds executed) {
     lastNumber = Math.max(lastNumber, state.table().latest().map(Revision::number).orElse(0L)) + 1;
     Revisions<V> next =
-        state.table().with(new Revision<>(state.votedEpoch(), lastNumber, on, table, executed));
+        state
+            .table()
+            .with(
+                new Revision<>(
+                    state.votedEpoch(),
+                    lastNumber,
+                    on,
+                    capacity == Capacity.LARGE,
+                    table,
+                    executed));
     return new SharedTable.Outcome<>(result, next, next, Map.of());
   }
 
@@ -284,25 +285,49 @@ public final class StrongTable<V extends EntryMap<?, V>> implements VotedCopy<V>
       mode = mode.onVotersSilent(epoch, stored(), shared.obstacle().isPresent());
       return;
     }
+    capacity = decideCapacity();
     Optional<V> first = firstStrongLocks();
     mode = mode.onVotersHeard(epoch, stored(), first.isPresent());
     switch (mode.state()) {
       case CONFIRMING ->
           commit(true, latest().orElseThrow().table(), latest().orElseThrow().executed());
-      case BEGINNING -> commit(true, first.orElseThrow(), List.of());
-      case ENDING -> commit(false, advisory.codec().empty(), List.of());
-      case UNDECIDED, UNUSED, ADVISORY, STRONG -> {}
+      case BEGINNING -> commit(true, first.orElseThrow(), ExecutedIds.NONE);
+      case ENDING -> commit(false, advisory.codec().empty(), ExecutedIds.NONE);
+      case STRONG -> storeCapacity();
+      case UNDECIDED, UNUSED, ADVISORY -> {}
+    }
+  }
+
+  /** A voter that is away counts as it did when the last revision was written. */
+  private Capacity decideCapacity() {
+    Majority votes = ring.majority().orElseThrow();
+    List<Boolean> logs = votes.voters().stream().flatMap(it -> shared.hasLog(it).stream()).toList();
+    if (logs.contains(false) || !leadersHaveLogs) {
+      return Capacity.SMALL;
+    }
+    return Capacity.of(logs.size() >= votes.size() || latest().filter(Revision::large).isPresent());
+  }
+
+  private boolean hasLog() {
+    return shared.hasLog(self).orElseThrow();
+  }
+
+  /** Tells the next leader, which may not hear all voters. */
+  private void storeCapacity() {
+    Revision<V> last = latest().orElseThrow();
+    if (Capacity.of(last.large()) != capacity) {
+      shared.apply(state -> write(state, true, true, last.table(), last.executed()));
     }
   }
 
   /** The advisory locks, if they are about to become strong, and fit. */
   private Optional<V> firstStrongLocks() {
     return keeper != null && mode.survey().mayBegin() && stored() != Stored.STRONG
-        ? keeper.advisoryLocks().filter(StrongTable::fits)
+        ? keeper.advisoryLocks().filter(capacity::fits)
         : Optional.empty();
   }
 
-  private void commit(boolean strong, V table, List<Long> executed) {
+  private void commit(boolean strong, V table, ExecutedIds executed) {
     shared
         .apply(state -> write(state, strong, strong, table, executed))
         .thenAccept(
@@ -327,6 +352,7 @@ public final class StrongTable<V extends EntryMap<?, V>> implements VotedCopy<V>
             .filter(it -> it.versions().containsKey(InstanceDesc.LEADER_POLICY))
             .filter(it -> !it.origin().node().name().equals(self.name()))
             .toList();
+    leadersHaveLogs = hasLog() && others.stream().allMatch(it -> says(it, HAS_LOG));
     boolean canLead = ring.election().isPresent() && ring.lifecycler().isPresent();
     Stream<String> missing =
         others.stream().filter(it -> !says(it, HAS_OPTION)).map(it -> it.origin().node().name());
@@ -346,7 +372,11 @@ public final class StrongTable<V extends EntryMap<?, V>> implements VotedCopy<V>
             .map(Leadership.Leader::instanceId);
     others.stream()
         .filter(it -> leader.equals(Optional.of(it.id())) && !isOlder(it))
-        .forEach(it -> mode = mode.onLearned(says(it, IS_STRONG)));
+        .forEach(
+            it -> {
+              mode = mode.onLearned(says(it, IS_STRONG));
+              capacity = Capacity.of(says(it, IS_LARGE));
+            });
     announce();
     if (mode.knownStrong()) {
       survey.older().forEach(this::shutOut);
@@ -369,7 +399,11 @@ public final class StrongTable<V extends EntryMap<?, V>> implements VotedCopy<V>
   }
 
   private void announce() {
-    long bits = (mode.option() ? HAS_OPTION : 0) | (mode.knownStrong() ? IS_STRONG : 0);
+    long bits =
+        (mode.option() ? HAS_OPTION : 0)
+            | (mode.knownStrong() ? IS_STRONG : 0)
+            | (hasLog() ? HAS_LOG : 0)
+            | (capacity == Capacity.LARGE ? IS_LARGE : 0);
     ring.lifecycler().ifPresent(it -> it.publish(COMPONENT, bits));
   }
 

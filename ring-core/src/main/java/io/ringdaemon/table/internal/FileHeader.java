@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
@@ -31,14 +33,20 @@ public record FileHeader(long written, long founded) {
 
   /** The bytes to write in front of {@code content}. */
   public byte[] encode(byte[] content) {
-    return encode(ByteBuffer.wrap(content));
+    return encode(List.of(ByteBuffer.wrap(content)));
   }
 
-  private byte[] encode(ByteBuffer content) {
-    long length = content.remaining();
+  /** A whole file in parts: this header, and then the content. */
+  public List<byte[]> before(byte[]... content) {
+    byte[] header = encode(Stream.of(content).map(ByteBuffer::wrap).toList());
+    return Stream.concat(Stream.of(header), Stream.of(content)).toList();
+  }
+
+  private byte[] encode(List<ByteBuffer> content) {
+    long length = content.stream().mapToLong(ByteBuffer::remaining).sum();
     CRC32C checksum = new CRC32C();
     checksum.update(fields(length, 0, written, founded));
-    checksum.update(content);
+    content.forEach(checksum::update);
     return fields(length, checksum.getValue(), written, founded);
   }
 
@@ -57,7 +65,7 @@ public record FileHeader(long written, long founded) {
       throw new MalformedValueException(file.length == 0 ? "it is empty" : "it is cut off");
     }
     FileHeader header = new FileHeader(field(file, 2), field(file, 3));
-    byte[] expected = header.encode(ByteBuffer.wrap(file, BYTES, file.length - BYTES));
+    byte[] expected = header.encode(List.of(ByteBuffer.wrap(file, BYTES, file.length - BYTES)));
     if (!Arrays.equals(expected, 0, BYTES, file, 0, BYTES)) {
       throw new MalformedValueException(
           field(file, 0) == file.length - BYTES ? "its checksum is wrong" : "its length is wrong");

@@ -15,6 +15,11 @@ public interface Recovery<V> {
     return disk instanceof Recovery<?> own ? (Recovery<V>) own : new Recovery<>() {};
   }
 
+  /** Whether changes are appended to a log, so that a large table costs no more. */
+  default boolean hasLog() {
+    return false;
+  }
+
   /** Whether a damaged copy was set aside, which shows that the cluster isn't new. */
   default boolean hasDamagedCopy() {
     return false;
@@ -44,7 +49,15 @@ public interface Recovery<V> {
 
   default void setFounded(long epoch) {}
 
-  /** Keeps a table that such a leader didn't know. */
+  /** For a table in etcd or Consul: the head of the copy from the start, or the last one set. */
+  default TableHead head() {
+    return TableHead.NONE;
+  }
+
+  /** Sets the head of the copies that are saved from now on. */
+  default void setHead(TableHead head) {}
+
+  /** Keeps a table that a leader has gone on without. */
   default void keepReplaced(V table) {}
 
   /**

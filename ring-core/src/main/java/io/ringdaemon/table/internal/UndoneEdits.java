@@ -1,6 +1,7 @@
 package io.ringdaemon.table.internal;
 
 import io.ringdaemon.internal.ProtocolLevel;
+import io.ringdaemon.kv.Difference;
 import io.ringdaemon.kv.EntryMap;
 import io.ringdaemon.proto.EditStamp;
 import io.ringdaemon.ring.Ring;
@@ -8,7 +9,6 @@ import io.ringdaemon.time.Loop;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -106,17 +106,11 @@ public final class UndoneEdits<E> {
    */
   public <T extends EntryMap.Entry<T>, V extends EntryMap<T, V>> void see(
       V last, V table, Function<T, Optional<E>> version) {
-    Optional<int[]> replaced = table.replacedSince(last);
-    List<T> changed =
-        replaced
-            .map(all -> Arrays.stream(all).mapToObj(table.entries()::get).toList())
-            .orElseGet(table::entries);
-    if (replaced.isEmpty()) {
-      seen.keySet().removeIf(id -> last.entry(id).isPresent() && table.entry(id).isEmpty());
-    }
+    Difference<V> difference = last.differenceTo(table);
+    difference.dropped().forEach(seen::remove);
     List<E> superseded = new ArrayList<>();
     int before = pending.size();
-    for (T entry : changed) {
+    for (T entry : difference.entries().entries()) {
       version.apply(entry).ifPresent(current -> compare(entry.id(), current, superseded));
     }
     if (pending.size() > before || !superseded.isEmpty()) {

@@ -1,8 +1,10 @@
 package io.ringdaemon.daemon.assembly;
 
 import io.ringdaemon.daemon.runtime.Gossip;
+import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.time.Loop;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -14,6 +16,7 @@ import java.util.concurrent.CompletionStage;
  * <p>The cluster is found when its values have arrived, or when the daemon may work alone: it has
  * no other seed than itself, or its data directory says that it belongs to the cluster. Only a
  * refusal undoes that. So an only host keeps working when its seeds' name gets a second address.
+ * With {@code memberlist.join_through_store} it must also have joined the daemons of its stores.
  *
  * <p><b>Threading:</b> confined to the loop, except {@link #trouble}. <b>Bounds:</b> one timer.
  */
@@ -23,14 +26,17 @@ final class ClusterSearch {
 
   private final Loop loop;
   private final Gossip gossip;
+  private final Collection<RingRuntime> rings;
   private final CompletableFuture<Void> found = new CompletableFuture<>();
   private volatile Optional<String> trouble = Optional.empty();
   private boolean ringsLoaded;
 
   /** {@code loaded}: the rings have waited for the peers that this daemon had before. */
-  ClusterSearch(Loop loop, Gossip gossip, CompletionStage<Void> loaded) {
+  ClusterSearch(
+      Loop loop, Gossip gossip, Collection<RingRuntime> rings, CompletionStage<Void> loaded) {
     this.loop = loop;
     this.gossip = gossip;
+    this.rings = rings;
     gossip.store().firstContact().thenRun(this::check);
     loaded.thenRun(
         () -> {
@@ -59,7 +65,12 @@ final class ClusterSearch {
 
   private void check() {
     if (!found.isDone()) {
-      trouble = gossip.store().clusterTrouble().or(gossip.store()::awaitedValues);
+      trouble =
+          gossip
+              .store()
+              .clusterTrouble()
+              .or(() -> rings.stream().flatMap(ring -> ring.joiningMesh().stream()).findFirst())
+              .or(gossip.store()::awaitedValues);
       if (trouble.isEmpty() && ringsLoaded) {
         found.complete(null);
       }

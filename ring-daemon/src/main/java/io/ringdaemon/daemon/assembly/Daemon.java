@@ -131,7 +131,7 @@ public final class Daemon implements Service {
             rings.values().stream()
                 .map(ring -> ring.member().whenLoaded().toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new));
-    this.search = node.gossip().map(it -> new ClusterSearch(loop, it, ringsLoaded));
+    this.search = node.gossip().map(it -> new ClusterSearch(loop, it, rings.values(), ringsLoaded));
     search.ifPresent(
         it ->
             it.whenFound()
@@ -413,7 +413,7 @@ public final class Daemon implements Service {
 
   private String secondDaemon() {
     boolean alone =
-        config().memberlist().joinMembers().isEmpty()
+        !config().memberlist().looksForPeers()
             && node.gossip().filter(it -> it.mesh().peers().isEmpty()).isPresent();
     return alone
         ? SecondDaemon.command(

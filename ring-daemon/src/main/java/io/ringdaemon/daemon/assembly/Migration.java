@@ -16,6 +16,9 @@ import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.RingDesc;
 import io.ringdaemon.model.TokenConflicts;
+import io.ringdaemon.pool.Pool;
+import io.ringdaemon.pool.PoolCodec;
+import io.ringdaemon.table.internal.TableHead;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.time.World;
 import io.ringdaemon.token.Tokens;
@@ -69,6 +72,8 @@ public final class Migration {
 
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 
+  private static final int MAX_NAMES = 10;
+
   private Migration() {}
 
   /** Writes all that {@code from} holds of the ring into {@code to}. Returns how many instances. */
@@ -102,7 +107,25 @@ public final class Migration {
         .toList();
   }
 
-  /** The names of the ring's pools and elections, which are never copied. */
+  /** The first names of the pools and elections that a ring has in etcd or Consul. */
+  public static List<String> storedPools(Side from, String ring) {
+    RingStore place = Objects.requireNonNull(from.rings.get(ring), ring);
+    if (place.locking().isEmpty()) {
+      return List.of();
+    }
+    from.read(ring, RingValue.INSTANCES); // unlike a list, this waits for a store that is starting
+    return Stream.of(RingValue.POOLS, RingValue.ELECTIONS)
+        .map(table -> TableHead.entryPrefix(table.key(place.key()).name()))
+        .flatMap(prefix -> from.await(place, prefix, () -> place.store().list(prefix)).stream())
+        .flatMap(
+            key ->
+                from.cas(place, new Key<>(key, PoolCodec.INSTANCE), held -> held).pools().stream())
+        .map(Pool::name)
+        .limit(MAX_NAMES)
+        .toList();
+  }
+
+  /** The names of the pools and elections that a ring has in gossip. They are never copied. */
   public static List<String> pools(Side from, String ring) {
     return Objects.requireNonNull(from.rings.get(ring), ring).gossip().isEmpty()
         ? List.of()
@@ -241,14 +264,14 @@ public final class Migration {
     private <V extends Mergeable<V>> V cas(
         String ring, RingValue<V> which, UnaryOperator<V> update) {
       RingStore place = Objects.requireNonNull(rings.get(ring), ring);
-      Key<V> key = which.key(place.key());
+      return cas(place, which.key(place.key()), update);
+    }
+
+    private <V extends Mergeable<V>> V cas(RingStore place, Key<V> key, UnaryOperator<V> update) {
       KvStore store = place.store();
       return await(
-          () ->
-              place
-                  .trouble()
-                  .map(StoreTrouble::text)
-                  .orElse("key " + key + ": nobody answered within " + PATIENCE.toSeconds() + " s"),
+          place,
+          key.name(),
           () -> {
             Watch watch = store.watch(key, value -> {}); // from here on it is followed
             return store
@@ -256,6 +279,16 @@ public final class Migration {
                 .thenCompose(met -> store.cas(key, update))
                 .whenComplete((value, failure) -> watch.cancel());
           });
+    }
+
+    private <T> T await(RingStore place, String key, Supplier<CompletionStage<T>> work) {
+      return await(
+          () ->
+              place
+                  .trouble()
+                  .map(StoreTrouble::text)
+                  .orElse("key " + key + ": nobody answered within " + PATIENCE.toSeconds() + " s"),
+          work);
     }
 
     /** {@code silent}: what to say when nothing came of it. */

@@ -1,9 +1,13 @@
 package io.ringdaemon.daemon.assembly;
 
+import io.ringdaemon.daemon.config.KvStoreConfig;
+import io.ringdaemon.daemon.disk.TableFile;
 import io.ringdaemon.daemon.runtime.ApplicationRings;
 import io.ringdaemon.daemon.runtime.ChosenRing;
+import io.ringdaemon.daemon.runtime.Fullness;
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.RingRuntime;
+import io.ringdaemon.daemon.runtime.RingStore;
 import io.ringdaemon.daemon.runtime.TableKind;
 import io.ringdaemon.feature.elections.ApplicationElections;
 import io.ringdaemon.feature.elections.Candidates;
@@ -68,6 +72,7 @@ final class PoolFeatures {
   /** Reads the saved tables, so it blocks. */
   static List<Feature> start(
       NodeContext node, Map<String, RingRuntime> rings, ApplicationRings applications) {
+    rings.values().forEach(ring -> refuseTwoStores(node, ring.store()));
     List<String> possible =
         rings.keySet().stream()
             .filter(
@@ -91,11 +96,44 @@ final class PoolFeatures {
               return new Both(elections, PoolRing.start(new PoolWorkers(), node, ring));
             });
     Optional<RingRuntime> preferred = node.config().jobRing().map(rings::get);
+    Chosen elections = new Chosen(PoolKind.ELECTION, Both::elections, chosen, preferred);
+    Chosen pools = new Chosen(PoolKind.POOL, Both::pools, chosen, preferred);
     return List.of(
         chosen,
-        ApplicationElections.of(
-            node, new Chosen(PoolKind.ELECTION, Both::elections, chosen, preferred)),
-        Pools.of(node, new Chosen(PoolKind.POOL, Both::pools, chosen, preferred)));
+        ApplicationElections.of(node, elections),
+        Pools.of(node, pools),
+        new Fullness(
+            node.metrics(),
+            "elections",
+            () -> fullness(elections),
+            "At 100 %, an election with a new name is refused, or further candidates wait.",
+            "Use fewer names or candidates."),
+        new Fullness(
+            node.metrics(),
+            "pools",
+            () -> fullness(pools),
+            "At 100 %, longer lists or further workers are refused.",
+            "Remove a pool, shorten a list, or use fewer workers."));
+  }
+
+  private static double fullness(PoolRing.Source source) {
+    return source.shown().map(ring -> ring.member().fullness()).orElse(0.0);
+  }
+
+  /** A ring with two stores has no lock, so its pools would have two leaders, or none. */
+  private static void refuseTwoStores(NodeContext node, RingStore ring) {
+    if (ring.kvstore().store() != KvStoreConfig.Store.MULTI) {
+      return;
+    }
+    for (PoolKind kind : PoolKind.values()) {
+      String name = ring.ring() + "." + kind.plural();
+      TableFile<PoolTable> file = PoolRing.openFile(node, name, false);
+      if (!file.head().isEmpty() && !file.atStart().orElseThrow().table().pools().isEmpty()) {
+        throw new IllegalStateException(
+            "the ring %s has %s in etcd or Consul, which store: multi can't move. Set its store back. To give them up instead, delete %s"
+                .formatted(ring.ring(), kind.plural(), node.dataDir().resolve(name)));
+      }
+    }
   }
 
   private static TableKind<PoolTable> tables(NodeContext node) {
@@ -104,6 +142,7 @@ final class PoolFeatures {
         COMPONENT,
         PoolCodec.INSTANCE,
         Stream.of(PoolKind.values()).flatMap(kind -> kind.tables().stream()).toList(),
+        true,
         // Each large pool also has an entry in the main table, so only the main ones are read.
         file ->
             Stream.of(PoolKind.values())

@@ -18,6 +18,8 @@ import io.ringdaemon.daemon.runtime.PartitionRuntime;
 import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.daemon.runtime.RingStore;
 import io.ringdaemon.daemon.runtime.RingValue;
+import io.ringdaemon.daemon.runtime.StorePeerWarnings;
+import io.ringdaemon.daemon.runtime.StoreWarnings;
 import io.ringdaemon.daemon.runtime.Stores;
 import io.ringdaemon.daemon.runtime.Voters;
 import io.ringdaemon.feature.dns.Dns;
@@ -130,7 +132,8 @@ public final class Startup {
     World world =
         new World(Clock.systemUTC(), loop, new SplittableRandom(new SecureRandom().nextLong()));
     NodeLife self = new NodeLife(first.nodeName(), world.now().toEpochMilli());
-    DataDir dataDir = parts.add(DataDir.open(Path.of(first.dataDir()), loop), DataDir::close);
+    DataDir dataDir =
+        parts.add(DataDir.open(Path.of(first.dataDir()), loop, first.tableLog()), DataDir::close);
     HostChanges.refuseRetired(dataDir);
     if (dataDir.trouble().isEmpty()) {
       LOG.log(Level.INFO, "data_dir={0}", dataDir);
@@ -179,7 +182,11 @@ public final class Startup {
                     Gossip.of(first, self.life(), httpAddress, world, dataDir, GOSSIPED, metrics),
                     it -> awaitBriefly(it.store().stop())))
             : Optional.empty();
-    Stores stores = parts.add(new Stores(world, gossip.map(Gossip::store), metrics), Stores::stop);
+    Stores stores =
+        parts.add(
+            new Stores(
+                world, gossip.map(Gossip::store), first.memberlist().joinThroughStore(), metrics),
+            Stores::stop);
     Map<String, RingStore> places = new LinkedHashMap<>();
     first
         .rings()
@@ -202,6 +209,7 @@ public final class Startup {
     // Features that need no ring come first: if one can't start, no instance has registered yet.
     run.accept(new KeptFileWarnings(node));
     run.accept(Pairs.start(node, stores));
+    run.accept(new StoreWarnings(node, places.values(), stores.etcds()));
     Dns.start(first.dns(), metrics).ifPresent(run);
 
     Map<String, VoteStore.Saved> votes = new HashMap<>();
@@ -217,9 +225,10 @@ public final class Startup {
     Map<String, PartitionRuntime> partitionRings =
         node.create(() -> partitionRings(node, partitionPlaces, rings));
     run.accept(new LoneGossip(node, rings.values()));
+    run.accept(new StorePeerWarnings(rings.values()));
     Locks.start(node, rings).forEach(run);
     RefusedJobs refusedJobs = new RefusedJobs(loop::nanoTime, server.httpListenAddress());
-    run.accept(Jobs.start(node, rings, refusedJobs));
+    Jobs.start(node, rings, refusedJobs).forEach(run);
     PoolFeatures.start(node, rings, applications).forEach(run);
     // Only now, because a leader that changed the voters any earlier would overlook their tables.
     loop.execute(() -> rings.values().forEach(ring -> ring.member().start()));

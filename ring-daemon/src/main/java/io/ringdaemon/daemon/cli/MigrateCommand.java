@@ -6,6 +6,7 @@ import io.ringdaemon.daemon.assembly.Migration.Side;
 import io.ringdaemon.daemon.assembly.Migration.StoreUnreachable;
 import io.ringdaemon.daemon.config.ConfigCheck;
 import io.ringdaemon.daemon.config.DaemonConfig;
+import io.ringdaemon.daemon.config.StoreSpec;
 import io.ringdaemon.daemon.console.CliCommand;
 import io.ringdaemon.daemon.console.CommandFailure;
 import io.ringdaemon.daemon.console.ExitCode;
@@ -62,8 +63,8 @@ final class MigrateCommand extends CliCommand {
   @Override
   public Integer call() {
     LogSetup.start(LogLevel.ERROR, LogFormat.TEXT);
-    StoreSpec left = StoreSpec.parse(from, "--from");
-    StoreSpec right = StoreSpec.parse(to, "--to");
+    StoreSpec left = store(from, "--from");
+    StoreSpec right = store(to, "--to");
     DaemonConfig resolved = config.resolve();
     Collection<String> names = rings.isEmpty() ? resolved.rings().keySet() : rings;
     DaemonConfig source = moved(resolved, left, names, "source");
@@ -78,6 +79,16 @@ final class MigrateCommand extends CliCommand {
     }
   }
 
+  private static StoreSpec store(String text, String option) {
+    return StoreSpec.parse(text)
+        .orElseThrow(
+            () ->
+                new CommandFailure(
+                    ExitCode.USAGE,
+                    "Invalid %s \"%s\": use memberlist, etcd or consul, optionally with an address such as etcd://HOST:PORT."
+                        .formatted(option, text)));
+  }
+
   private DaemonConfig moved(
       DaemonConfig resolved, StoreSpec spec, Collection<String> names, String end) {
     String nodeName = "migrate-" + end + "-" + ProcessHandle.current().pid();
@@ -90,6 +101,7 @@ final class MigrateCommand extends CliCommand {
   private void copy(DaemonConfig source, DaemonConfig target, Collection<String> names) {
     try (Side left = new Side(source);
         Side right = new Side(target)) {
+      names.forEach(ring -> refuseStoredPools(left, ring));
       var progress = new Progress(err(), names.size());
       for (String ring : names) {
         progress.next("copying " + ring);
@@ -98,6 +110,17 @@ final class MigrateCommand extends CliCommand {
         out().println("%s: copied %d instances".formatted(ring, copied));
         out().flush();
       }
+    }
+  }
+
+  /** No lock covers both stores, so a copy of a pool would grant its items a second time. */
+  private static void refuseStoredPools(Side source, String ring) {
+    List<String> pools = Migration.storedPools(source, ring);
+    if (!pools.isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.NO,
+          "Nothing was copied, because the ring %s has pools or elections, which can't be moved: %s. See docs/stores.md, \"Move a ring to another store\"."
+              .formatted(ring, String.join(", ", pools)));
     }
   }
 
@@ -116,7 +139,7 @@ final class MigrateCommand extends CliCommand {
         if (!pools.isEmpty()) {
           err()
               .println(
-                  "ring-daemon: Warning: The pools and elections of %s aren't copied: %s. They exist only in gossip, so their work stops if the ring moves to etcd or Consul."
+                  "ring-daemon: Warning: The pools and elections of %s aren't copied: %s. Their work stops if the ring moves to etcd or Consul, until they are created again there."
                       .formatted(ring, String.join(", ", pools)));
           err().flush();
         }

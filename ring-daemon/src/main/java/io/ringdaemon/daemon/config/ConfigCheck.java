@@ -249,6 +249,12 @@ public final class ConfigCheck {
 
   /** What gossip would refuse at the start. */
   private static void addMesh(DaemonConfig config, List<String> problems) {
+    if (config.memberlist().joinThroughStore()
+        && config.rings().values().stream().noneMatch(ring -> ring.kvstore().usesEtcdOrConsul())) {
+      problems.add(
+          "memberlist.join_through_store: no ring is kept in etcd or Consul: leave this option out,"
+              + " and name seeds in memberlist.join_members");
+    }
     if (config.gossips() && !config.nodeName().isEmpty()) {
       try {
         var unused = config.mesh(0, "");

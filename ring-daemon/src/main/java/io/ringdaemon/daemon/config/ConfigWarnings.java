@@ -98,14 +98,39 @@ final class ConfigWarnings {
   private void gossip(Section section) {
     MemberlistConfig gossip = config.memberlist();
     if (!config.gossips()) { // advertise_addr is also the default of instance_addr
-      section.needStore(false, "a ring with kvstore.store: memberlist", "(?!advertise_addr).*");
+      section.needStore(
+          false,
+          "join_through_store: true or a ring with kvstore.store: memberlist",
+          "(?!advertise_addr).*");
       return;
+    }
+    if (gossip.joinThroughStore()
+        && HostPort.isLoopback(gossip.bindAddr())
+        && config.rings().values().stream().anyMatch(ring -> isElsewhere(ring.kvstore()))) {
+      section.warn(
+          "join_through_store",
+          "daemons on other hosts can't reach gossip on %s: set bind_addr to an address of this host, with TLS or keys"
+              .formatted(gossip.bindAddr()));
     }
     section.need(speaksMemberlist(), "engine: memberlist", "transport|left_ingesters_timeout");
     section.need(gossip.tlsEnabled(), "tls_enabled: true", "tls_.*");
     section
         .below("zone_aware_routing")
         .need(gossip.zoneAwareRouting().enabled(), "zone_aware_routing.enabled: true", "role");
+  }
+
+  /** Whether the store is on another host, so that other daemons probably are too. */
+  private static boolean isElsewhere(KvStoreConfig kvstore) {
+    List<String> addresses = new ArrayList<>();
+    if (kvstore.used().contains(Store.ETCD)) {
+      addresses.addAll(kvstore.etcd().endpoints());
+    }
+    if (kvstore.used().contains(Store.CONSUL)) {
+      addresses.add(kvstore.consul().host());
+    }
+    return addresses.stream()
+        .flatMap(address -> HostPort.parse(address.replaceFirst("^https?://", "")).stream())
+        .anyMatch(address -> !HostPort.isLoopback(address.host()));
   }
 
   private boolean speaksMemberlist() {

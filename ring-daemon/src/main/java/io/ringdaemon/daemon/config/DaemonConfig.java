@@ -28,6 +28,7 @@ import java.util.stream.Stream;
  * @param restartGrace how long this node's instances keep their keys after it has announced a
  *     restart
  * @param quickFailover whether to report the work of a crashed process as ended, given proof
+ * @param tableLog whether changes of locks, jobs and pools are appended to logs
  * @param discoverRings whether to observe every ring found in gossip
  * @param autoForgetDiscovered in which of them dead instances are forgotten
  * @param autoForgetDryRun whether to report such instances in all rings instead
@@ -37,6 +38,7 @@ public record DaemonConfig(
     String dataDir,
     Duration restartGrace,
     boolean quickFailover,
+    boolean tableLog,
     ServerConfig server,
     MemberlistConfig memberlist,
     Map<String, RingConfig> rings,
@@ -62,7 +64,7 @@ public record DaemonConfig(
 
   public DaemonConfig {
     InvalidSetting.unless(
-        nodeName.isEmpty() || NAME.matcher(nodeName).matches(),
+        nodeName.isEmpty() || isNodeName(nodeName),
         "node_name",
         nodeName,
         "a name of letters, digits, '.', '_' and '-', at most 254");
@@ -95,6 +97,10 @@ public record DaemonConfig(
     rings.forEach((name, ring) -> claim(keys, ring.kvstore(), ring.storeKey(name), "rings", name));
     partitionRings.forEach(
         (name, ring) -> claim(keys, ring.kvstore(), ring.storeKey(name), "partition_rings", name));
+  }
+
+  public static boolean isNodeName(String text) {
+    return NAME.matcher(text).matches();
   }
 
   /** The ring that new jobs belong to. */
@@ -152,9 +158,10 @@ public record DaemonConfig(
         .toList();
   }
 
-  /** Whether anything is kept by gossip, so that it has to run. */
+  /** Whether gossip has to run: it keeps something, or the daemons of a store are to meet. */
   public boolean gossips() {
     return discoverRings
+        || memberlist.joinThroughStore()
         || stores().stream().anyMatch(store -> store.used().contains(Store.MEMBERLIST));
   }
 
@@ -207,6 +214,7 @@ public record DaemonConfig(
         dataDir,
         restartGrace,
         quickFailover,
+        tableLog,
         server,
         memberlist,
         rings,

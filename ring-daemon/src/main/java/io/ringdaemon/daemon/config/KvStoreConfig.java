@@ -25,6 +25,10 @@ public record KvStoreConfig(Store store, String prefix, Etcd etcd, Consul consul
         : List.of(store);
   }
 
+  public boolean usesEtcdOrConsul() {
+    return used().contains(Store.ETCD) || used().contains(Store.CONSUL);
+  }
+
   /** The files with certificates and keys that the stores in use read. */
   Stream<Path> tlsFiles() {
     List<String> all = new ArrayList<>();

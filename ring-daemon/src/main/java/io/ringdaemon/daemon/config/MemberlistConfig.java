@@ -30,6 +30,7 @@ import java.util.Optional;
  * @param encryptionKeysFile one key a line, the first one encrypts; empty: no encryption by keys
  * @param joinMembers {@code HOST:PORT}, {@code dns+NAME:PORT}, {@code dnssrv+NAME[:PORT]} or {@code
  *     dnssrvnoa+NAME[:PORT]}
+ * @param joinThroughStore gossip with the daemons whose addresses are in the stores of the rings
  */
 public record MemberlistConfig(
     Engine engine,
@@ -41,6 +42,7 @@ public record MemberlistConfig(
     boolean followAdvertisedName,
     boolean allowInsecure,
     List<String> joinMembers,
+    boolean joinThroughStore,
     String clusterLabel,
     Duration rejoinInterval,
     Duration pingInterval,
@@ -89,6 +91,11 @@ public record MemberlistConfig(
     InvalidSetting.unlessWithin("pull_push_interval", pullPushInterval, "1s", "1h");
     InvalidSetting.unlessWithin("left_ingesters_timeout", leftIngestersTimeout, "1s", "8760h");
     InvalidSetting.unlessWithin("tombstone_retention", tombstoneRetention, "1m", "8760h");
+  }
+
+  /** Whether this node has seeds, or finds them in a store. */
+  public boolean looksForPeers() {
+    return !joinMembers.isEmpty() || joinThroughStore;
   }
 
   /** By what gossip is protected; TLS where both are named, which {@link ConfigCheck} refuses. */

@@ -13,10 +13,9 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,6 +41,10 @@ import org.jspecify.annotations.Nullable;
 public final class DataDir implements AutoCloseable {
   private static final String LOCK = "lock";
   private static final int MAX = 16 << 20;
+
+  /** How long a stop waits for the logs to be folded in. */
+  private static final int SECONDS_TO_FOLD = 10;
+
   private static final FileAttribute<?> DIRECTORY_MODE =
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
   private static final FileAttribute<?> FILE_MODE =
@@ -52,6 +55,7 @@ public final class DataDir implements AutoCloseable {
   private final Path directory;
   private final Loop loop;
   private final String trouble;
+  private final boolean hasLogs;
   private final KeptFiles kept;
   private final OlderFiles older;
   private final @Nullable FileChannel lockFile;
@@ -66,12 +70,22 @@ public final class DataDir implements AutoCloseable {
   /** Writes that have not begun, one for each file. Guarded by itself. */
   private final Map<Path, Write> waiting = new HashMap<>();
 
+  /** The files that this process has begun to write. Confined to the disk's thread. */
+  private final Set<Path> written = new HashSet<>();
+
+  /** Something that blocks on files. */
+  interface Step {
+    void run() throws IOException;
+  }
+
   private static final class Write {
-    private Supplier<List<byte[]>> content = List::of;
+    private Step step = () -> {};
     private CompletionStage<Void> done = CompletableFuture.completedFuture(null);
   }
 
-  private DataDir(Path directory, Loop loop, String trouble, @Nullable FileChannel lockFile) {
+  private DataDir(
+      Path directory, Loop loop, boolean hasLogs, String trouble, @Nullable FileChannel lockFile) {
+    this.hasLogs = hasLogs;
     this.directory = directory;
     this.loop = loop;
     this.trouble = trouble;
@@ -80,12 +94,18 @@ public final class DataDir implements AutoCloseable {
     this.older = new OlderFiles(directory);
   }
 
+  /** Opens it without {@code table_log}. */
+  public static DataDir open(Path path, Loop loop) {
+    return open(path, loop, false);
+  }
+
   /**
    * Makes and locks the directory, and converts the files of an older release.
    *
+   * @param hasLogs whether changes of tables are appended to logs
    * @throws DataDirHeld another daemon has it
    */
-  public static DataDir open(Path path, Loop loop) {
+  public static DataDir open(Path path, Loop loop, boolean hasLogs) {
     Path directory = path.toAbsolutePath().normalize(); // as messages show it
     try {
       if (!Files.isDirectory(directory)) {
@@ -96,7 +116,7 @@ public final class DataDir implements AutoCloseable {
         file.close();
         throw new DataDirHeld(directory);
       }
-      DataDir opened = new DataDir(directory, loop, "", file);
+      DataDir opened = new DataDir(directory, loop, hasLogs, "", file);
       opened.older.convert(opened.kept);
       opened.kept.findEarlierOnes();
       return opened;
@@ -104,6 +124,7 @@ public final class DataDir implements AutoCloseable {
       return new DataDir(
           directory,
           loop,
+          hasLogs,
           "data_dir %s can't be used: %s".formatted(directory, text(unwritable)),
           null);
     }
@@ -123,17 +144,17 @@ public final class DataDir implements AutoCloseable {
     return trouble;
   }
 
+  boolean hasLogs() {
+    return hasLogs;
+  }
+
   public KeptFiles kept() {
     return kept;
   }
 
   /** Notices which kept files the operator has removed, and repeats writes of them that failed. */
   public CompletionStage<?> checkKeptFiles() {
-    return onDisk(
-        () -> {
-          kept.check();
-          return Optional.empty();
-        });
+    return run(kept::check);
   }
 
   /**
@@ -163,11 +184,11 @@ public final class DataDir implements AutoCloseable {
    * of an earlier write that has not begun; both then complete together.
    */
   public CompletionStage<Void> write(Path file, Supplier<String> text) {
-    return writeBytes(file, () -> List.of(text.get().getBytes(StandardCharsets.UTF_8)));
+    return writeBy(file, () -> replace(file, List.of(text.get().getBytes(StandardCharsets.UTF_8))));
   }
 
-  /** The same as {@link #write}, for a file that isn't text. */
-  CompletionStage<Void> writeBytes(Path file, Supplier<List<byte[]>> content) {
+  /** The same as {@link #write}, for a file that {@code step} writes. */
+  CompletionStage<Void> writeBy(Path file, Step step) {
     synchronized (waiting) {
       Write write = waiting.get(file);
       if (write == null) {
@@ -175,14 +196,28 @@ public final class DataDir implements AutoCloseable {
         waiting.put(file, write);
         write.done = onDisk(() -> writeLatest(file)).thenAccept(done -> {});
       }
-      write.content = content;
+      write.step = step;
       return write.done;
     }
   }
 
-  /** Sets the modification time of a file, after the writes that are waiting. */
-  CompletionStage<?> touch(Path file, Instant time) {
-    return onDisk(() -> Optional.of(Files.setLastModifiedTime(file, FileTime.from(time))));
+  /** Runs after the writes that are waiting. */
+  CompletionStage<?> run(Step step) {
+    return onDisk(
+        () -> {
+          step.run();
+          return Optional.empty();
+        });
+  }
+
+  /** Reads between two writes, so that a snapshot and its log fit together. Blocks. */
+  <T> T readBetweenWrites(Supplier<T> reading) {
+    return CompletableFuture.supplyAsync(reading, disk).join();
+  }
+
+  /** Whether this process has begun to write a file. On the disk's thread. */
+  boolean hasWritten(Path file) {
+    return written.contains(file);
   }
 
   /** Deletes a file, after the writes that are waiting. */
@@ -197,7 +232,8 @@ public final class DataDir implements AutoCloseable {
     }
     if (write != null) {
       kept.finish(file);
-      replace(file, write.content.get());
+      written.add(file);
+      write.step.run();
     }
     return Optional.empty();
   }
@@ -276,7 +312,7 @@ public final class DataDir implements AutoCloseable {
     }
     disk.shutdown();
     try {
-      if (!disk.awaitTermination(2, TimeUnit.SECONDS)) {
+      if (!disk.awaitTermination(hasLogs ? SECONDS_TO_FOLD : 2, TimeUnit.SECONDS)) {
         disk.shutdownNow();
       }
       if (lockFile != null) {

@@ -1,7 +1,11 @@
 package io.ringdaemon.daemon.disk;
 
+import io.ringdaemon.kv.EntryMap;
 import io.ringdaemon.table.TableDisk;
 import io.ringdaemon.table.internal.Recovery;
+import io.ringdaemon.table.internal.TableHead;
+import io.ringdaemon.table.internal.log.TableFormat;
+import io.ringdaemon.table.internal.log.TableFormat.Content;
 import io.ringdaemon.time.PeriodicTask;
 import io.ringdaemon.time.World;
 import java.nio.charset.StandardCharsets;
@@ -13,11 +17,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A gossiped table in the data directory. Created off the loop, then confined to it. */
-public final class TableFile<V> implements TableDisk<V>, Recovery<V> {
+/** A table in the data directory. Created off the loop, then confined to it. */
+public final class TableFile<V extends EntryMap<?, V>> implements TableDisk<V>, Recovery<V> {
   private static final long MAX_BYTES = 32 << 20;
 
   /**
@@ -34,26 +37,25 @@ public final class TableFile<V> implements TableDisk<V>, Recovery<V> {
   private final World world;
   private final KeptFiles kept;
   private final Path path;
-  private final ValueFile<Copy<V>> file;
+  private final ValueFile<Content<V>> file;
+  private TableHead head;
   private Optional<Copy<V>> atStart;
   private final Optional<Reserve> reserve;
+  private final boolean hasLog;
   private boolean ages = true;
   private @Nullable PeriodicTask holdChecks;
   private volatile boolean holdFileCreated;
 
   /** Reads the file, so it blocks. {@code awaited}: whether changes will wait for this disk. */
-  public TableFile(
-      World world,
-      DataDir dir,
-      String name,
-      Function<Copy<V>, byte[]> encoder,
-      Function<byte[], Copy<V>> decoder,
-      boolean awaited) {
-    this.file = new ValueFile<>(world, dir, name, encoder, decoder);
+  public TableFile(World world, DataDir dir, String name, TableFormat<V> format, boolean awaited) {
+    this.file = new ValueFile<>(world, dir, name, format);
+    this.hasLog = dir.hasLogs();
     this.world = world;
     this.kept = dir.kept();
     this.path = dir.resolve(name);
-    this.atStart = file.read(MAX_BYTES);
+    Optional<Content<V>> saved = file.read(MAX_BYTES);
+    this.atStart = saved.map(Content::copy);
+    this.head = saved.map(Content::head).orElse(TableHead.NONE);
     this.reserve = awaited ? Optional.of(new Reserve(dir, name)) : Optional.empty();
   }
 
@@ -72,13 +74,15 @@ public final class TableFile<V> implements TableDisk<V>, Recovery<V> {
 
   @Override
   public void save(Copy<V> copy) {
-    file.save(() -> copy);
+    Content<V> content = new Content<>(copy, head);
+    file.save(() -> content);
   }
 
   /** The leader asks again after a failure, and then the reserve's space is free. */
   @Override
   public CompletionStage<Void> flush(Copy<V> copy) {
-    return file.flush(() -> copy)
+    Content<V> content = new Content<>(copy, head);
+    return file.flush(() -> content)
         .whenComplete(
             (done, failure) -> {
               if (failure != null) {
@@ -91,6 +95,11 @@ public final class TableFile<V> implements TableDisk<V>, Recovery<V> {
   public TableFile<V> withoutAgeLimit() {
     ages = false;
     return this;
+  }
+
+  @Override
+  public boolean hasLog() {
+    return hasLog;
   }
 
   @Override
@@ -136,7 +145,17 @@ public final class TableFile<V> implements TableDisk<V>, Recovery<V> {
 
   @Override
   public void keepReplaced(V table) {
-    file.keepReplaced(new Copy<>(table, true));
+    file.keepReplaced(new Content<>(new Copy<>(table, true), head));
+  }
+
+  @Override
+  public TableHead head() {
+    return head;
+  }
+
+  @Override
+  public void setHead(TableHead next) {
+    head = next;
   }
 
   @Override

@@ -5,19 +5,24 @@ import io.ringdaemon.kv.Codec;
 import io.ringdaemon.kv.MalformedValueException;
 import io.ringdaemon.kv.Mergeable;
 import io.ringdaemon.table.internal.FileHeader;
+import io.ringdaemon.table.internal.log.TableLog;
+import io.ringdaemon.table.internal.log.WholeFormat;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.time.GoDuration;
 import io.ringdaemon.time.PeriodicTask;
 import io.ringdaemon.time.World;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -25,12 +30,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps a copy of a gossiped value in the data directory, so that it survives a restart of all
  * nodes. A {@link FileHeader} proves that the file is whole. Its modification time says until when
- * this node ran.
+ * this node ran. With {@code table_log}, a table's changes go into a {@link TableLog}, which a stop
+ * or the next start folds in.
  *
  * <p><b>Threading:</b> created off the loop, then confined to it. <b>Bounds:</b> at most five
  * writes and 1 MB a second, apart from {@link #flush}.
  */
 public final class ValueFile<V> {
+  private static final System.Logger LOG = System.getLogger("io.ringdaemon");
 
   private static final Duration MIN_PAUSE = Duration.ofMillis(200);
   private static final long BYTES_PER_MILLI = 1_000;
@@ -43,14 +50,18 @@ public final class ValueFile<V> {
   public record Saved<V>(V value, Instant until) {}
 
   private final World world;
-  private final Function<V, byte[]> encoder;
-  private final Function<byte[], V> decoder;
+  private final TableLog.Format<V> format;
+  private final boolean hasLog;
   private final DataDir dir;
   private final Path file;
+  private final DiskFiles files;
+  private final TableLog<V> log; // confined to the disk's thread
+  private final AtomicBoolean needsSnapshot = new AtomicBoolean(); // at the next write
   private @Nullable Supplier<V> value; // null until the first save
   private FileHeader header = new FileHeader(0, 0); // as last read or written
   private boolean unsaved;
   private boolean pausing;
+  private boolean stopped;
   private CompletionStage<Void> lastWrite = CompletableFuture.completedFuture(null);
   private @Nullable PeriodicTask touches;
   private volatile int lastSize;
@@ -67,11 +78,28 @@ public final class ValueFile<V> {
       String name,
       Function<V, byte[]> encoder,
       Function<byte[], V> decoder) {
-    this.encoder = encoder;
-    this.decoder = decoder;
+    this(world, dir, name, new WholeFormat<>(encoder, decoder), false);
+  }
+
+  /** For a table, which has a log if the directory says so. */
+  public ValueFile(World world, DataDir dir, String name, TableLog.Format<V> format) {
+    this(world, dir, name, format, dir.hasLogs());
+  }
+
+  private ValueFile(
+      World world, DataDir dir, String name, TableLog.Format<V> format, boolean hasLog) {
     this.world = world;
     this.dir = dir;
+    this.format = format;
+    this.hasLog = hasLog;
     this.file = dir.resolve(name);
+    this.files = new DiskFiles(file);
+    this.log = new TableLog<>(files, format, () -> Ids.RANDOM.nextLong(), TableLog.MIN_SIZE);
+  }
+
+  /** Loaded on first use, because a daemon without logs needn't pay for it. */
+  private static final class Ids {
+    private static final SecureRandom RANDOM = new SecureRandom();
   }
 
   /**
@@ -81,7 +109,10 @@ public final class ValueFile<V> {
    */
   public Optional<Saved<V>> load(Duration maxAge, long maxBytes) {
     Instant until = Instant.ofEpochMilli(file.toFile().lastModified());
-    if (Files.isRegularFile(file) && until.plus(maxAge).isBefore(world.now())) {
+    boolean isTooOld = Files.isRegularFile(file) && until.plus(maxAge).isBefore(world.now());
+    // One that is too old is read only to fold its log in, so that the operator can still use it.
+    Optional<V> saved = isTooOld && !Files.exists(files.log()) ? Optional.empty() : read(maxBytes);
+    if (isTooOld) {
       dir.kept()
           .setAsideUnused(
               file,
@@ -89,11 +120,15 @@ public final class ValueFile<V> {
       dir.kept().check();
       return Optional.empty();
     }
-    return read(maxBytes).map(value -> new Saved<>(value, until));
+    return saved.map(it -> new Saved<>(it, until));
   }
 
   /** Reads the file, whatever its age; blocks. One that can't be used is set aside and reported. */
   Optional<V> read(long maxBytes) {
+    return dir.readBetweenWrites(() -> readNow(maxBytes));
+  }
+
+  private Optional<V> readNow(long maxBytes) {
     if (!Files.isRegularFile(file)) {
       return Optional.empty();
     }
@@ -107,14 +142,47 @@ public final class ValueFile<V> {
           dir.isLeftByOlderRelease(file.toFile().getName())
               && (bytes.length == 0
                   || FileHeader.isOfOlderRelease(CodedInputStream.newInstance(bytes)));
-      header = older ? new FileHeader(file.toFile().lastModified(), 0) : FileHeader.verify(bytes);
-      return Optional.of(decoder.apply(bytes));
+      if (older) {
+        header = new FileHeader(file.toFile().lastModified(), 0);
+        return Optional.of(format.decode(bytes));
+      }
+      TableLog.Saved<V> saved = log.read(bytes);
+      header = saved.header();
+      if (saved.hasLog() && !dir.hasWritten(file)) {
+        foldIn(saved);
+      }
+      return Optional.of(saved.value());
     } catch (MalformedValueException damaged) {
-      dir.kept().setAsideDamaged(file, Failures.message(damaged));
+      setAsideDamaged(Failures.message(damaged));
     } catch (IOException unreadable) {
-      dir.kept().setAsideDamaged(file, DataDir.text(unreadable));
+      setAsideDamaged(DataDir.text(unreadable));
     }
     return Optional.empty();
+  }
+
+  private void setAsideDamaged(String why) {
+    dir.kept().setAsideDamaged(file, why);
+    if (Files.exists(files.log())) {
+      dir.kept().setAsideDamaged(files.log(), "it belongs to " + file.getFileName());
+    }
+  }
+
+  /** For the log that a crash has left. The file keeps its dates. */
+  private void foldIn(TableLog.Saved<V> saved) {
+    if (saved.isTorn()) {
+      LOG.log(
+          Level.WARNING,
+          "The last record of {0} can''t be read, and is dropped. That is normal after a power loss; otherwise check the disk.",
+          files.log());
+    }
+    try {
+      FileTime modified = Files.getLastModifiedTime(file);
+      log.snapshot(saved.value(), saved.header());
+      Files.setLastModifiedTime(file, modified);
+    } catch (IOException unwritable) {
+      LOG.log(
+          Level.WARNING, "{0} isn''t folded in yet: {1}", files.log(), DataDir.text(unwritable));
+    }
   }
 
   FileHeader header() {
@@ -131,7 +199,7 @@ public final class ValueFile<V> {
   /** Writes an earlier value to another file, before this one is replaced. */
   void keepReplaced(V earlier) {
     FileHeader itsHeader = header;
-    dir.kept().keep(KeptFiles.Kind.REPLACED, file, () -> encode(itsHeader, earlier));
+    dir.kept().keep(KeptFiles.Kind.REPLACED, file, () -> itsHeader.before(format.encode(earlier)));
   }
 
   /** Completes when the latest value is on the disk. */
@@ -183,29 +251,35 @@ public final class ValueFile<V> {
     unsaved = false;
     FileHeader next = new FileHeader(world.now().toEpochMilli(), header.founded());
     header = next;
+    boolean appends = hasLog && !stopped;
     lastWrite =
-        dir.writeBytes(file, () -> encode(next, latest.get()))
+        dir.writeBy(file, () -> writeNow(latest.get(), next, appends))
             .whenComplete(
                 (done, failed) -> failure = failed == null ? "" : Failures.message(failed));
     return lastWrite;
   }
 
-  private List<byte[]> encode(FileHeader itsHeader, V content) {
-    byte[] bytes = encoder.apply(content);
-    lastSize = bytes.length;
-    return List.of(itsHeader.encode(bytes), bytes);
+  private void writeNow(V content, FileHeader itsHeader, boolean appends) throws IOException {
+    boolean isSnapshot = needsSnapshot.getAndSet(false) || !appends;
+    lastSize = isSnapshot ? log.snapshot(content, itsHeader) : log.append(content, itsHeader);
   }
 
   private void touch() {
     long age = world.now().toEpochMilli() - header.written();
     if (failure.isEmpty() && Math.abs(age) < REWRITE_INTERVAL.toMillis()) {
-      dir.touch(file, world.now())
+      FileTime now = FileTime.from(world.now());
+      dir.run(
+              () -> {
+                log.seal();
+                Files.setLastModifiedTime(file, now);
+              })
           .exceptionally(
               failed -> {
                 failure = Failures.message(failed);
                 return null;
               });
     } else if (value != null) {
+      needsSnapshot.set(true); // the file may have been deleted
       save(value);
     }
   }
@@ -215,10 +289,12 @@ public final class ValueFile<V> {
     return Optional.of(failure).filter(text -> !text.isEmpty());
   }
 
-  /** Writes what is unsaved; the data directory waits for that when it closes. */
+  /** Writes what is unsaved, and folds the log in. The data directory waits for that. */
   public void stop() {
+    stopped = true;
     if (touches != null) {
       touches.stop();
+      unsaved |= hasLog;
       write();
     }
   }

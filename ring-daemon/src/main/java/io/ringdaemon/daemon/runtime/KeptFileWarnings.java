@@ -74,7 +74,7 @@ public final class KeptFileWarnings implements Feature {
       case REPLACED ->
           warning(
               "replaced data",
-              "Other hosts began with an empty table while this one was away. Its copy is kept in %s."
+              "Other hosts went on without data that this one had, with an empty table or a restored store. Its copy is kept in %s."
                   .formatted(file),
               "Confirmed changes may be lost, and work may have run twice.",
               "Go back to that copy as docs/data.md says, or delete the file.");

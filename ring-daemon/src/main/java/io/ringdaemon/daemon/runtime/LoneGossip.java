@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.runtime;
 
 import io.ringdaemon.daemon.config.KvStoreConfig.Store;
 import io.ringdaemon.gossip.mesh.Mesh;
+import io.ringdaemon.internal.MeshState;
 import io.ringdaemon.member.RingMember;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.web.DaemonState;
@@ -18,11 +19,12 @@ import java.util.stream.Stream;
 
 /**
  * Keeps a gossip ring without voters, seeds or peers from granting anything while etcd or Consul
- * shows other daemons. Each of them would lead such a ring alone. Any thread.
+ * shows other daemons. Each of them would lead such a ring alone. With {@code
+ * memberlist.join_through_store} it grants nothing until this daemon has joined them. Any thread.
  */
 public record LoneGossip(NodeContext node, Collection<RingRuntime> rings) implements Feature {
   private static final String ACTION =
-      "Give all hosts memberlist.join_members, and the ring leader_election.voters: see docs/stores.md. If the other daemons are gone for good, forget them.";
+      "Give all hosts memberlist.join_through_store: true, or memberlist.join_members: see docs/peers.md. If the other daemons are gone for good, forget them.";
 
   /** Why {@code ring} grants nothing, and what to do; empty if it may. */
   public Optional<String> refusal(RingMember ring) {
@@ -34,19 +36,34 @@ public record LoneGossip(NodeContext node, Collection<RingRuntime> rings) implem
                     .map(
                         store ->
                             "The ring %s has no voters, seeds or peers, and grants nothing until the store of the ring %s shows whether there are other daemons."
-                                .formatted(ring.ring().name(), store)));
+                                .formatted(ring.ring().name(), store)))
+        .or(
+            () ->
+                joining(ring)
+                    .map(
+                        why ->
+                            "The ring %s has no voters, and grants nothing while this daemon is %s."
+                                .formatted(ring.ring().name(), why)));
   }
 
-  /** Whether {@link #refusal} is expected to end by itself, once a store has answered. */
+  /** Whether {@link #refusal} is expected to end by itself, once a store or a peer answers. */
   public boolean waits(RingMember ring) {
-    return cause(ring).isEmpty() && unreadStore(ring).isPresent();
+    return cause(ring).isEmpty() && (unreadStore(ring).isPresent() || joining(ring).isPresent());
+  }
+
+  private Optional<String> joining(RingMember ring) {
+    return ring.majority().isEmpty() && in(Store.MEMBERLIST).anyMatch(ring::equals)
+        ? rings.stream().flatMap(it -> it.joiningMesh().stream()).findFirst()
+        : Optional.empty();
   }
 
   private Optional<String> cause(RingMember ring) {
+    boolean findsPeers = node.config().memberlist().joinThroughStore();
     for (RingMember stored : storesBeside(ring).toList()) {
       List<String> others =
           stored.ring().instances().stream()
               .filter(it -> it.desc().protocol() > 0 && !it.id().equals(stored.config().selfId()))
+              .filter(it -> !(findsPeers && MeshState.gossips(it.desc().versions())))
               .map(Instance::id)
               .toList();
       if (!others.isEmpty()) {

@@ -10,6 +10,7 @@ import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.web.health.Wording;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -76,7 +77,12 @@ final class RingChooser<V extends EntryMap<?, V>> {
                 possible.put(keyOf(name), ring.member());
               }
             });
-    this.usable = possible.keySet().stream().filter(it -> !fixed || it.equals(preferred)).toList();
+    // Older releases have no fenced tables, so beside them a ring in gossip is taken.
+    this.usable =
+        possible.keySet().stream()
+            .filter(it -> !fixed || it.equals(preferred))
+            .sorted(Comparator.comparing(it -> kind.fenced() && place(it).gossip().isEmpty()))
+            .toList();
     // A ring that this node can't use any more matters only if something is left in it, and
     // this node could grant it again in another ring.
     this.saved =
@@ -92,7 +98,7 @@ final class RingChooser<V extends EntryMap<?, V>> {
           ring.listen(onChange);
           ring.whenLoaded().thenRun(onChange);
           if (place(key).gossip().isEmpty() && possible.size() > 1) {
-            kind.keys(key)
+            kind.storedKeys(key)
                 .forEach(table -> watches.add(place(key).store().watch(table, any -> {})));
             remote.put(key, read(key));
           }
@@ -112,7 +118,7 @@ final class RingChooser<V extends EntryMap<?, V>> {
   /** A watch doesn't tell a table that is empty from one that hasn't been read. */
   private CompletableFuture<?> read(String ring) {
     return CompletableFuture.allOf(
-            kind.keys(ring).stream()
+            kind.storedKeys(ring).stream()
                 .map(table -> place(ring).store().latest(table).toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new))
         .thenRun(onChange);
@@ -142,6 +148,8 @@ final class RingChooser<V extends EntryMap<?, V>> {
 
   private RingChoice facts() {
     Map<String, List<V>> tables = tables();
+    Set<String> filled = new HashSet<>(tables.keySet());
+    remote.keySet().stream().filter(this::hasStoredValues).forEach(filled::add);
     Set<String> known = new HashSet<>(all.keySet());
     known.addAll(tables.keySet());
     saved.forEach(it -> known.add(keyOf(it.name())));
@@ -162,7 +170,7 @@ final class RingChooser<V extends EntryMap<?, V>> {
         kept,
         mine.stream().filter(SavedRing::filled).findFirst().map(it -> keyOf(it.name())),
         mine.stream().findFirst().map(it -> keyOf(it.name())),
-        tables.keySet(),
+        filled,
         node.self(),
         RingClaims.read(views, kind.component(), node.self().name(), known, clients::ringOf));
   }
@@ -177,9 +185,16 @@ final class RingChooser<V extends EntryMap<?, V>> {
                     .flatMap(it -> kind.ringOf(it.key()).stream())
                     .distinct()
                     .forEach(ring -> tables.put(ring, filled(gossip.store(), ring))));
-    remote.keySet().forEach(ring -> tables.put(ring, filled(place(ring).store(), ring)));
+    if (!kind.fenced()) {
+      remote.keySet().forEach(ring -> tables.put(ring, filled(place(ring).store(), ring)));
+    }
     tables.values().removeIf(List::isEmpty);
     return tables;
+  }
+
+  private boolean hasStoredValues(String ring) {
+    return kind.storedKeys(ring).stream()
+        .anyMatch(key -> !place(ring).store().get(key).isDeleted());
   }
 
   private List<V> filled(KvStore store, String ring) {

@@ -8,9 +8,12 @@ import io.ringdaemon.daemon.config.RingConfig;
 import io.ringdaemon.daemon.disk.EpochFile;
 import io.ringdaemon.daemon.disk.TokensFile;
 import io.ringdaemon.daemon.hooks.Hooks;
+import io.ringdaemon.election.LeaderLock;
 import io.ringdaemon.election.Leadership;
 import io.ringdaemon.election.Majority;
 import io.ringdaemon.election.Policy;
+import io.ringdaemon.internal.MeshState;
+import io.ringdaemon.kv.KvStore;
 import io.ringdaemon.lifecycle.Lifecycler;
 import io.ringdaemon.lifecycle.LifecyclerConfig;
 import io.ringdaemon.lifecycle.Phase;
@@ -22,6 +25,7 @@ import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.ring.AnnouncedHashes;
 import io.ringdaemon.ring.RingOptions;
+import io.ringdaemon.store.StoreLock;
 import io.ringdaemon.vote.FirstVoters;
 import io.ringdaemon.vote.StampedList;
 import io.ringdaemon.vote.Vote;
@@ -63,10 +67,12 @@ public final class RingRuntime {
   private final RingConfig options;
   private final VoteContact voteContact;
   private final RingMember member;
+  private final Optional<KvStore> fenced;
   private final Optional<LeaseService> leases;
   private final Optional<Hooks> hooks;
   private final LongPolls<String, RingStatus> polls;
   private final Optional<FirstVoters> firstVoters;
+  private final Optional<StorePeers> peers;
   private final CompletableFuture<Void> votersPromised = new CompletableFuture<>();
   private volatile Duration restartGrace = Duration.ZERO;
 
@@ -91,13 +97,22 @@ public final class RingRuntime {
     Optional<StampedList> promised =
         lastVote.filter(any -> mayGetVoters).flatMap(FirstVoters::promisedIn);
     this.voteContact = new VoteContact(node, store.ring());
-    this.member = member(node, store, options, found, promised, voteContact);
+    @Nullable StoreLock lock = store.lock(options.instanceIdOr(node.self().name()));
+    this.member = member(node, store, options, found, promised, voteContact, lock);
+    this.fenced =
+        Optional.ofNullable(lock)
+            .filter(any -> node.config().memberlist().joinThroughStore())
+            .map(it -> store.fenced(it, node.gossip().orElseThrow().store().liveness()));
     vote().filter(any -> node.config().server().readyNeedsVoter()).ifPresent(voteContact::watch);
     this.firstVoters =
         mayGetVoters && promised.isEmpty()
             ? Optional.of(
                 Voters.awaitFirst(
                     node, store, member::ring, lastVote, () -> votersPromised.complete(null)))
+            : Optional.empty();
+    this.peers =
+        joinsThroughStore(node, options)
+            ? Optional.of(new StorePeers(node, store, member))
             : Optional.empty();
     store.mirrorTables();
     restartGrace(node.config().restartGrace());
@@ -135,7 +150,8 @@ public final class RingRuntime {
       RingConfig ring,
       boolean found,
       Optional<StampedList> promised,
-      VoteContact voteContact) {
+      VoteContact voteContact,
+      @Nullable LeaderLock lock) {
     String name = store.ring();
     boolean gossips = ring.kvstore().store() == Store.MEMBERLIST;
     String id = ring.instanceIdOr(node.self().name());
@@ -187,7 +203,7 @@ public final class RingRuntime {
             (peer, timeout) -> probe(node, peer, timeout),
             courier,
             ring.leaderElection().voters().isEmpty() && promised.isEmpty()
-                ? store.lock(id)
+                ? lock
                 : Voters.start(
                     node,
                     store,
@@ -211,7 +227,14 @@ public final class RingRuntime {
                 versions.putAll(AnnouncedHashes.announcement(component, partitions.keyHash()));
               }
             });
+    if (joinsThroughStore(node, options)) {
+      versions.put(MeshState.COMPONENT, MeshState.JOINING);
+    }
     return versions;
+  }
+
+  private static boolean joinsThroughStore(NodeContext node, RingConfig options) {
+    return node.config().memberlist().joinThroughStore() && options.kvstore().usesEtcdOrConsul();
   }
 
   private static Optional<RingMember.ElectionRules> electionRules(
@@ -272,6 +295,27 @@ public final class RingRuntime {
   /** Where the ring is kept. Any thread. */
   public RingStore store() {
     return store;
+  }
+
+  /**
+   * Where the tables are that only the leader changes. Empty unless the ring is in gossip, or in
+   * etcd or Consul with {@code memberlist.join_through_store}. Any thread.
+   */
+  public Optional<KvStore> leaderTables() {
+    return options.kvstore().store() == Store.MEMBERLIST ? Optional.of(store.store()) : fenced;
+  }
+
+  /** Empty unless the daemons of this ring find each other in its store. Any thread. */
+  Optional<StorePeers> peers() {
+    return peers;
+  }
+
+  /**
+   * What this daemon waits for before it has joined the mesh through this ring's store. Empty from
+   * then on, and without {@code memberlist.join_through_store}. Any thread.
+   */
+  public Optional<String> joiningMesh() {
+    return peers.flatMap(StorePeers::joining);
   }
 
   /** What this host still does for the ring, one sentence each. */
@@ -369,7 +413,8 @@ public final class RingRuntime {
         member.majority().map(Majority::votersByAlert).orElse(Map.of()),
         new RingStatus.OwnFailures(
             hooks.map(Hooks::failures).orElse(List.of()),
-            member.lifecycler().map(Lifecycler::storageTrouble).orElse("")));
+            member.lifecycler().map(Lifecycler::storageTrouble).orElse(""),
+            store.trouble().isPresent()));
   }
 
   static List<RingStatus.Event> events(List<Event> events) {
@@ -401,6 +446,9 @@ public final class RingRuntime {
     if (reasons.isEmpty() && !member.loaded()) {
       reasons.add("ring " + store.ring() + ": waiting for the other instances after the start");
     }
+    if (reasons.isEmpty()) {
+      joiningMesh().ifPresent(why -> reasons.add("ring " + store.ring() + ": " + why));
+    }
     voteContact
         .problem()
         .ifPresent(problem -> reasons.add("ring " + store.ring() + ": " + problem));
@@ -412,6 +460,7 @@ public final class RingRuntime {
    * whoever does the leader's work.
    */
   public CompletionStage<Void> leave(boolean restart) {
+    peers.ifPresent(StorePeers::stop);
     CompletionStage<Void> nothing = CompletableFuture.completedFuture(null);
     CompletionStage<Void> left =
         (restart ? member.restart() : member.leave())

@@ -2,7 +2,6 @@ package io.ringdaemon.daemon.runtime;
 
 import io.ringdaemon.daemon.config.KvStoreConfig;
 import io.ringdaemon.daemon.config.KvStoreConfig.Store;
-import io.ringdaemon.election.LeaderLock;
 import io.ringdaemon.gossip.store.GossipKvStore;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.KvStore;
@@ -11,10 +10,14 @@ import io.ringdaemon.kv.StoreTrouble;
 import io.ringdaemon.node.Liveness;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.store.Backend;
+import io.ringdaemon.store.RemoteKvStore;
+import io.ringdaemon.store.StoreLock;
 import io.ringdaemon.store.consul.ConsulBackend;
 import io.ringdaemon.store.consul.ConsulLock;
 import io.ringdaemon.store.etcd.EtcdStore;
 import io.ringdaemon.store.multi.MultiKvStore;
+import io.ringdaemon.table.internal.FencedStore;
+import io.ringdaemon.table.internal.TableBackend;
 import io.ringdaemon.time.World;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -29,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threading:</b> used on the loop, unless a method says otherwise.
  *
  * @param key under which it is stored
- * @param local the world without gossip
+ * @param local the world of stores other than gossip
  * @param gossip there if gossip keeps the ring, alone or beside another store
  * @param locking the store whose lock its leader must hold, if there is one
  */
@@ -44,7 +47,7 @@ public record RingStore(
   private static final System.Logger LOG = System.getLogger("io.ringdaemon.store");
 
   /** Before the key of a ring: where its candidates queue, outside every ring's prefix. */
-  private static final String LOCKS = "ring-daemon/leader/";
+  public static final String LOCKS = "ring-daemon/leader/";
 
   private static final String FULL =
       "This ring refuses new instances: it has 20,000, or all rings together take too much memory."
@@ -61,7 +64,7 @@ public record RingStore(
   }
 
   /** The lock that its leader must hold; null where the store has none, and while it has two. */
-  @Nullable LeaderLock lock(String candidate) {
+  public @Nullable StoreLock lock(String candidate) {
     String at = LOCKS + key + "/";
     Backend backend = locking.orElse(null);
     if (backend instanceof EtcdStore etcd) {
@@ -70,6 +73,22 @@ public record RingStore(
     return backend instanceof ConsulBackend consul
         ? new ConsulLock(local, consul, at + "lock", candidate)
         : null;
+  }
+
+  /** The tables in etcd or Consul that only the holder of the ring's {@link #lock} changes. */
+  KvStore fenced(StoreLock lock, Liveness mesh) {
+    TableBackend backend =
+        ((RemoteKvStore) store)
+            .tables(
+                lock,
+                table -> reportRestore("the table " + table + ", which the leader writes back"));
+    return new FencedStore(local.loop(), backend, mesh);
+  }
+
+  /** The etcd or Consul that has the ring; both while it moves from one to the other. */
+  List<RemoteKvStore> remotes() {
+    return (store instanceof MultiKvStore multi ? multi.stores() : List.of(store))
+        .stream().filter(RemoteKvStore.class::isInstance).map(RemoteKvStore.class::cast).toList();
   }
 
   /** What is known of the nodes behind the ring's entries: without gossip nothing. */
@@ -162,7 +181,29 @@ public record RingStore(
   /** The same as a sentence for a page, with the age of what is shown. Any thread. */
   Optional<String> alert() {
     boolean full = gossip.filter(it -> it.isFull(key)).isPresent();
-    return full ? Optional.of(FULL) : trouble().map(trouble -> trouble.sentence(local.now()));
+    return full
+        ? Optional.of(FULL)
+        : trouble().or(this::troubleOfOtherValues).map(trouble -> trouble.sentence(local.now()));
+  }
+
+  /** A write of the leader, jobs or locks can fail although heartbeats are written. */
+  private Optional<StoreTrouble> troubleOfOtherValues() {
+    return RingValue.ALL.stream()
+        .flatMap(value -> store.trouble(value.key(key).name()).stream())
+        .filter(trouble -> trouble.lastContact().isPresent())
+        .findFirst();
+  }
+
+  /**
+   * Adds to the warning about a restore of the ring's store, on all hosts. Does nothing unless the
+   * ring is in etcd or Consul alone.
+   *
+   * @param what went back, in at most 200 characters; it is shown in a list after "What went back:"
+   */
+  public void reportRestore(String what) {
+    if (store instanceof RemoteKvStore remote) {
+      remote.restoreNote(key).add(what, local.now());
+    }
   }
 
   /**

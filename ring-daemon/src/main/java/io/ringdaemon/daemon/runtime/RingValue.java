@@ -29,7 +29,7 @@ public record RingValue<V extends Mergeable<V>>(String name, Codec<V> codec) {
       new RingValue<>("locks", LockTableCodec.INSTANCE);
   public static final RingValue<JobTable> JOBS = new RingValue<>("jobs", JobCodec.INSTANCE);
 
-  /** Only gossip can hold pools and elections, so they are in none of the lists. */
+  /** Pools and elections can't be mirrored or copied, so they are in none of the lists. */
   public static final RingValue<PoolTable> POOLS = new RingValue<>("pools", PoolCodec.INSTANCE);
 
   public static final RingValue<PoolTable> ELECTIONS =

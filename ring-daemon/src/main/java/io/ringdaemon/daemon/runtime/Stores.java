@@ -16,6 +16,7 @@ import io.ringdaemon.store.multi.MultiKvStore;
 import io.ringdaemon.time.World;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -31,6 +32,9 @@ public final class Stores {
   private final Metrics metrics;
   private final KvStore memory;
 
+  /** The mesh whose trusted time counts for all stores; empty if the host's clock does. */
+  private final Optional<GossipKvStore> clock;
+
   /** By the options of a store of that kind. */
   private final Map<Record, Remote> remotes = new LinkedHashMap<>();
 
@@ -38,10 +42,18 @@ public final class Stores {
 
   /** {@code gossip}: there if {@link DaemonConfig#gossips}. */
   public Stores(World world, Optional<GossipKvStore> gossip, Metrics metrics) {
-    this.world = world;
+    this(world, gossip, false, metrics);
+  }
+
+  /**
+   * {@code sharesTime}: the mesh has the daemons of the stored rings, and compares their clocks.
+   */
+  public Stores(World world, Optional<GossipKvStore> gossip, boolean sharesTime, Metrics metrics) {
+    this.clock = gossip.filter(any -> sharesTime);
+    this.world = clock.map(GossipKvStore::world).orElse(world);
     this.gossip = gossip;
     this.metrics = metrics;
-    this.memory = new InMemoryKvStore(world);
+    this.memory = new InMemoryKvStore(this.world);
   }
 
   /** Where a ring is kept. Connects to nothing yet. */
@@ -68,6 +80,15 @@ public final class Stores {
   public <T> StoredMap<T> map(KvStoreConfig kvstore, StoredMap.ValueCodec<T> codec, long memory) {
     Remote remote = kvstore.store() == Store.ETCD ? etcd(kvstore.etcd()) : consul(kvstore.consul());
     return remote.store().map(kvstore.prefix(), codec, memory);
+  }
+
+  /** The connections to etcd that are open so far. */
+  public List<EtcdStore> etcds() {
+    return remotes.values().stream()
+        .map(Remote::backend)
+        .filter(EtcdStore.class::isInstance)
+        .map(EtcdStore.class::cast)
+        .toList();
   }
 
   private KvStore one(Store store, KvStoreConfig kvstore) {
@@ -113,13 +134,10 @@ public final class Stores {
 
   private Remote remote(Backend backend, int maxAttempts, Duration conflictPause) {
     Duration silence = RemoteKvStore.Settings.DEFAULTS.maxSilence();
-    return new Remote(
-        backend,
-        new RemoteKvStore(
-            world,
-            backend,
-            new RemoteKvStore.Settings(maxAttempts, silence, conflictPause),
-            metrics));
+    var settings = new RemoteKvStore.Settings(maxAttempts, silence, conflictPause);
+    RemoteKvStore store = new RemoteKvStore(world, backend, settings, metrics);
+    clock.ifPresent(store::useClockOf);
+    return new Remote(backend, store);
   }
 
   /** Ends watches and connections. Blocks for a moment. */

@@ -3,6 +3,7 @@ package io.ringdaemon.daemon.runtime;
 import io.ringdaemon.kv.Codec;
 import io.ringdaemon.kv.EntryMap;
 import io.ringdaemon.kv.Key;
+import io.ringdaemon.table.internal.TableHead;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,6 +16,7 @@ import java.util.stream.Stream;
  * @param title such as "locks"
  * @param component of an instance's {@code versions}, in which its daemon announces the ring
  * @param tables their names in keys and files
+ * @param fenced whether etcd and Consul keep them as fenced tables, and not as one value each
  * @param reader reads a file in the data directory, and blocks
  * @param contents describes the entries of a table that aren't removed
  * @param clients the nodes whose clients are in a table, each with the timestamp of the entry
@@ -24,12 +26,20 @@ public record TableKind<V extends EntryMap<?, V>>(
     long component,
     Codec<V> codec,
     List<String> tables,
+    boolean fenced,
     Function<String, Optional<V>> reader,
     Function<V, List<String>> contents,
     Function<V, Stream<Map.Entry<String, Long>>> clients) {
 
   List<Key<V>> keys(String ringKey) {
     return tables.stream().map(table -> new RingValue<>(table, codec).key(ringKey)).toList();
+  }
+
+  /** The keys that have a value in etcd or Consul once the ring has had entries. */
+  List<Key<?>> storedKeys(String ringKey) {
+    return keys(ringKey).stream()
+        .<Key<?>>map(it -> fenced ? TableHead.key(it.name()) : it)
+        .toList();
   }
 
   /** The key of the ring that has this table; empty if it is another kind of value. */

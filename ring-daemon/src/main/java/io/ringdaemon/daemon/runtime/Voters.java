@@ -1,5 +1,6 @@
 package io.ringdaemon.daemon.runtime;
 
+import io.ringdaemon.collect.BoundedMap;
 import io.ringdaemon.daemon.config.HostPort;
 import io.ringdaemon.daemon.disk.VoteFile;
 import io.ringdaemon.daemon.process.HttpCall;
@@ -18,6 +19,7 @@ import io.ringdaemon.vote.VoteStore;
 import io.ringdaemon.vote.VoterList;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -40,11 +42,23 @@ public final class Voters {
   /** Debian gives a host's own name this address. */
   private static final String OWN_NAME = "127.0.1.1";
 
+  private static final int MAX_LOOKUPS = 32;
+
+  /** A voter's node, and what it was found in. Each change of a table asks for it several times. */
+  private record Lookup(
+      boolean isName,
+      List<String> addresses,
+      Peer self,
+      List<Peer> peers,
+      Optional<NodeLife> node) {}
+
   private final World world;
   private final Mesh mesh;
   private final Address own;
   private final Map<String, List<String>> resolved = new ConcurrentHashMap<>();
   private final Map<String, Long> lastAsked = new ConcurrentHashMap<>(); // by name
+  private final Map<String, Lookup> lookups =
+      Collections.synchronizedMap(BoundedMap.lru(MAX_LOOKUPS));
 
   private Voters(World world, Mesh mesh) {
     this.world = world;
@@ -145,10 +159,14 @@ public final class Voters {
     return list(addresses, own);
   }
 
+  /** Empty for an IP address. */
+  private static Optional<HostPort> nameOf(String voter) {
+    return HostPort.parse(voter).filter(it -> Address.literal(it.host(), it.port()).isEmpty());
+  }
+
   /** Begins to look up a name, or goes on with it. */
   private void follow(String voter) {
-    Optional<HostPort> name =
-        HostPort.parse(voter).filter(it -> Address.literal(it.host(), it.port()).isEmpty());
+    Optional<HostPort> name = nameOf(voter);
     if (name.isPresent() && lastAsked.put(voter, world.nanoTime()) == null) {
       lookUp(name.get());
     }
@@ -191,11 +209,29 @@ public final class Voters {
   }
 
   /** A name that stands for several nodes is no voter. */
+  @SuppressWarnings("ReferenceEquality") // the mesh makes a new list whenever a peer changes
   private Optional<NodeLife> nodeAt(String voter) {
-    follow(voter);
+    List<Peer> peers = mesh.peers();
+    Lookup last = lookups.get(voter);
+    boolean isName = last == null ? nameOf(voter).isPresent() : last.isName;
+    if (isName) {
+      follow(voter);
+    }
     List<String> addresses = resolved.getOrDefault(voter, List.of(voter));
+    Peer self = mesh.self();
+    if (last == null
+        || last.peers != peers
+        || last.self != self
+        || !last.addresses.equals(addresses)) {
+      last = new Lookup(isName, addresses, self, peers, find(addresses, self, peers));
+      lookups.put(voter, last);
+    }
+    return last.node;
+  }
+
+  private static Optional<NodeLife> find(List<String> addresses, Peer self, List<Peer> peers) {
     List<Peer> found =
-        Stream.concat(Stream.of(mesh.self()), mesh.peers().stream())
+        Stream.concat(Stream.of(self), peers.stream())
             .filter(peer -> addresses.contains(peer.address()))
             .toList();
     return found.stream().map(Peer::address).distinct().count() > 1

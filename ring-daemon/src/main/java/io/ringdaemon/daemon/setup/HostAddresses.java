@@ -148,6 +148,28 @@ record HostAddresses(HostNetwork network, Set<InetAddress> temporary) {
     return own;
   }
 
+  /**
+   * The same for a cluster in a store, which has no list of hosts. It is the address from which
+   * this host reaches the other daemons, or else the store. If the store is on loopback, as a
+   * Consul agent often is, that says nothing, and the host must have only one address.
+   */
+  Address ownBeside(Optional<String> given, ClusterStore store, List<String> peers) {
+    List<String> hosts =
+        store.address().addresses().stream()
+            .map(address -> new HostPort(written(address, 0).host(), GOSSIP_PORT).toString())
+            .filter(host -> lookUp(host).stream().anyMatch(it -> !it.ip().isLoopbackAddress()))
+            .toList();
+    if (given.isPresent() || !peers.isEmpty() || !hosts.isEmpty()) {
+      return own(given, peers.isEmpty() ? hosts : peers, true);
+    }
+    List<InetAddress> all = lastingAddresses().filter(ip -> !ip.isLoopbackAddress()).toList();
+    if (all.size() > 1) {
+      throw wrong(
+          "Give --address the address at which other hosts reach this one. " + ownAddresses());
+    }
+    return Address.of(all.isEmpty() ? InetAddress.getLoopbackAddress() : all.get(0), GOSSIP_PORT);
+  }
+
   private Address given(String text, List<String> hosts, boolean joining) {
     String host = parse("--address", text);
     Address address =

@@ -11,6 +11,7 @@ import io.ringdaemon.daemon.disk.DataDir;
 import io.ringdaemon.gossip.mesh.security.SecretFileException;
 import io.ringdaemon.gossip.mesh.wire.Address;
 import io.ringdaemon.gossip.mesh.wire.HostNetwork;
+import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.text.Printable;
 import io.ringdaemon.time.GoDuration;
 import java.io.IOException;
@@ -19,8 +20,10 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
@@ -28,19 +31,22 @@ import picocli.CommandLine.Parameters;
 /** {@code init}: sets this host up as the first of a cluster, or as a further one. */
 @Command(
     name = "init",
-    customSynopsis =
-        "ring-daemon init --hosts=HOST,... | --join | --print-token | --renew-certificate [OPTIONS]",
+    customSynopsis = {
+      "ring-daemon init --hosts=HOST,... | --store=URL | --join [OPTIONS]",
+      "       ring-daemon init --print-token | --renew-certificate [OPTIONS]"
+    },
     description = {
       "Set up a protected cluster, or join one",
       "",
       "Writes the configuration, a key for gossip and accounts for HTTP, and restarts the service."
-          + " Use --hosts on the first host: it prints a token. Use --join on the others. If it fails,"
+          + " Use --hosts on the first host, or --store if you run etcd or Consul: it prints a token. Use --join on the others. If it fails,"
           + " the host stays as it was. It can be repeated with the same options."
     },
     footer = {
       "",
       "Examples:",
       "  ring-daemon init --hosts=10.0.0.5,10.0.0.6,10.0.0.7",
+      "  ring-daemon init --store=etcd://10.0.0.1:2379,10.0.0.2:2379,10.0.0.3:2379",
       "  ring-daemon init --join",
       "  ssh root@10.0.0.5 ring-daemon init --print-token | ring-daemon init --join",
       "",
@@ -87,7 +93,7 @@ public final class InitCommand extends CliCommand {
   @Option(
       names = "--open-pages",
       description =
-          "Serve pages and API to other hosts, with HTTPS and only to those who sign in. With --hosts, also on hosts that join.")
+          "Serve pages and API to other hosts, with HTTPS and only to those who sign in. On the first host, also on hosts that join.")
   private boolean openPages;
 
   @Option(
@@ -121,6 +127,8 @@ public final class InitCommand extends CliCommand {
       description = "Replace edited files, or leave this host's cluster for another.")
   private boolean force;
 
+  @Mixin private StoreFlags store = new StoreFlags();
+
   /** Only to refuse them without showing them. */
   @Parameters(hidden = true)
   private List<String> arguments = List.of();
@@ -152,11 +160,14 @@ public final class InitCommand extends CliCommand {
         arguments.isEmpty(),
         "init takes no arguments. Give the token on standard input, where other users can't see it, and separate --hosts with commas.");
     require(
-        Stream.of(!hosts.isEmpty(), join, printToken, renewCertificate)
+        Stream.of(!hosts.isEmpty(), store.hasUrl() && !join, join, printToken, renewCertificate)
                 .filter(given -> given)
                 .count()
             == 1,
-        "Use one of --hosts (on the first host), --join (on the others), --print-token and --renew-certificate.");
+        "Use one of --hosts or --store (on the first host), --join (on the others), --print-token and --renew-certificate.");
+    require(
+        !store.isAnyGiven() || store.hasUrl() || join,
+        "The options for a store need --store or --join.");
     require(wait.isEmpty() || join, "--wait needs --join.");
     require(httpPort.isEmpty() || dir.isPresent(), "--http-port needs --dir.");
     require(
@@ -180,6 +191,9 @@ public final class InitCommand extends CliCommand {
             .filter(time -> !time.isNegative() && time.compareTo(MAX_WAIT) <= 0);
     require(patience.isPresent(), "Invalid --wait: use a duration up to 24h, such as 10m.");
     JoinToken cluster = join ? givenToken() : ownToken(installation);
+    require(
+        !witness || cluster.store().isEmpty(),
+        "A cluster in a store has no voters, so it needs no --witness.");
     long end = System.nanoTime() + patience.orElseThrow().toNanos();
     Interruption.guard(
         err(),
@@ -217,10 +231,17 @@ public final class InitCommand extends CliCommand {
       refuseOldSecrets(installation.dir(), files, cluster);
     }
     var addresses = new HostAddresses(HostNetwork.SYSTEM, TemporaryAddresses.ofThisHost());
-    Address own = addresses.own(address, join ? cluster.seeds() : HostAddresses.parse(hosts), join);
+    List<String> seeds =
+        cluster.store().isPresent()
+            ? tryStore(cluster.store().get(), name, entering, files, interruption)
+            : cluster.seeds();
+    Address own =
+        cluster.store().isPresent()
+            ? addresses.ownBeside(address, cluster.store().get(), seeds)
+            : addresses.own(address, join ? seeds : HostAddresses.parse(hosts), join);
     var node =
         new NodeSetup(
-            cluster,
+            cluster.withSeeds(seeds),
             installation.dir(),
             installation.dataDir(),
             name,
@@ -230,7 +251,7 @@ public final class InitCommand extends CliCommand {
             witness);
     if (join) {
       greetSeeds(node, entering && !last);
-    } else if (entering) {
+    } else if (entering && cluster.store().isEmpty()) {
       refuseSecondCluster(node, files);
     }
     var change = new HostChange(installation, files, node, force, interruption);
@@ -249,6 +270,52 @@ public final class InitCommand extends CliCommand {
     out().flush();
   }
 
+  /** Returns the gossip addresses of the daemons in the store. */
+  private List<String> tryStore(
+      ClusterStore wanted,
+      String name,
+      boolean entering,
+      SetupFiles files,
+      Interruption interruption)
+      throws IOException {
+    StoreTrial.Found found = StoreTrial.run(wanted, join, interruption);
+    if (join && found.peers().isEmpty() && (entering || !files.wasSetUpWith(wanted))) {
+      throw TrialJoin.notYet(
+          "No daemon has written its address below %s in %s.".formatted(wanted.key(), wanted));
+    }
+    if (entering && !join) {
+      refuseUsedKey(wanted, found, name);
+    }
+    found.warnings().forEach(warning -> err().println("ring-daemon: Warning: " + warning));
+    err().flush();
+    return found.peers();
+  }
+
+  /**
+   * With {@code --force}, a new cluster takes over the jobs and pools of one that has ended. It
+   * never shares a ring with hosts that still run, because they have other keys for gossip.
+   */
+  private void refuseUsedKey(ClusterStore wanted, StoreTrial.Found found, String name) {
+    long fresh = InstantSource.system().instant().minus(wanted.heartbeatTimeout()).getEpochSecond();
+    Optional<String> running =
+        found.instances().stream()
+            .filter(instance -> instance.timestamp() > fresh && !instance.id().equals(name))
+            .map(InstanceDesc::id)
+            .findFirst();
+    if (running.isPresent() || (!force && (found.hasData() || !found.instances().isEmpty()))) {
+      throw new CommandFailure(
+          ExitCode.NO,
+          Printable.text(
+              ("%s already has a cluster under the key %s%s. To join it, run \"ring-daemon init --print-token\" on one of its hosts"
+                      + " and \"ring-daemon init --join\" here. For a second cluster, give another --store-prefix."
+                      + " Only if all its hosts have been gone for a minute, --force begins a new cluster with its jobs and pools.")
+                  .formatted(
+                      wanted,
+                      wanted.key(),
+                      running.map(id -> ", in which " + id + " runs").orElse(""))));
+    }
+  }
+
   private void refuseToMove(SetupFiles files, JoinToken cluster) {
     if (files.isSetUp() && !force) {
       throw new CommandFailure(
@@ -257,7 +324,7 @@ public final class InitCommand extends CliCommand {
               ? ("This host belongs to another cluster (%s) than the token (%s). If the token's host was installed anew, make that one join with this host's token."
                       + " Only to move this host, which sets its jobs and votes aside, add --force.")
                   .formatted(files.label(), cluster.label())
-              : "This host belongs to a cluster with other --hosts. To add a host, run \"ring-daemon init --join\" there. Only to begin a new cluster, which sets this host's jobs and votes aside, add --force.");
+              : "This host belongs to a cluster with other --hosts, or another --store or prefix. To add a host, run \"ring-daemon init --join\" there. Only to begin a new cluster, which sets this host's jobs and votes aside, add --force.");
     }
   }
 
@@ -310,20 +377,28 @@ public final class InitCommand extends CliCommand {
   /** A repetition keeps label, seeds and secrets. It works even if the configuration is broken. */
   private JoinToken ownToken(Installation installation) throws IOException {
     var files = new SetupFiles(installation);
+    Path own = installation.dir();
+    Supplier<JoinToken.Secrets> secrets =
+        () -> NodeSetup.readSecrets(own, own.resolve(NodeSetup.KEYS));
+    if (store.hasUrl()) {
+      ClusterStore given = store.create();
+      return files.wasSetUpWith(given)
+          ? JoinToken.create(files.label(), secrets.get(), given, openPages)
+          : JoinToken.create(given, openPages);
+    }
     List<String> listed = HostAddresses.parse(hosts);
     if (!files.isSetUp() || !HostAddresses.same(listed, files.seeds())) {
       return JoinToken.create(listed, openPages);
     }
-    Path own = installation.dir();
-    return JoinToken.create(
-        files.label(),
-        NodeSetup.readSecrets(own, own.resolve(NodeSetup.KEYS)),
-        files.seeds(),
-        openPages);
+    return JoinToken.create(files.label(), secrets.get(), files.seeds(), openPages);
   }
 
   private JoinToken givenToken() {
-    JoinToken token = JoinToken.ask(err());
+    JoinToken given = JoinToken.ask(err());
+    require(
+        given.store().isPresent() || !store.isAnyGiven(),
+        "The token's cluster has no store: leave out the options for one.");
+    JoinToken token = given.store().map(store::override).map(given::withStore).orElse(given);
     return token.withOpenPages(openPages || token.openPages());
   }
 
@@ -339,14 +414,16 @@ public final class InitCommand extends CliCommand {
     }
     JoinToken cluster = NodeSetup.readToken(own);
     Address advertised = new LocalDaemon(config).advertised();
+    var addresses = new HostAddresses(HostNetwork.SYSTEM, TemporaryAddresses.ofThisHost());
     Address present =
         NewAddress.find(config)
             .flatMap(moved -> Address.literal(moved.actual(), advertised.port()))
             .or(() -> Optional.of(advertised).filter(Address::dialable))
             .orElseGet(
                 () ->
-                    new HostAddresses(HostNetwork.SYSTEM, TemporaryAddresses.ofThisHost())
-                        .own(address, cluster.seeds(), true));
+                    cluster.store().isPresent()
+                        ? addresses.ownBeside(address, cluster.store().get(), List.of())
+                        : addresses.own(address, cluster.seeds(), true));
     var certificate = HostCertificate.of(own, config.nodeName(), present, cluster);
     if (certificate.isOperatorsOwn() && !force) {
       throw new CommandFailure(

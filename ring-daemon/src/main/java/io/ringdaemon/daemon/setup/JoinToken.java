@@ -15,10 +15,15 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Scanner;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
@@ -26,14 +31,27 @@ import java.util.zip.CRC32;
  * What all hosts of a cluster have in common, secrets included. Its text is described in
  * docs/dev/formats.md, "The join token". Every value is safe to write between quotes in YAML.
  *
+ * @param seeds with a store, the daemons that were found there; its text has none
  * @param openPages whether HTTP listens on all addresses
+ * @param store empty if gossip keeps the ring
  */
 public record JoinToken(
-    String label, Secrets secrets, List<String> seeds, RingOptions ring, boolean openPages) {
+    String label,
+    Secrets secrets,
+    List<String> seeds,
+    RingOptions ring,
+    boolean openPages,
+    Optional<ClusterStore> store) {
   static final String PREFIX = "ring1-";
 
   /** Fits the line of a terminal. */
   static final int MAX_LENGTH = 4000;
+
+  /** Fields beyond this many characters go into further lines, each within {@link #MAX_LENGTH}. */
+  private static final int FIELDS_PER_LINE = 2900;
+
+  /** Begins the fields of a token that has several lines. */
+  private static final Pattern LINES = Pattern.compile("lines=([1-9]\\d?) ");
 
   static final int NUM_TOKENS = 2048;
 
@@ -77,11 +95,12 @@ public record JoinToken(
 
   public JoinToken {
     require("cluster label", label.matches("[\\w.-]{1,255}"));
-    require("seeds", !seeds.isEmpty() && seeds.stream().allMatch(seed -> seed.matches(ADDRESS)));
+    require("seeds", store.isPresent() || !seeds.isEmpty());
+    require("seeds", seeds.stream().allMatch(seed -> seed.matches(ADDRESS)));
     seeds = seeds.stream().limit(MAX_SEEDS).toList();
   }
 
-  private static void require(String what, boolean valid) {
+  static void require(String what, boolean valid) {
     if (!valid) {
       throw new IllegalArgumentException("invalid " + what);
     }
@@ -89,11 +108,17 @@ public record JoinToken(
 
   /** A new cluster of these hosts. */
   static JoinToken create(List<String> hosts, boolean openPages) {
-    return create(
-        "ring-" + HexFormat.of().toHexDigits(new SecureRandom().nextLong()),
-        Secrets.generate(),
-        hosts,
-        openPages);
+    return create(newLabel(), Secrets.generate(), hosts, openPages);
+  }
+
+  /** A new cluster in this store. */
+  static JoinToken create(ClusterStore store, boolean openPages) {
+    return create(newLabel(), Secrets.generate(), store, openPages);
+  }
+
+  static JoinToken create(String label, Secrets secrets, ClusterStore store, boolean openPages) {
+    var ring = new RingOptions(HashFunction.MIXED, ClusterStore.NUM_TOKENS, 3, List.of());
+    return new JoinToken(label, secrets, List.of(), ring, openPages, Optional.of(store));
   }
 
   /** The first three hosts vote, if there are so many. */
@@ -107,15 +132,24 @@ public record JoinToken(
             NUM_TOKENS,
             3,
             hosts.size() < VOTERS ? List.of() : hosts.subList(0, VOTERS)),
-        openPages);
+        openPages,
+        Optional.empty());
+  }
+
+  private static String newLabel() {
+    return "ring-" + HexFormat.of().toHexDigits(new SecureRandom().nextLong());
+  }
+
+  JoinToken withStore(ClusterStore other) {
+    return new JoinToken(label, secrets, seeds, ring, openPages, Optional.of(other));
   }
 
   JoinToken withOpenPages(boolean open) {
-    return new JoinToken(label, secrets, seeds, ring, open);
+    return new JoinToken(label, secrets, seeds, ring, open, store);
   }
 
   JoinToken withSeeds(List<String> hosts) {
-    return new JoinToken(label, secrets, hosts, ring, openPages);
+    return new JoinToken(label, secrets, hosts, ring, openPages, store);
   }
 
   /** With these hosts among the seeds. If there are too many, the last other seeds give way. */
@@ -134,7 +168,7 @@ public record JoinToken(
     var options =
         new RingOptions(
             shared.keyHash(), ring.numTokens, shared.replicationFactor(), shared.voters());
-    return new JoinToken(label, secrets, seeds, options, openPages);
+    return new JoinToken(label, secrets, seeds, options, openPages, store);
   }
 
   SharedOptions shared() {
@@ -143,35 +177,57 @@ public record JoinToken(
 
   /** Asks for a token at the terminal, or reads it from standard input. */
   static JoinToken ask(PrintWriter err) {
-    return parse(
-        Prompt.secret("Token (not shown): ").map(String::new).orElseGet(() -> read(err)).strip());
-  }
-
-  /** Skips other lines, so that all that the first host has printed can be passed on. */
-  private static String read(PrintWriter err) {
+    Optional<String> typed = Prompt.secret("Token (not shown): ").map(String::new);
+    if (typed.isPresent()) {
+      return parse(typed.get(), () -> Prompt.secret("Its next line: ").map(String::new).orElse(""));
+    }
     if (Prompt.errorsGoToTerminal()) {
       err.println("Reading the token from standard input.");
       err.flush();
     }
-    String line = "(?m)^\\h*" + PREFIX + "\\S*\\h*$";
-    return Objects.requireNonNullElse(
-        new Scanner(System.in, ISO_8859_1).findWithinHorizon(line, MAX_INPUT), "");
+    var input = new Scanner(System.in, ISO_8859_1);
+    return parse(nextLine(input), () -> nextLine(input));
   }
 
+  /** Skips other lines, so that all that the first host has printed can be passed on. */
+  private static String nextLine(Scanner input) {
+    String line = "(?m)^\\h*" + PREFIX + "\\S*\\h*$";
+    return Objects.requireNonNullElse(input.findWithinHorizon(line, MAX_INPUT), "");
+  }
+
+  /**
+   * One line, or several if it has certificates. With a store it has no seeds, so older releases
+   * ask for a later version, and don't set up a ring in gossip.
+   */
   String text() {
-    return wrap(
-        String.join(
-            " ",
-            "label=" + label,
-            "key=" + secrets.key,
-            "operator=" + secrets.operator,
-            "worker=" + secrets.worker,
-            "seeds=" + String.join(",", seeds),
-            "voters=" + String.join(",", ring.voters),
-            "hash=" + ring.keyHash,
-            "tokens=" + ring.numTokens,
-            "replicas=" + ring.replicationFactor,
-            "pages=" + openPages));
+    String fields = String.join(" ", fields());
+    if (store.isEmpty() || fields.length() <= FIELDS_PER_LINE) {
+      return wrap(fields);
+    }
+    List<String> parts = new ArrayList<>();
+    for (int at = 0; at < fields.length(); at += FIELDS_PER_LINE) {
+      parts.add(fields.substring(at, Math.min(fields.length(), at + FIELDS_PER_LINE)));
+    }
+    parts.set(0, "lines=" + parts.size() + " " + parts.get(0));
+    return String.join("\n", parts.stream().map(JoinToken::wrap).toList());
+  }
+
+  private List<String> fields() {
+    List<String> fields =
+        new ArrayList<>(
+            List.of(
+                "label=" + label,
+                "key=" + secrets.key,
+                "operator=" + secrets.operator,
+                "worker=" + secrets.worker,
+                "seeds=" + (store.isPresent() ? "" : String.join(",", seeds)),
+                "voters=" + String.join(",", ring.voters),
+                "hash=" + ring.keyHash,
+                "tokens=" + ring.numTokens,
+                "replicas=" + ring.replicationFactor,
+                "pages=" + openPages));
+    store.ifPresent(it -> fields.addAll(it.fields()));
+    return fields;
   }
 
   /** Encodes the fields of a token, and adds prefix and checksum. */
@@ -189,6 +245,30 @@ public record JoinToken(
 
   /** Fails with a {@link CommandFailure} that shows nothing of {@code text}. */
   public static JoinToken parse(String text) {
+    Iterator<String> lines = text.lines().iterator();
+    Supplier<String> next = () -> lines.hasNext() ? lines.next() : "";
+    return parse(next.get(), next);
+  }
+
+  private static JoinToken parse(String first, Supplier<String> further) {
+    try {
+      var fields = new StringBuilder(unwrap(first.strip()));
+      Matcher lines = LINES.matcher(fields.toString());
+      int count = lines.lookingAt() ? Integer.parseInt(lines.group(1)) : 1;
+      for (int read = 1; read < count; read++) {
+        String line = further.get().strip();
+        if (!line.startsWith(PREFIX)) {
+          throw refused("The token is cut: it has " + count + " lines. Copy all of them.");
+        }
+        fields.append(unwrap(line));
+      }
+      return of(fields.toString());
+    } catch (IllegalArgumentException invalid) {
+      throw refused("The token is damaged, or needs a later version of ring-daemon.");
+    }
+  }
+
+  private static String unwrap(String text) {
     if (!text.startsWith(PREFIX)) {
       throw refused("No join token was given: it is one line that begins with \"" + PREFIX + "\".");
     }
@@ -198,12 +278,8 @@ public record JoinToken(
         || !text.endsWith(checksum(text.substring(0, end)))) {
       throw refused("The token is cut or damaged. Copy all of it, as one line.");
     }
-    try {
-      byte[] fields = Base64.getUrlDecoder().decode(text.substring(PREFIX.length(), end));
-      return of(new String(fields, US_ASCII));
-    } catch (IllegalArgumentException invalid) {
-      throw refused("The token is damaged, or needs a later version of ring-daemon.");
-    }
+    return new String(
+        Base64.getUrlDecoder().decode(text.substring(PREFIX.length(), end)), US_ASCII);
   }
 
   private static JoinToken of(String text) {
@@ -225,7 +301,10 @@ public record JoinToken(
             Integer.parseInt(fields.getOrDefault("tokens", "")),
             Integer.parseInt(fields.getOrDefault("replicas", "")),
             list(fields.getOrDefault("voters", ""))),
-        "true".equals(fields.get("pages")));
+        "true".equals(fields.get("pages")),
+        fields.containsKey("store")
+            ? Optional.of(ClusterStore.ofFields(fields))
+            : Optional.empty());
   }
 
   private static List<String> list(String text) {

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.security.cert.CertificateEncodingException;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Tells the operator what {@code init} has done, and what to do next. */
@@ -34,12 +35,23 @@ record NextSteps(NodeSetup node, boolean isService, PrintWriter out) {
       printStart();
     }
     if (!joining) {
+      node.cluster().store().filter(ClusterStore::isEtcd).ifPresent(etcd -> printCompaction());
       printToken();
     }
     printAccess();
   }
 
+  private void printCompaction() {
+    out.printf(
+        "%netcd keeps every heartbeat until it is compacted. Unless yours is, start its members with:%n  --auto-compaction-retention=%dm%n",
+        ClusterStore.RETENTION.toMinutes());
+  }
+
   private String role() {
+    Optional<ClusterStore> store = node.cluster().store();
+    if (store.isPresent()) {
+      return "under the key %s of %s".formatted(store.get().key(), store.get());
+    }
     if (node.cluster().ring().voters().isEmpty()) {
       return "which has no voters: in a network partition each side has a leader";
     }
@@ -58,13 +70,20 @@ record NextSteps(NodeSetup node, boolean isService, PrintWriter out) {
   }
 
   private void printToken() {
+    String token = NodeSetup.freshToken(node.dir()).text();
+    long lines = token.lines().count();
+    boolean hasStore = node.cluster().store().isPresent();
     out.printf(
-        "%nOn each other host, run \"ring-daemon init --join%s\" and paste this token.%s%n%n%s%n%n",
+        "%nOn each other host, run \"ring-daemon init --join%s\" and paste this token%s.%s%n%n%s%n%n",
         isService ? "" : " --dir=DIR",
-        node.cluster().seeds().size() > 1 ? " The cluster begins to work once two hosts run." : "",
-        NodeSetup.freshToken(node.dir()).text());
+        lines > 1 ? ", all " + lines + " lines" : "",
+        !hasStore && node.cluster().seeds().size() > 1
+            ? " The cluster begins to work once two hosts run."
+            : "",
+        token);
     out.printf(
-        "Keep it secret: it gives full access to the cluster. To show it again: ring-daemon init --print-token%s%n",
+        "Keep it secret: it gives full access to the cluster%s. To show it again: ring-daemon init --print-token%s%n",
+        hasStore ? ", and this host's access to the store" : "",
         isService ? "" : " --dir=" + word(""));
   }
 

@@ -3,6 +3,7 @@ package io.ringdaemon.daemon.setup;
 import io.ringdaemon.daemon.config.ConfigSources;
 import io.ringdaemon.daemon.config.DaemonConfig;
 import io.ringdaemon.daemon.config.HostPort;
+import io.ringdaemon.daemon.config.KvStoreConfig.Store;
 import io.ringdaemon.daemon.config.RingConfig;
 import io.ringdaemon.daemon.config.Secret;
 import io.ringdaemon.daemon.config.SharedOptions;
@@ -83,6 +84,7 @@ record NodeSetup(
 
   List<Entry> files() {
     List<Entry> files = new ArrayList<>(secretEntries(cluster));
+    cluster.store().ifPresent(store -> files.addAll(store.files()));
     if (cluster.openPages()) {
       files.addAll(
           HostCertificate.of(dir, name, address, cluster).needed(InstantSource.system().instant()));
@@ -123,6 +125,7 @@ record NodeSetup(
     lines.add("data_dir: " + quoted(dataDir));
     lines.add("restart_grace: 30s");
     lines.add("quick_failover: true");
+    lines.add("table_log: true");
     lines.add("");
     lines.add("server:");
     lines.add("  http_listen_port: " + httpPort);
@@ -140,14 +143,17 @@ record NodeSetup(
       lines.add("  advertise_addr: " + quoted(HostPort.host(address.host())));
     }
     lines.add("  bind_port: " + address.port());
-    lines.add("  join_members: " + list(cluster.seeds()));
+    lines.add(
+        cluster.store().isPresent()
+            ? "  join_through_store: true"
+            : "  join_members: " + list(cluster.seeds()));
     lines.add("  cluster_label: " + quoted(cluster.label()));
     lines.add("  encryption_keys_file: " + quoted(dir.resolve(KEYS)));
     lines.add("");
     lines.add("pools:");
     lines.add("  workers_may_create: true");
     lines.add("");
-    if (!ring.voters().isEmpty()) {
+    if (cluster.store().isEmpty() && !ring.voters().isEmpty()) {
       lines.add("locks:");
       lines.add("  strong: true");
       lines.add("");
@@ -157,16 +163,20 @@ record NodeSetup(
     lines.add(witness ? "    register: false" : "    num_tokens: " + ring.numTokens());
     lines.add("    key_hash: " + ring.keyHash());
     lines.add("    replication_factor: " + ring.replicationFactor());
-    lines.add("    leader_election:");
-    lines.add("      voters: " + list(ring.voters()));
+    if (cluster.store().isPresent()) {
+      lines.addAll(cluster.store().get().configuration(dir));
+    } else {
+      lines.add("    leader_election:");
+      lines.add("      voters: " + list(ring.voters()));
+    }
     return String.join("\n", lines) + "\n";
   }
 
-  private static String list(List<String> values) {
+  static String list(List<String> values) {
     return values.stream().map(NodeSetup::quoted).collect(Collectors.joining(", ", "[", "]"));
   }
 
-  private static String quoted(Object value) {
+  static String quoted(Object value) {
     return JsonTree.NODES.stringNode(value.toString()).toString();
   }
 
@@ -186,6 +196,9 @@ record NodeSetup(
    */
   static JoinToken freshToken(Path dir) {
     JoinToken token = readToken(dir);
+    if (token.store().isPresent()) {
+      return token; // the store knows the hosts
+    }
     var daemon = new LocalDaemon(readConfig(dir));
     String worker = token.secrets().worker();
     Optional<Address> own = Optional.empty();
@@ -226,20 +239,37 @@ record NodeSetup(
       if (ring == null || keys.isEmpty()) {
         throw new IllegalArgumentException("it needs the ring default and shared keys");
       }
+      Optional<ClusterStore> store = readStore(config, ring);
+      int tokens = store.isPresent() ? ClusterStore.NUM_TOKENS : JoinToken.NUM_TOKENS;
       return new JoinToken(
           config.memberlist().clusterLabel(),
           readSecrets(dir, Path.of(keys)),
           config.memberlist().joinMembers(),
           new JoinToken.RingOptions(
               ring.keyHash(),
-              ring.register() ? ring.numTokens() : JoinToken.NUM_TOKENS,
+              ring.register() ? ring.numTokens() : tokens,
               ring.replicationFactor(),
               ring.leaderElection().voters()),
-          !HostPort.isLoopback(config.server().httpListenAddress()));
+          !HostPort.isLoopback(config.server().httpListenAddress()),
+          store);
     } catch (IllegalArgumentException unusable) {
       throw new CommandFailure(
           ExitCode.NO, "Can't make a token from " + dir + ": " + unusable.getMessage());
     }
+  }
+
+  /** Empty if the daemons don't meet through a store. */
+  private static Optional<ClusterStore> readStore(DaemonConfig config, RingConfig ring) {
+    Store kind = ring.kvstore().store();
+    if (!config.memberlist().joinThroughStore() || kind == Store.MEMBERLIST) {
+      return Optional.empty();
+    }
+    if ((kind != Store.ETCD && kind != Store.CONSUL)
+        || !ring.storeKey("default").equals(ring.kvstore().prefix() + "default")) {
+      throw new IllegalArgumentException(
+          "it needs the ring default in one store, etcd or Consul, and without the option key");
+    }
+    return Optional.of(ClusterStore.of(ring));
   }
 
   static JoinToken.Secrets readSecrets(Path dir, Path keys) {

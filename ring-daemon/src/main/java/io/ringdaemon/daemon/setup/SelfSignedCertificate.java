@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
+import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.security.Signature;
 import java.security.cert.X509Certificate;
@@ -17,6 +18,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
@@ -41,6 +43,7 @@ record SelfSignedCertificate(String certificate, String key) {
   private static final int GENERALIZED_TIME = 0x18;
   private static final int SEQUENCE = 0x30;
   private static final int SET = 0x31;
+  private static final int KEY_IDENTIFIER = 0x80;
   private static final int DNS_NAME = 0x82;
   private static final int IP_ADDRESS = 0x87;
   private static final int VERSION = 0xa0;
@@ -49,6 +52,8 @@ record SelfSignedCertificate(String certificate, String key) {
   private static final byte[] ECDSA_WITH_SHA256 = der(SEQUENCE, oid("2a8648ce3d040302"));
   private static final byte[] COMMON_NAME = oid("550403");
   private static final byte[] SUBJECT_ALT_NAME = oid("551d11");
+  private static final byte[] SUBJECT_KEY_ID = oid("551d0e");
+  private static final byte[] AUTHORITY_KEY_ID = oid("551d23");
   private static final byte[] EXTENDED_KEY_USAGE = oid("551d25");
   private static final byte[] SERVER_AUTH = oid("2b06010505070301");
 
@@ -83,7 +88,8 @@ record SelfSignedCertificate(String certificate, String key) {
   }
 
   private static byte[] content(
-      List<String> hostNames, InetAddress address, Instant now, KeyPair keys) {
+      List<String> hostNames, InetAddress address, Instant now, KeyPair keys)
+      throws GeneralSecurityException {
     byte[] commonName = der(UTF8_STRING, (SUBJECT + address.getHostAddress()).getBytes(US_ASCII));
     byte[] subject = der(SEQUENCE, der(SET, der(SEQUENCE, COMMON_NAME, commonName)));
     List<byte[]> all = new ArrayList<>();
@@ -94,6 +100,11 @@ record SelfSignedCertificate(String certificate, String key) {
         .distinct()
         .forEach(name -> all.add(der(DNS_NAME, name.getBytes(US_ASCII))));
     byte[] names = der(SEQUENCE, all.toArray(byte[][]::new));
+    // Without this, OpenSSL trusts only the first of several certificates for one address.
+    byte[] keyId =
+        Arrays.copyOf(
+            MessageDigest.getInstance("SHA-256").digest(keys.getPublic().getEncoded()), 20);
+    byte[] authority = der(SEQUENCE, der(KEY_IDENTIFIER, keyId));
     return der(
         SEQUENCE,
         der(VERSION, der(INTEGER, new byte[] {2})),
@@ -107,6 +118,8 @@ record SelfSignedCertificate(String certificate, String key) {
             EXTENSIONS,
             der(
                 SEQUENCE,
+                der(SEQUENCE, SUBJECT_KEY_ID, der(OCTET_STRING, der(OCTET_STRING, keyId))),
+                der(SEQUENCE, AUTHORITY_KEY_ID, der(OCTET_STRING, authority)),
                 der(SEQUENCE, SUBJECT_ALT_NAME, der(OCTET_STRING, names)),
                 der(SEQUENCE, EXTENDED_KEY_USAGE, der(OCTET_STRING, der(SEQUENCE, SERVER_AUTH))))));
   }

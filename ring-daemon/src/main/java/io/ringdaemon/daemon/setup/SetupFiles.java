@@ -40,6 +40,7 @@ final class SetupFiles {
   private static final String CLUSTER = "cluster";
   private static final String SEEDS = "seeds";
   private static final String SHARED = "shared";
+  private static final String STORE = "store";
   private static final String RETIRED = "retired";
   private static final int MAX_RETIRED = 32;
   private static final String OLD_DATA = "before-init-";
@@ -111,6 +112,11 @@ final class SetupFiles {
     return seeds.isEmpty() ? List.of() : List.of(seeds.split(",", -1));
   }
 
+  /** Whether this host was set up for a cluster in this store, and under this key. */
+  boolean wasSetUpWith(ClusterStore store) {
+    return store.isAt(recorded.getOrDefault(STORE, ""));
+  }
+
   /** Whether this host was set up for this cluster, or has been given its label since. */
   boolean belongsTo(JoinToken cluster) throws IOException {
     Path config = dir.resolve(NodeSetup.CONFIG);
@@ -166,10 +172,12 @@ final class SetupFiles {
       recorded.put(entry.name, sha256(entry.text));
     }
     recorded.put(CLUSTER, cluster.label());
-    String seeds = String.join(",", cluster.seeds());
+    String seeds = cluster.store().isPresent() ? "" : String.join(",", cluster.seeds());
     recorded.putIfAbsent(SEEDS, seeds);
     if (changes.stream().anyMatch(entry -> entry.name.equals(NodeSetup.CONFIG))) {
       recorded.put(SEEDS, seeds);
+      recorded.remove(STORE);
+      cluster.store().ifPresent(store -> recorded.put(STORE, store.place()));
       recorded.put(SHARED, new String(cluster.shared().encode(), UTF_8));
     }
     writeRecord();

@@ -117,9 +117,13 @@ final class ElectionPages {
   }
 
   private String subject() {
-    return source.shown().filter(ring -> ring.strength().equals("strong")).isPresent()
-        ? "One process of an application leads at a time. The voters see to that."
-        : "One process of an application leads. Without voters, each side of a partition has a leader.";
+    return source
+        .shown()
+        .filter(ring -> ring.strength().equals("strong"))
+        .map(ring -> ring.isInStore() ? "The store sees to that." : "The voters see to that.")
+        .map(who -> "One process of an application leads at a time. " + who)
+        .orElse(
+            "One process of an application leads. Without voters, each side of a partition has a leader.");
   }
 
   private FeaturePage all(boolean operator) {

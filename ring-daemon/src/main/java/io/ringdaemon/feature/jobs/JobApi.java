@@ -110,9 +110,8 @@ record JobApi(JobRings rings, JobErrors errors, GuardWatch guards) {
   }
 
   private JobView named(Request request) {
-    return rings.jobs().stream()
-        .filter(job -> job.name().equals(request.pathParam("job")))
-        .findFirst()
+    return rings
+        .job(request.pathParam("job"))
         .orElseThrow(() -> HttpProblem.notFound("There is no such job."));
   }
 

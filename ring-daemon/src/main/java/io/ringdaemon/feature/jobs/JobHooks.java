@@ -2,18 +2,22 @@ package io.ringdaemon.feature.jobs;
 
 import io.ringdaemon.daemon.config.JobsConfig;
 import io.ringdaemon.daemon.hooks.EventHooks;
+import io.ringdaemon.job.JobMember;
+import io.ringdaemon.job.JobTable;
 import io.ringdaemon.proto.JobRequest;
 import io.ringdaemon.proto.JobResult;
 import io.ringdaemon.proto.JobRun;
 import io.ringdaemon.time.World;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Runs hooks when a job begins to fail, becomes overdue or recovers. The leader stores each event
@@ -42,9 +46,13 @@ final class JobHooks {
   private final EventHooks hooks;
   private final Deliveries deliveries;
   private final Map<String, String> failures = new ConcurrentSkipListMap<>(); // by option and place
+  private final Map<String, EventSearch> searches = new HashMap<>(); // by ring
   private volatile Optional<String> retrying = Optional.empty();
   private CompletionStage<?> running = CompletableFuture.completedFuture(null);
   private boolean stopped;
+
+  /** The last tables in which no job had an event to deliver. */
+  private List<JobTable> delivered = List.of();
 
   /** Any thread. */
   JobHooks(JobRings rings, JobsConfig config, EventHooks hooks) {
@@ -55,23 +63,19 @@ final class JobHooks {
     this.deliveries = new Deliveries(config);
     // Two loops, so that a hook that hangs doesn't keep the next events from being stored.
     if (config.enabled()) {
-      world.loop().execute(() -> repeat(this::storeNextEvent));
+      world.loop().execute(() -> repeat(() -> storeNextEvent(jobsWithEvents())));
     }
-    world.loop().execute(() -> repeat(this::deliverNext));
+    world.loop().execute(() -> repeat(() -> deliverNext(jobsToDeliver())));
   }
 
   /** Repeats {@code step} at once if it has achieved something, and otherwise after a pause. */
-  private void repeat(Function<List<JobView>, CompletionStage<Boolean>> step) {
+  private void repeat(Supplier<CompletionStage<Boolean>> step) {
     if (stopped) {
       return;
     }
-    List<JobView> jobs =
-        rings.rings().stream().anyMatch(JobRing::decides)
-            ? rings.jobs().stream().filter(job -> job.ring().decides()).toList()
-            : List.of();
     Duration pause = config.enabled() ? POLL : POLL_WITHOUT_HOOKS;
     var unused =
-        step.apply(jobs)
+        step.get()
             .whenComplete(
                 (achieved, failure) ->
                     world
@@ -81,8 +85,49 @@ final class JobHooks {
                             () -> repeat(step)));
   }
 
-  private CompletionStage<Boolean> storeNextEvent(List<JobView> jobs) {
-    List<JobView> due = jobs.stream().filter(job -> JobEvents.due(job).isPresent()).toList();
+  /** Those that this node decides on. */
+  private List<JobView> ownJobs() {
+    return rings.rings().stream().anyMatch(JobRing::decides)
+        ? rings.jobs().stream().filter(job -> job.ring().decides()).toList()
+        : List.of();
+  }
+
+  /** The same, or none if it is known without reading them that they have no events. */
+  private List<JobView> jobsToDeliver() {
+    List<JobTable> tables =
+        rings.rings().stream()
+            .filter(JobRing::decides)
+            .flatMap(ring -> ring.member().stream().map(JobMember::table))
+            .toList();
+    if (tables.equals(delivered)
+        || tables.stream()
+            .flatMap(table -> table.entries().stream())
+            .allMatch(entry -> entry.job().getUndeliveredCount() == 0)) {
+      delivered = tables;
+      return List.of();
+    }
+    return ownJobs();
+  }
+
+  /** Those of the jobs that this node decides on whose next event isn't stored yet. */
+  private List<JobView> jobsWithEvents() {
+    List<JobView> due = new ArrayList<>();
+    for (JobRing ring : rings.rings()) {
+      if (ring.decides() && ring.member().isPresent()) {
+        EventSearch search = searches.computeIfAbsent(ring.name(), any -> new EventSearch());
+        due.addAll(search.next(ring.member().get().table(), name -> withEvent(ring, name)));
+      } else {
+        searches.remove(ring.name());
+      }
+    }
+    return due;
+  }
+
+  private Optional<JobView> withEvent(JobRing ring, String name) {
+    return rings.job(name).filter(job -> job.ring().equals(ring) && JobEvents.due(job).isPresent());
+  }
+
+  private CompletionStage<Boolean> storeNextEvent(List<JobView> due) {
     if (due.isEmpty()) {
       return CompletableFuture.completedStage(false);
     }

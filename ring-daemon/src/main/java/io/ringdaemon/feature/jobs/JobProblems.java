@@ -1,9 +1,11 @@
 package io.ringdaemon.feature.jobs;
 
 import io.ringdaemon.daemon.disk.TableFile;
+import io.ringdaemon.daemon.runtime.ShortLeases;
 import io.ringdaemon.job.JobMember;
 import io.ringdaemon.job.JobStatus;
 import io.ringdaemon.proto.JobRun;
+import io.ringdaemon.time.LeaseTimes;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.health.Wording;
 import java.util.ArrayList;
@@ -154,8 +156,27 @@ final class JobProblems {
         "Fix data_dir.");
   }
 
-  static List<Finding> ofRing(JobRing ring) {
+  /** In etcd and Consul a service is renewed without a leader. */
+  private static Optional<Finding> shortLeases(JobRing ring, List<JobView> jobs) {
+    return ring.ring()
+        .majority()
+        .map(it -> ShortLeases.withVoters(it.patience()).stoppingEarly(LeaseTimes.TERM_BEFORE_END))
+        .flatMap(
+            tooShort ->
+                tooShort.warning(
+                    "services",
+                    jobs.stream()
+                        .filter(
+                            job -> job.last().getLease() > 0 && job.isService() && job.running())
+                        .filter(job -> tooShort.includes(job.last().getLease()))
+                        .filter(job -> job.ring().name().equals(ring.name()))
+                        .map(JobView::name)
+                        .toList()));
+  }
+
+  static List<Finding> ofRing(JobRing ring, List<JobView> jobs) {
     List<Finding> problems = new ArrayList<>();
+    shortLeases(ring, jobs).ifPresent(problems::add);
     ring.file()
         .flatMap(TableFile::failure)
         .ifPresent(

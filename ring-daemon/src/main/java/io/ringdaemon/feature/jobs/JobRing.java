@@ -17,6 +17,7 @@ import io.ringdaemon.member.RingMember;
 import io.ringdaemon.proto.Job;
 import io.ringdaemon.table.SavedTable;
 import io.ringdaemon.table.TableDisk;
+import io.ringdaemon.table.internal.log.TableFormat;
 import java.util.Optional;
 
 /**
@@ -73,8 +74,7 @@ record JobRing(
         node.clusterWorld(),
         node.dataDir(),
         name,
-        JobCodec::encodeCopy,
-        JobCodec::decodeCopy,
+        new TableFormat<>(JobCodec.INSTANCE, JobCodec::encodeCopy, JobCodec::decodeCopy),
         awaited);
   }
 

@@ -168,16 +168,27 @@ record JobRings(
 
   /** Sorted by name. */
   List<JobView> jobs() {
-    Function<JobRing, JobTable> known =
-        it -> it.member().map(JobMember::table).orElse(JobTable.EMPTY);
     return rings.stream()
         .flatMap(
             ring ->
-                known.apply(ring).jobs().stream()
-                    .filter(job -> ringOf(job.getName(), known).equals(ring))
+                shown(ring).jobs().stream()
+                    .filter(job -> ringOf(job.getName(), JobRings::shown).equals(ring))
                     .map(ring::view))
         .sorted(Comparator.comparing(JobView::name))
         .toList();
+  }
+
+  Optional<JobView> job(String name) {
+    return first()
+        .map(any -> ringOf(name, JobRings::shown))
+        .flatMap(
+            ring ->
+                Optional.of(shown(ring).job(name)).filter(it -> !it.getRemoved()).map(ring::view));
+  }
+
+  /** Any thread. */
+  private static JobTable shown(JobRing ring) {
+    return ring.member().map(JobMember::table).orElse(JobTable.EMPTY);
   }
 
   /** Earlier versions began a job again in the first ring, so its entry there counts. */

@@ -3,9 +3,11 @@ package io.ringdaemon.feature.jobs;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.ringdaemon.daemon.hooks.HookThread;
+import io.ringdaemon.daemon.runtime.Fullness;
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.daemon.work.GuardWatch;
+import io.ringdaemon.job.JobMember;
 import io.ringdaemon.proto.JobRequest;
 import io.ringdaemon.time.World;
 import io.ringdaemon.web.DaemonState;
@@ -53,17 +55,28 @@ public final class Jobs implements Feature {
   }
 
   /** Reads the saved jobs, so it blocks. */
-  public static Feature start(
+  public static List<Feature> start(
       NodeContext node, Map<String, RingRuntime> rings, RefusedJobs refused) {
     JobRings started = JobRings.start(node, rings);
-    return new Jobs(
-        node.self().name(),
-        started,
-        JobErrors.start(node),
-        new JobHooks(
-            started, node.config().jobs(), new HookThread(node.world(), "jobs", node.metrics())),
-        refused,
-        GuardWatch.of(node.config().quickFailover(), node.answers()));
+    Jobs jobs =
+        new Jobs(
+            node.self().name(),
+            started,
+            JobErrors.start(node),
+            new JobHooks(
+                started,
+                node.config().jobs(),
+                new HookThread(node.world(), "jobs", node.metrics())),
+            refused,
+            GuardWatch.of(node.config().quickFailover(), node.answers()));
+    Fullness fullness =
+        new Fullness(
+            node.metrics(),
+            "jobs",
+            () -> started.members().mapToDouble(JobMember::fullness).max().orElse(0),
+            "At 100 %, a job with a new name doesn't run.",
+            "Remove those that no host asks for any more with \"ring-daemon jobs NAME --remove\".");
+    return List.of(jobs, fullness);
   }
 
   @Override
@@ -80,7 +93,7 @@ public final class Jobs implements Feature {
     List<Finding> problems = new ArrayList<>();
     refused.problem().ifPresent(problems::add);
     problems.addAll(JobProblems.ofJobs(jobs));
-    rings.rings().forEach(ring -> problems.addAll(JobProblems.ofRing(ring)));
+    rings.rings().forEach(ring -> problems.addAll(JobProblems.ofRing(ring, jobs)));
     errors.failure().map(JobProblems::errorsNotSaved).ifPresent(problems::add);
     JobProblems.undelivered(jobs, hooks.retrying()).ifPresent(problems::add);
     hooks.failures().forEach(failure -> problems.add(JobProblems.hookFailed(failure)));

@@ -36,6 +36,7 @@ record ChosenLocks(ChosenRing<LockTable, LockRuntime> chosen) implements LockSer
             COMPONENT,
             RingValue.LOCKS.codec(),
             List.of(RingValue.LOCKS.name()),
+            false,
             file -> Optional.of(LockRuntime.load(node, LockRuntime.file(node, file)).table()),
             table ->
                 table.keys("").stream()
@@ -101,6 +102,20 @@ record ChosenLocks(ChosenRing<LockTable, LockRuntime> chosen) implements LockSer
   @Override
   public boolean readsAskLeader() {
     return shown().readsAskLeader();
+  }
+
+  @Override
+  public boolean leaderReadsSessions() {
+    return shown().leaderReadsSessions();
+  }
+
+  @Override
+  public Optional<Duration> sinceLeader() {
+    return shown().sinceLeader();
+  }
+
+  double fullness() {
+    return shown().fullness();
   }
 
   @Override

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.MissingNode;
 
 /** JSON with the field names of Consul. */
 final class ConsulJson {
@@ -34,6 +35,15 @@ final class ConsulJson {
   /** Fails with a {@link JacksonException}. */
   static JsonNode read(Request request) {
     return MAPPER.readTree(request.body().text());
+  }
+
+  /** As in Consul, letter case doesn't matter, and the last of several fields counts. */
+  static JsonNode field(JsonNode object, String name) {
+    JsonNode found = MissingNode.getInstance();
+    for (Map.Entry<String, JsonNode> field : object.properties()) {
+      found = field.getKey().equalsIgnoreCase(name) ? field.getValue() : found;
+    }
+    return found;
   }
 
   /** {@code entry} is that of a key. */

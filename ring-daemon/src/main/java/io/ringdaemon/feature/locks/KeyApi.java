@@ -38,15 +38,19 @@ final class KeyApi {
       return queries.read(
           request,
           LockView.Scope.keys(key),
-          Optional.of(Operation.of(Verb.GET_TREE, key)),
+          read(Verb.GET_TREE, key),
           view -> names ? names(request, view.table(), key) : tree(request, view.table(), key));
     }
     checkKey(key);
     return queries.read(
         request,
         LockView.Scope.key(key),
-        Optional.of(Operation.of(Verb.GET_OR_EMPTY, key)),
+        read(Verb.GET_OR_EMPTY, key),
         view -> one(request, view.table(), key));
+  }
+
+  private static Optional<LockCommand> read(Verb verb, String key) {
+    return Optional.of(new LockCommand.Transaction(List.of(Operation.of(verb, key))));
   }
 
   private static void checkKey(String key) {

@@ -24,7 +24,7 @@ import java.util.function.Function;
  * <p>Confined to the loop. <b>Bounds:</b> an entry for each request that waits.
  */
 final class LeaderContact {
-  private static final LockCommand PROBE =
+  static final LockCommand PROBE =
       new LockCommand.Transaction(List.of(Operation.of(Operation.Verb.CHECK_NOT_EXISTS, "")));
   private static final Result<LockResult> NO_LEADER = Result.refused("", LockKeeper.NO_LEADER);
 

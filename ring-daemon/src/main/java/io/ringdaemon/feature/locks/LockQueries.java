@@ -7,7 +7,6 @@ import io.ringdaemon.lock.LockKeeper;
 import io.ringdaemon.lock.LockResult;
 import io.ringdaemon.lock.LockTable;
 import io.ringdaemon.lock.LockView;
-import io.ringdaemon.lock.Operation;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.time.GoDuration;
 import io.ringdaemon.web.DaemonState;
@@ -19,7 +18,6 @@ import io.ringdaemon.web.http.Response;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -44,6 +42,7 @@ final class LockQueries {
 
   private final DaemonState service;
   private final LockService locks;
+  private final long started = System.nanoTime();
   private volatile WeakReference<@Nullable Rendered> last = new WeakReference<>(null);
 
   private record Rendered(
@@ -57,12 +56,13 @@ final class LockQueries {
   /**
    * Answers a read, with {@code ?index=} once there is something new.
    *
-   * @param read what the leader is asked, for strong locks or with {@code ?consistent}
+   * @param read what the leader is asked, for strong locks or with {@code ?consistent}; empty if
+   *     this node answers in any case
    */
   CompletionStage<Response> read(
       Request request,
       LockView.Scope scope,
-      Optional<Operation> read,
+      Optional<LockCommand> read,
       Function<LockView, Response> answer) {
     Params query = request.query();
     checkDatacenter(query);
@@ -72,16 +72,18 @@ final class LockQueries {
       throw HttpProblem.badRequest(
           "Cannot specify ?stale with ?consistent, conflicting semantics.");
     }
-    if (locks.readsAskLeader() && read.isPresent() && !query.has("stale")) {
+    // A node that has never heard a leader can't say how stale it is, and may know nothing.
+    boolean isStale = query.has("stale") && locks.sinceLeader().isPresent();
+    if (locks.readsAskLeader() && read.isPresent() && !isStale) {
       return readAtLeader(request, scope, read.get(), answer);
     }
+    boolean consistent = query.has("consistent") && read.isPresent();
     CompletionStage<?> current =
-        query.has("consistent") && read.isPresent()
-            ? submit(request, new LockCommand.Transaction(List.of(read.get())))
-                .thenAccept(LockQueries::checkRead)
+        consistent
+            ? submit(request, read.orElseThrow()).thenAccept(LockQueries::checkRead)
             : loaded();
     if (index == 0 && current.toCompletableFuture().isDone()) {
-      return current.thenApply(done -> answer(locks.view(), scope, answer));
+      return current.thenApply(done -> answer(consistent, locks.view(), scope, answer));
     }
     CancellableStage<Response> response = new CancellableStage<>();
     return response.follow(
@@ -92,7 +94,16 @@ final class LockQueries {
                         index == 0
                             ? CompletableFuture.completedFuture(locks.view())
                             : locks.changed(scope, index, wait)))
-            .thenApply(view -> shared(request, view, () -> answer(view, scope, answer))));
+            .thenApply(
+                view -> shared(request, view, () -> answer(consistent, view, scope, answer))));
+  }
+
+  /** The same for sessions. Only {@code ?consistent} asks the leader. */
+  CompletionStage<Response> readSessions(
+      Request request, LockView.Scope scope, String prefix, Function<LockView, Response> answer) {
+    Optional<LockCommand> read = Optional.of(new LockCommand.ReadSessions(prefix));
+    boolean asksLeader = request.query().has("consistent") && locks.leaderReadsSessions();
+    return read(request, scope, read.filter(any -> asksLeader), answer);
   }
 
   /** What the leader has in a scope, and the index with which a client waits for more. */
@@ -100,7 +111,10 @@ final class LockQueries {
 
   /** Shows only what the leader sends. This node's own view just ends the wait. */
   private CompletionStage<Response> readAtLeader(
-      Request request, LockView.Scope scope, Operation read, Function<LockView, Response> answer) {
+      Request request,
+      LockView.Scope scope,
+      LockCommand read,
+      Function<LockView, Response> answer) {
     long index = index(request.query());
     CancellableStage<Response> response = new CancellableStage<>();
     return response.follow(
@@ -121,9 +135,9 @@ final class LockQueries {
   }
 
   private CompletionStage<Reading> askLeader(
-      Request request, LockView.Scope scope, Operation read) {
+      Request request, LockView.Scope scope, LockCommand read) {
     long known = locks.view().index(scope); // gossip keeps more tombstones than the leader
-    return submit(request, new LockCommand.Transaction(List.of(read)))
+    return submit(request, read)
         .thenApply(
             result -> {
               checkRead(result);
@@ -248,8 +262,16 @@ final class LockQueries {
   }
 
   private Response answer(
-      LockView view, LockView.Scope scope, Function<LockView, Response> answer) {
-    return answer(view, view.index(scope), answer);
+      boolean consistent,
+      LockView view,
+      LockView.Scope scope,
+      Function<LockView, Response> answer) {
+    Duration age =
+        consistent
+            ? Duration.ZERO
+            : locks.sinceLeader().orElseGet(() -> Duration.ofNanos(System.nanoTime() - started));
+    return answer(view, view.index(scope), answer)
+        .with("X-Consul-LastContact", Long.toString(Math.max(0, age.toMillis())));
   }
 
   private Response answer(LockView view, long index, Function<LockView, Response> answer) {

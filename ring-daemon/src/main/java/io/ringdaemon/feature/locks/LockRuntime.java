@@ -8,6 +8,8 @@ import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.daemon.runtime.RingStore;
 import io.ringdaemon.daemon.runtime.RingValue;
+import io.ringdaemon.internal.ProtocolLevel;
+import io.ringdaemon.kv.Totals;
 import io.ringdaemon.lock.LockCommand;
 import io.ringdaemon.lock.LockContext;
 import io.ringdaemon.lock.LockMember;
@@ -18,6 +20,8 @@ import io.ringdaemon.lock.SavedLocks;
 import io.ringdaemon.lock.internal.StrongTable;
 import io.ringdaemon.member.RingMember;
 import io.ringdaemon.node.Courier;
+import io.ringdaemon.table.internal.log.TableFormat;
+import io.ringdaemon.table.internal.log.TableFormat.Content;
 import io.ringdaemon.time.PeriodicTask;
 import io.ringdaemon.web.Finding;
 import java.time.Duration;
@@ -43,10 +47,12 @@ final class LockRuntime implements LockService, ChosenRing.Running {
   private final LockPolls polls;
   private final CompletionStage<Void> loaded;
 
-  private final ValueFile<LockTable> file;
+  private final ValueFile<Content<LockTable>> file;
   private final VotedLocks voted;
   private final Optional<StrongTable<LockTable>> strong;
   private final LeaderContact leader;
+  private final LeaderPings pings;
+  private final RingMember instances;
   private final PeriodicTask probes;
   private boolean saves; // not before the saved locks are restored
 
@@ -58,14 +64,15 @@ final class LockRuntime implements LockService, ChosenRing.Running {
     return node.create(() -> new LockRuntime(node, store, ring.member(), file, saved, voted));
   }
 
-  static ValueFile<LockTable> file(NodeContext node, String name) {
-    return ValueFile.of(node.clusterWorld(), node.dataDir(), name, RingValue.LOCKS.codec());
+  static ValueFile<Content<LockTable>> file(NodeContext node, String name) {
+    return new ValueFile<>(
+        node.clusterWorld(), node.dataDir(), name, TableFormat.of(RingValue.LOCKS.codec()));
   }
 
   /** Blocks. */
-  static SavedLocks load(NodeContext node, ValueFile<LockTable> file) {
+  static SavedLocks load(NodeContext node, ValueFile<Content<LockTable>> file) {
     return file.load(node.config().memberlist().tombstoneRetention(), 2 * MAX_MEMORY)
-        .map(it -> new SavedLocks(it.value(), it.until()))
+        .map(it -> new SavedLocks(it.value().copy().table(), it.until()))
         .orElse(SavedLocks.NONE);
   }
 
@@ -73,7 +80,7 @@ final class LockRuntime implements LockService, ChosenRing.Running {
       NodeContext node,
       RingStore store,
       RingMember instances,
-      ValueFile<LockTable> file,
+      ValueFile<Content<LockTable>> file,
       SavedLocks saved,
       VotedLocks voted) {
     this.voted = voted;
@@ -112,12 +119,9 @@ final class LockRuntime implements LockService, ChosenRing.Running {
             });
     SharedReads reads = new SharedReads(command -> member.submit(command, ""));
     this.leader = new LeaderContact(reads::submit, polls::wakeAll);
-    this.probes =
-        PeriodicTask.start(
-            node.world(),
-            PROBE_INTERVAL,
-            0.1,
-            () -> leader.probe(readsAskLeader() && polls.waiting() > 0));
+    this.pings = new LeaderPings(node.world(), () -> member.submit(LeaderContact.PROBE, ""));
+    this.instances = instances;
+    this.probes = PeriodicTask.start(node.world(), PROBE_INTERVAL, 0.1, this::probe);
     this.loaded = node.offLoop(member.loaded());
     node.metrics()
         .gauge(
@@ -129,6 +133,13 @@ final class LockRuntime implements LockService, ChosenRing.Running {
             "ring_daemon_lock_sessions",
             "Sessions of lock clients",
             () -> view().table().sessions().stream().filter(one -> !one.isTombstone()).count());
+  }
+
+  private void probe() {
+    leader.probe(readsAskLeader() && polls.waiting() > 0);
+    if (gossips(store)) {
+      pings.tick(instances.ring().instances().size());
+    }
   }
 
   private static boolean gossips(RingStore store) {
@@ -148,7 +159,8 @@ final class LockRuntime implements LockService, ChosenRing.Running {
 
   private void save() {
     if (saves) {
-      file.save(view()::table);
+      Content<LockTable> content = Content.of(view().table());
+      file.save(() -> content);
     }
   }
 
@@ -170,6 +182,40 @@ final class LockRuntime implements LockService, ChosenRing.Running {
   @Override
   public boolean readsAskLeader() {
     return strong.filter(StrongTable::expectsStrong).isPresent();
+  }
+
+  @Override
+  public boolean leaderReadsSessions() {
+    return !gossips(store)
+        || instances
+            .leadership()
+            .flatMap(it -> it.leaderAt(node.world().nanoTime()))
+            .flatMap(it -> instances.ring().instance(it.instanceId()))
+            .map(it -> ProtocolLevel.TABLE_LOGS.isSupportedBy(it.desc().protocol()))
+            .orElse(true);
+  }
+
+  @Override
+  public Optional<Duration> sinceLeader() {
+    if (gossips(store)) {
+      boolean leads =
+          instances.leadership().filter(it -> it.selfLeads(node.world().nanoTime())).isPresent();
+      return pings.sinceAnswer().map(age -> leads ? Duration.ZERO : age);
+    }
+    return store
+        .store()
+        .trouble(RingValue.LOCKS.key(store.key()).name())
+        .map(it -> it.lastContact().map(last -> Duration.between(last, store.world().now())))
+        .orElse(Optional.of(Duration.ZERO));
+  }
+
+  /** How much of their limit for plain writes the sessions and keys take. */
+  double fullness() {
+    Totals sum = view().table().totals();
+    return strong
+        .filter(StrongTable::isStrong)
+        .map(it -> (double) sum.bytes() / it.capacity().bytes())
+        .orElse((double) sum.memory() / MAX_MEMORY);
   }
 
   @Override
@@ -199,16 +245,19 @@ final class LockRuntime implements LockService, ChosenRing.Running {
 
   @Override
   public CompletionStage<Result<LockResult>> submit(LockCommand command, String actor) {
-    boolean strongRead =
-        readsAskLeader()
-            && command instanceof LockCommand.Transaction transaction
-            && transaction.operations().stream().allMatch(it -> it.verb().reads());
+    boolean strongRead = readsAskLeader() && isRead(command);
     CompletionStage<Result<LockResult>> done =
         CompletableFuture.supplyAsync(
                 () -> strongRead ? leader.read(command) : member.submit(command, actor),
                 node.world().loop())
             .thenCompose(result -> result);
     return writesOneKey(command) ? done : node.offLoop(done);
+  }
+
+  private static boolean isRead(LockCommand command) {
+    return command instanceof LockCommand.ReadSessions
+        || (command instanceof LockCommand.Transaction transaction
+            && transaction.operations().stream().allMatch(it -> it.verb().reads()));
   }
 
   /** Its response is made in less time than another thread takes to wake up. */

@@ -26,6 +26,16 @@ interface LockService {
     return false;
   }
 
+  /** False while an older release leads, which doesn't know {@link LockCommand.ReadSessions}. */
+  default boolean leaderReadsSessions() {
+    return true;
+  }
+
+  /** How long ago the leader or the store last answered; empty if it never has. */
+  default Optional<Duration> sinceLeader() {
+    return Optional.of(Duration.ZERO);
+  }
+
   /** Why the locks aren't as strong as the options say. */
   default List<Finding> problems() {
     return List.of();

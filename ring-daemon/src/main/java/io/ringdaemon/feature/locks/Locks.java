@@ -2,6 +2,7 @@ package io.ringdaemon.feature.locks;
 
 import static io.ringdaemon.web.http.HttpHandler.now;
 
+import io.ringdaemon.daemon.runtime.Fullness;
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.web.DaemonState;
@@ -31,7 +32,14 @@ public final class Locks implements Feature {
       return List.of(voted);
     }
     ChosenLocks locks = ChosenLocks.start(node, rings, voted);
-    return List.of(voted, locks.chosen(), new Locks(locks));
+    Fullness fullness =
+        new Fullness(
+            node.metrics(),
+            "locks",
+            locks::fullness,
+            "At 100 %, plain writes are refused. Sessions and acquisitions go on up to 125 %.",
+            "Remove keys and sessions that nobody needs. Strong locks have more room if all daemons have table_log.");
+    return List.of(voted, locks.chosen(), new Locks(locks), fullness);
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.ringdaemon.feature.locks;
 
+import static io.ringdaemon.feature.locks.ConsulJson.field;
+
 import io.ringdaemon.lock.LockCommand;
 import io.ringdaemon.lock.LockEntry;
 import io.ringdaemon.lock.LockView;
@@ -109,16 +111,6 @@ final class SessionApi {
     return HttpProblem.badRequest("Request decode failed: " + why);
   }
 
-  /** Clients don't agree about upper and lower case. */
-  private static JsonNode field(JsonNode body, String name) {
-    for (Map.Entry<String, JsonNode> field : body.properties()) {
-      if (field.getKey().equalsIgnoreCase(name)) {
-        return field.getValue();
-      }
-    }
-    return MissingNode.getInstance();
-  }
-
   private static String text(JsonNode body, String name) {
     JsonNode value = field(body, name);
     if (value.isMissingNode() || value.isNull()) {
@@ -176,7 +168,7 @@ final class SessionApi {
       listed |= list.isArray();
       list.forEach(check -> checks.add(check.asString("")));
     }
-    field(body, "ServiceChecks").forEach(check -> checks.add(check.path("ID").asString("")));
+    field(body, "ServiceChecks").forEach(check -> checks.add(field(check, "ID").asString("")));
     checks.stream()
         .filter(check -> !ConsulJson.isHealthCheck(check))
         .findFirst()
@@ -215,11 +207,11 @@ final class SessionApi {
 
   CompletionStage<Response> info(Request request) {
     String id = id(request);
-    return list(request, LockView.Scope.session(id), entry -> entry.name().equals(id));
+    return list(request, LockView.Scope.session(id), id, entry -> entry.name().equals(id));
   }
 
   CompletionStage<Response> list(Request request) {
-    return list(request, LockView.Scope.sessions(), entry -> true);
+    return list(request, LockView.Scope.sessions(), "", entry -> true);
   }
 
   CompletionStage<Response> ofNode(Request request) {
@@ -230,16 +222,17 @@ final class SessionApi {
     return list(
         request,
         LockView.Scope.sessions(),
+        "",
         entry ->
             entry.content() instanceof Session session && session.node().equalsIgnoreCase(node));
   }
 
   private CompletionStage<Response> list(
-      Request request, LockView.Scope scope, Predicate<LockEntry> wanted) {
-    return queries.read(
+      Request request, LockView.Scope scope, String prefix, Predicate<LockEntry> wanted) {
+    return queries.readSessions(
         request,
         scope,
-        Optional.empty(),
+        prefix,
         view ->
             ConsulJson.response(
                 request,

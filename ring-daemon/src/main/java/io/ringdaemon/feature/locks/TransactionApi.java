@@ -1,5 +1,7 @@
 package io.ringdaemon.feature.locks;
 
+import static io.ringdaemon.feature.locks.ConsulJson.field;
+
 import com.google.protobuf.ByteString;
 import io.ringdaemon.lock.LockCommand;
 import io.ringdaemon.lock.LockKeeper;
@@ -100,10 +102,10 @@ final class TransactionApi {
     }
     List<Operation> operations = new ArrayList<>();
     for (int i = 0; i < body.size(); i++) {
-      JsonNode operation = body.path(i).path("KV");
-      String word = operation.path("Verb").asString("");
+      JsonNode operation = field(body.path(i), "KV");
+      String word = field(operation, "Verb").asString("");
       Verb verb = Verb.named(word).orElse(Verb.GET);
-      String key = operation.path("Key").asString("");
+      String key = field(operation, "Key").asString("");
       if (!operation.isObject()) {
         malformed.add(new LockResult.Failure(i, true, "only KV operations are supported"));
       } else if (key.isEmpty() && verb != Verb.GET_TREE && verb != Verb.DELETE_TREE) {
@@ -115,10 +117,10 @@ final class TransactionApi {
           new Operation(
               verb,
               key,
-              value(operation.path("Value").asString("")),
-              operation.path("Flags").bigIntegerValue(java.math.BigInteger.ZERO).longValue(),
-              operation.path("Index").asLong(0),
-              operation.path("Session").asString("")));
+              value(field(operation, "Value").asString("")),
+              field(operation, "Flags").bigIntegerValue(java.math.BigInteger.ZERO).longValue(),
+              field(operation, "Index").asLong(0),
+              field(operation, "Session").asString("")));
     }
     return operations;
   }

@@ -13,6 +13,7 @@ import io.ringdaemon.lock.LockTable;
 import io.ringdaemon.lock.internal.RevisionCodec;
 import io.ringdaemon.lock.internal.Revisions;
 import io.ringdaemon.lock.internal.StrongTable;
+import io.ringdaemon.table.internal.log.TableFormat;
 import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
@@ -75,8 +76,7 @@ final class VotedLocks implements Feature {
                 place.world(),
                 node.dataDir(),
                 fileName(ring),
-                codec::encodeCopy,
-                codec::decodeCopy,
+                new TableFormat<>(codec, codec::encodeCopy, codec::decodeCopy),
                 config.strong())
             .withoutAgeLimit();
     var key = RingValue.LOCKS.key(place.key());
@@ -146,11 +146,11 @@ final class VotedLocks implements Feature {
               "Daemons that can lead and lack locks.strong: " + names + ".",
               "Locks become strong only when all have it. Once they are, an older release grants none.",
               "Set it on all of them, or on none. Upgrade older releases, and forget hosts that are gone."));
-    } else if (wanted && !table.isStrong() && StrongTable.bytes(known) > StrongTable.MAX_BYTES) {
+    } else if (wanted && !table.isStrong() && known.totals().bytes() > table.capacity().bytes()) {
       problems.add(
           advisory(
-              "sessions and keys take %d KiB, and locks.strong allows %d KiB"
-                  .formatted(StrongTable.bytes(known) >> 10, StrongTable.MAX_BYTES >> 10),
+              "sessions and keys take %d KiB, and locks.strong allows %s"
+                  .formatted(known.totals().bytes() >> 10, table.capacity().text()),
               "Remove keys and sessions that nobody needs."));
     }
     return problems;

@@ -94,7 +94,7 @@ public final class Pairs implements Feature {
   private static ReplicaElections gossiped(
       NodeContext node, HaConfig config, HaTracker tracker, Elections.Listener listener) {
     Gossip gossip = node.gossip().orElseThrow();
-    boolean hasSeeds = !node.config().memberlist().joinMembers().isEmpty();
+    boolean hasSeeds = node.config().memberlist().looksForPeers();
     ReplicaElections.Peers peers =
         new ReplicaElections.Peers(
             gossip.store().courier(),

@@ -67,8 +67,8 @@ final class PoolPage {
     return new FeaturePage(
         PoolPages.WITHOUT_PROBLEMS,
         ring.strength().equals("strong")
-            ? "No two workers hold an item at once. The voters of the ring %s see to that."
-                .formatted(ring.name())
+            ? "No two workers hold an item at once. The %s of the ring %s see to that."
+                .formatted(ring.isInStore() ? "leader and the store" : "voters", ring.name())
             : "This pool is advisory: the ring %s has no voters, so each side of a partition works on all items."
                 .formatted(ring.name()),
         FeaturePage.problemsOr(

@@ -239,7 +239,7 @@ public final class Registrations implements Feature {
     return registrar.orElseThrow(
         () ->
             notOfApplications(
-                "Rings of applications need gossip, but this daemon keeps all its rings in etcd or Consul. See docs/stores.md, \"Gossip beside etcd or Consul\": all hosts need a ring in gossip, and memberlist.join_members."));
+                "Rings of applications need gossip, but this daemon keeps all its rings in etcd or Consul. Set memberlist.join_through_store: true on all hosts: see docs/peers.md, \"Through etcd or Consul\"."));
   }
 
   private static HttpProblem notOfApplications(String detail) {

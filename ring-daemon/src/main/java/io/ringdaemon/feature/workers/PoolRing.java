@@ -1,6 +1,5 @@
 package io.ringdaemon.feature.workers;
 
-import io.ringdaemon.daemon.config.KvStoreConfig;
 import io.ringdaemon.daemon.disk.TableFile;
 import io.ringdaemon.daemon.proof.CrashReport;
 import io.ringdaemon.daemon.proof.CrashedClients;
@@ -16,6 +15,7 @@ import io.ringdaemon.pool.PoolMember;
 import io.ringdaemon.pool.PoolTable;
 import io.ringdaemon.pool.internal.PoolEvent;
 import io.ringdaemon.table.TableDisk;
+import io.ringdaemon.table.internal.log.TableFormat;
 import io.ringdaemon.text.Printable;
 import io.ringdaemon.time.World;
 import io.ringdaemon.web.health.Wording;
@@ -59,6 +59,7 @@ public final class PoolRing {
   private final World world;
   private final RingMember ring;
   private final PoolMember member;
+  private final boolean inStore;
   private final List<TableFile<PoolTable>> files;
   private final CrashedClients crashes;
   private final EventLog events; // confined to the loop
@@ -69,12 +70,14 @@ public final class PoolRing {
       World world,
       RingMember ring,
       PoolMember member,
+      boolean inStore,
       List<TableFile<PoolTable>> files,
       CrashedClients crashes) {
     this.kind = kind;
     this.world = world;
     this.ring = ring;
     this.member = member;
+    this.inStore = inStore;
     this.files = files;
     this.crashes = crashes;
     List<Pool> saved =
@@ -112,11 +115,16 @@ public final class PoolRing {
               .formatted(kind.plural()));
     }
     RingStore place = runtime.orElseThrow().store();
-    return place.kvstore().store() == KvStoreConfig.Store.MEMBERLIST
-        ? Optional.empty()
-        : Optional.of(
-            "%s need a ring in gossip, but the ring %s is kept in etcd or Consul. Don't change its store. See docs/stores.md, \"Gossip beside etcd or Consul\": all hosts need the same ring in gossip, with memberlist.join_members and leader_election.voters."
-                .formatted(Wording.capital(kind.plural()), place.ring()));
+    if (runtime.orElseThrow().leaderTables().isPresent()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        place.locking().isPresent()
+            ? "%s need gossip between the daemons, but the ring %s is kept in etcd or Consul. Set memberlist.join_through_store on all hosts: see docs/stores.md."
+                .formatted(Wording.capital(kind.plural()), place.ring())
+            : "%s need a ring in gossip, etcd or Consul, but the ring %s has the store %s."
+                .formatted(
+                    Wording.capital(kind.plural()), place.ring(), place.kvstore().store().word()));
   }
 
   /** Reads the saved tables, so it blocks. Elections must be started before pools. */
@@ -141,7 +149,7 @@ public final class PoolRing {
       }
       files.put(table, openFile(node, fileName(place, table), hasVoters));
     }
-    Courier courier = place.gossip().orElseThrow().courier();
+    Courier courier = node.gossip().orElseThrow().store().courier();
     Function<String, TableDisk<PoolTable>> disks =
         table -> {
           TableFile<PoolTable> file = Objects.requireNonNull(files.get(table));
@@ -154,7 +162,7 @@ public final class PoolRing {
                 new PoolMember(
                     kind.poolKind(),
                     place.world(),
-                    place.store(),
+                    runtime.leaderTables().orElseThrow(),
                     node.self(),
                     ring,
                     courier,
@@ -165,6 +173,7 @@ public final class PoolRing {
             place.world(),
             ring,
             member,
+            place.locking().isPresent(),
             List.copyOf(files.values()),
             crashedClients(kind, node));
     place.world().loop().execute(started::logEvents);
@@ -186,8 +195,7 @@ public final class PoolRing {
         node.clusterWorld(),
         node.dataDir(),
         name,
-        PoolCodec::encodeCopy,
-        PoolCodec::decodeCopy,
+        new TableFormat<>(PoolCodec.INSTANCE, PoolCodec::encodeCopy, PoolCodec::decodeCopy),
         awaited);
   }
 
@@ -223,9 +231,14 @@ public final class PoolRing {
     return ring.ring().name();
   }
 
-  /** Only voters keep the sides of a partition from both assigning all items. */
+  /** Only voters or a store's lock keep the sides of a partition from both assigning all items. */
   public String strength() {
-    return ring.majority().isPresent() ? "strong" : "advisory";
+    return ring.majority().isPresent() || inStore ? "strong" : "advisory";
+  }
+
+  /** Whether the tables are in etcd or Consul. */
+  public boolean isInStore() {
+    return inStore;
   }
 
   /**

@@ -1,7 +1,9 @@
 package io.ringdaemon.feature.workers;
 
 import io.ringdaemon.daemon.disk.TableFile;
+import io.ringdaemon.daemon.runtime.ShortLeases;
 import io.ringdaemon.election.Majority.VoterStatus;
+import io.ringdaemon.pool.Pool;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.health.Wording;
 import java.util.ArrayList;
@@ -22,7 +24,8 @@ public final class RingProblems {
                   "This node sees no leader for %s, so what it shows of them may be out of date."
                       .formatted(kind),
                   "Its workers stop when their leases end.",
-                  "Check the ring's leader and its voters, and this host's network.")
+                  "Check the ring's leader and its %s, and this host's network."
+                      .formatted(ring.isInStore() ? "store" : "voters"))
               .about(missingVoters(ring)));
     }
     if (!ring.member().incomplete().isEmpty()) {
@@ -39,10 +42,16 @@ public final class RingProblems {
       problems.add(
           warning(
               "older release",
-              "These daemons run a release without %s: %s.".formatted(kind, Wording.names(older)),
+              (ring.isInStore()
+                      ? "These daemons can't keep %s in etcd or Consul: %s."
+                      : "These daemons run a release without %s: %s.")
+                  .formatted(kind, Wording.names(older)),
               "Their hosts have no workers, and if one of them leads, all workers stop.",
-              "Upgrade them."));
+              ring.isInStore()
+                  ? "Upgrade them, and set memberlist.join_through_store."
+                  : "Upgrade them."));
     }
+    shortLeases(ring).ifPresent(problems::add);
     Optional<String> unsaved =
         ring.files().stream().flatMap(file -> file.failure().stream()).findFirst();
     if (unsaved.isPresent() || ring.files().stream().anyMatch(TableFile::usesReserve)) {
@@ -53,7 +62,9 @@ public final class RingProblems {
                   + unsaved
                       .map(" can't be saved: %s."::formatted)
                       .orElse(" couldn't be saved, so the space reserved for them is used up."),
-              "No item moves unless most voters can save it.",
+              ring.isInStore()
+                  ? "After a restore of the store, this host may lack the latest copy."
+                  : "No item moves unless most voters can save it.",
               "Fix data_dir, and restart the daemon."));
     }
     ring.member()
@@ -65,9 +76,29 @@ public final class RingProblems {
                             "waiting",
                             Wording.capital(kind) + " wait, because " + why + ".",
                             "No item moves until then, and workers may stop.",
-                            "Start the missing voters, and check their data_dir: see docs/voters.md.")
+                            ring.isInStore()
+                                ? "If that lasts, check the store: see docs/stores.md."
+                                : "Start the missing voters, and check their data_dir: see docs/voters.md.")
                         .about(missingVoters(ring))));
     return problems;
+  }
+
+  private static Optional<Finding> shortLeases(PoolRing ring) {
+    Optional<ShortLeases> limit =
+        ring.isInStore()
+            ? Optional.of(ShortLeases.inStore())
+            : ring.ring().majority().map(votes -> ShortLeases.withVoters(votes.patience()));
+    return limit.flatMap(
+        tooShort ->
+            tooShort.warning(
+                ring.kind().plural(),
+                ring.member().table().pools().stream()
+                    .filter(
+                        pool ->
+                            pool.workers().stream()
+                                .anyMatch(it -> tooShort.includes(it.getLease())))
+                    .map(Pool::name)
+                    .toList()));
   }
 
   private static List<String> missingVoters(PoolRing ring) {

@@ -59,8 +59,22 @@ public final class ConsulBackend implements Backend {
 
   @Override
   public CompletionStage<Stored> read(String key) {
-    return http.get(ConsulHttp.keyPath(key) + (config.consistentReads() ? "?consistent" : ""))
+    return read(key, config.consistentReads());
+  }
+
+  @Override
+  public CompletionStage<Stored> readConfirmed(String key) {
+    return read(key, true);
+  }
+
+  private CompletionStage<Stored> read(String key, boolean consistent) {
+    return http.get(ConsulHttp.keyPath(key) + (consistent ? "?consistent" : ""))
         .thenApply(answer -> Entry.of(answer).stored());
+  }
+
+  @Override
+  public CompletionStage<Map<String, Stored>> readTogether(List<String> keys) {
+    return ConsulTransaction.read(http, keys);
   }
 
   @Override

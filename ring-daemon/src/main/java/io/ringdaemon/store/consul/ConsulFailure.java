@@ -8,9 +8,15 @@ import java.net.http.HttpConnectTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Converts failures of Consul to messages that say what to do. */
 final class ConsulFailure {
+  /** Why a transaction was rolled back, in the JSON of its answer. */
+  private static final Pattern ROLLED_BACK =
+      Pattern.compile("\"What\": ?\"((?:[^\"\\\\]|\\\\.){0,300})");
+
   private ConsulFailure() {}
 
   /** There was no answer. */
@@ -39,7 +45,20 @@ final class ConsulFailure {
 
   /** Consul answered with an error. */
   static StoreException of(ConsulConfig config, int status, String body) {
+    Matcher rolledBack = ROLLED_BACK.matcher(body);
+    if (status == 409 && rolledBack.find()) {
+      String why = rolledBack.group(1).replace("\\\"", "\"");
+      return why.contains("Permission denied")
+          ? of(config, 403, why)
+          : new StoreException(Reason.CONFLICTS, StoreException.firstLine(why));
+    }
     String message = StoreException.firstLine(body.isEmpty() ? "HTTP status " + status : body);
+    if (message.contains("no space left on device")) {
+      return new StoreException(
+          Reason.FULL,
+          "it is full and refuses writes (no space left on device): free space on the disks of"
+              + " Consul's servers");
+    }
     String fix = fix(config, status, message);
     return new StoreException(reason(status), fix.isEmpty() ? message : message + ": " + fix);
   }
@@ -64,7 +83,7 @@ final class ConsulFailure {
           + " and session_prefix write";
     }
     if (status == 413) {
-      return "raise Consul's limits.kv_max_value_size, or use fewer tokens";
+      return "raise Consul's limits.kv_max_value_size and txn_max_req_len, or use fewer tokens or items";
     }
     if (status == 400 && message.contains("HTTPS server")) {
       return "set consul.tls_enabled";

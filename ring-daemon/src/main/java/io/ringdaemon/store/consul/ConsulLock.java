@@ -3,10 +3,12 @@ package io.ringdaemon.store.consul;
 import io.ringdaemon.store.StoreException;
 import io.ringdaemon.store.StoreLock;
 import io.ringdaemon.store.consul.ConsulHttp.ConsulResponse;
+import io.ringdaemon.table.internal.TableBackend;
 import io.ringdaemon.time.World;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -32,7 +34,7 @@ import tools.jackson.databind.json.JsonMapper;
  */
 public final class ConsulLock extends StoreLock {
   /** If a holder hasn't renewed the lock for this long, others may take it. */
-  static final Duration RENEWAL_TIMEOUT = Duration.ofSeconds(5);
+  static final Duration RENEWAL_TIMEOUT = TableBackend.LOCK_TIME;
 
   /** The shortest that Consul accepts. */
   private static final Duration TTL = Duration.ofSeconds(10);
@@ -44,6 +46,7 @@ public final class ConsulLock extends StoreLock {
   private static final String LOCK_DELAY = "1s";
 
   private final ConsulHttp http;
+  private final String key;
   private final String path;
   private final String candidate;
   private long lastRevision;
@@ -56,6 +59,7 @@ public final class ConsulLock extends StoreLock {
   public ConsulLock(World world, ConsulBackend backend, String key, String candidate) {
     super(world, RENEWAL_TIMEOUT);
     this.http = backend.http();
+    this.key = key;
     this.path = ConsulHttp.keyPath(key);
     this.candidate = candidate;
   }
@@ -202,6 +206,11 @@ public final class ConsulLock extends StoreLock {
       } else {
         continueAfter(RETRY_PAUSE);
       }
+    }
+
+    @Override
+    protected CompletionStage<Long> commit(TableBackend.Transaction transaction) {
+      return ConsulTransaction.commit(http, key, session, transaction);
     }
 
     @Override

@@ -43,7 +43,7 @@ record Entry(Stored stored, String session, long index) {
     return new Contents(found, true, answer.index());
   }
 
-  private static Stored stored(JsonNode found) {
+  static Stored stored(JsonNode found) {
     long revision = found.path("ModifyIndex").asLong(0);
     if (revision < 1) {
       throw ConsulFailure.notConsul("no ModifyIndex");

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * Stores values in etcd. A write succeeds only if the key's <i>mod revision</i> is still the one
@@ -49,6 +50,7 @@ public final class EtcdBackend implements EtcdStore {
   private static final ByteSequence FIRST_KEY = ByteSequence.from(new byte[] {0});
 
   private final EtcdConfig config;
+  private final EtcdMembers members;
   private final Client client;
 
   /**
@@ -56,7 +58,18 @@ public final class EtcdBackend implements EtcdStore {
    */
   public EtcdBackend(EtcdConfig config) {
     this.config = config;
-    this.client = EtcdClient.of(config);
+    this.members = new EtcdMembers(config);
+    this.client = EtcdClient.of(config, members);
+  }
+
+  @Override
+  public SpaceWatch watchSpace() {
+    return new EtcdMetrics(config, this::endpoint);
+  }
+
+  /** {@code host:port} of the member in use. */
+  String endpoint() {
+    return members.endpoint();
   }
 
   @Override
@@ -90,6 +103,23 @@ public final class EtcdBackend implements EtcdStore {
   @Override
   public CompletionStage<Stored> read(String key) {
     return convert(client.getKVClient().get(EtcdClient.bytes(key)), EtcdBackend::stored);
+  }
+
+  @Override
+  public CompletionStage<Map<String, Stored>> readTogether(List<String> keys) {
+    Op[] reads =
+        keys.stream()
+            .map(key -> Op.get(EtcdClient.bytes(key), GetOption.DEFAULT))
+            .toArray(Op[]::new);
+    return convert(
+        client.getKVClient().txn().Then(reads).commit(),
+        answer ->
+            answer.getGetResponses().stream()
+                .flatMap(found -> found.getKvs().stream())
+                .collect(
+                    Collectors.toMap(
+                        found -> found.getKey().toString(StandardCharsets.UTF_8),
+                        found -> stored(List.of(found), answer.getHeader().getRevision()))));
   }
 
   @Override
@@ -237,11 +267,16 @@ public final class EtcdBackend implements EtcdStore {
             .withRevision(asOf + 1)
             .withRequireLeader(true)
             .build();
+    Runnable stopListening =
+        members.onMove(() -> follower.failed(new IllegalStateException("its member is silent")));
     Watch.Watcher watcher =
         client
             .getWatchClient()
             .watch(EtcdClient.bytes(key), option, new Listener<>(follower, conversion));
-    return watcher::close;
+    return () -> {
+      stopListening.run();
+      watcher.close();
+    };
   }
 
   /** Reports each error, so that the key is read and watched again. */
@@ -269,5 +304,6 @@ public final class EtcdBackend implements EtcdStore {
   @Override
   public void close() {
     client.close();
+    members.close();
   }
 }

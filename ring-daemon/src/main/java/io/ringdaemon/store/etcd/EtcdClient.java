@@ -3,70 +3,71 @@ package io.ringdaemon.store.etcd;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.ClientBuilder;
-import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.ClientCall;
-import io.grpc.ClientInterceptor;
-import io.grpc.MethodDescriptor;
+import io.grpc.ManagedChannel;
 import io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.ChannelOption;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
-/** Creates jetcd's client. It connects at the first request. */
+/** Creates jetcd's client, and the connections to members. They connect at the first request. */
 final class EtcdClient {
   private static final Duration KEEPALIVE = Duration.ofSeconds(10);
   private static final int MAX_ANSWER = 16 << 20;
 
   private EtcdClient() {}
 
-  static Client of(EtcdConfig config) {
-    String scheme = config.tls().isPresent() ? "https://" : "http://";
+  /** All its calls go through {@code members}, so its own connections are never opened. */
+  static Client of(EtcdConfig config, EtcdMembers members) {
     ClientBuilder builder =
         Client.builder()
-            .endpoints(config.endpoints().stream().map(at -> URI.create(scheme + at)).toList())
-            .connectTimeout(config.dialTimeout())
-            .keepaliveTime(KEEPALIVE)
-            .keepaliveTimeout(config.dialTimeout().multipliedBy(2))
-            .maxInboundMessageSize(MAX_ANSWER)
+            .endpoints(config.endpoints().stream().map(at -> URI.create("http://" + at)).toList())
             // Fail at once, with the reason. The callers decide when to retry, except that the
-            // first
-            // request after a token has expired is sent again with a new one.
+            // first request after a token has expired is sent again with a new one.
             .waitForReady(false)
             .retryMaxAttempts(1)
             .retryDelay(1)
             .retryMaxDelay(2)
-            .interceptor(new Deadline(config.requestTimeout()));
+            .interceptor(members);
     if (!config.username().isEmpty()) {
       builder.user(bytes(config.username())).password(bytes(config.password()));
     }
+    return builder.build();
+  }
+
+  /** Fails with {@link IllegalArgumentException} on bad certificates. */
+  static ManagedChannel channel(EtcdConfig config, String endpoint) {
+    String serverName = config.tls().map(tls -> tls.serverName()).orElse("");
+    NettyChannelBuilder builder =
+        NettyChannelBuilder.forTarget(
+                "ip:///" + endpoint) // jetcd's resolver, which takes names too
+            .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) config.dialTimeout().toMillis())
+            .keepAliveTime(KEEPALIVE.toMillis(), TimeUnit.MILLISECONDS)
+            .keepAliveTimeout(2 * config.dialTimeout().toMillis(), TimeUnit.MILLISECONDS)
+            .maxInboundMessageSize(MAX_ANSWER);
     config
         .tls()
-        .ifPresent(
-            tls -> {
-              builder.sslContext(tls.context(GrpcSslContexts.forClient(), "etcd"));
-              if (!tls.serverName().isEmpty()) {
-                builder.authority(tls.serverName());
-              }
-            });
+        .ifPresentOrElse(
+            tls -> builder.sslContext(tls.context(GrpcSslContexts.forClient(), "etcd")),
+            builder::usePlaintext);
+    if (!serverName.isEmpty()) {
+      builder.overrideAuthority(serverName);
+    }
     return builder.build();
+  }
+
+  static ThreadFactory threads(String name) {
+    return task -> {
+      Thread thread = new Thread(task, name);
+      thread.setDaemon(true);
+      return thread;
+    };
   }
 
   static ByteSequence bytes(String text) {
     return ByteSequence.from(text, StandardCharsets.UTF_8);
-  }
-
-  /** Sets a deadline for every request, but not for watches. */
-  private record Deadline(Duration limit) implements ClientInterceptor {
-    @Override
-    public <Q, A> ClientCall<Q, A> interceptCall(
-        MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
-      return next.newCall(
-          method,
-          method.getType() == MethodDescriptor.MethodType.UNARY
-              ? options.withDeadlineAfter(limit.toNanos(), TimeUnit.NANOSECONDS)
-              : options);
-    }
   }
 }

@@ -17,7 +17,15 @@ final class EtcdFailure {
     if (message.contains("request is too large")) {
       return new StoreException(
           Reason.TOO_LARGE,
-          message + ": raise etcd's --max-request-bytes, or use fewer tokens",
+          message + ": raise etcd's --max-request-bytes, or use fewer tokens or items",
+          cause);
+    }
+    if (message.contains("database space exceeded")) {
+      return new StoreException(
+          Reason.FULL,
+          "it is full and refuses all writes (database space exceeded): run etcdctl compact,"
+              + " etcdctl defrag --cluster and etcdctl alarm disarm, then set etcd's"
+              + " --auto-compaction-retention",
           cause);
     }
     if (message.contains("user name is empty")

@@ -18,7 +18,11 @@ final class EtcdLoader extends URLClassLoader {
 
   /** The other classes of this package are loaded here. */
   private static final Set<String> SHARED =
-      Set.of(EtcdStore.class.getName(), EtcdConfig.class.getName());
+      Set.of(
+          EtcdStore.class.getName(),
+          EtcdConfig.class.getName(),
+          EtcdSpace.class.getName(),
+          SpaceWatch.class.getName());
 
   private static final ClassLoader LOADER =
       System.getProperty(JARS, "").isEmpty()

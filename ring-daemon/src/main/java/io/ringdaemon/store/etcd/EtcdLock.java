@@ -3,20 +3,26 @@ package io.ringdaemon.store.etcd;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KeyValue;
+import io.etcd.jetcd.Txn;
 import io.etcd.jetcd.common.exception.ErrorCode;
 import io.etcd.jetcd.common.exception.EtcdException;
 import io.etcd.jetcd.kv.TxnResponse;
 import io.etcd.jetcd.lease.LeaseKeepAliveResponse;
+import io.etcd.jetcd.op.Cmp;
+import io.etcd.jetcd.op.CmpTarget;
 import io.etcd.jetcd.op.Op;
+import io.etcd.jetcd.options.DeleteOption;
 import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.options.PutOption;
 import io.ringdaemon.store.StoreLock;
+import io.ringdaemon.table.internal.TableBackend;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.time.World;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 
 /**
  * A lock that uses etcd's leases. Each candidate puts a key under a common prefix, attached to its
@@ -34,7 +40,7 @@ import java.util.concurrent.CompletionException;
  * <p><b>Threading, bounds:</b> as {@link StoreLock}; one lease.
  */
 public final class EtcdLock extends StoreLock {
-  static final Duration TTL = Duration.ofSeconds(5);
+  static final Duration TTL = TableBackend.LOCK_TIME;
 
   private final EtcdConfig config;
   private final Client client;
@@ -175,6 +181,40 @@ public final class EtcdLock extends StoreLock {
     private boolean ownsKey(TxnResponse answer) {
       List<KeyValue> found = answer.getGetResponses().get(0).getKvs();
       return found.size() == 1 && found.get(0).getCreateRevision() == revision;
+    }
+
+    /** A key that has once been the earliest stays so for as long as it exists. */
+    @Override
+    protected CompletionStage<Long> commit(TableBackend.Transaction transaction) {
+      Txn txn =
+          client
+              .getKVClient()
+              .txn()
+              .If(
+                  new Cmp(key(), Cmp.Op.EQUAL, CmpTarget.createRevision(revision)),
+                  new Cmp(
+                      EtcdClient.bytes(transaction.guard()),
+                      Cmp.Op.EQUAL,
+                      CmpTarget.modRevision(transaction.revision())));
+      transaction
+          .changes()
+          .forEach(
+              (key, value) ->
+                  txn.Then(
+                      value.isPresent()
+                          ? Op.put(
+                              EtcdClient.bytes(key),
+                              ByteSequence.from(value.get()),
+                              PutOption.DEFAULT)
+                          : Op.delete(EtcdClient.bytes(key), DeleteOption.DEFAULT)));
+      return txn.commit()
+          .handle(
+              (answer, failure) -> {
+                if (failure != null || !answer.isSucceeded()) {
+                  throw failure == null ? fenced() : EtcdFailure.of(config, failure);
+                }
+                return answer.getHeader().getRevision();
+              });
     }
 
     @Override

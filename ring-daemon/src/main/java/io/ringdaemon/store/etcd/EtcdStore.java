@@ -13,6 +13,9 @@ public interface EtcdStore extends Backend {
     return EtcdLoader.backend(config);
   }
 
+  /** Starts to check how full etcd is. The caller stops it. */
+  SpaceWatch watchSpace();
+
   /** See {@link EtcdLock#EtcdLock}. */
   StoreLock lock(World world, String prefix, String candidate);
 }

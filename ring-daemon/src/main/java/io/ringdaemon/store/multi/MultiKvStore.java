@@ -86,6 +86,10 @@ public final class MultiKvStore implements KvStore {
     PeriodicTask.start(world, COMPARE, 0.2, this::compare);
   }
 
+  public List<KvStore> stores() {
+    return List.copyOf(stores.values());
+  }
+
   private KvStore primary() {
     return store(settings.primary());
   }

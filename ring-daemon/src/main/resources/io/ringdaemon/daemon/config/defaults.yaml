@@ -16,6 +16,10 @@ restart_grace: 0s
 # when its lease has ended. See docs/jobs-reference.md.
 quick_failover: false
 
+# Whether changes of locks, jobs and pools are appended to logs in data_dir. false: each change rewrites its whole table, and strong
+# locks hold less. See docs/data.md.
+table_log: false
+
 # The HTTP server for pages, API and commands. See docs/security.md.
 server:
   # Address to listen on; 0.0.0.0 means all, IPv4 and IPv6. Any address but loopback requires auth_file, tls_client_ca_path
@@ -91,6 +95,10 @@ memberlist:
   # Nodes to join at start, for example [10.0.0.6:7946, dns+ring.example:7946, dnssrv+_ring._tcp.example]. See
   # docs/peers.md. Can be reloaded.
   join_members: []
+
+  # Gossip with the other daemons of the rings in etcd or Consul, and find their addresses in that store. Registrations, pools
+  # and elections need it there. It opens bind_port. See docs/peers.md.
+  join_through_store: false
 
   # Name of the cluster, at most 255 characters. Nodes with different labels don't talk to each other, which keeps clusters in
   # one network apart. See docs/security.md. Can be reloaded.

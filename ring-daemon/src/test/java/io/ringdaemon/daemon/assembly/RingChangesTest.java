@@ -236,7 +236,7 @@ class RingChangesTest {
           () -> assertThat(second.ask("PUT", KEY, "second")).startsWith("500").contains(cause));
       assertThat(second.ask("POST", "/api/v1/rings/default/leader/lease?holder=a", ""))
           .contains(cause);
-      assertThat(second.health()).contains(cause, "join_members");
+      assertThat(second.health()).contains(cause, "join_members", "join_through_store");
 
       second.seeds = List.of(first);
       second.wipe().start(DEFAULT, stored).assertAllAreKnown();

@@ -30,6 +30,8 @@ class ConfigCheckTest {
             + " don't begin with a slash: leave it out",
         "rings.a.kvstore.store=multi            | rings.a.kvstore.multi: name primary and"
             + " secondary: memberlist, etcd, consul or inmemory",
+        "memberlist.join_through_store=true | memberlist.join_through_store: no ring is kept in etcd"
+            + " or Consul: leave this option out, and name seeds in memberlist.join_members",
         "memberlist.zone_aware_routing.enabled=true | memberlist.zone_aware_routing.enabled: this"
             + " node has no zone: name it by"
             + " memberlist.zone_aware_routing.instance_availability_zone or a ring's instance_zone",

@@ -45,6 +45,7 @@ class ConfigValuesTest {
           - "[fd00::1]:7946"
           - dns+ring.example:7946
           - dnssrv+_ring._tcp.example
+        join_through_store: true
         cluster_label: blue
         rejoin_interval: 90s
         ping_interval: 200ms
@@ -154,6 +155,7 @@ class ConfigValuesTest {
       auto_forget_discovered: [distributor, 'loki-*']
       auto_forget_dry_run: true
       quick_failover: true
+      table_log: true
       pools: {workers_may_create: true, min_lease: 1m, fallback_urls: ['https://a:1'], fallback_skips_min_lease: true}
       jobs:
         on_failure: [{name: a, command: [sh], webhook: "", format: auto, timeout: 1s, retries: 0}]

@@ -33,6 +33,7 @@ final class ConfigWarningsTest {
           rings: {a: {kvstore: {multi: {primary: etcd}}}} | rings.a.kvstore.multi: no effect
           rings: {a: {kvstore: {store: consul, consul: {tls_ca_path: ca}}}} | rings.a.kvstore.consul.tls_ca_path: no effect without tls_enabled
           rings: {a: {kvstore: {store: consul}}}, memberlist: {join_members: ["h:1"]} | memberlist.join_members: no effect
+          rings: {a: {kvstore: {store: consul, consul: {host: "h:1"}}}}, memberlist: {join_through_store: true} | memberlist.join_through_store: daemons on other hosts can't reach
           rings: {a: {zone_awareness_enabled: true}} | rings.a.instance_zone: zone_awareness_enabled can't
           rings: {a: {instance_zone: x}} | rings.a.instance_zone: all replicas
           rings: {a: {instance_addr: 0.0.0.0}} | rings.a.instance_addr: other hosts
@@ -63,6 +64,7 @@ final class ConfigWarningsTest {
         "rings: {a: {zone_awareness_enabled: true, instance_zone: x}}",
         "rings: {a: {kvstore: {consul: {host: 'h:1'}}}}, partition_rings: {p: {key_hash: mixed, kvstore: {store: consul}}}",
         "rings: {a: {kvstore: {store: multi, multi: {primary: memberlist, secondary: consul}, consul: {host: 'h:1'}}}, jobs: {}}",
+        "rings: {a: {kvstore: {store: consul}}}, memberlist: {join_through_store: true, bind_port: 1}",
         "partition_rings: {p: {register: false}}"
       })
   void whatWorksGetsNoWarning(String yaml) {

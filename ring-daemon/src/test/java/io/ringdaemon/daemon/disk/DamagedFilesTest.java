@@ -20,6 +20,7 @@ import io.ringdaemon.proto.PoolList;
 import io.ringdaemon.proto.PoolRecord;
 import io.ringdaemon.table.TableDisk.Copy;
 import io.ringdaemon.table.internal.FileHeader;
+import io.ringdaemon.table.internal.log.TableFormat;
 import io.ringdaemon.time.World;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -273,7 +274,11 @@ class DamagedFilesTest {
 
   private TableFile<PoolTable> pools() {
     return new TableFile<>(
-        world, dir, "r.pools", PoolCodec::encodeCopy, PoolCodec::decodeCopy, false);
+        world,
+        dir,
+        "r.pools",
+        new TableFormat<>(PoolCodec.INSTANCE, PoolCodec::encodeCopy, PoolCodec::decodeCopy),
+        false);
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.ringdaemon.job.JobCodec;
 import io.ringdaemon.job.JobTable;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.table.TableDisk.Copy;
+import io.ringdaemon.table.internal.log.TableFormat;
 import io.ringdaemon.time.World;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,8 +41,7 @@ class TableFileTest {
         new World(Clock.systemUTC(), loop, new SplittableRandom(1)),
         dir,
         "ring.jobs",
-        JobCodec::encodeCopy,
-        JobCodec::decodeCopy,
+        new TableFormat<>(JobCodec.INSTANCE, JobCodec::encodeCopy, JobCodec::decodeCopy),
         true);
   }
 

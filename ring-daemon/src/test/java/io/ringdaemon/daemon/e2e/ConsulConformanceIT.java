@@ -44,6 +44,10 @@ class ConsulConformanceIT {
       GET /v1/session/info/{s}
       GET /v1/session/info/{n}
       GET /v1/session/info/none
+      GET /v1/session/info/{s}?consistent
+      GET /v1/session/info/none?consistent
+      GET /v1/session/node/none?consistent
+      GET /v1/session/info/{s}?stale
       GET /v1/session/info/
       PUT /v1/session/renew/{s}
       PUT /v1/session/renew/none
@@ -157,6 +161,9 @@ class ConsulConformanceIT {
       PUT /v1/txn [{"KV":{"Verb":"set","Key":"t/3"}},{"KV":{"Verb":"lock","Key":"t/1","Session":"none"}}]
       GET /v1/kv/t/3
       PUT /v1/txn [{"KV":{"Verb":"delete","Key":"t/1"}},{"KV":{"Verb":"unlock","Key":"t/2","Session":"{n}"}}]
+      PUT /v1/txn [{"kv":{"verb":"lock","KEY":"t/4","value":"aGk=","flags":5,"session":"{n}"}},{"Kv":{"Verb":"get","key":"t/4"}}]
+      PUT /v1/txn [{"KV":{"Verb":"set","Key":"t/5","Value":"aGk=","value":"aG8="}},{"KV":{"Verb":"cas","Key":"t/6","index":0}},{"KV":{"Verb":"get","Key":"t/5"}}]
+      PUT /v1/txn [{"KV":{"Verb":"cas","Key":"t/7","index":1}}]
       PUT /v1/txn [{"KV":{"Verb":"foo","Key":"t/1"}}]
       PUT /v1/txn [{"KV":{"Verb":"set","Key":""}}]
       PUT /v1/txn []

@@ -55,7 +55,8 @@ class DocumentedCommandsIT {
         "needs the files of init: ring-daemon/src/package-tests/test-secrets");
     except("^systemctl ", "needs systemd");
     except("^(docker|podman|skopeo) ", "needs a container runtime");
-    except("^consul ", "needs Consul: LocksIT");
+    except("^ *consul ", "needs Consul: LocksIT");
+    except("^ *patronictl ", "needs Patroni: scripts/hosts/move_patroni.py");
     except("ring-daemon migrate ", "needs etcd and Consul: MigrateIT");
     except(
         "ring-daemon jobs? ",

@@ -181,7 +181,7 @@ class ExamplesIT {
     String script =
         Docs.commands(Programs.ROOT.resolve("docs/locks.md")).stream()
             .map(Docs.Command::text)
-            .filter(it -> !it.startsWith("consul "))
+            .filter(it -> !it.strip().matches("(?s)(consul|patronictl) .*"))
             .collect(Collectors.joining("\n", "set -e\n", ""));
 
     await(() -> assertThat(run(1, script)).startsWith("0 true").contains("\"Session\""));

@@ -54,6 +54,11 @@ final class Programs implements AutoCloseable {
    * Adds host-0 to host-2 to the cluster, as {@code init} sets them up in folders of those names.
    */
   void initThreeHosts() throws IOException {
+    initThreeHosts("");
+  }
+
+  /** The same with further options for the first {@code init}. HTTP stays on loopback. */
+  void initThreeHosts(String options) throws IOException {
     Duration limit = Duration.ofMinutes(3);
     int ports = FreePorts.run(6);
     String hosts =
@@ -66,7 +71,7 @@ final class Programs implements AutoCloseable {
               .formatted(dir, name, ports + i, ports + 3 + i);
       String line =
           i == 0
-              ? init + hosts
+              ? init + hosts + " " + options
               : "ring-daemon init --print-token --dir=host-0 | " + init + "--join";
       assertThat(result(start(ports + 3 + i, line))).startsWith("0 ");
       DaemonProcess node =
@@ -77,7 +82,11 @@ final class Programs implements AutoCloseable {
               folder,
               List.of(),
               usual ->
-                  List.of(usual.get(0), "run", "--config.file=" + dir.resolve("ring-daemon.yaml")));
+                  List.of(
+                      usual.get(0),
+                      "run",
+                      "--config.file=" + dir.resolve("ring-daemon.yaml"),
+                      "--set=server.http_listen_address=127.0.0.1"));
       cluster.nodes.add(node);
       cluster.until(limit, name + " answers", () -> node.status("/api/v1/members") == 200);
     }

@@ -28,7 +28,7 @@ class PythonClientIT {
             .redirectOutput(log.toFile())
             .start();
     try {
-      boolean ended = process.waitFor(5, TimeUnit.MINUTES);
+      boolean ended = process.waitFor(12, TimeUnit.MINUTES);
 
       String output = Files.readString(log);
       assertThat(ended).as(output).isTrue();

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.Hosts;
+import io.ringdaemon.store.consul.ConsulServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +23,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Follows the README from {@code scripts/local-cluster} through all examples, in a network
@@ -143,12 +146,45 @@ class ReadmeIT {
     assertThat(commands).isNotEmpty().allMatch(it -> guide.contains("# " + it));
   }
 
-  @Test
-  void everyExampleRunsAndFailsOver() throws Exception {
+  /** Each takes minutes, so a sample has only the README's own cluster. */
+  static List<String> stores() {
+    return Long.getLong("sample") == null ? List.of("none", "etcd", "consul") : List.of("none");
+  }
+
+  /** Starts it on its default port, and returns the option of local-cluster. */
+  private String startStore(String store) throws IOException {
+    if (store.equals("none")) {
+      return "";
+    }
+    boolean etcd = store.equals("etcd");
+    start(
+        etcd
+            ? "exec etcd"
+            : "exec "
+                + ConsulServer.program()
+                + " agent -dev -log-level=warn -hcl=disable_update_check=true");
+    String address = etcd ? "localhost:2379" : "127.0.0.1:8500";
+    String check =
+        "curl -s --noproxy '*' -m 10 %s%s || true"
+            .formatted(address, etcd ? "/health" : "/v1/status/leader");
+    logs.until(
+        LIMIT,
+        "the store has a leader",
+        () -> hosts.ask(1, "sh", "-c", check).contains(etcd ? "true" : ":8300"));
+    return " --store=" + store + "://" + address;
+  }
+
+  @ParameterizedTest
+  @MethodSource("stores")
+  void everyExampleRunsAndFailsOver(String store) throws Exception {
     Optional<String> obstacle = Hosts.obstacle();
     assumeTrue(obstacle.isEmpty(), obstacle::orElseThrow);
     hosts = new Hosts(1);
-    Program cluster = start("exec " + Docs.commands(README).get(0).text());
+    Program cluster =
+        start(
+            "exec "
+                + Docs.commands(README).get(0).text().replaceFirst("\\s+#.*", "")
+                + startStore(store));
     logs.until(LIMIT, "the daemons agree", () -> cluster.output().contains("Ctrl-C stops"));
     String leader = last("leader: +(ring-\\d)", cluster.output()).orElseThrow();
     int one = Integer.parseInt(leader.substring("ring-".length())) - 1;

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 class StrongLocksIT {
   private static final Duration SOON = Duration.ofMinutes(2);
   private static final String STRONG = "locks.strong=true";
+  private static final String LOG = "table_log=true";
   private static final String ENABLED = "locks.enabled=true";
 
   @TempDir Path folder;
@@ -80,7 +81,50 @@ class StrongLocksIT {
       witness.kill();
       cluster.until(SOON, "the holder learns that its daemon is alone", waiting::isDone);
       assertThat(waiting.get().statusCode()).isEqualTo(500);
-      await(two, "GET", "kv/last?raw&stale", "", it -> it.body().equals("confirmed"));
+      HttpResponse<String> stale =
+          await(two, "GET", "kv/last?raw&stale", "", it -> it.body().equals("confirmed"));
+      assertThat(stale.headers().firstValueAsLong("X-Consul-LastContact").orElseThrow())
+          .isGreaterThan(3_000);
+      await(two, "GET", "session/info/" + session, "", it -> it.body().contains(session));
+      await(
+          two, "GET", "session/info/" + session + "?consistent", "", it -> it.statusCode() == 500);
+    }
+  }
+
+  @Test
+  void withLogsTheyHoldFourMebibytesThroughACrashAndALostDisk() throws Exception {
+    try (Cluster daemons = new Cluster(folder)) {
+      cluster = daemons;
+      DaemonProcess one = start(0, ENABLED, STRONG, LOG);
+      DaemonProcess two = start(1, ENABLED, STRONG, LOG);
+      start(2, "rings.default.register=false", LOG);
+      readStrong(two, "large/0");
+      String value = "x".repeat(512 << 10);
+      for (int i = 0; i < 7; i++) {
+        assertThat(put(one, "kv/large/" + i, value)).startsWith("true");
+      }
+      assertThat(put(one, "kv/large/rest", value.substring(800))).startsWith("true");
+      await(one, "PUT", "kv/more", "x".repeat(200), it -> it.body().contains("may take 4 MiB"));
+      cluster.until(SOON, "a warning", () -> two.page("/health").contains("locks is 99 % full"));
+      assertThat(two.page("/metrics")).containsPattern("fullness_ratio\\{table=\"locks\"} 0\\.99");
+      String session = put(two, "session/create", "{\"Checks\": []}").split("\"", -1)[3];
+      assertThat(put(two, "kv/leader?acquire=" + session, "two")).startsWith("true");
+
+      for (DaemonProcess node : cluster.nodes) {
+        node.kill();
+      }
+      cluster.nodes.clear();
+      for (String name : List.of("default.strong-locks", "default.locks")) {
+        Files.deleteIfExists(folder.resolve("host-1").resolve(name));
+      }
+      one = start(0, ENABLED, STRONG, LOG);
+      DaemonProcess blank = start(1, ENABLED, STRONG, LOG);
+      start(2, "rings.default.register=false", LOG);
+      for (DaemonProcess node : List.of(one, blank)) {
+        assertThat(readStrong(node, "large/?recurse").body().length()).isGreaterThan(5_500_000);
+        assertThat(readStrong(node, "leader").body()).contains(session);
+        await(node, "GET", "session/list?consistent", "", it -> it.body().contains(session));
+      }
     }
   }
 

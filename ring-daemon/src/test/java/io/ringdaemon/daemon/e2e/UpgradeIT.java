@@ -255,6 +255,7 @@ class UpgradeIT {
     }
     if (hasInitAndRestarts) {
       joinTokensWorkInBothDirections();
+      theTokenOfAStoreAsksForALaterVersion();
     }
   }
 
@@ -377,6 +378,32 @@ class UpgradeIT {
       }
       cluster.settled(cluster.nodes, LIMIT);
     }
+  }
+
+  private void theTokenOfAStoreAsksForALaterVersion() throws Exception {
+    if (run(released.toString(), "init", "--help").contains("--store")) {
+      return;
+    }
+    Path dirs = Files.createDirectory(folder.resolve("init-store"));
+    try (EtcdServer etcd = EtcdServer.start(dirs)) {
+      String printed =
+          run(
+              PRESENT.toString(),
+              "init",
+              "--store=etcd://" + etcd.endpoint(),
+              "--dir=" + dirs.resolve("one"),
+              "--http-port=" + httpPorts.get("one"),
+              "--address=127.0.0.1:" + gossipPorts.get("one"));
+      Files.writeString(dirs.resolve("token"), printed);
+    }
+    Path answer = dirs.resolve("answer");
+    Process join =
+        new ProcessBuilder(released.toString(), "init", "--join", "--dir=" + dirs.resolve("two"))
+            .redirectInput(dirs.resolve("token").toFile())
+            .redirectError(answer.toFile())
+            .start();
+    assertThat(join.waitFor()).isEqualTo(2);
+    assertThat(answer).content().contains("needs a later version");
   }
 
   /** Waits until all nodes show {@code state} and a leader of {@code epoch} or a later one. */

@@ -3,6 +3,7 @@ package io.ringdaemon.daemon.setup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringdaemon.daemon.config.StoreSpec;
 import io.ringdaemon.gossip.mesh.wire.Address;
 import io.ringdaemon.gossip.mesh.wire.HostNetwork;
 import java.net.InetAddress;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -42,6 +44,23 @@ class HostAddressesTest {
             Optional.of(given).filter(it -> !it.isEmpty()),
             HostAddresses.parse(List.of(hosts.split(" ", -1))),
             joining);
+  }
+
+  private static Address besideStore(String url, List<String> peers, String... temporary) {
+    return new HostAddresses(new Host(), Set.copyOf(Stream.of(temporary).map(Host::ip).toList()))
+        .ownBeside(
+            Optional.empty(), ClusterStore.at(StoreSpec.parse(url).orElseThrow(), ""), peers);
+  }
+
+  @Test
+  void besideAStoreItIsTheAddressThatReachesThePeersOrElseTheStore() {
+    String agent = "consul://127.0.0.1:8500";
+
+    assertThat(besideStore("etcd://10.0.0.1:2379", List.of())).hasToString("10.0.0.6:7946");
+    assertThat(besideStore("etcd://10.0.0.1:2379", List.of("[fd00::5]:8000"), "fd00::77"))
+        .hasToString("[fd00::6]:8000");
+    assertThat(besideStore(agent, List.of(), "fd00::77", "fd00::6")).hasToString("10.0.0.6:7946");
+    assertThatThrownBy(() -> besideStore(agent, List.of())).hasMessageContaining("--address");
   }
 
   @ParameterizedTest

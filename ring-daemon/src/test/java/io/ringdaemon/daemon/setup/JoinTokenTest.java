@@ -4,9 +4,13 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringdaemon.daemon.config.StoreSpec;
 import io.ringdaemon.daemon.console.CommandFailure;
+import io.ringdaemon.daemon.setup.ClusterStore.Access;
+import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -49,6 +53,41 @@ class JoinTokenTest {
     assertThat(token.toString())
         .doesNotContain(
             token.secrets().key(), token.secrets().operator(), token.secrets().worker());
+  }
+
+  private static JoinToken inStore(String certificate) {
+    StoreSpec address = StoreSpec.parse("etcd://a:2379,[fd00::1]:2379").orElseThrow();
+    Map<Access, String> access =
+        Map.of(Access.USER, "a\"\nb: c", Access.PASSWORD, "pass wörd=%+", Access.CA, certificate);
+    return JoinToken.create(ClusterStore.at(address, "blue/").with(address, access), false);
+  }
+
+  @Test
+  void carriesAStoreInLinesThatFitATerminal() {
+    assertThat(inStore("").text().lines()).hasSize(1);
+    for (int length = 0; length <= ClusterStore.MAX_LENGTH; length += 97) {
+      JoinToken stored = inStore("+".repeat(length));
+      assertThat(JoinToken.parse(stored.text())).isEqualTo(stored);
+      assertThat(stored.text().lines()).allMatch(line -> line.length() <= JoinToken.MAX_LENGTH);
+    }
+  }
+
+  @Test
+  void aMissingLineIsNoticed() {
+    List<String> lines = inStore("x".repeat(6000)).text().lines().toList();
+
+    assertThatThrownBy(() -> JoinToken.parse(lines.get(0) + "\n" + lines.get(2)))
+        .hasMessageContaining("it has 3 lines");
+    assertThatThrownBy(() -> JoinToken.parse(lines.get(1))).hasMessageContaining("damaged");
+  }
+
+  @Test
+  void aStoreShowsNoSecretAndAddsNoOption() {
+    JoinToken stored = inStore("");
+
+    assertThat(stored.toString()).doesNotContain("pass w");
+    assertThat(stored.store().orElseThrow().configuration(Path.of("/dir")))
+        .noneMatch(line -> line.contains("\n") || line.contains("pass w"));
   }
 
   @Test

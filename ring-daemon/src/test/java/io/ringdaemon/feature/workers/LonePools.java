@@ -18,6 +18,7 @@ import io.ringdaemon.proto.PoolList;
 import io.ringdaemon.proto.PoolRecord;
 import io.ringdaemon.proto.PoolWorker;
 import io.ringdaemon.table.TableDisk;
+import io.ringdaemon.table.internal.log.TableFormat;
 import io.ringdaemon.web.Site;
 import io.ringdaemon.web.TextResponse;
 import java.nio.file.Path;
@@ -59,8 +60,7 @@ public final class LonePools {
             node.world,
             DataDir.open(folder.resolve(kind.poolKind().plural()), node.world.loop()),
             "ring.pools",
-            PoolCodec::encodeCopy,
-            PoolCodec::decodeCopy,
+            new TableFormat<>(PoolCodec.INSTANCE, PoolCodec::encodeCopy, PoolCodec::decodeCopy),
             false);
     PoolMember member =
         node.create(
@@ -78,6 +78,7 @@ public final class LonePools {
         node.world,
         node.member,
         member,
+        false,
         List.of(file),
         new CrashedClients(false, folder.resolve("ring-daemon-test.sock"), (pause, task) -> {}));
   }

@@ -1,6 +1,9 @@
 package io.ringdaemon.store.bench;
 
 import io.ringdaemon.FreePorts;
+import io.ringdaemon.daemon.cli.Outcome;
+import io.ringdaemon.daemon.config.ConfigSources;
+import io.ringdaemon.daemon.config.RingConfig;
 import io.ringdaemon.daemon.local.NettyLoop;
 import io.ringdaemon.election.EpochStore;
 import io.ringdaemon.gossip.mesh.peers.MeshConfig;
@@ -9,6 +12,7 @@ import io.ringdaemon.gossip.mesh.peers.TestMeshConfig;
 import io.ringdaemon.gossip.mesh.scalecube.ScalecubeEngine;
 import io.ringdaemon.gossip.store.GossipConfig;
 import io.ringdaemon.gossip.store.GossipKvStore;
+import io.ringdaemon.internal.MeshState;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.KvStore;
 import io.ringdaemon.lifecycle.LifecyclerConfig;
@@ -59,14 +63,14 @@ import org.HdrHistogram.Histogram;
 /**
  * How long does it take from a CAS on one node to the watch firing on another, by gossip, by etcd
  * and by Consul; and what does a ring of 100 instances ask of a store? Arguments: {@code delay}, or
- * {@code load} and a store.
+ * {@code load}, a store, a number of instances, and one of clients that they share. The instances
+ * get the settings of {@code init --store}.
  */
 public final class StoreBench {
   private static final Key<RingDesc> KEY = new Key<>("collectors/bench", RingCodec.INSTANCE);
   private static final int ROUNDS = 2000;
   private static final int LIMITED_ROUNDS = 120; // where a watch may ask once a second
   private static final int WARM_UP = 300;
-  private static final Duration HEARTBEAT = Duration.ofSeconds(15); // as Loki has it
 
   private record Node(World world, NettyLoop loop, KvStore store) {
     static Node of(Function<World, KvStore> store) {
@@ -79,7 +83,7 @@ public final class StoreBench {
 
   private StoreBench() {}
 
-  /** {@code delay}, or {@code load} and a store. */
+  /** {@code delay}, or {@code load}, a store, and numbers of instances and clients. */
   public static void main(String[] args) throws Exception {
     Path folder = Files.createTempDirectory("store-bench");
     if (args[0].equals("delay")) {
@@ -94,7 +98,14 @@ public final class StoreBench {
       }
     } else if (args[1].equals("etcd")) {
       try (EtcdServer etcd = EtcdServer.start(folder)) {
-        load("etcd", world -> backend(etcd), "http://" + etcd.endpoint() + "/metrics", ETCD);
+        String metrics = "http://" + etcd.endpoint() + "/metrics";
+        load(
+            asInit(folder, "etcd://" + etcd.endpoint()),
+            Integer.parseInt(args[2]),
+            Integer.parseInt(args[3]),
+            world -> backend(etcd),
+            metrics,
+            ETCD);
       }
     } else {
       try (ConsulServer consul =
@@ -103,7 +114,13 @@ public final class StoreBench {
               "telemetry { prometheus_retention_time = \"1h\" }"
                   + " limits { http_max_conns_per_client = 10000 }")) { // all are one client here
         String metrics = "http://" + consul.endpoint() + "/v1/agent/metrics?format=prometheus";
-        load("consul", world -> backend(consul, world, 1), metrics, CONSUL);
+        load(
+            asInit(folder, "consul://" + consul.endpoint()),
+            Integer.parseInt(args[2]),
+            Integer.parseInt(args[3]),
+            world -> backend(consul, world, 1),
+            metrics,
+            CONSUL);
       }
     }
     System.exit(0);
@@ -259,6 +276,7 @@ public final class StoreBench {
           "transactions", "grpc_server_started_total{grpc_method=\"Txn\"",
           "reads", "grpc_server_started_total{grpc_method=\"Range\"",
           "watch events", "etcd_debugging_mvcc_events_total",
+          "bytes of history", "etcd_mvcc_db_total_size_in_use_in_bytes",
           "bytes sent", "etcd_network_client_grpc_sent_bytes_total");
 
   private static final Map<String, String> CONSUL =
@@ -266,44 +284,93 @@ public final class StoreBench {
           "GET, watches among them", "consul_api_http_count{method=\"GET\",path=\"v1_kv",
           "PUT", "consul_api_http_count{method=\"PUT\",path=\"v1_kv");
 
+  /** The ring that {@code init} sets up in this store. */
+  private static RingConfig asInit(Path folder, String url) {
+    Path dir = folder.resolve("init");
+    Outcome init =
+        Outcome.of(
+            "init", "--store=" + url, "--dir=" + dir, "--address=127.0.0.1:" + FreePorts.one());
+    if (init.code() != 0) {
+      throw new IllegalStateException(init.err());
+    }
+    return ConfigSources.of(dir.resolve("ring-daemon.yaml"))
+        .resolve(Map.of())
+        .rings()
+        .get("default");
+  }
+
   private static void load(
-      String kind, Function<World, Backend> backend, String page, Map<String, String> counters)
+      RingConfig ring,
+      int count,
+      int clients,
+      Function<World, Backend> backend,
+      String page,
+      Map<String, String> counters)
       throws Exception {
     Metrics metrics = Metrics.noop();
-    for (int i = 0; i < 100; i++) {
-      String id = "i-" + i;
-      Node node = Node.of(world -> remote(world, backend.apply(world), metrics));
-      CompletableFuture.runAsync(() -> member(node, id).start(), node.loop()).join();
+    String kind = ring.kvstore().store().word();
+    List<Node> nodes = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      String id = "host-" + i;
+      if (i < clients) {
+        nodes.add(Node.of(world -> remote(world, backend.apply(world), metrics)));
+      }
+      Node node = nodes.get(i % clients);
+      CompletableFuture.runAsync(() -> member(node, id, ring).start(), node.loop()).join();
+      TimeUnit.MILLISECONDS.sleep(ring.heartbeatPeriod().toMillis() / 100);
     }
     TimeUnit.SECONDS.sleep(40);
     Map<String, Double> before = counts(kind, metrics, page, counters);
     long began = System.nanoTime();
-    TimeUnit.SECONDS.sleep(60);
+    TimeUnit.SECONDS.sleep(120);
     double seconds = (System.nanoTime() - began) / 1e9;
     System.out.println(
-        "A ring of 100 x 128 tokens in %s, heartbeats each %d s, a second:"
-            .formatted(kind, HEARTBEAT.toSeconds()));
+        "A ring of %d x %d tokens in %s, %d clients, heartbeats each %d s, a second:"
+            .formatted(count, ring.numTokens(), kind, clients, ring.heartbeatPeriod().toSeconds()));
     counts(kind, metrics, page, counters)
         .forEach(
             (name, after) ->
                 System.out.printf("  %-24s %12.1f%n", name, (after - before.get(name)) / seconds));
+    Node first = nodes.get(0);
+    RingDesc stored =
+        CompletableFuture.supplyAsync(() -> first.store().get(KEY), first.loop()).join();
+    long oldest = first.world().now().minus(ring.heartbeatTimeout()).getEpochSecond();
+    System.out.printf(
+        "  The ring takes %d bytes, and %d instances have a fresh heartbeat.%n",
+        backend
+            .apply(first.world())
+            .read(KEY.name())
+            .toCompletableFuture()
+            .join()
+            .bytes()
+            .orElseThrow()
+            .length,
+        stored.instances().stream().filter(it -> it.timestamp() > oldest).count());
   }
 
-  private static RingMember member(Node node, String id) {
+  private static RingMember member(Node node, String id, RingConfig ring) {
     LifecyclerConfig lifecycle =
         new LifecyclerConfig(
             id,
             id + ":80",
             "",
             new NodeLife(id, node.world().now().toEpochMilli()),
-            128,
-            Duration.ofSeconds(5),
-            HEARTBEAT,
+            ring.numTokens(),
+            ring.tokensObservePeriod(),
+            ring.heartbeatPeriod(),
             Duration.ofSeconds(2),
-            true);
+            true,
+            // A daemon announces about this much of its settings.
+            Map.of(
+                InstanceDesc.RINGS,
+                1L << 39,
+                InstanceDesc.LEADER_POLICY,
+                1L,
+                MeshState.COMPONENT,
+                1L));
     return new RingMember(
         new RingMember.Config(
-            new RingOptions("bench", 3, false, Duration.ofMinutes(1)),
+            new RingOptions("bench", 3, false, ring.heartbeatTimeout()),
             KEY.name(),
             id,
             Optional.of(lifecycle),

@@ -2,9 +2,9 @@ package io.ringdaemon.store.consul;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ringdaemon.election.LeaderLock;
 import io.ringdaemon.store.LeaderLockContract;
 import io.ringdaemon.store.RealClient;
+import io.ringdaemon.store.StoreLock;
 import io.ringdaemon.time.World;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -25,10 +25,15 @@ class ConsulLockTest extends LeaderLockContract {
   }
 
   @Override
-  protected LeaderLock lock(World world, String name) {
+  protected ConsulBackend backend(World world) {
     ConsulBackend backend = new ConsulBackend(world, ConsulKvStoreTest.config(server.port()));
     open.add(backend);
-    return new ConsulLock(world, backend, KEY, name);
+    return backend;
+  }
+
+  @Override
+  protected StoreLock lock(World world, String name) {
+    return new ConsulLock(world, backend(world), KEY, name);
   }
 
   /** As another session's: who only finds its key removed takes it up again. */

@@ -49,7 +49,7 @@ public final class ConsulServer extends RealServer {
    * @param token the one that may do everything; empty: anybody may
    * @param settings as in Consul's configuration files
    */
-  static ConsulServer start(Path folder, boolean tls, String token, String... settings)
+  public static ConsulServer start(Path folder, boolean tls, String token, String... settings)
       throws IOException {
     program();
     ConsulServer server = new ConsulServer(folder, tls, token, List.of(settings));
@@ -137,7 +137,7 @@ public final class ConsulServer extends RealServer {
   }
 
   /** Asks it in a way that shares nothing with the client under test. */
-  HttpResponse<byte[]> call(String method, String path, byte[] body)
+  public HttpResponse<byte[]> call(String method, String path, byte[] body)
       throws IOException, InterruptedException {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("http://" + endpoint() + "/v1/" + path))
@@ -162,6 +162,20 @@ public final class ConsulServer extends RealServer {
   @Override
   public void delete(String key) throws IOException, InterruptedException {
     call("DELETE", "kv/" + key, new byte[0]);
+  }
+
+  @Override
+  public void snapshot(Path file) throws IOException, InterruptedException {
+    Files.write(file, call("GET", "snapshot", new byte[0]).body());
+  }
+
+  /** While it runs. This raises Raft's index. */
+  @Override
+  public void restore(Path file) throws IOException, InterruptedException {
+    HttpResponse<byte[]> answer = call("PUT", "snapshot", Files.readAllBytes(file));
+    if (answer.statusCode() != 200) {
+      throw new IOException(new String(answer.body(), StandardCharsets.UTF_8));
+    }
   }
 
   @Override

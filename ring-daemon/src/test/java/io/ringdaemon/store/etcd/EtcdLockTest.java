@@ -1,7 +1,7 @@
 package io.ringdaemon.store.etcd;
 
-import io.ringdaemon.election.LeaderLock;
 import io.ringdaemon.store.LeaderLockContract;
+import io.ringdaemon.store.StoreLock;
 import io.ringdaemon.time.World;
 import java.io.IOException;
 import org.junit.jupiter.api.Tag;
@@ -15,14 +15,22 @@ class EtcdLockTest extends LeaderLockContract {
   }
 
   @Override
-  protected LeaderLock lock(World world, String name) {
+  protected EtcdBackend backend(World world) {
     EtcdBackend backend = new EtcdBackend(EtcdKvStoreTest.config(server.port()));
     open.add(backend);
-    return new EtcdLock(world, backend, "ring-daemon/leader/collectors/ring/", name);
+    return backend;
+  }
+
+  @Override
+  protected StoreLock lock(World world, String name) {
+    return new EtcdLock(world, backend(world), "ring-daemon/leader/collectors/ring/", name);
   }
 
   @Override
   protected void takeAway() throws Exception {
-    server.clear();
+    EtcdBackend backend = backend(null);
+    for (String key : backend.list("ring-daemon/leader/").toCompletableFuture().join()) {
+      server.delete(key);
+    }
   }
 }

@@ -8,6 +8,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,6 +28,8 @@ public final class EtcdServer extends RealServer {
   private final int peerPort = FreePorts.one();
   private final List<String> options;
   private final String scheme;
+  private String name = "t";
+  private String cluster = "t=" + peer();
 
   private EtcdServer(Path folder, String scheme, List<String> options) {
     super(folder, "etcd");
@@ -39,30 +42,111 @@ public final class EtcdServer extends RealServer {
     return startAs("http", folder, options);
   }
 
-  static EtcdServer startAs(String scheme, Path folder, String... options) throws IOException {
-    Assumptions.assumeTrue(
-        program("etcd").isPresent(),
-        "etcd is not installed: apt-get install etcd-server (or -Detcd=/path/to/etcd)");
+  public static EtcdServer startAs(String scheme, Path folder, String... options)
+      throws IOException {
+    assumeInstalled();
     EtcdServer server = new EtcdServer(folder, scheme, List.of(options));
     server.start();
     return server;
   }
 
+  private static void assumeInstalled() {
+    Assumptions.assumeTrue(
+        program("etcd").isPresent(),
+        "etcd is not installed: apt-get install etcd-server (or -Detcd=/path/to/etcd)");
+  }
+
+  /** Starts a cluster, and adds its members to {@code started}. Its leader outlasts stalls. */
+  static void startThree(Path folder, List<EtcdServer> started) throws IOException {
+    assumeInstalled();
+    List<EtcdServer> members = new ArrayList<>();
+    for (String name : List.of("a", "b", "c")) {
+      Path home = Files.createDirectory(folder.resolve(name));
+      EtcdServer member =
+          new EtcdServer(home, "http", List.of("--pre-vote", "--election-timeout=5000"));
+      member.name = name;
+      members.add(member);
+    }
+    for (EtcdServer member : members) {
+      member.cluster =
+          String.join(",", members.stream().map(it -> it.name + "=" + it.peer()).toList());
+      member.launch();
+      started.add(member);
+    }
+    members.forEach(member -> member.awaitAnswer());
+  }
+
+  private String peer() {
+    return "http://127.0.0.1:" + peerPort;
+  }
+
+  private String status(String field) throws IOException, InterruptedException {
+    return post("maintenance/status", "{}")
+        .replaceAll("(?s).*\"" + field + "\":\"(\\d+)\".*", "$1");
+  }
+
+  /** If this member leads, hands the lead to another one. */
+  void stopLeading(List<EtcdServer> members) throws IOException, InterruptedException {
+    if (status("leader").equals(status("member_id"))) {
+      EtcdServer next = members.get((members.indexOf(this) + 1) % members.size());
+      post(
+          "maintenance/transfer-leadership", "{\"targetID\":\"" + next.status("member_id") + "\"}");
+    }
+    members.forEach(member -> member.awaitAnswer());
+  }
+
+  @Override
+  public void snapshot(Path file) throws IOException, InterruptedException {
+    etcdctl("snapshot", "save", file.toString());
+  }
+
+  @Override
+  public void restore(Path file) throws IOException, InterruptedException {
+    stop();
+    wipe();
+    etcdctl(
+        "snapshot",
+        "restore",
+        file.toString(),
+        "--name=" + name,
+        "--data-dir=" + data(),
+        "--initial-advertise-peer-urls=" + peer(),
+        "--initial-cluster=" + cluster);
+    start();
+  }
+
+  void etcdctl(String... words) throws IOException, InterruptedException {
+    Assumptions.assumeTrue(program("etcdctl").isPresent(), "apt-get install etcd-client");
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                program("etcdctl").orElseThrow(),
+                "--endpoints=" + endpoint(),
+                "--dial-timeout=60s",
+                "--command-timeout=60s"));
+    command.addAll(List.of(words));
+    Process run = new ProcessBuilder(command).redirectErrorStream(true).start();
+    String said = new String(run.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    if (run.waitFor() != 0) {
+      throw new IOException(command + ": " + said);
+    }
+  }
+
   @Override
   protected List<String> command() {
     String client = scheme + "://" + endpoint();
-    String peer = "http://127.0.0.1:" + peerPort;
+    String peer = peer();
     List<String> command =
         new ArrayList<>(
             List.of(
                 program("etcd").orElseThrow(),
-                "--name=t",
+                "--name=" + name,
                 "--data-dir=" + data(),
                 "--listen-client-urls=" + client,
                 "--advertise-client-urls=" + client,
                 "--listen-peer-urls=" + peer,
                 "--initial-advertise-peer-urls=" + peer,
-                "--initial-cluster=t=" + peer));
+                "--initial-cluster=" + cluster));
     command.addAll(options);
     return command;
   }

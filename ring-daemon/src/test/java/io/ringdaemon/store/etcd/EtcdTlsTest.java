@@ -1,5 +1,6 @@
 package io.ringdaemon.store.etcd;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringdaemon.kv.Key;
@@ -77,6 +78,7 @@ class EtcdTlsTest {
         EtcdBackend untrusting = new EtcdBackend(config(etcd, "", "", ""));
         RealClient wrong = client(untrusting)) {
       RealClient.until("it is well", () -> right.store().trouble(KEY.name()).isEmpty());
+      assertThat(EtcdMetrics.read(trusted.config(), etcd.endpoint()).quota()).isPositive();
       right
           .on(
               () ->

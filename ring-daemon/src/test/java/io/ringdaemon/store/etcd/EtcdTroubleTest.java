@@ -76,6 +76,44 @@ class EtcdTroubleTest extends StoreTroubleContract {
     assertThat(sees(one, "a")).isTrue();
   }
 
+  @Test
+  void anEtcdThatFillsUpIsNoticedInTimeAndNamedUntilItTakesWritesAgain() throws Exception {
+    EtcdServer etcd = EtcdServer.start(folder, "--quota-backend-bytes=4000000");
+    open.add(etcd);
+    EtcdConfig config = config(List.of(etcd.endpoint()), "", "");
+    assertThat(EtcdMetrics.read(config, etcd.endpoint()).isFillingUp()).isFalse();
+    Awaitility.await("it fills up")
+        .atMost(Duration.ofMinutes(2))
+        .pollInterval(Duration.ofMillis(10))
+        .until(
+            () -> {
+              etcd.put("other", new byte[100_000]);
+              return EtcdMetrics.read(config, etcd.endpoint()).isFillingUp();
+            });
+    RealClient one = client(config);
+    Awaitility.await("it is full")
+        .atMost(Duration.ofMinutes(2))
+        .pollInterval(Duration.ofMillis(10))
+        .until(
+            () -> {
+              etcd.put("other", new byte[100_000]);
+              return etcd.post("maintenance/alarm", "{}").contains("NOSPACE");
+            });
+
+    var write = put(one, "a");
+    untilTrouble(one, "etcdctl alarm disarm");
+    one.on(() -> write.cancel(true));
+    one.on(() -> one.store().latest(KEY)).toCompletableFuture().join();
+    assertThat(trouble(one)).as("although reads work").isPresent();
+
+    etcd.compact();
+    assertThat(EtcdMetrics.read(config, etcd.endpoint()).isFillingUp()).isFalse();
+    etcd.etcdctl("defrag");
+    etcd.etcdctl("alarm", "disarm");
+    untilWell(one);
+    assertThat(etcd.get(KEY.name())).as("trial writes change nothing").isEmpty();
+  }
+
   private static void authenticate(EtcdServer etcd) throws Exception {
     etcd.post("auth/user/add", "{\"name\":\"root\",\"password\":\"secret\"}");
     etcd.post("auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}");
@@ -109,5 +147,8 @@ class EtcdTroubleTest extends StoreTroubleContract {
     RealClient unentitled = client(config(List.of(etcd.endpoint()), "nobody", "known"));
     untilTrouble(unentitled, "user \"nobody\" may not use this key");
     assertThat(sees(right, "a")).isTrue();
+    assertThat(EtcdMetrics.read(config(List.of(etcd.endpoint()), "", ""), etcd.endpoint()).quota())
+        .as("the quota needs no rights")
+        .isEqualTo(2L << 30);
   }
 }

@@ -18,7 +18,6 @@ final class Slot<V extends Mergeable<V>> {
   private long generation;
   private long version;
   private Instant updated;
-  private long memory = -1; // of the current value; computed on demand
   private boolean refusedEntries; // since the last purge
   private boolean refusedBefore; // in the interval before the last purge
   private @Nullable KeySum sum; // of the current value; computed on demand
@@ -47,28 +46,11 @@ final class Slot<V extends Mergeable<V>> {
     version++;
     updated = now;
     sum = null;
-    memory = -1;
-  }
-
-  /** Replaces the value by one into which {@code change} was merged. */
-  void merged(V merged, V change, Instant now) {
-    long before = memory;
-    long replaced = before < 0 ? 0 : value.only(change.content()).memory();
-    set(merged, now);
-    memory = before < 0 ? before : before - replaced + change.memory();
   }
 
   /** Drops an entry without a tombstone. */
   void drop(String id, Instant now) {
     set(value.only(value.content().stream().filter(other -> !other.equals(id)).toList()), now);
-  }
-
-  /** The approximate memory that the value takes. */
-  long memory() {
-    if (memory < 0) {
-      memory = value.memory();
-    }
-    return memory;
   }
 
   /** There was no room for entries that arrived. */
@@ -89,14 +71,12 @@ final class Slot<V extends Mergeable<V>> {
   void resetRefusedEntries() {
     refusedBefore = refusedEntries;
     refusedEntries = false;
-    memory = -1; // small errors would add up
   }
 
   /** Replaces the value by one without expired tombstones. */
   void purged(V left) {
     value = left;
     sum = null;
-    memory = -1;
   }
 
   /** Starts a new generation: everything written before is deleted. */

@@ -168,7 +168,7 @@ final class Slots {
         .change()
         .ifPresent(
             change -> {
-              slot.merged(checked.merged().value(), change, now);
+              slot.set(checked.merged().value(), now);
               changed.addAll(change.content());
               if (expires(update, now)) {
                 dropExpired(slot, before, changed, now);
@@ -180,7 +180,7 @@ final class Slots {
   private long memory(Quota quota) {
     long memory = 0;
     for (Slot<?> slot : slots.values()) {
-      memory += slot.quota() == quota ? slot.memory() : 0;
+      memory += slot.quota() == quota ? slot.value().memory() : 0;
     }
     return memory;
   }

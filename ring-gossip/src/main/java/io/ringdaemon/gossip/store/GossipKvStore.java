@@ -1,5 +1,6 @@
 package io.ringdaemon.gossip.store;
 
+import io.ringdaemon.collect.BoundedMap;
 import io.ringdaemon.gossip.mesh.Mesh;
 import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.gossip.mesh.PeerState;
@@ -77,6 +78,7 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
   private static final Duration NEW_PEERS_DELAY = Duration.ofMillis(350);
   private static final int NEW_PEERS_PER_SECOND = 3;
   private static final int MAX_TOMBSTONES = 10_000;
+  private static final int MAX_AWAITED_EXCHANGES = 64;
 
   /** A message of this size takes more than one packet in any network. */
   private static final int LARGE_MESSAGE = 10_000;
@@ -112,6 +114,8 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
   private final Set<String> scheduledRemovals = new HashSet<>();
 
   private final Set<NodeLife> newPeers = new LinkedHashSet<>();
+  private final Map<NodeLife, CompletableFuture<Void>> awaitedExchanges =
+      BoundedMap.fifo(MAX_AWAITED_EXCHANGES);
   private volatile Collection<Replica.KeyValue<?>> keyValues = List.of();
   private boolean broadcastScheduled;
   private @Nullable PeriodicTask broadcasts; // runs while changes are queued
@@ -454,6 +458,17 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
     firstContact.provisional(key, id, withdraw);
   }
 
+  /**
+   * Exchanges state with a peer. Completes when all that is newer there has arrived, which may be
+   * never.
+   */
+  public CompletionStage<Void> exchange(NodeLife peer) {
+    CompletableFuture<Void> done =
+        awaitedExchanges.computeIfAbsent(peer, any -> new CompletableFuture<>());
+    repeatExchange(peer);
+    return done;
+  }
+
   private void repeatExchange(NodeLife peer) {
     firstContact.beforeSending();
     execute(replica.exchange(peer, world.nanoTime()));
@@ -787,6 +802,8 @@ public final class GossipKvStore implements KvStore, Mesh.Listener {
       } else if (directive instanceof Contacted complete) {
         contacted |= firstContact.counts(complete.peer());
         monitor.onEnded(complete.peer());
+        Optional.ofNullable(awaitedExchanges.remove(complete.peer()))
+            .ifPresent(it -> it.complete(null));
       } else if (directive instanceof Delayed delayed) {
         delay.record(delayed.delay(), world.nanoTime());
       } else if (directive instanceof RefusedDates refused) {

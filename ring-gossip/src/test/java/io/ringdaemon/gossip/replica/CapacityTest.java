@@ -158,12 +158,10 @@ class CapacityTest {
 
   @Test
   void aReplacedEntryGivesItsMemoryBack() {
-    Slot<RingDesc> slot = new Slot<>(RING, NOW);
-    slot.set(RingDesc.of(List.of(instance("held", 5))), NOW);
-    long before = slot.memory();
+    RingDesc ring = RingDesc.of(List.of(instance("held", 5)));
+    long before = ring.memory();
     RingDesc renewed = RingDesc.of(List.of(instance("held", 9)));
-    slot.merged(renewed, renewed, NOW);
-    assertThat(slot.memory()).isEqualTo(before);
+    assertThat(ring.merge(renewed).value().memory()).isEqualTo(before);
   }
 
   @Test

@@ -31,6 +31,7 @@ import java.util.Set;
  * <tr><td>5 crashes are detected in time</td><td>deadlines of the {@link Scenarios}</td></tr>
  * <tr><td>6 bounded memory</td><td>{@link #queuesAreBounded} each second</td></tr>
  * <tr><td>7 tokens and epochs survive a restart</td><td>{@link #cameBackWithItsTokens}, {@link #leadsOnlyWithAKeptEpoch} after each event</td></tr>
+ * <tr><td>a new leader waits for earlier leases</td><td>{@link LeaseStarts} after each event</td></tr>
  * <tr><td>consistent views</td><td>{@link #noTokenTwice} after each change of a view (of up to {@value #SMALL} nodes), and at the end; {@link #joinedAfterObserving} after each event</td></tr>
  * </table>
  */
@@ -64,6 +65,7 @@ final class Invariants {
 
   private final Simulation sim;
   private final SteadyLead steadyLead;
+  private final LeaseStarts leaseStarts = new LeaseStarts();
   private long together = -1;
   private long lastSecond;
 
@@ -89,6 +91,7 @@ final class Invariants {
     if (leadership.selfLeads(now)) {
       wokeWithoutTheLead(node, now);
       leadsAloneWithVoters(node);
+      node.member().majority().ifPresent(it -> leaseStarts.onLeading(it, it.leaseCut(), now));
       leadsOnlyWithAKeptEpoch(node, leadership.leaderAt(now).orElseThrow().epoch());
     }
     if (memory.held != node.store().keyValues()) {

@@ -28,7 +28,7 @@ final class LeaseStories {
 
   private LeaseStories() {}
 
-  private static String running(Simulation sim, Service service, int count) {
+  static String running(Simulation sim, Service service, int count) {
     Simulation.names(count).forEach(service::start);
     sim.runUntil(MINUTE, "the service runs", () -> service.host().isPresent());
     sim.runFor(Duration.ofSeconds(5));
@@ -39,7 +39,7 @@ final class LeaseStories {
    * All faults at once. Without voters each side of a partition runs the service, so nobody is cut
    * off, no two daemons stall together, and a daemon that starts knows of all others.
    */
-  private static void storm(Simulation sim, int count, boolean voters) {
+  static void storm(Simulation sim, int count, boolean voters) {
     List<String> names = Simulation.names(count);
     sim.voters = voters ? names.subList(0, 3) : List.of();
     sim.restartGrace = Duration.ofSeconds(30);
@@ -182,7 +182,7 @@ final class LeaseStories {
     assertThat(service.status(sim.node(order.get(0)))).contains(JobStatus.UNKNOWN);
   }
 
-  private static void resign(Simulation sim) {
+  static void resign(Simulation sim) {
     sim.leading().stream()
         .map(sim::node)
         .forEach(

@@ -42,6 +42,8 @@ final class LockStories {
           new Scenario(
               "strong-locks-on-bad-disks", 3, (sim, count) -> new LockStories(sim, 3).badDisks()),
           new Scenario(
+              "strong-locks-large", 4, (sim, count) -> new LockStories(sim, count).large()),
+          new Scenario(
               "strong-locks-on-and-off",
               4,
               (sim, count) -> new LockStories(sim, count).onAndOff()));
@@ -160,9 +162,13 @@ final class LockStories {
     sim.witnesses = sim.chance().nextBoolean() ? Set.of(names.get(2)) : Set.of();
     names.forEach(this::start);
     sim.runUntil(MINUTE, "a leader", () -> sim.agreedLeader().isPresent());
+    competeThroughFaults(8);
+  }
+
+  private void competeThroughFaults(int rounds) {
     IntStream.range(0, 4).forEach(i -> clients.add(new Client()));
     work(Duration.ofSeconds(10));
-    for (int round = 0; round < 8; round++) {
+    for (int round = 0; round < rounds; round++) {
       disturb(Scenarios.shuffled(sim, names));
       work(Duration.ofMillis(sim.chance().nextInt(15_000)));
     }
@@ -173,6 +179,38 @@ final class LockStories {
       assertThat(i).as("seconds without progress after the faults").isLessThan(300);
       work(Duration.ofSeconds(1));
     }
+  }
+
+  /** With {@code table_log} on all daemons, the table outgrows a message, and survives a storm. */
+  private void large() {
+    sim.witnesses = Set.of(names.get(2));
+    List<String> order = Scenarios.shuffled(sim, names);
+    String last = order.get(0);
+    order.forEach(name -> sim.disk(name).locks.hasLog = !name.equals(last));
+    names.forEach(this::start);
+    restartAndWait(anyHost());
+    assertThat(setLarge(anyHost(), "large/0")).as("while %s has no log", last).isFalse();
+
+    sim.disk(last).locks.hasLog = true;
+    restart(last);
+    sim.runFor(Duration.ofSeconds(20));
+    String leader = sim.agreedLeader().orElseThrow();
+    sim.node(leader).kill();
+    List<String> others = hosts().stream().filter(it -> !it.equals(leader)).toList();
+    for (int i = 0; i < 3; i++) {
+      assertThat(setLarge(others.get(i % 2), "large/" + i)).as("with one host down").isTrue();
+    }
+    start(leader);
+    competeThroughFaults(4);
+    for (String host : hosts()) {
+      assertThat(answer(host, one(Verb.GET_TREE, "large/", "")).results()).hasSize(3);
+    }
+  }
+
+  private boolean setLarge(String host, String key) {
+    ByteString value = ByteString.copyFrom(new byte[512 << 10]);
+    var set = new Operation(Verb.SET, key, value, 0, 0, "");
+    return answer(host, new LockCommand.Transaction(List.of(set))).done();
   }
 
   private void disturb(List<String> mixed) {

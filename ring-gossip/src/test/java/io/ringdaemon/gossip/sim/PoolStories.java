@@ -46,7 +46,7 @@ final class PoolStories {
   private PoolStories() {}
 
   static SimPool started(Simulation sim, int count, boolean voters, PoolKind kind) {
-    sim.voters = voters ? Simulation.names(3) : List.of();
+    sim.voters = voters && sim.store == null ? Simulation.names(3) : List.of();
     sim.restartGrace = Duration.ofSeconds(30);
     SimPool pool = new SimPool(sim, kind);
     Simulation.names(count).forEach(pool::startDaemon);

@@ -69,6 +69,8 @@ public final class Scenarios {
             ItemStories.ALL,
             CandidateStories.ALL,
             FallbackStories.ALL,
+            LostHostStories.ALL,
+            StoreStories.ALL,
             RegistrationStories.ALL)
         .flatMap(List::stream)
         .toList();

@@ -8,10 +8,12 @@ import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.gossip.replica.Message;
 import io.ringdaemon.gossip.store.GossipKvStore;
 import io.ringdaemon.gossip.wire.MessageCodec;
+import io.ringdaemon.internal.MeshState;
 import io.ringdaemon.job.JobCodec;
 import io.ringdaemon.job.JobMember;
 import io.ringdaemon.kv.Codec;
 import io.ringdaemon.kv.Key;
+import io.ringdaemon.kv.KvStore;
 import io.ringdaemon.kv.Quota;
 import io.ringdaemon.lifecycle.Lifecycler;
 import io.ringdaemon.lifecycle.LifecyclerConfig;
@@ -36,6 +38,8 @@ import io.ringdaemon.pool.PoolMember;
 import io.ringdaemon.registration.Registrar;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
+import io.ringdaemon.table.SimStore;
+import io.ringdaemon.table.internal.FencedStore;
 import io.ringdaemon.time.VirtualTime;
 import io.ringdaemon.token.Tokens;
 import io.ringdaemon.vote.FirstVoters;
@@ -91,6 +95,8 @@ public final class SimNode {
   private final Mesh mesh;
   private final Gauges gauges = new Gauges();
   private final GossipKvStore store;
+  private final Optional<SimStore.Client> client;
+  private final KvStore poolStore;
   private final long diedWithEpoch;
   private final Optional<Tokens> diedWithTokens;
   private RingMember member;
@@ -133,6 +139,9 @@ public final class SimNode {
                 .toList(),
             gauges,
             disk.clockStore());
+    client = Optional.ofNullable(sim.store).map(it -> it.connect(name, loop));
+    poolStore =
+        client.<KvStore>map(it -> new FencedStore(loop, it, store.liveness())).orElse(store);
   }
 
   void begin() {
@@ -178,7 +187,8 @@ public final class SimNode {
             OBSERVE_PERIOD,
             Duration.ZERO,
             Duration.ofSeconds(2),
-            true);
+            true,
+            client.isPresent() ? Map.of(MeshState.COMPONENT, 1L) : Map.of());
     return new RingMember.Config(
         config.options(),
         RING.name(),
@@ -197,7 +207,7 @@ public final class SimNode {
         disk.epochStore(),
         mesh::probe,
         store.courier(),
-        vote().orElse(null),
+        client.isPresent() ? client.get() : vote().orElse(null),
         gauges,
         event -> {});
   }
@@ -321,7 +331,7 @@ public final class SimNode {
                   new PoolMember(
                       kind,
                       store.world(),
-                      store,
+                      poolStore,
                       mesh.self().id(),
                       member,
                       store.courier(),

@@ -55,6 +55,9 @@ final class SimPool {
   /** Whether the invariants are checked. Without voters they don't hold in a partition. */
   boolean exclusive = true;
 
+  /** False once grants have been lost, which the pool's history then lacks. */
+  boolean checksHistory = true;
+
   /** The longest time between the end of an item's work and its next start, in milliseconds. */
   long longestRest;
 
@@ -87,6 +90,12 @@ final class SimPool {
 
   /** The hosts behind the one fallback that daemons name. Each request reaches any of them. */
   List<String> fallbacks = List.of();
+
+  /** Whether each daemon names the others of those hosts one by one instead. */
+  boolean namesEachFallback;
+
+  /** What workers ask for, in milliseconds. */
+  long lease = 15_000;
 
   /** One call for an item. */
   private static final class Work {
@@ -216,6 +225,9 @@ final class SimPool {
     /** The share of its requests and answers that are late by seconds. */
     double lateness;
 
+    /** False while its host is cut off. */
+    boolean reachesFallbacks = true;
+
     /** Whether a fallback has given the last answer. */
     boolean usesFallback;
 
@@ -242,6 +254,11 @@ final class SimPool {
       return running.keySet().stream()
           .filter(item -> !dead && !running.get(item).stopping && !fails.test(id, item))
           .toList();
+    }
+
+    /** In milliseconds. */
+    long leaseLeft() {
+      return session.leaseEnd() - now();
     }
 
     void kill() {
@@ -340,7 +357,12 @@ final class SimPool {
     }
 
     private String hostOf(Route.Attempt attempt) {
-      return attempt.isOwn() ? host : fallbacks.get(sim.chance().nextInt(fallbacks.size()));
+      if (attempt.isOwn()) {
+        return host;
+      }
+      return namesEachFallback
+          ? attempt.url()
+          : fallbacks.get(sim.chance().nextInt(fallbacks.size()));
     }
 
     private void execute(Action action) {
@@ -376,7 +398,7 @@ final class SimPool {
             .isGreaterThan(again ? last.epoch - 1 : last.epoch);
         longestRest = Math.max(longestRest, now() - last.until);
       }
-      if (exclusive) {
+      if (exclusive && checksHistory) {
         terms.onStart(item, epoch, this, copies());
       }
       Work work = new Work(this, epoch, session.leaseEnd() + stopTime);
@@ -414,7 +436,7 @@ final class SimPool {
       return PoolWorker.newBuilder()
           .setId(id)
           .setIncarnation(incarnation)
-          .setLease(15_000)
+          .setLease(lease)
           .setStopTime(stopTime);
     }
 
@@ -425,7 +447,7 @@ final class SimPool {
     private void ask(WorkerSession.Request request) {
       PoolResult known = full;
       Route.Attempt attempt =
-          underWay.isEmpty() ? route.next(request.waits(), now()) : route.beside();
+          underWay.isEmpty() ? route.next(request.waits(), now()) : route.beside(now());
       String to = hostOf(attempt);
       PoolRequest renewal =
           PoolRequest.newBuilder()
@@ -475,6 +497,9 @@ final class SimPool {
         Route.Attempt attempt,
         PoolRequest renewal,
         CompletableFuture<PoolResult> answer) {
+      if (!attempt.isOwn() && !reachesFallbacks) {
+        return;
+      }
       SimNode daemon = sim.node(to);
       if (!daemon.running()) {
         answer.complete(PoolResult.getDefaultInstance());
@@ -512,8 +537,12 @@ final class SimPool {
       }
       if (decision == Decision.DONE) {
         usesFallback = !attempt.isOwn();
+        route.onLease(request.sent(), result.getLease());
         if (attempt.isOwn() && !fallbacks.isEmpty()) {
-          route.nameFallback();
+          route.nameFallbacks(
+              namesEachFallback
+                  ? fallbacks.stream().filter(it -> !it.equals(host)).toList()
+                  : List.of("service"));
           drained = sim.node(host).member().drained();
         }
         full = result.getVersion() >= full.getVersion() ? result : full;

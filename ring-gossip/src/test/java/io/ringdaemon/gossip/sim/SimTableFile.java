@@ -5,6 +5,7 @@ import io.ringdaemon.table.TableDisk;
 import io.ringdaemon.table.TableDisk.Copy;
 import io.ringdaemon.table.internal.FileHeader;
 import io.ringdaemon.table.internal.Recovery;
+import io.ringdaemon.table.internal.TableHead;
 import io.ringdaemon.time.Loop;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -25,7 +26,11 @@ final class SimTableFile<V> {
   private String pendingEdits = "";
 
   Optional<Copy<V>> copy = Optional.empty();
+  TableHead head = TableHead.NONE;
   boolean overaged;
+
+  /** What the next process tells its peers. {@code PowerLossTest} has real logs. */
+  boolean hasLog;
 
   // What waits for the operator.
   boolean damaged;
@@ -64,6 +69,7 @@ final class SimTableFile<V> {
 
   void lose() {
     copy = Optional.empty();
+    head = TableHead.NONE;
     savedFounded = 0;
     damaged = false;
   }
@@ -86,6 +92,8 @@ final class SimTableFile<V> {
     private final Loop loop;
     private final Function<Runnable, CompletionStage<Void>> write;
     private long founded = savedFounded;
+    private TableHead nextHead = head;
+    private final boolean option = hasLog;
     private boolean holdEnded;
     private CompletionStage<Void> lastWrite = CompletableFuture.completedFuture(null);
 
@@ -106,10 +114,12 @@ final class SimTableFile<V> {
 
     @Override
     public CompletionStage<Void> flush(Copy<V> next) {
+      TableHead itsHead = nextHead;
       lastWrite =
           write.apply(
               () -> {
                 copy = Optional.of(next);
+                head = itsHead;
                 savedFounded = founded;
                 overaged = false;
               });
@@ -119,6 +129,11 @@ final class SimTableFile<V> {
     @Override
     public CompletionStage<Void> sync() {
       return lastWrite.exceptionally(full -> null);
+    }
+
+    @Override
+    public boolean hasLog() {
+      return option;
     }
 
     @Override
@@ -160,6 +175,16 @@ final class SimTableFile<V> {
     public void setFounded(long epoch) {
       founded = epoch;
       savedFounded = copy.isPresent() ? epoch : 0;
+    }
+
+    @Override
+    public TableHead head() {
+      return nextHead;
+    }
+
+    @Override
+    public void setHead(TableHead next) {
+      nextHead = next;
     }
 
     @Override

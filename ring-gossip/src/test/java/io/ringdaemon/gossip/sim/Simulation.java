@@ -3,6 +3,7 @@ package io.ringdaemon.gossip.sim;
 import io.ringdaemon.election.Leadership;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.ring.Instance;
+import io.ringdaemon.table.SimStore;
 import io.ringdaemon.time.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -59,6 +60,9 @@ public final class Simulation {
    * For nodes started from now on: the names of the voters, and of the nodes without an instance.
    */
   List<String> voters = List.of();
+
+  /** If it is set, it has the leader's lock and the pools, in place of voters. */
+  SimStore store;
 
   Set<String> witnesses = Set.of();
 

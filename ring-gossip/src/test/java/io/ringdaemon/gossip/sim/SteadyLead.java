@@ -49,6 +49,7 @@ final class SteadyLead {
     } else if (components.isEmpty()
         && sim.config().election().minVisible() == 0
         && sim.voters.isEmpty()
+        && sim.store == null
         && sim.time().nanoTime() - undisturbedSince >= SETTLING) {
       components = connected();
     }

@@ -2,9 +2,13 @@ package io.ringdaemon.gossip.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.kv.ProtobufLimit;
 import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.NodeLife;
+import io.ringdaemon.proto.VoteMessage;
+import io.ringdaemon.time.Loop;
 import io.ringdaemon.time.VirtualTime;
+import io.ringdaemon.time.World;
 import io.ringdaemon.vote.StampedList;
 import io.ringdaemon.vote.Vote;
 import io.ringdaemon.vote.VoterList;
@@ -21,6 +25,9 @@ import java.util.stream.Stream;
  * The vote without an election, which would mostly let one node ask. Here all ask all the time, for
  * five minutes, and restart at random. One is a clone of a voter, with its name and disk but
  * another address. Of ten messages one is lost and one is up to 6 s late; some arrive twice.
+ *
+ * <p>A quarter of the processes are of a release that neither cuts leases nor reports their age.
+ * The clocks of all differ by up to 1 %.
  */
 final class VotesAlone {
   private static final String CLONE = "clone";
@@ -30,6 +37,7 @@ final class VotesAlone {
   private final VoterList list;
   private final Map<String, Node> nodes = new TreeMap<>();
   private final Map<NodeLife, String> addresses = new HashMap<>();
+  private final LeaseStarts leaseStarts = new LeaseStarts();
   private final int maxPatience;
   private int wins;
 
@@ -52,6 +60,7 @@ final class VotesAlone {
       sim.runFor(Duration.ofMillis(100));
       for (String name : List.copyOf(nodes.keySet())) {
         Node node = nodes.get(name);
+        node.checkLeases();
         if (chance.nextInt(500) == 0) {
           node.loop.kill();
           if (chance.nextBoolean()) {
@@ -66,8 +75,33 @@ final class VotesAlone {
     assertThat(wins).isGreaterThan(10 / maxPatience);
   }
 
+  /** Its elapsed time passes at another speed. */
+  private record DriftingLoop(Loop loop, double speed) implements Loop {
+    @Override
+    public boolean inside() {
+      return loop.inside();
+    }
+
+    @Override
+    public long nanoTime() {
+      return (long) (loop.nanoTime() * speed);
+    }
+
+    @Override
+    public void execute(Runnable task) {
+      loop.execute(task);
+    }
+
+    @Override
+    public Timer after(Duration delay, Runnable task) {
+      return loop.after(Duration.ofNanos((long) (delay.toNanos() / speed) + 2), task);
+    }
+  }
+
   private final class Node implements Courier {
     private final VirtualTime.Node loop = sim.time().node();
+    private final Loop drifting = new DriftingLoop(loop, chance.nextDouble(0.995, 1.005));
+    private final boolean older = chance.nextInt(4) == 0;
     private final NodeLife id;
     private final Vote vote;
     private final Map<String, Receiver> receivers = new HashMap<>(); // by topic
@@ -81,7 +115,7 @@ final class VotesAlone {
       vote =
           new Vote(
               new Vote.Context(
-                  loop.world(),
+                  new World(loop.world().clock(), drifting, loop.world().chance()),
                   "ring",
                   id,
                   voter -> Optional.of(nodes.get(voter).id),
@@ -97,8 +131,29 @@ final class VotesAlone {
       vote.acquire(() -> asks = false).thenRun(() -> wins++);
     }
 
+    private boolean holdsVotes() {
+      return vote.heldUntil() > drifting.nanoTime();
+    }
+
+    private void checkLeases() {
+      if (holdsVotes()) {
+        leaseStarts.onLeading(vote, older ? Duration.ZERO : vote.leaseCut(), loop.nanoTime());
+      }
+    }
+
+    private static byte[] asOlderRelease(byte[] bytes) {
+      var message = ProtobufLimit.parse(bytes, VoteMessage.getDefaultInstance()).toBuilder();
+      if (message.hasAnswer()) {
+        message.getAnswerBuilder().clearLeaseAgeMillis();
+      } else {
+        message.getRequestBuilder().clearCutsLeases();
+      }
+      return message.build().toByteArray();
+    }
+
     @Override
-    public void send(NodeLife to, String topic, byte[] message) {
+    public void send(NodeLife to, String topic, byte[] sent) {
+      byte[] message = older ? asOlderRelease(sent) : sent;
       int fate = to.equals(id) ? 19 : chance.nextInt(20);
       if (fate >= 4) {
         deliver(to, topic, message, 300);
@@ -115,12 +170,10 @@ final class VotesAlone {
           () -> {
             Node target = nodes.get(addresses.get(to));
             target.loop.enter(() -> target.receivers.get(topic).received(id, message));
-            if (nodes.values().stream()
-                    .filter(node -> node.vote.heldUntil() > node.loop.nanoTime())
-                    .count()
-                > 1) {
+            if (nodes.values().stream().filter(Node::holdsVotes).count() > 1) {
               throw new AssertionError("promise 4: two nodes hold a majority");
             }
+            target.checkLeases();
           });
     }
 

@@ -1,5 +1,6 @@
 package io.ringdaemon.web.health;
 
+import io.ringdaemon.internal.MeshState;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
@@ -12,8 +13,8 @@ import java.util.TreeMap;
 
 /**
  * Names the instances whose configuration differs from that of most others. Hosts may differ on
- * purpose, so this is only a notice, unless an alert about a job could be lost. Older daemons
- * publish no fingerprints, and are left out like those that are down.
+ * purpose, so this is only a notice, unless an alert about a job could be lost, or only some
+ * gossip. Older daemons publish no fingerprints, and are left out like those that are down.
  */
 final class Differences {
   private final List<Instance> compared;
@@ -32,6 +33,7 @@ final class Differences {
   static List<Finding> of(Ring ring, String self) {
     Differences differences = new Differences(ring, self);
     differences.find();
+    differences.meshOption(ring);
     return differences.findings;
   }
 
@@ -75,6 +77,26 @@ final class Differences {
               "Job hooks that other hosts have are missing on %s.".formatted(names(lacking)),
               "Only the leader runs them, so alerts are lost while such a host leads.",
               action));
+    }
+  }
+
+  /** Older daemons count too, because they can lead without knowing the option. */
+  private void meshOption(Ring ring) {
+    List<Instance> daemons =
+        ring.instances().stream()
+            .filter(one -> one.desc().ofRingDaemon() && !one.health().down())
+            .toList();
+    List<Instance> lacking =
+        daemons.stream().filter(one -> !MeshState.gossips(one.desc().versions())).toList();
+    if (!lacking.isEmpty() && lacking.size() < daemons.size()) {
+      findings.add(
+          new Finding(
+              Level.WARNING,
+              "settings differ",
+              "Other hosts have memberlist.join_through_store, but it is missing on %s."
+                  .formatted(names(lacking)),
+              "Registrations, pools and elections need it on every host of this ring.",
+              "Set it on all hosts or on none, and restart those that you changed."));
     }
   }
 

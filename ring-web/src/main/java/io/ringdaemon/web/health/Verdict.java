@@ -92,6 +92,9 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
     }
 
     Verdict verdict() {
+      if (status.own().store()) { // the cause of everything else
+        alerts();
+      }
       if (size == 0) {
         add(
             Level.NOTICE,
@@ -118,7 +121,9 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
         findings.addAll(layout.findings());
       }
       hooks();
-      alerts();
+      if (!status.own().store()) {
+        alerts();
+      }
       findings.addAll(Differences.of(ring, node.name()));
       if (findings.isEmpty()) {
         add(Level.WELL, "", healthy(), everything(), "");
@@ -159,7 +164,8 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
         return;
       }
       boolean single = down.size() == 1;
-      boolean forget = forgettingHelps(ring);
+      boolean storeFails = status.own().store() && heartbeatsAreMissing();
+      boolean forget = forgettingHelps(ring) && !storeFails;
       String zone = commonZone();
       String restart =
           !forget
@@ -169,7 +175,14 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
                   : "Restarted instances rejoin on their own. Forget only those that aren't coming"
                       + " back.";
       String action = cutOff() ? "First check this node's network. " + restart : restart;
-      if (ofApplications) {
+      if (storeFails) {
+        action = "Repair the store first: without it, even a running daemon has no heartbeats.";
+      } else if (down.size() == size
+          && !status.store().equals("memberlist")
+          && heartbeatsAreMissing()) {
+        action =
+            "If the daemons are running, check that the store takes writes. Otherwise start them.";
+      } else if (ofApplications) {
         action += " An instance is down while the daemon of its host is.";
       } else if (forget && status.leadership().isEmpty() && down.get(0).desc().ofRingDaemon()) {
         action += " Without leader_election, auto_forget doesn't do that.";
@@ -180,10 +193,17 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
                   down.size() + " down",
                   whatIsDown(zone),
                   since() + newLeader() + keys() + partition(),
-                  zone.isEmpty() ? action : "Check " + place() + " " + zone + ". " + action,
+                  zone.isEmpty() || storeFails
+                      ? action
+                      : "Check " + place() + " " + zone + ". " + action,
                   forget ? down.stream().map(Instance::id).toList() : List.of(),
                   "")
               .about(down.stream().map(Instance::host).toList()));
+    }
+
+    private boolean heartbeatsAreMissing() {
+      return down.stream()
+          .anyMatch(one -> one.health().reason().equals(Optional.of(Health.Reason.HEARTBEAT)));
     }
 
     /** What the zones of the instances stand for. */

@@ -2,6 +2,7 @@ package io.ringdaemon.web.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.internal.MeshState;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.ring.Instance;
@@ -60,6 +61,17 @@ class DifferencesTest {
   void aLeaderThatWouldLoseAlertsIsAWarning() {
     assertThat(found(InstanceDesc.JOB_HOOKS, ON_FAILURE, 0, 0))
         .containsExactly("WARNING Job hooks that other hosts have are missing on b and c.");
+  }
+
+  @Test
+  void hostsThatLackJoinThroughStoreAreAWarningIfOthersHaveIt() {
+    Map<Long, Long> with = Map.of(InstanceDesc.RING_DAEMON, 1L, MeshState.COMPONENT, 1L);
+    Map<Long, Long> without = Map.of(InstanceDesc.RING_DAEMON, 1L);
+    assertThat(found(host("a", "healthy", with), host("b", "healthy", without)))
+        .containsExactly(
+            "WARNING Other hosts have memberlist.join_through_store, but it is missing on b.");
+    assertThat(found(host("a", "healthy", with), host("b", "dead", without))).isEmpty();
+    assertThat(found(host("a", "healthy", without), host("b", "healthy", without))).isEmpty();
   }
 
   @Test

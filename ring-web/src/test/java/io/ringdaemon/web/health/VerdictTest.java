@@ -62,9 +62,23 @@ final class VerdictTest {
   }
 
   @Test
+  void aStoreThatFailsComesFirstAndNoRestartIsAdvisedForMissingHeartbeats() {
+    FakeService service = new FakeService();
+    service.own = new RingStatus.OwnFailures(List.of(), "", true);
+    Ring ring = Views.ring(HEALTHY + "::heartbeat");
+    Verdict verdict = of(service.put(ring, Optional.empty(), List.of(), "etcd is full"));
+
+    assertThat(verdict.first().what()).contains("etcd is full");
+    assertThat(verdict.others().get(0).action())
+        .contains("Repair the store")
+        .doesNotContain("Restart");
+    assertThat(verdict.others().get(0).forget()).isEmpty();
+  }
+
+  @Test
   void aFailedHookIsReported() {
     FakeService service = new FakeService();
-    service.own = new RingStatus.OwnFailures(List.of("take-address: failed in 0.02 s"), "");
+    service.own = new RingStatus.OwnFailures(List.of("take-address: failed in 0.02 s"), "", false);
 
     assertThat(of(service.with(Views.ring(HEALTHY), "a")).first().effect())
         .contains("take-address");

@@ -10,6 +10,7 @@ import io.ringdaemon.daemon.work.Renewal;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.text.Passwords;
 import io.ringdaemon.text.Printable;
+import io.ringdaemon.time.LeaseTimes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -20,20 +21,40 @@ import java.util.function.Consumer;
 
 /**
  * Runs the command of {@code ring-daemon work} for one item, while that is held. A watchdog ends it
- * before the worker's lease does, even if this process is killed or frozen. Any thread.
+ * before the leader gives the item away, even if this process is killed or frozen. Any thread.
  */
 final class ChildTask implements ItemTask {
   /** How soon a child's own end is noticed. A recall is noticed at once. */
   private static final Duration STEP = Duration.ofMillis(250);
 
-  /** The watchdog gets a new deadline once the lease has grown by this much. */
-  private static final Duration MIN_RENEWAL = Duration.ofMillis(500);
+  /**
+   * How the watchdog follows the worker's lease.
+   *
+   * @param minRenewal it gets a new deadline once the lease has grown by this much
+   * @param postponed its deadlines are this much later than those of a service
+   */
+  private record Watch(Duration minRenewal, Duration postponed) {
+    static final Watch USUAL = new Watch(Duration.ofMillis(500), Duration.ZERO);
+
+    /**
+     * A child needs all of a short lease to outlast an election, so it gets SIGTERM only at its
+     * end. SIGKILL still comes in time: see {@link #STOP_MARGIN}.
+     */
+    static final Watch SHORT = new Watch(Duration.ofMillis(100), LeaseTimes.TERM_BEFORE_END);
+  }
+
+  /**
+   * The leader waits this much longer than the children's stop time. It covers {@link
+   * LeaseTimes#KILL_AFTER_TERM}, and the time that it takes to stop a hundred.
+   */
+  static final Duration STOP_MARGIN = Duration.ofSeconds(2);
 
   private static final int MAX_ERROR = 300;
 
   private final String pool;
   private final List<String> command;
   private final LeasedCommand.Grace grace;
+  private final Watch watch;
   private final Guard guard;
   private final boolean prefixed;
   private final Consumer<String> say;
@@ -42,6 +63,7 @@ final class ChildTask implements ItemTask {
   ChildTask(
       String pool,
       List<String> command,
+      Duration lease,
       LeasedCommand.Grace grace,
       Guard guard,
       boolean prefixed,
@@ -49,6 +71,7 @@ final class ChildTask implements ItemTask {
     this.pool = pool;
     this.command = command;
     this.grace = grace;
+    this.watch = lease.compareTo(LeaseTimes.SHORT) < 0 ? Watch.SHORT : Watch.USUAL;
     this.guard = guard;
     this.prefixed = prefixed;
     this.say = say;
@@ -149,7 +172,8 @@ final class ChildTask implements ItemTask {
     Renewal.Granted told = first;
     while (item.await(STEP) && child.process().isAlive() && !child.overdue()) {
       Renewal.Granted next = lease(item);
-      if (next.left().plus(told.asked().age()).minus(told.left()).compareTo(MIN_RENEWAL) >= 0) {
+      if (next.left().plus(told.asked().age()).minus(told.left()).compareTo(watch.minRenewal)
+          >= 0) {
         told = next;
         renew(child, next);
       }
@@ -178,7 +202,7 @@ final class ChildTask implements ItemTask {
   }
 
   /** The moment is read first, so that the watchdog's deadline is never too late. */
-  private static Renewal.Granted lease(Item item) {
-    return new Renewal.Granted(Moment.now(), item.leaseLeft());
+  private Renewal.Granted lease(Item item) {
+    return new Renewal.Granted(Moment.now(), item.leaseLeft().plus(watch.postponed));
   }
 }

@@ -50,11 +50,6 @@ import picocli.CommandLine.Parameters;
       "            127 no such command"
     })
 public final class WorkCommand extends CliCommand {
-  /**
-   * The leader waits this much longer than the children get, because stopping a hundred takes time.
-   */
-  private static final Duration STOP_MARGIN = Duration.ofSeconds(2);
-
   private static final Pattern SHELL = Pattern.compile("(.*/)?(a|ba|da|k|z|fi|c|tc)?sh");
 
   @Mixin(name = ClientCommand.CONNECTION)
@@ -116,11 +111,12 @@ public final class WorkCommand extends CliCommand {
     checkUsage();
     Duration extra =
         duration("--stop-time", stopTime.orElse("1s"), Duration.ZERO, Duration.ofMinutes(30));
+    Duration length = duration("--lease", lease, LeaseTimes.MIN, LeaseTimes.MAX);
     Worker.Builder options =
         Worker.of(pool)
             .max(max)
-            .lease(duration("--lease", lease, LeaseTimes.MIN, LeaseTimes.MAX))
-            .stopTime(extra.plus(STOP_MARGIN))
+            .lease(length)
+            .stopTime(extra.plus(ChildTask.STOP_MARGIN))
             .log((level, text) -> say(text));
     id.ifPresent(options::id);
     port.ifPresent(options::port);
@@ -130,7 +126,7 @@ public final class WorkCommand extends CliCommand {
     var grace = LeasedCommand.Grace.ofService(extra);
     Guard.Mode mode = Guard.Mode.of(quickFailover, stopTime.isPresent());
     try (Guard guard = Guard.start(mode, grace, Guard.Elsewhere.NOWHERE, this::say)) {
-      ChildTask task = new ChildTask(pool, command, grace, guard, prefix, this::say);
+      ChildTask task = new ChildTask(pool, command, length, grace, guard, prefix, this::say);
       task.rehearse();
       Worker worker = options.transport(new GuardedTransport(client, guard)).start(task);
       Signals.handle(signal -> worker.leave(), "TERM", "INT", "HUP");

@@ -7,6 +7,7 @@ import io.ringdaemon.client.FakePool;
 import io.ringdaemon.client.Item;
 import io.ringdaemon.daemon.work.Guard;
 import io.ringdaemon.daemon.work.LeasedCommand.Grace;
+import io.ringdaemon.time.LeaseTimes;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -20,7 +21,13 @@ class ChildTaskTest {
     List<String> command = List.of("sh", "-c", script, folder.resolve("out").toString());
     var task =
         new ChildTask(
-            "cameras", command, Grace.ofService(Duration.ZERO), Guard.none(), false, line -> {});
+            "cameras",
+            command,
+            LeaseTimes.DEFAULT,
+            Grace.ofService(Duration.ZERO),
+            Guard.none(),
+            false,
+            line -> {});
     try (FakePool pool = new FakePool(item -> item.await(Duration.ofMinutes(5)))) {
       Item item = pool.grant("door", data);
       task.run(item);

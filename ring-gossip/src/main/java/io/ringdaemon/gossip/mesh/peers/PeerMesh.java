@@ -1,5 +1,6 @@
 package io.ringdaemon.gossip.mesh.peers;
 
+import io.ringdaemon.collect.BoundedMap;
 import io.ringdaemon.gossip.mesh.JoinResult;
 import io.ringdaemon.gossip.mesh.Mesh;
 import io.ringdaemon.gossip.mesh.MeshException;
@@ -58,6 +59,7 @@ public final class PeerMesh implements Mesh {
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
   private static final Duration CREDENTIALS_INTERVAL = Duration.ofSeconds(10);
   private static final Duration RECOGNITION_TIMEOUT = Duration.ofSeconds(2);
+  private static final JoinResult NOT_THERE = JoinResult.failed("no node of that name answers");
 
   /** After a longer pause of the loop, peers may have removed this node, and its view is old. */
   private static final Duration MAX_PAUSE = Duration.ofMillis(250);
@@ -90,6 +92,7 @@ public final class PeerMesh implements Mesh {
   private final ClusterMembership membership;
   private final FormerPeers former;
   private final AddressWatch addressWatch;
+  private final Map<String, JoinResult> failures = BoundedMap.fifo(LostPeers.MAX); // by address
   private final LogLimiter logLimiter = new LogLimiter();
   private final SuspicionsOfSelf suspicionsOfSelf = new SuspicionsOfSelf();
   private final CompletableFuture<Void> started = new CompletableFuture<>();
@@ -152,7 +155,7 @@ public final class PeerMesh implements Mesh {
 
               @Override
               public void peer(String address, String name) {
-                contactAgain(address, name);
+                var unused = contact(address, name);
               }
             });
     joins = new JoinRequests(world, resolver, engine::contact);
@@ -163,17 +166,23 @@ public final class PeerMesh implements Mesh {
     self = selfAt(config.bindHost() + ":" + config.bindPort());
   }
 
-  private void contactAgain(String address, String name) {
+  /**
+   * Contacts the node at an address once, and only if it has this name, because the address may
+   * have gone to a node of another cluster. On the loop.
+   */
+  public CompletionStage<JoinResult> contact(String address, String name) {
     if (former.contains(address, name)) {
-      return;
+      return CompletableFuture.completedFuture(
+          JoinResult.failed("it belongs to this node's former cluster"));
     }
-    engine
+    return engine
         .hasName(address, name, RECOGNITION_TIMEOUT)
-        .thenAccept(
+        .thenApply(
             same -> {
               if (same && running()) {
                 engine.contact(address, Wire.Delivery.IGNORED);
               }
+              return same ? JoinResult.ANSWERED : failures.getOrDefault(address, NOT_THERE);
             });
   }
 
@@ -678,6 +687,7 @@ public final class PeerMesh implements Mesh {
       hasChanges = true;
       former.onContact(peer.getAddress(), peer.getName());
       peers.onHello(peer);
+      failures.remove(address);
       problems.answered(address);
     }
 
@@ -685,7 +695,7 @@ public final class PeerMesh implements Mesh {
     public void onUnreachable(String address, String why) {
       hasChanges = true;
       problems.unreachable(address, why);
-      joins.failed(address, JoinResult.failed(why));
+      onFailedCall(address, JoinResult.failed(why));
     }
 
     /** See {@link Problems#refused}. */
@@ -693,9 +703,14 @@ public final class PeerMesh implements Mesh {
       hasChanges = true;
       problems.refused(address, why, excluded);
       noteRefusal();
-      joins.failed(
+      onFailedCall(
           address,
           excluded ? new JoinResult(JoinResult.Kind.EXCLUDED, why) : JoinResult.failed(why));
+    }
+
+    private void onFailedCall(String address, JoinResult why) {
+      failures.put(address, why);
+      joins.failed(address, why);
     }
 
     /** Peers suspected this node, although it is alive. */
@@ -718,7 +733,7 @@ public final class PeerMesh implements Mesh {
     /** An address leads to this node. */
     public void onConnectedToSelf(String address) {
       rejoin.addOwnAddress(address);
-      joins.failed(address, JoinResult.failed("that is this node itself"));
+      onFailedCall(address, JoinResult.failed("that is this node itself"));
     }
 
     /** A member answers. Returns other members at the same address, which are now DEAD. */

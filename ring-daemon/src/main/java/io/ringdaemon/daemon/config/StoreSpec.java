@@ -1,44 +1,40 @@
-package io.ringdaemon.daemon.cli;
+package io.ringdaemon.daemon.config;
 
-import io.ringdaemon.daemon.config.DaemonConfig;
-import io.ringdaemon.daemon.config.HostPort;
 import io.ringdaemon.daemon.config.KvStoreConfig.Store;
-import io.ringdaemon.daemon.console.CommandFailure;
-import io.ringdaemon.daemon.console.ExitCode;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * A store in the options of {@code migrate}: {@code etcd}, with the addresses of the configuration,
- * or {@code etcd://HOST:PORT,…}. Consul has one address, that of an agent.
+ * A store in the options of {@code migrate} and {@code init}: {@code etcd}, with the addresses of
+ * the configuration, or {@code etcd://HOST:PORT,…}. Consul has one address, that of an agent.
  */
-record StoreSpec(Store store, List<String> addresses) {
-  /** Fails with a {@link CommandFailure} in the name of {@code option}. */
-  static StoreSpec parse(String text, String option) {
+public record StoreSpec(Store store, List<String> addresses) {
+  /** Empty if the text is neither of these. */
+  public static Optional<StoreSpec> parse(String text) {
     int at = text.indexOf("://");
-    Optional<Store> store =
-        Store.named(at < 0 ? text : text.substring(0, at))
-            .filter(one -> one != Store.INMEMORY && one != Store.MULTI);
     List<String> addresses = at < 0 ? List.of() : List.of(text.substring(at + 3).split(",", -1));
-    if (store.isEmpty()
-        || addresses.stream().anyMatch(address -> HostPort.parse(address).isEmpty())
-        || (store.get() == Store.CONSUL && addresses.size() > 1)) {
-      throw new CommandFailure(
-          ExitCode.USAGE,
-          "Invalid %s \"%s\": use memberlist, etcd or consul, optionally with an address such as etcd://HOST:PORT."
-              .formatted(option, text));
-    }
-    return new StoreSpec(store.get(), addresses);
+    return Store.named(at < 0 ? text : text.substring(0, at))
+        .filter(store -> store != Store.INMEMORY && store != Store.MULTI)
+        .filter(store -> store != Store.CONSUL || addresses.size() <= 1)
+        .filter(store -> addresses.stream().allMatch(it -> HostPort.parse(it).isPresent()))
+        .map(store -> new StoreSpec(store, addresses));
+  }
+
+  /** As {@link #parse} reads it. */
+  @Override
+  public String toString() {
+    return store.word() + (addresses.isEmpty() ? "" : "://" + String.join(",", addresses));
   }
 
   /** The options, as {@code --set} has them, that keep {@code rings} there. */
-  List<String> sets(DaemonConfig config, Collection<String> rings, String nodeName) {
+  public List<String> sets(DaemonConfig config, Collection<String> rings, String nodeName) {
     List<String> sets = new ArrayList<>();
     sets.add("node_name=" + nodeName);
     sets.add("memberlist.bind_port=0");
     sets.add("memberlist.advertise_port=0");
+    sets.add("memberlist.join_through_store=false");
     if (store == Store.MEMBERLIST) {
       sets.add("memberlist.join_members=" + quoted(seeds(config)));
     }

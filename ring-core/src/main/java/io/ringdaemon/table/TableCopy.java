@@ -1,0 +1,99 @@
+package io.ringdaemon.table;
+
+import io.ringdaemon.kv.EntryMap;
+import io.ringdaemon.kv.Key;
+import io.ringdaemon.table.TableKeys.Position;
+import io.ringdaemon.table.TableKeys.Snapshot;
+import io.ringdaemon.table.internal.FencedStore;
+import io.ringdaemon.table.internal.Recovery;
+import io.ringdaemon.table.internal.TableHead;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * This node's copy of a table in etcd or Consul, in memory and on its disk.
+ *
+ * <p><b>Guarantees:</b> the copy is a state that the store has had. It doesn't follow a store that
+ * has gone back, so that a leader can write it back. If a leader has gone on without it, it is kept
+ * for the operator.
+ *
+ * <p><b>Threading:</b> confined to the loop.
+ */
+final class TableCopy<V extends EntryMap<?, V>> {
+  private final FencedStore store;
+  private final Key<V> key;
+  private final TableKeys<V> keys;
+  private final TableDisk<V> disk;
+  private final Recovery<V> recovery;
+  private Snapshot<V> snapshot;
+
+  TableCopy(FencedStore store, Key<V> key, TableKeys<V> keys, TableDisk<V> disk) {
+    this.store = store;
+    this.key = key;
+    this.keys = keys;
+    this.disk = disk;
+    this.recovery = Recovery.of(disk);
+    V empty = key.codec().empty();
+    V saved = disk.atStart().map(TableDisk.Copy::table).orElse(empty);
+    this.snapshot = new Snapshot<>(recovery.head(), recovery.head().isEmpty() ? empty : saved);
+    // A file without a head is from the time when this ring was in gossip.
+    if (recovery.head().isEmpty() && saved.entries().size() > saved.tombstones()) {
+      recovery.keepReplaced(saved);
+      disk.save(new TableDisk.Copy<>(empty, true));
+    }
+    store.publish(key, snapshot.table());
+  }
+
+  Snapshot<V> snapshot() {
+    return snapshot;
+  }
+
+  TableHead head() {
+    return snapshot.head();
+  }
+
+  /** Reads what has changed. Then the copy has the store's head, or the store is behind it. */
+  @SuppressWarnings("ReferenceEquality") // whether another call has replaced the copy meanwhile
+  CompletionStage<Position> refresh() {
+    Snapshot<V> known = snapshot;
+    return keys.readHead()
+        .thenCompose(
+            stored -> {
+              TableHead head = stored.head();
+              if (head.isBehind(known.head()) || (head.equals(known.head()) && !head.isEmpty())) {
+                return snapshot == known ? CompletableFuture.completedFuture(stored) : refresh();
+              }
+              return keys.read(known, stored)
+                  .thenCompose(
+                      read -> {
+                        if (snapshot != known) {
+                          return refresh();
+                        }
+                        replace(read);
+                        return read.head().equals(head)
+                            ? CompletableFuture.completedFuture(stored)
+                            : refresh();
+                      });
+            });
+  }
+
+  /** Takes a state that this node has written, unless it has a later one. */
+  void advance(Snapshot<V> next) {
+    if (head().isBehind(next.head())) {
+      replace(next);
+    }
+  }
+
+  /** Takes a state that the store or a peer has. */
+  void replace(Snapshot<V> next) {
+    if (!next.head().includes(head())) {
+      recovery.keepReplaced(snapshot.table());
+    }
+    snapshot = next;
+    if (!next.head().isEmpty()) {
+      recovery.setHead(next.head());
+      disk.save(new TableDisk.Copy<>(next.table(), true));
+    }
+    store.publish(key, next.table());
+  }
+}

@@ -1,0 +1,251 @@
+package io.ringdaemon.table;
+
+import io.ringdaemon.kv.Codec;
+import io.ringdaemon.kv.EntryMap;
+import io.ringdaemon.kv.Key;
+import io.ringdaemon.kv.MalformedValueException;
+import io.ringdaemon.kv.Mergeable;
+import io.ringdaemon.table.internal.TableBackend;
+import io.ringdaemon.table.internal.TableBackend.Transaction;
+import io.ringdaemon.table.internal.TableBackend.Value;
+import io.ringdaemon.table.internal.TableHead;
+import io.ringdaemon.text.Printable;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+
+/**
+ * Reads and writes a table in etcd or Consul. Each entry has a key of its own, and one more key has
+ * the {@link TableHead}. Each transaction checks that the head is the one that was last read or
+ * written.
+ *
+ * <p><b>Threading:</b> confined to the loop. <b>Bounds:</b> one request at a time for each call,
+ * within the default limits of both stores.
+ */
+final class TableKeys<V extends EntryMap<?, V>> {
+  /** Consul takes 64 operations, including those for the lock and the head. */
+  private static final int MAX_WRITES = 60;
+
+  /** Consul takes 512 KiB in Base64. A larger entry gets a transaction of its own. */
+  private static final int MAX_WRITE_BYTES = 256 << 10;
+
+  private static final int MAX_READS = 32;
+
+  /** Several times the largest table. */
+  private static final long MAX_MEMORY = 256 << 20;
+
+  /** A state of the table, and its head. */
+  record Snapshot<V>(TableHead head, V table) {}
+
+  /** The head in the store, with the revision that the next transaction must name. */
+  record Position(TableHead head, long revision) {}
+
+  private record Read<V>(Position position, V entries) {}
+
+  private final TableBackend backend;
+  private final Codec<V> codec;
+  private final String headKey;
+  private final String prefix;
+
+  TableKeys(TableBackend backend, Key<V> key) {
+    this.backend = backend;
+    this.codec = key.codec();
+    this.headKey = TableHead.key(key.name()).name();
+    this.prefix = TableHead.entryPrefix(key.name());
+  }
+
+  CompletionStage<Position> readHead() {
+    return backend.read(List.of(headKey)).thenApply(this::position);
+  }
+
+  private Position position(Map<String, Value> values) {
+    Value value = values.get(headKey);
+    return value == null
+        ? new Position(TableHead.NONE, 0)
+        : new Position(decode(headKey, value, TableHead.CODEC), value.revision());
+  }
+
+  /**
+   * Reads the table as it is at {@code position} or later. It leaves out the entries that haven't
+   * changed since {@code known}.
+   */
+  CompletionStage<Snapshot<V>> read(Snapshot<V> known, Position position) {
+    Optional<List<String>> changed = position.head.changedSince(known.head);
+    return changed
+        .<CompletionStage<List<String>>>map(CompletableFuture::completedFuture)
+        .orElseGet(this::storedIds)
+        .thenCompose(ids -> readEntries(ids, new Read<>(position, codec.empty())))
+        .thenCompose(
+            read -> {
+              V table =
+                  changed.isPresent()
+                      ? replaced(known.table, changed.get(), read.entries)
+                      : read.entries;
+              TableHead last = read.position.head;
+              // Without a head, the entries count as they are.
+              if (last.isEmpty() || last.describes(table)) {
+                return CompletableFuture.completedFuture(new Snapshot<>(last, table));
+              }
+              if (!last.equals(position.head)) { // the leader has written meanwhile
+                return read(new Snapshot<>(position.head, table), read.position);
+              }
+              if (changed.isPresent()) {
+                return read(new Snapshot<>(TableHead.NONE, codec.empty()), position);
+              }
+              throw damaged("the keys below " + prefix + " aren't those that a leader has written");
+            });
+  }
+
+  private CompletionStage<List<String>> storedIds() {
+    return backend
+        .list(prefix)
+        .thenApply(keys -> keys.stream().map(key -> key.substring(prefix.length())).toList());
+  }
+
+  /** Each request also reads the head, which shows whether the store has gone back meanwhile. */
+  private CompletionStage<Read<V>> readEntries(List<String> ids, Read<V> before) {
+    List<String> batch = ids.subList(0, Math.min(MAX_READS, ids.size()));
+    List<String> keys = new ArrayList<>(List.of(headKey));
+    batch.forEach(id -> keys.add(prefix + id));
+    return backend
+        .read(keys)
+        .thenCompose(
+            values -> {
+              Position position = position(values);
+              if (!position.head.includes(before.position.head)) {
+                throw new IllegalStateException("the store went back while it was being read");
+              }
+              V entries = before.entries.merge(entries(batch, values)).value();
+              if (entries.memory() > MAX_MEMORY) {
+                throw damaged("the keys below " + prefix + " have far more than any table");
+              }
+              Read<V> read = new Read<>(position, entries);
+              return batch.size() == ids.size()
+                  ? CompletableFuture.completedFuture(read)
+                  : readEntries(ids.subList(batch.size(), ids.size()), read);
+            });
+  }
+
+  private V entries(List<String> ids, Map<String, Value> values) {
+    V entries = codec.empty();
+    for (String id : ids) {
+      Value value = values.get(prefix + id);
+      if (value != null) {
+        entries = entries.merge(decode(prefix + id, value, codec).only(List.of(id))).value();
+      }
+    }
+    return entries;
+  }
+
+  private <T extends Mergeable<T>> T decode(String key, Value value, Codec<T> as) {
+    try {
+      return as.decode(value.bytes());
+    } catch (MalformedValueException malformed) {
+      throw damaged("the value of " + Printable.text(key, 300, '?') + " can't be read");
+    }
+  }
+
+  private MalformedValueException damaged(String what) {
+    return new MalformedValueException(
+        "%s. Delete what another program has put there, and then the key %s: the daemons write their copy back"
+            .formatted(what, headKey));
+  }
+
+  /** {@code table}, but with these entries as {@code source} has them, or lacks them. */
+  private V replaced(V table, Collection<String> ids, V source) {
+    Set<String> gone = Set.copyOf(ids);
+    List<String> kept = table.content().stream().filter(id -> !gone.contains(id)).toList();
+    return table.only(kept).merge(source.only(List.copyOf(ids))).value();
+  }
+
+  /**
+   * Changes the entries with these IDs to those of {@code next}. That may take several
+   * transactions, each of which leaves a head that describes the table.
+   *
+   * @param stored what the store has at {@code position}
+   * @param onStored gets the table after each transaction
+   */
+  CompletionStage<Position> write(
+      long term,
+      Position position,
+      V stored,
+      V next,
+      List<String> ids,
+      Consumer<Snapshot<V>> onStored) {
+    Map<String, Optional<byte[]>> changes = firstChanges(ids, next);
+    List<String> batch = ids.subList(0, changes.size());
+    boolean isLast = batch.size() == ids.size();
+    V table = isLast ? next : replaced(stored, batch, next);
+    TableHead head = position.head.afterChange(term, batch, table);
+    return commit(position, changes, head)
+        .thenCompose(
+            after -> {
+              onStored.accept(new Snapshot<>(head, table));
+              return isLast
+                  ? CompletableFuture.completedFuture(after)
+                  : write(
+                      term, after, table, next, ids.subList(batch.size(), ids.size()), onStored);
+            });
+  }
+
+  /**
+   * Replaces all that the store has by a copy. The head comes last, so after an interruption the
+   * store is still behind that copy.
+   */
+  CompletionStage<Position> writeBack(long term, Position position, Snapshot<V> copy) {
+    return storedIds()
+        .thenCompose(
+            stored -> {
+              Set<String> ids = new TreeSet<>(stored);
+              ids.addAll(copy.table.content());
+              return overwrite(position, List.copyOf(ids), copy.table);
+            })
+        .thenCompose(
+            done ->
+                commit(
+                    position,
+                    new LinkedHashMap<>(),
+                    copy.head.afterChange(term, List.of(), copy.table)));
+  }
+
+  private CompletionStage<?> overwrite(Position position, List<String> ids, V table) {
+    if (ids.isEmpty()) {
+      return CompletableFuture.completedFuture(position);
+    }
+    Map<String, Optional<byte[]>> changes = firstChanges(ids, table);
+    return backend
+        .commit(new Transaction(headKey, position.revision, changes))
+        .thenCompose(done -> overwrite(position, ids.subList(changes.size(), ids.size()), table));
+  }
+
+  /** The changes for as many of the first IDs as fit into one transaction. */
+  private Map<String, Optional<byte[]>> firstChanges(List<String> ids, V table) {
+    Map<String, Optional<byte[]>> changes = new LinkedHashMap<>();
+    int bytes = 0;
+    for (String id : ids) {
+      Optional<? extends EntryMap.Entry<?>> entry = table.entry(id);
+      bytes += entry.map(EntryMap.Entry::size).orElse(0);
+      if (changes.size() == MAX_WRITES || (bytes > MAX_WRITE_BYTES && !changes.isEmpty())) {
+        break;
+      }
+      changes.put(prefix + id, entry.map(any -> codec.encode(table.only(List.of(id)))));
+    }
+    return changes;
+  }
+
+  private CompletionStage<Position> commit(
+      Position position, Map<String, Optional<byte[]>> changes, TableHead head) {
+    changes.put(headKey, Optional.of(TableHead.CODEC.encode(head)));
+    return backend
+        .commit(new Transaction(headKey, position.revision, changes))
+        .thenApply(revision -> new Position(head, revision));
+  }
+}

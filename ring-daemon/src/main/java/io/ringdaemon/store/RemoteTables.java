@@ -1,0 +1,68 @@
+package io.ringdaemon.store;
+
+import io.ringdaemon.gossip.wire.SnappyBlock;
+import io.ringdaemon.kv.Key;
+import io.ringdaemon.kv.KvStore;
+import io.ringdaemon.kv.MalformedValueException;
+import io.ringdaemon.table.internal.TableBackend;
+import io.ringdaemon.table.internal.TableHead;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+
+/** The keys of one ring's fenced tables. Their values are compressed like all others. */
+record RemoteTables(KvStore store, Requests requests, StoreLock lock, Consumer<String> onRestore)
+    implements TableBackend {
+  @Override
+  public CompletionStage<Map<String, Value>> read(List<String> keys) {
+    return requests
+        .readTogether(keys)
+        .thenApply(
+            found -> {
+              Map<String, Value> values = new HashMap<>();
+              found.forEach((key, stored) -> values.put(key, value(key, stored)));
+              return values;
+            });
+  }
+
+  private static Value value(String key, Stored stored) {
+    try {
+      return new Value(StoredForm.decompress(stored.bytes().orElseThrow()), stored.revision());
+    } catch (MalformedValueException malformed) {
+      throw new StoreException(
+          StoreException.Reason.NOT_OURS,
+          "the value of %s can't be read. Delete that key, and then the table's head: the daemons write their copy back"
+              .formatted(StoreException.firstLine(key)),
+          malformed);
+    }
+  }
+
+  @Override
+  public CompletionStage<List<String>> list(String prefix) {
+    return requests.list(prefix);
+  }
+
+  @Override
+  public CompletionStage<Long> commit(Transaction transaction) {
+    Map<String, Optional<byte[]>> changes = new LinkedHashMap<>();
+    transaction
+        .changes()
+        .forEach((key, value) -> changes.put(key, value.map(SnappyBlock::compress)));
+    return requests.commit(
+        lock, new Transaction(transaction.guard(), transaction.revision(), changes));
+  }
+
+  @Override
+  public KvStore.Watch watch(Key<TableHead> head, Consumer<TableHead> watcher) {
+    return store.watch(head, watcher);
+  }
+
+  @Override
+  public void reportRestore(String table) {
+    onRestore.accept(table);
+  }
+}

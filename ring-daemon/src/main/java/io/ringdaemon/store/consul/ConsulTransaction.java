@@ -1,0 +1,83 @@
+package io.ringdaemon.store.consul;
+
+import io.ringdaemon.store.Stored;
+import io.ringdaemon.table.internal.TableBackend.Transaction;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Several operations on keys in one request to Consul's {@code /v1/txn}. */
+final class ConsulTransaction {
+  private final ArrayNode operations = JsonNodeFactory.instance.arrayNode();
+
+  private ConsulTransaction() {}
+
+  /**
+   * A "get" fails the whole request if its key is missing, so each key is read as a prefix. A key
+   * that such a prefix covers isn't asked for again.
+   */
+  static CompletionStage<Map<String, Stored>> read(ConsulHttp http, List<String> keys) {
+    ConsulTransaction request = new ConsulTransaction();
+    keys.stream()
+        .filter(
+            key -> keys.stream().noneMatch(other -> !key.equals(other) && key.startsWith(other)))
+        .forEach(key -> request.add("get-tree", key));
+    return request
+        .send(http, "?consistent")
+        .thenApply(
+            found -> {
+              found.keySet().retainAll(keys);
+              return found;
+            });
+  }
+
+  /** Takes effect only while {@code session} holds the key {@code lock}. */
+  static CompletionStage<Long> commit(
+      ConsulHttp http, String lock, String session, Transaction transaction) {
+    ConsulTransaction request = new ConsulTransaction();
+    request.add("check-session", lock).put("Session", session);
+    if (transaction.revision() == 0) {
+      request.add("check-not-exists", transaction.guard());
+    } else {
+      request.add("check-index", transaction.guard()).put("Index", transaction.revision());
+    }
+    transaction
+        .changes()
+        .forEach(
+            (key, value) ->
+                value.ifPresentOrElse(
+                    bytes -> request.add("set", key).put("Value", bytes),
+                    () -> request.add("delete", key)));
+    return request
+        .send(http, "")
+        .thenApply(found -> found.getOrDefault(transaction.guard(), Stored.absent(0)).revision());
+  }
+
+  private ObjectNode add(String verb, String key) {
+    return operations.addObject().putObject("KV").put("Verb", verb).put("Key", key);
+  }
+
+  /** Completes with the last state of each key in the answer. */
+  private CompletionStage<Map<String, Stored>> send(ConsulHttp http, String options) {
+    return http.put("/v1/txn" + options, operations.toString().getBytes(StandardCharsets.UTF_8))
+        .thenApply(
+            answer -> {
+              JsonNode json = Entry.json(answer);
+              if (!json.has("Results")) {
+                throw ConsulFailure.notConsul("no results of a transaction");
+              }
+              Map<String, Stored> found = new HashMap<>();
+              for (JsonNode result : json.path("Results")) {
+                JsonNode entry = result.path("KV");
+                found.put(entry.path("Key").asString(""), Entry.stored(entry));
+              }
+              return found;
+            });
+  }
+}

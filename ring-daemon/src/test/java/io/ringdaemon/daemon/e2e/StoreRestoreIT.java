@@ -1,0 +1,85 @@
+package io.ringdaemon.daemon.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ringdaemon.daemon.harness.Cluster;
+import io.ringdaemon.daemon.harness.DaemonProcess;
+import io.ringdaemon.daemon.harness.StoreProcess;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A real store is restored from its own snapshot, with running and with stopped daemons. */
+@Tag("slow")
+@Tag("thorough")
+class StoreRestoreIT {
+  private static final Duration LONG = Duration.ofMinutes(3);
+  private static final String NOTE = "collectors/default/restored";
+  private static final String HEALTH = "/api/v1/health";
+
+  @TempDir Path folder;
+
+  @ParameterizedTest
+  @ValueSource(strings = {"etcd", "consul"})
+  void everyHostWarnsUntilTheNoteIsDeleted(String kind) throws Exception {
+    try (StoreProcess store = StoreProcess.start(kind, folder);
+        Cluster cluster = new Cluster(folder)) {
+      List<String> options = new ArrayList<>(List.of("--set=rings.default.heartbeat_period=1s"));
+      store.settings().forEach(option -> options.add("--set=rings.default.kvstore." + option));
+      DaemonProcess first = cluster.add("first", DaemonProcess.freePort(), options);
+      cluster.settled(cluster.nodes, LONG);
+      Path snapshot = folder.resolve("snapshot");
+      store.server().snapshot(snapshot);
+      beginDailyJob(cluster, first);
+      assertThat(first.page(HEALTH)).doesNotContain("restored");
+
+      store.server().restore(snapshot);
+      awaitWarning(cluster, first);
+      assertThat(first.page(HEALTH))
+          .contains((kind.equals("etcd") ? "etcdctl del " : "consul kv delete ") + NOTE);
+      DaemonProcess newcomer = cluster.add("newcomer", DaemonProcess.freePort(), options);
+      awaitWarning(cluster, newcomer);
+
+      beginDailyJob(cluster, first); // the same turn again
+      for (DaemonProcess node : cluster.nodes) {
+        cluster.until(
+            LONG,
+            "the warning ends",
+            () -> {
+              store.server().delete(NOTE);
+              return !node.page(HEALTH).contains("restored");
+            });
+      }
+
+      cluster.nodes.forEach(DaemonProcess::terminate);
+      first.end();
+      newcomer.end();
+      store.server().restore(snapshot);
+      first.start();
+      awaitWarning(cluster, first);
+    }
+  }
+
+  private static void beginDailyJob(Cluster cluster, DaemonProcess node) {
+    cluster.until(
+        LONG,
+        "the job begins",
+        () ->
+            node.ask(node.to("/api/v1/jobs/daily/begin?every=24h").POST(BodyPublishers.noBody()))
+                .filter(answer -> answer.statusCode() < 300)
+                .isPresent());
+  }
+
+  private static void awaitWarning(Cluster cluster, DaemonProcess node) {
+    cluster.until(
+        LONG,
+        node.name + " names the jobs",
+        () -> node.page(HEALTH).matches("(?s).*was restored.*What went back: [a-z; ]*jobs.*"));
+  }
+}

@@ -1,0 +1,114 @@
+package io.ringdaemon.store.etcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.etcd.jetcd.Lease;
+import io.ringdaemon.store.Backend;
+import io.ringdaemon.store.Stored;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Three real members, of which one hangs. Requests have no time limit that could help, and nothing
+ * here repeats them, so they succeed only if the client leaves that member.
+ */
+@Tag("slow")
+class EtcdMembersTest {
+  private static final Duration NEVER = Duration.ofMinutes(10);
+  private static final Duration LONG = Duration.ofMinutes(1);
+  private static final List<EtcdServer> MEMBERS = new ArrayList<>();
+
+  @BeforeAll
+  static void start(@TempDir Path folder) throws Exception {
+    EtcdServer.startThree(folder, MEMBERS);
+  }
+
+  @AfterAll
+  static void stop() {
+    MEMBERS.forEach(EtcdServer::close);
+  }
+
+  private static EtcdBackend backend() {
+    List<String> endpoints = MEMBERS.stream().map(EtcdServer::endpoint).toList();
+    return new EtcdBackend(new EtcdConfig(endpoints, NEVER, NEVER, "", "", Optional.empty()));
+  }
+
+  /** Freezes the member in use, as a follower: an election would fail requests by itself. */
+  private static EtcdServer freezeMemberOf(EtcdBackend backend) throws Exception {
+    EtcdServer used =
+        MEMBERS.stream()
+            .filter(it -> it.endpoint().equals(backend.endpoint()))
+            .findAny()
+            .orElseThrow();
+    used.stopLeading(MEMBERS);
+    used.pause();
+    return used;
+  }
+
+  @Test
+  void theFirstWriteAvoidsAMemberThatHangsAtTheStart() throws Exception {
+    try (EtcdBackend backend = backend()) {
+      EtcdServer frozen = freezeMemberOf(backend);
+      try {
+        assertThat(backend.write("first", new byte[1], 0)).succeedsWithin(LONG);
+      } finally {
+        frozen.resume();
+      }
+    }
+  }
+
+  @Test
+  void readsGrantsAndRenewalsThatMeetAHangingMemberAreAnsweredByAnother() throws Exception {
+    try (EtcdBackend backend = backend()) {
+      Lease leases = backend.client().getLeaseClient();
+      long lease = leases.grant(600).join().getID();
+      EtcdServer frozen = freezeMemberOf(backend);
+      try {
+        var all =
+            CompletableFuture.allOf(
+                backend.read("a").toCompletableFuture(),
+                leases.keepAliveOnce(lease),
+                leases.grant(5));
+        assertThat(all).succeedsWithin(LONG);
+        assertThat(backend.write("later", new byte[1], 0)).succeedsWithin(LONG);
+      } finally {
+        frozen.resume();
+      }
+    }
+  }
+
+  @Test
+  void aWatchOfAHangingMemberEndsAlthoughNoRequestIsSent() throws Exception {
+    try (EtcdBackend backend = backend()) {
+      long asOf = backend.read("quiet").toCompletableFuture().join().asOf();
+      CompletableFuture<Throwable> ended = new CompletableFuture<>();
+      backend.follow(
+          "quiet",
+          asOf,
+          new Backend.Follower<>() {
+            @Override
+            public void changed(Stored state) {}
+
+            @Override
+            public void failed(Throwable failure) {
+              ended.complete(failure);
+            }
+          });
+      EtcdServer frozen = freezeMemberOf(backend);
+      try {
+        assertThat(ended).succeedsWithin(LONG);
+      } finally {
+        frozen.resume();
+      }
+    }
+  }
+}
