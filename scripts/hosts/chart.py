@@ -7,11 +7,13 @@ This is the sample that runs without kubelets. scripts/kubernetes/run checks the
 import argparse
 import json
 import math
-import subprocess
+import os
 import sys
 import time
 from typing import Any
 
+import chart_etcd
+import chart_values
 from grants import Grant, moves, violations
 from network import PROGRAM, ROOT, begin, check, end, now
 from pods import Cluster, Pod, parse
@@ -116,23 +118,44 @@ def restart_applications() -> None:
     check({it.name for it in grants() if it.start > began} == set(WORK), "all items and leads are granted anew")
 
 
-argparse.ArgumentParser(description=__doc__).parse_args()
-begin("helm", "yq", own_clocks=False)
+def run_hook(name: str) -> None:
+    """Runs one of the chart's pods that ends by itself."""
+    [found] = [it for it in cluster.all("Pod") if it["metadata"]["name"] == "ring-daemon-" + name]
+    workload = {"kind": "Pod", "metadata": found["metadata"], "spec": {"template": found}}
+    pod = Pod(cluster, workload, name, node_names[0], [f"PATH={ROOT}/scripts:{os.environ['PATH']}"])
+    pod.container["args"] = pod.container["command"]
+    pod.start()
+    assert pod.process
+    code = pod.process.wait(300)
+    pod.remove()
+    check(code == 0 and "Warning" not in pod.log.read_text(), f"the hook {name} passes: {pod.log.read_text().strip()}")
 
-values = f"image=unused,grace={GRACE}s,applicationNamespaces={{shop}}"
+
+parser = argparse.ArgumentParser(description=__doc__)
+parser.add_argument("--etcd", action="store_true", help="use a real etcd in place of the voters; needs etcd, etcdctl and openssl")
+with_etcd = parser.parse_args().etcd
+begin("helm", "yq", *(["etcd", "etcdctl", "openssl"] if with_etcd else []), own_clocks=False)
+chart_values.check_objects()
+chart_values.check_refusals()
+chart_values.check_upgrades()
+
+values = f"grace={GRACE}s,applicationNamespaces={{shop}}"
 values += f",config.pools.min_lease={GRACE}s"  # no fallback helps while all pods are away
 # On a busy machine, a daemon that stalls would be taken for dead, and keys would move. The profile saves processor time.
 values += ",config.memberlist.ping_interval=4s,env[0].name=RING_DAEMON_PROFILE,env[0].value=small"
 manifests = ROOT / "docs/kubernetes"
-render = ["helm", "template", "ring-daemon", str(manifests / "chart"), "--namespace=rings", "--kube-version=1.34.0", "--set", values]
-cluster = Cluster(parse(subprocess.check_output(render, text=True)))
-[stateful_set], [daemon_set] = cluster.all("StatefulSet"), cluster.all("DaemonSet")
+cluster = Cluster([*chart_values.render(f"{values},{chart_etcd.VALUES}"), chart_etcd.start()] if with_etcd else chart_values.render(values))
+[daemon_set] = cluster.all("DaemonSet")
 [deployment] = parse((manifests / "application.yaml").read_text())
 deployment["metadata"]["namespace"] = "shop"
 application = [sys.executable, "-B", str(ROOT / "scripts/hosts/chart_app.py")]
 
 node_names = ["node-0", "node-1"]
-voters = [Pod(cluster, stateful_set, f"{stateful_set['metadata']['name']}-{it}", f"node-{it}", [PROGRAM]) for it in range(stateful_set["spec"]["replicas"])]
+voters = [
+    Pod(cluster, stateful_set, f"{stateful_set['metadata']['name']}-{it}", f"node-{it}", [PROGRAM])
+    for stateful_set in cluster.all("StatefulSet")
+    for it in range(stateful_set["spec"]["replicas"])
+]
 nodes = [Pod(cluster, daemon_set, "daemon-on-" + it, it, [PROGRAM]) for it in node_names]
 apps = [Pod(cluster, deployment, f"app-{it}", node_names[it], [*application, *ITEMS]) for it in range(2)]
 daemons = [*reversed(voters), *nodes]  # in the order of a rolling update
@@ -141,10 +164,13 @@ leader_epochs: list[int] = []
 for one in [*apps, *daemons]:
     one.start()
 settle("installed")
-check(ask("pools/cameras")["strength"] == "strong", "the pool has voters")
+check(ask("pools/cameras")["strength"] == "strong", "the pool has voters or etcd")
 check({it["zone"] for it in ask("rings/shop")["instances"]} == {"zone-of-" + it for it in node_names}, "applications have the zones of their nodes")
 check(nodes[0].exec("pool", "cameras", "--add=" + ITEMS[0]).returncode == 0, "an operator's command in a daemon's pod needs no options")
 check(not any("no effect" in it.log.read_text() for it in daemons), "the configuration has no option without effect")
+if with_etcd:
+    run_hook("check-node")
+    run_hook("test")
 
 replace_one_by_one()
 replace_all()

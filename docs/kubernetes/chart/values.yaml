@@ -8,6 +8,18 @@ imagePullSecrets: []
 # One voter and no disruption budget, for a cluster with fewer than three nodes. It can't be changed by an upgrade.
 singleNode: false
 
+# An existing etcd in place of the voters and their volumes. An upgrade can't switch between the two, or change the prefix.
+etcd:
+  endpoints: [] # such as [etcd-0.example:2379, etcd-1.example:2379, etcd-2.example:2379]. Empty: voters
+  prefix: "" # empty: collectors/RELEASE.NAMESPACE/
+  tls: false # with the CAs that Java trusts. Each of the next three values turns TLS on, too
+  serverName: "" # in etcd's certificate. Empty: the host in endpoints
+  # Existing secrets in the release's namespace, and the keys in them.
+  ca: {secret: "", key: ca.crt}
+  client: {secret: "", cert: tls.crt, key: tls.key} # the key as PKCS #8
+  user: ""
+  password: {secret: "", key: password}
+
 # Namespaces that get the secret ring-daemon-client, with the daemon's URL and the worker's token. They must exist.
 # The release's own namespace always gets it.
 applicationNamespaces: []
@@ -52,6 +64,7 @@ resources:
   requests: {cpu: 100m, memory: 160Mi}
   limits: {memory: 320Mi}
 
+# Hooks and "helm test" are placed like the voters, also with etcd.
 voters:
   storage: 1Gi
   storageClass: "" # empty: the cluster's default

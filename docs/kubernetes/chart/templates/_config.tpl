@@ -1,20 +1,30 @@
 {{/* The options of all daemons, before the value "config" is merged over them. */}}
 {{- define "ring-daemon.defaults" -}}
+{{- $etcd := include "ring-daemon.usesEtcd" . }}
 {{- $voters := list }}
 {{- range until (include "ring-daemon.voterCount" . | int) }}
 {{- $voters = append $voters (printf "%s-voter-%d-gossip:7946" (include "ring-daemon.name" $) .) }}
 {{- end -}}
 restart_grace: {{ .Values.grace }}
+{{- if include "ring-daemon.hasTableLog" . }}
+table_log: true
+{{- end }}
 server:
   http_listen_address: 0.0.0.0
   auth_file: /etc/ring-daemon/secret/http.auth
+  {{- if not $etcd }}
   ready_needs_voter: true
+  {{- end }}
 memberlist:
   cluster_label: {{ .Release.Name }}.{{ .Release.Namespace }}
   bind_addr: 0.0.0.0
+  {{- if $etcd }}
+  join_through_store: true
+  {{- else }}
   follow_advertised_name: true # after a new installation, a voter's service has another address
   # Only the voters are seeds, so that new pods can't form a cluster among themselves.
   join_members: {{ toJson $voters }}
+  {{- end }}
   rejoin_interval: 10s
   ping_interval: 1s # a pod that stalls on a full node must not look dead
   encryption_keys_file: /etc/ring-daemon/secret/gossip.keys
@@ -26,19 +36,36 @@ pools:
   fallback_urls: [{{ include "ring-daemon.fallbackUrl" . | quote }}]
   # With one voter, only a long lease bridges the replacement of its pod.
   fallback_skips_min_lease: {{ not (or .Values.singleNode (hasKey (.Values.config.pools | default dict) "min_lease")) }}
-{{- if (.Values.config.locks | default dict).enabled }}
+{{- if and (.Values.config.locks | default dict).enabled (not $etcd) }}
 locks:
   strong: true
 {{- end }}
 rings:
   default:
     key_hash: mixed
-    num_tokens: 2048
     replication_factor: {{ .Values.singleNode | ternary 1 3 }}
     auto_forget: {after: 90s} # nodes that an autoscaler removes, before RingMembersUnhealthy fires
+    {{- if $etcd }}
+    kvstore: {{ include "ring-daemon.kvstore" . }}
+    # As "ring-daemon init --store" sets them, so that 100 nodes fit into etcd.
+    num_tokens: 128
+    heartbeat_period: 20s
+    heartbeat_timeout: 1m
+    {{- else }}
+    num_tokens: 2048
     leader_election:
       voters: {{ toJson $voters }}
       patience: 3 # pods on a full node stall
+    {{- end }}
+{{- end }}
+
+{{/* "true" in a new installation and in its upgrades, and otherwise nothing. */}}
+{{- define "ring-daemon.hasTableLog" -}}
+{{- with lookup "apps/v1" "DaemonSet" .Release.Namespace (include "ring-daemon.name" .) }}
+{{- dig "metadata" "annotations" "ring-daemon/table-log" "" . }}
+{{- else -}}
+true
+{{- end }}
 {{- end }}
 
 {{- define "ring-daemon.nodeConfig" -}}

@@ -11,6 +11,7 @@ A pod. Takes a dict:
 {{- /* A hook must not tolerate a dead node, as a node's daemon does. */}}
 {{- $placement := empty (or $voter $hook) | ternary .Values.nodes .Values.voters }}
 {{- $secret := include "ring-daemon.secretName" . }}
+{{- $etcdSecrets := include "ring-daemon.etcdSecrets" . | fromYaml }}
 {{- $annotations := deepCopy (.Values.podAnnotations | default dict) }}
 {{- if $hook }}
 {{- $secret = $hook.secret }}
@@ -113,6 +114,9 @@ spec:
         - {name: secret, mountPath: /etc/ring-daemon/secret, readOnly: true}
         - {name: data, mountPath: /var/lib/ring-daemon}
         - {name: tmp, mountPath: /tmp}
+        {{- range $volume, $_ := $etcdSecrets }}
+        - {name: {{ $volume }}, mountPath: /etc/ring-daemon/{{ $volume }}, readOnly: true}
+        {{- end }}
         {{- with .Values.extraVolumeMounts }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
@@ -129,6 +133,16 @@ spec:
     {{- if or $hook (not $voter) }}
     - name: data # the voters keep pools, elections and jobs, and tokens come back from the ring
       emptyDir: {}
+    {{- end }}
+    {{- range $volume, $source := $etcdSecrets }}
+    - name: {{ $volume }}
+      secret:
+        secretName: {{ quote $source.name }}
+        defaultMode: 288
+        items: # no other keys, such as that of a CA
+          {{- range values $source.keys | uniq | sortAlpha }}
+          - {key: {{ quote . }}, path: {{ quote . }}}
+          {{- end }}
     {{- end }}
     {{- with .Values.extraVolumes }}
     {{- toYaml . | nindent 4 }}

@@ -32,6 +32,12 @@ metadata:
   name: {{ include "ring-daemon.name" . }}
   {{- include "ring-daemon.metadata" . | nindent 2 }}
     {{- include "ring-daemon.nodeLabels" . | nindent 4 }}
+  {{- include "ring-daemon.keepStore" (dict "chart" . "installed" (lookup "apps/v1" "DaemonSet" .Release.Namespace (include "ring-daemon.name" .))) }}
+  annotations:
+    ring-daemon/table-log: {{ include "ring-daemon.hasTableLog" . | quote }} # an upgrade keeps it
+  {{- with include "ring-daemon.etcdKey" . }}
+    ring-daemon/etcd-key: {{ quote . }} # an upgrade must keep it
+  {{- end }}
 spec:
   selector:
     matchLabels:

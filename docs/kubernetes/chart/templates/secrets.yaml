@@ -33,6 +33,16 @@ The secrets are hooks, because a rollback would restore the keys and tokens in a
 {{- $auth = concat $accounts .Values.accounts (list "") | join "\n" }}
 {{- $_ := set $files "http.auth" (b64enc $auth) }}
 {{- end }}
+{{- if lookup "v1" "ServiceAccount" .Release.Namespace "default" }}
+{{- range include "ring-daemon.etcdSecrets" . | fromYaml }}
+{{- $wanted := .name }}
+{{- range .keys }}
+{{- if not (dig "data" . "" (lookup "v1" "Secret" $.Release.Namespace $wanted)) }}
+{{- fail (printf "etcd: the namespace %s has no secret %s with the key %s." $.Release.Namespace $wanted .) }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
 {{- $secret := dict "chart" . "namespace" .Release.Namespace "name" $name "data" $files }}
 
 {{- if ne .Values.checkUpgrades false }}
@@ -41,7 +51,7 @@ The secrets are hooks, because a rollback would restore the keys and tokens in a
 {{- include "ring-daemon.secret" (merge (dict "weight" 1 "name" $checked "temporary" true) $secret) }}
 {{- end }}
 {{- $check := list "ring-daemon" "config" "check" "/etc/ring-daemon/ring-daemon.yaml" "--config.expand-env" }}
-{{- range list "node" "voter" }}
+{{- range include "ring-daemon.usesEtcd" . | empty | ternary (list "node" "voter") (list "node") }}
 {{- include "ring-daemon.step" (dict "chart" $ "voter" (eq . "voter") "name" (print "check-" .) "weight" 2 "command" $check "secret" $checked) }}
 {{- end }}
 {{- end }}

@@ -1,3 +1,4 @@
+{{- if not (include "ring-daemon.usesEtcd" .) }}
 {{- $name := print (include "ring-daemon.name" .) "-voter" }}
 {{- $count := include "ring-daemon.voterCount" . | int }}
 {{- /* Two new voters would be a majority of their list, and could elect a second leader. */}}
@@ -67,3 +68,4 @@ spec:
         {{- end }}
         resources:
           requests: {storage: {{ quote .Values.voters.storage }}}
+{{- end }}

@@ -1,0 +1,74 @@
+"""Renders the Helm chart, and checks what it makes of the values for etcd. chart.py runs this."""
+
+import json
+import shutil
+import subprocess
+from pathlib import Path
+
+from network import FOLDER, ROOT, check
+from pods import Object, parse
+
+CHART = ROOT / "docs/kubernetes/chart"
+ETCD = "etcd.endpoints={a:2379,b:2379}"
+
+
+def helm(values: str, *more: str, chart: Path = CHART) -> subprocess.CompletedProcess[str]:
+    command = ["helm", "template", "ring-daemon", str(chart), "--namespace=rings", "--kube-version=1.34.0", "--set", "image=unused," + values, *more]
+    return subprocess.run(command, capture_output=True, text=True, check=False)
+
+
+def render(values: str, *more: str) -> list[Object]:
+    result = helm(values, *more)
+    if result.returncode:
+        raise RuntimeError(result.stderr)
+    return parse(result.stdout)
+
+
+def daemon_set(objects: list[Object]) -> Object:
+    [found] = [it for it in objects if it["kind"] == "DaemonSet"]
+    return found
+
+
+def check_objects() -> None:
+    values = ",networkPolicy.enabled=true,podMonitor.enabled=true,config.locks.enabled=true,etcd.ca.secret=tls,etcd.user=ring,etcd.password.secret=login"
+    objects = render(ETCD + values, "--is-upgrade")
+    names = sorted(f"{it['kind']} {it['metadata']['name'].removeprefix('ring-daemon')}".strip() for it in objects if it["kind"] != "Secret")
+    wanted = ["DaemonSet", "NetworkPolicy", "Pod -check-node", "Pod -test", "PodMonitor", "PriorityClass .rings", "Service", "Service -any"]
+    check(names == wanted, f"with etcd, the chart has no voters and no volume claims {'' if names == wanted else names}")
+    pod = daemon_set(objects)["spec"]["template"]
+    [config] = parse(pod["metadata"]["annotations"]["ring-daemon/config"])
+    check("voter" not in json.dumps(config) and config["locks"] == {"enabled": True}, "nor do the daemons' options name voters")
+    specs = [pod["spec"], *(it["spec"] for it in objects if it["kind"] == "Pod")]
+    mounted = [{it["name"]: it["secret"]["items"] for it in spec["volumes"] if it["name"].startswith("etcd-")} for spec in specs]
+    keys = {"etcd-ca": [{"key": "ca.crt", "path": "ca.crt"}], "etcd-password": [{"key": "password", "path": "password"}]}
+    check(mounted == [keys] * 3, "daemons and hooks get only the named keys of etcd's secrets")
+    selectors = [it["spec"].get("podSelector") or it["spec"]["selector"] for it in objects if it["kind"] in ("NetworkPolicy", "PodMonitor")]
+    labels = pod["metadata"]["labels"]
+    selected = [it["matchLabels"].items() <= labels.items() and all(labels[rule["key"]] in rule["values"] for rule in it["matchExpressions"]) for it in selectors]
+    check(selected == [True, True], "the network policy and the pod monitor select the daemons")
+
+
+def check_refusals() -> None:
+    for values, cause in {
+        "etcd.ca.secret=tls": "need etcd.endpoints",
+        ETCD + ",etcd.user=ring": "both etcd.user and etcd.password.secret",
+        "etcd.endpoints={no-port}": "endpoints",
+    }.items():
+        check(cause in helm(values).stderr, f"{values} is refused with its cause")
+    earlier = "existingSecret=s,etcd=null"
+    check(helm(earlier).stdout == helm("existingSecret=s").stdout != "", "the values of an earlier release, which lack etcd, give the same objects")
+
+
+def check_upgrades() -> None:
+    """Without a cluster "lookup" finds nothing, so a copy of the chart reads the installed DaemonSet from a file."""
+    chart = Path(shutil.copytree(CHART, FOLDER / "chart"))
+    nodes = chart / "templates/nodes.yaml"
+    lookup = 'lookup "apps/v1" "DaemonSet" .Release.Namespace (include "ring-daemon.name" .)'
+    nodes.write_text(nodes.read_text().replace(lookup, '.Files.Get "installed.json" | fromJson'))
+    voters = "grace=60s"
+    for installed, upgrades in {voters: {voters: True, ETCD: False}, ETCD: {voters: False, ETCD + ",etcd.prefix=other": False, "etcd.endpoints={c:2379}": True}}.items():
+        (chart / "installed.json").write_text(json.dumps(daemon_set(render(installed))))
+        for values, allowed in upgrades.items():
+            result = helm(values, chart=chart)
+            good = result.returncode == 0 if allowed else "an upgrade can't move them" in result.stderr
+            check(good, f"an upgrade from {installed} to {values} is {'allowed' if allowed else 'refused'}")
