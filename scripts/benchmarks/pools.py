@@ -86,12 +86,12 @@ def stop(processes: Collection[subprocess.Popen[bytes]]) -> None:
 
 
 @contextlib.contextmanager
-def cluster(log: pathlib.Path) -> Iterator[list[int]]:
-    """Yields the process IDs of the daemons."""
+def cluster(log: pathlib.Path, store: str = "", settings: Collection[str] = (), has_voters: bool = True) -> Iterator[list[int]]:
+    """Yields the process IDs of the daemons. By default they are voters."""
     shutil.rmtree(f"target/local-cluster-{BASE}", ignore_errors=True)  # the pools of an earlier run
-    voters = ",".join(f"127.0.0.1:{port + 100}" for port in PORTS)
-    command = ["scripts/local-cluster", "3", f"--port-base={BASE}", "--", f"--set=rings.default.leader_election.voters=[{voters}]"]
-    command.append("--set=quick_failover=true")
+    voters = ",".join(f"127.0.0.1:{port + 100}" for port in PORTS if has_voters)
+    options = [f"--store={store}", "--"] if store else ["--", f"--set=rings.default.leader_election.voters=[{voters}]"]
+    command = ["scripts/local-cluster", "3", f"--port-base={BASE}", *options, *(f"--set={it}" for it in settings)]
     with log.open("w") as output, subprocess.Popen(command, stdout=output, stderr=output) as process:
         try:
             until("the daemons start", lambda: "\nCtrl-C" in log.read_text() or process.poll() is not None)
@@ -197,7 +197,8 @@ def processor_seconds(pid: int) -> float:
     return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
 
 
-def at_size(pids: list[int]) -> None:
+@contextlib.contextmanager
+def large_pool() -> Iterator[None]:
     """10,000 items with data, on 20 workers of the Python client."""
     until("the pool exists", lambda: ask_once("PUT", "/pools/large", {"count": 1}))
     workers = [python(POLLER, PORTS[number % 3]) for number in range(20)]
@@ -210,6 +211,13 @@ def at_size(pids: list[int]) -> None:
         for worker in workers:
             assert worker.stdout is not None and worker.stdout.readline()
         print(f"20 workers run 500 each after {time.monotonic() - began:.1f} s", flush=True)
+        yield
+    finally:
+        stop(workers)
+
+
+def at_size(pids: list[int]) -> None:
+    with large_pool():
         time.sleep(WARM_UP)
         version = ask_once("GET", "/pools/large")["version"]
         before = [processor_seconds(pid) for pid in pids]
@@ -219,8 +227,6 @@ def at_size(pids: list[int]) -> None:
         print(f"For a minute {'with' if written else 'without'} writes, while {ask_once('GET', '/rings/default/leader')['leaderId']} leads:")
         for number, share in enumerate(used, 1):
             print(f"ring-{number}: {share:.1%} of a core")
-    finally:
-        stop(workers)
 
 
 def main() -> None:

@@ -26,6 +26,7 @@ const (
 	duration = 4 * time.Second
 	handOver = 50 // in each round
 	waiting  = 10_000
+	manyKeys = 5_000
 )
 
 // server is an API for locks. Clients name a server by its place in the cluster.
@@ -44,6 +45,7 @@ type cluster struct {
 	pids     []string
 	api      server
 	sessions []string // of each client
+	keys     int      // that the clients take turns with
 
 	rates, cpu                []float64 // of each round: acquisitions a second, and milliseconds for each
 	alone, crowded, handOvers []float64 // milliseconds, of all rounds
@@ -53,7 +55,7 @@ var client = &http.Client{Timeout: time.Minute, Transport: &http.Transport{MaxId
 
 func connect(argument string) *cluster {
 	parts := strings.Split(argument, ":")
-	c := &cluster{name: parts[0], port: number(parts[1]), pids: strings.Split(parts[2], ",")}
+	c := &cluster{name: parts[0], port: number(parts[1]), pids: strings.Split(parts[2], ","), keys: clients}
 	c.api = consul{c}
 	if c.name == "etcd" {
 		c.api = etcd{c}
@@ -102,18 +104,19 @@ func percentile(values []float64, percent int) float64 {
 
 func millis(d time.Duration) float64 { return float64(d.Microseconds()) / 1000 }
 
-// Each client acquires and releases a key of its own.
-func (c *cluster) acquisitions(clients int, duration time.Duration) []float64 {
+// Each client acquires and releases keys of its own, one after the other.
+func (c *cluster) acquisitions(active int, duration time.Duration) []float64 {
 	var all []float64
 	var lock sync.Mutex
 	var done sync.WaitGroup
-	for i := 0; i < clients; i++ {
+	for i := range active {
 		done.Add(1)
 		go func() {
 			defer done.Done()
-			id, key := c.sessions[i], fmt.Sprint("bench/", i)
+			id := c.sessions[i]
 			var own []float64
 			for began := time.Now(); time.Since(began) < duration; {
+				key := keyName(i + len(own)%(c.keys/clients)*clients)
 				start := time.Now()
 				at := i + len(own) // otherwise a single client's times depend on whether its server leads
 				if !c.api.acquire(at, key, id) {
@@ -129,6 +132,25 @@ func (c *cluster) acquisitions(clients int, duration time.Duration) []float64 {
 	}
 	done.Wait()
 	return all
+}
+
+func keyName(number int) string { return fmt.Sprint("bench/", number) }
+
+// Uses each key once, and forgets the rates so far. In etcd a key exists only while it is held.
+func (c *cluster) grow(keys int) {
+	var done sync.WaitGroup
+	for i, id := range c.sessions {
+		done.Add(1)
+		go func() {
+			defer done.Done()
+			for number := i; number < keys; number += clients {
+				c.api.acquire(i, keyName(number), id)
+				c.api.release(i, keyName(number), id)
+			}
+		}()
+	}
+	done.Wait()
+	c.keys, c.rates, c.cpu = keys, nil, nil
 }
 
 // From the release by one client until another, which waits for that at another server, has the lock.
@@ -167,12 +189,16 @@ func (c *cluster) used() float64 {
 	return float64(ticks) * 10
 }
 
-func (c *cluster) round() {
+func (c *cluster) measureRate() []float64 {
 	before, start := c.used(), time.Now()
 	times := c.acquisitions(clients, duration)
 	c.rates = append(c.rates, float64(len(times))/time.Since(start).Seconds())
 	c.cpu = append(c.cpu, (c.used()-before)/float64(len(times)))
-	c.crowded = append(c.crowded, times...)
+	return times
+}
+
+func (c *cluster) round() {
+	c.crowded = append(c.crowded, c.measureRate()...)
 	c.alone = append(c.alone, c.acquisitions(1, time.Second)...)
 	c.handOvers = append(c.handOvers, handOvers(c.api, c.sessions)...)
 }
@@ -246,21 +272,29 @@ func main() {
 			return strconv.Itoa(len(c.acquisitions(clients, 10*time.Second)) / 10)
 		})
 	}
-	for i := range rounds {
-		row(fmt.Sprint("  round ", i+1), func(c *cluster) string {
-			c.round()
-			return fmt.Sprintf("%.0f", c.rates[i])
-		})
-	}
-	row("  median", func(c *cluster) string { return fmt.Sprintf("%.0f", percentile(c.rates, 50)) })
-	row("  median of the rounds' ratios to "+all[0].name, func(c *cluster) string {
-		var ratios []float64
-		for i, rate := range c.rates {
-			ratios = append(ratios, rate/all[0].rates[i])
+	rates := func(round func(*cluster)) {
+		for i := range rounds {
+			row(fmt.Sprint("  round ", i+1), func(c *cluster) string {
+				round(c)
+				return fmt.Sprintf("%.0f", c.rates[i])
+			})
 		}
-		return fmt.Sprintf("%.2f", percentile(ratios, 50))
-	})
-	row("  processor time of all servers for each, ms", func(c *cluster) string { return fmt.Sprintf("%.2f", percentile(c.cpu, 50)) })
+		row("  median", func(c *cluster) string { return fmt.Sprintf("%.0f", percentile(c.rates, 50)) })
+		row("  median of the rounds' ratios to "+all[0].name, func(c *cluster) string {
+			var ratios []float64
+			for i, rate := range c.rates {
+				ratios = append(ratios, rate/all[0].rates[i])
+			}
+			return fmt.Sprintf("%.2f", percentile(ratios, 50))
+		})
+		row("  processor time of all servers for each, ms", func(c *cluster) string { return fmt.Sprintf("%.2f", percentile(c.cpu, 50)) })
+	}
+	rates((*cluster).round)
+	fmt.Printf("The same with %d keys instead of %d\n", manyKeys, clients)
+	for _, c := range all {
+		c.grow(manyKeys)
+	}
+	rates(func(c *cluster) { c.measureRate() })
 	fmt.Println("Milliseconds: median; p99")
 	row("  an acquisition, 1 client", func(c *cluster) string { return spread(c.alone) })
 	row(fmt.Sprintf("  an acquisition, %d clients", clients), func(c *cluster) string { return spread(c.crowded) })
