@@ -58,9 +58,9 @@ class Host:
 
     count = 0
 
-    def __init__(self, disk: str = "4m") -> None:
+    def __init__(self, disk: str = "4m", prefix: str = "h") -> None:
         Host.count += 1
-        self.name = f"h{Host.count}"
+        self.name = f"{prefix}{Host.count}"
         self.ip = f"10.99.0.{Host.count}"
         self.folder = FOLDER / self.name
         self.data = self.folder / "data"

@@ -11,10 +11,12 @@ import time
 from network import begin
 from referee_cluster import BrokenPromise, Cluster, Setup, say
 from referee_events import CLOCK_EVENTS, Events, draw_items
+from referee_store import Consul, Etcd
+from referee_store_events import StoreEvents
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(prog="scripts/hosts/run referee", description=__doc__)
+    parser = argparse.ArgumentParser(prog="scripts/hosts/run referee", description=__doc__, allow_abbrev=False)
     parser.add_argument("--seed", type=int, default=random.randrange(1 << 31), help="default: any")
     parser.add_argument("--minutes", type=float, default=30, help="after which no further event begins (30)")
     parser.add_argument("--events", nargs="+", metavar="EVENT", help="only these, in this order")
@@ -23,16 +25,24 @@ def main() -> None:
     parser.add_argument("--fallbacks", action="store_true", help="the daemons stand in for each other")
     parser.add_argument("--locks", action="store_true", help="also \"consul lock\" and Patroni's client")
     parser.add_argument("--two-hosts", action="store_true", help="instead of three voters; the rules are weaker")
+    parser.add_argument("--store", choices=["etcd", "consul"], help="three members of it, instead of voters")
+    parser.add_argument("--current-etcd", action="store_true", help="that of scripts/partners, instead of the installed one")
+    parser.add_argument("--tls", action="store_true", help="etcd and its clients have certificates")
     options = parser.parse_args()
+    if options.two_hosts and options.store:
+        parser.error("a store gets three hosts, so leave out --two-hosts")
+    if (options.current_etcd or options.tls) and options.store != "etcd":
+        parser.error("--current-etcd and --tls need --store etcd")
     if options.two_hosts and (options.locks or options.fallbacks):
         parser.error("the rules for --locks and --fallbacks need voters, so leave out --two-hosts")
     own_clocks = bool(CLOCK_EVENTS.intersection(options.events) if options.events else CLOCK_EVENTS.difference(options.without))
-    setup = Setup(options.patience, not options.two_hosts, options.fallbacks, options.locks, own_clocks)
+    store = {"etcd": Etcd(options.current_etcd, options.tls), "consul": Consul()}.get(options.store)
+    setup = Setup(options.patience, not (options.two_hosts or store), store, options.fallbacks, options.locks, own_clocks)
     chance, cluster = random.Random(options.seed), Cluster(setup)
-    events = Events(cluster, chance)
+    events = StoreEvents(cluster, chance, store) if store else Events(cluster, chance)
     if unknown := {*(options.events or []), *options.without} - events.by_name.keys():
         parser.error(f"no event {', '.join(unknown)}; there are: {' '.join(events.by_name)}")
-    begin("go", "javac", "su", "tc", own_clocks=own_clocks)
+    begin("go", "javac", "su", "tc", *(["etcd", "etcdctl", "openssl"] if options.store == "etcd" else []), own_clocks=own_clocks)
     say(f"seed {options.seed}")
     done = []
     try:
@@ -45,7 +55,7 @@ def main() -> None:
             done.append(name)
             events.by_name[name]()
             cluster.recover()
-    except (BrokenPromise, subprocess.TimeoutExpired) as broken:
+    except (BrokenPromise, subprocess.SubprocessError, TimeoutError) as broken:
         say(f"FAILED with seed {options.seed} after {' '.join(done) or 'the start'}:\n{broken}")
         print("The daemons say:", *(cluster.problems() or ["healthy"]), sep="\n  ")
         sys.exit(1)

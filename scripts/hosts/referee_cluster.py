@@ -1,4 +1,5 @@
-"""The referee's cluster: three voters, or two hosts, with all kinds of work, and what must be true of them once the faults have ended."""
+"""The referee's cluster: three hosts with voters or a store, or two without. They run all kinds of work.
+This also says what must be true of them once the faults have ended."""
 
 import json
 import re
@@ -6,14 +7,16 @@ import shutil
 import threading
 import time
 from base64 import b64decode
-from collections.abc import Callable
+from collections.abc import Callable, Collection, Iterator
+from contextlib import contextmanager
 from datetime import datetime
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from network import FOLDER
+from network import FOLDER, Host
 from referee_host import LOCK_CLIENTS, PROGRAMS, RefereeHost, build_programs
 from referee_rules import MERGE_TIME, STOP_TIME, Line, Rules, Work
+from referee_store import Store
 
 # In seconds, for anything that must happen. With full tables on a busy machine, recovery can take most of it.
 MAX_WAIT = 180
@@ -21,7 +24,7 @@ DAY = 86400
 BALLAST = "ballast"
 # The referee itself causes these for minutes, and they would excuse every rest: its ballast has no workers, a service that was lost
 # twice counts as failing, and frozen leaders step down.
-LASTING = re.compile(rf"{BALLAST}|^Jobs that are failing: scheduler\.$|^Leaders stepped down")
+LASTING = re.compile(rf"{BALLAST}|^The table of \w+ is |^Jobs that are failing: scheduler\.$|^Leaders stepped down")
 KEPT_FILE = re.compile(r"(.+)\.(damaged|replaced|undone)(?:\.\d+)?")
 WORKS = {
     "billing": Work(),  # an election
@@ -36,6 +39,7 @@ WORKS = {
 # A lock is free again after twice its TTL and its lock-delay.
 LOCK_WORKS = {"consul": Work(lease=50), "patroni": Work(lease=30)}
 JOBS = ("scheduler", "backup", "report", "daily")
+RESTORE = "the restore of the store"
 PAUSED_JOB = "archive"  # runs once, and is then only paused and resumed
 KEY = "/v1/kv/referee/edits"
 Items = dict[str, str]  # the data of each item
@@ -52,9 +56,14 @@ class BrokenPromise(Exception):
 class Setup(NamedTuple):
     patience: int
     has_voters: bool
+    store: Store | None
     has_fallbacks: bool
     has_locks: bool
     has_own_clocks: bool
+
+    @property
+    def can_split(self) -> bool:
+        return not self.has_voters and not self.store
 
 
 class Cluster:
@@ -64,10 +73,12 @@ class Cluster:
         self.items: Items = {}
         self.added_rings: list[str] = []
         self.full_pools: dict[str, int] = {}  # how many items each pool of ballast has
+        self.full_keys = 0  # how many keys of ballast the strong locks have
         self._edits = 0  # the value of KEY; PAUSED_JOB is paused while it is odd
-        # These three last until the cluster has recovered from an event.
+        # These last until the cluster has recovered from an event.
         self.damaged: dict[Path, bool] = {}  # the files that the referee has damaged, and whether a warning is still due
-        self._has_lost_most_disks = False
+        self._outvoted: Collection[RefereeHost] = ()  # the hosts whose later tables the others may have replaced
+        self._was_restored = False
         self._losses = ""  # what the warnings have named
         self.rules = Rules()
         self._rules_lock = threading.Lock()
@@ -79,8 +90,13 @@ class Cluster:
         build_programs()
         for name, work in (WORKS | LOCK_WORKS if self.setup.has_locks else WORKS).items():
             self.rules.expect(name, work, float("inf"))  # a rest counts only once the cluster has started
-        first, *others = self.hosts = [RefereeHost() for _ in range(3 if self.setup.has_voters else 2)]
-        self.run(first, "init", f"--dir={first.folder}", f"--node-name={first.name}", "--hosts=" + ",".join(it.ip for it in self.hosts))
+        first, *others = self.hosts = [RefereeHost() for _ in range(2 if self.setup.can_split else 3)]
+        options = ["--hosts=" + ",".join(it.ip for it in self.hosts)]
+        if store := self.setup.store:
+            store.start()
+            store.connect(first)
+            options = store.init_options()
+        self.run(first, "init", f"--dir={first.folder}", f"--node-name={first.name}", *options)
         self._run_daemon(first)
         for host in others:
             self.join(host, first)
@@ -98,6 +114,8 @@ class Cluster:
             self._watcher.join()
 
     def join(self, host: RefereeHost, member: RefereeHost) -> None:
+        if self.setup.store:
+            self.setup.store.connect(host)
         token = self.run(member, "init", "--print-token", f"--dir={member.folder}")
         self.run(host, "init", "--join", f"--dir={host.folder}", f"--node-name={host.name}", typed=token)
         self._run_daemon(host)
@@ -182,8 +200,8 @@ class Cluster:
             self.rules.frozen(stop(), began)
 
     def split(self) -> None:
-        """Until the cluster has recovered, the hosts may not know what the other does. With voters that excuses nothing."""
-        if not self.setup.has_voters:
+        """Until the cluster has recovered, the hosts may not know what the other does. With voters or a store that excuses nothing."""
+        if self.setup.can_split:
             with self._rules_lock:
                 self.rules.splits.add(time.time())
 
@@ -194,13 +212,36 @@ class Cluster:
 
     def lose_most_disks(self) -> None:
         """That exceeds the guarantee. Until the cluster has recovered, anything may be lost if a warning says so."""
-        self._has_lost_most_disks = True
+        self._outvoted = self.hosts
         self.delay_workers()
+        self._lose_jobs_and_keys()
+
+    def expect_restore(self, absent: Collection[RefereeHost]) -> None:
+        """Until the cluster has recovered, jobs and locks may go back. Lists may not, and a daemon must warn."""
+        self._outvoted = absent
+        self._was_restored = True
+        self._lose_jobs_and_keys()
+
+    def lose_list(self) -> None:
+        """No daemon that runs will know the latest list, so its items may rest until the referee has set it again."""
+        with self._rules_lock:
+            self.rules.expected |= dict.fromkeys(self.items, float("inf"))
+
+    def _lose_jobs_and_keys(self) -> None:
         self.rules.without_jobs.add(time.time())
         (FOLDER / "confirmed").write_bytes(b"")  # see programs/primary.py
 
+    @contextmanager
+    def without_rests(self) -> Iterator[None]:
+        steady = [it for it in self.rules.expected if not self._is_blamed(it)]
+        with self._rules_lock:
+            self.rules.steady = dict.fromkeys(steady, time.time())
+        yield
+        with self._rules_lock:
+            self.rules.steady = {}
+
     def repair(self) -> None:
-        for host in self.hosts:
+        for host in [*(self.setup.store.members if self.setup.store else []), *self.hosts]:
             host.repair()
         with self._rules_lock:
             self.rules.thawed(time.time())
@@ -213,14 +254,21 @@ class Cluster:
         latest = self.holder("lead")
         return next((host for host in self.hosts if latest and host.name == latest.host), self.hosts[0])
 
-    def await_work(self) -> None:
-        """All work must go on, whatever is down. The last steps of tasks that are being stopped don't count."""
+    def await_work(self, elsewhere: dict[str, Host] | None = None) -> None:
+        """All work must go on, whatever is down, and some of it on another host than the one that "elsewhere" names.
+        The last steps of tasks that are being stopped don't count."""
         since = time.time() + STOP_TIME
-        self.wait_out(lambda: self._resting(since))
+        self.wait_out(lambda: self._resting(since) or self._staying(elsewhere or {}))
+
+    def _staying(self, elsewhere: dict[str, Host]) -> str:
+        holders = {work: task.host for work in elsewhere if (task := self.holder(work)) and not self._is_blamed(work)}
+        return ", ".join(f"{work} stays on {name}" for work, name in holders.items() if name == elsewhere[work].name)
 
     def recover(self) -> None:
         """Ends all faults. Then all work must go on, nothing may be lost in silence, and all daemons must be healthy."""
         self.repair()
+        if self.setup.store:
+            self.wait_out(self.setup.store.fault)
         if not all(host.starts_workers for host in self.hosts):
             self.wait_out(lambda: self._follow_warnings() or next(filter(None, map(self._lost_list, self.hosts)), ""))
             for host in self.hosts:
@@ -228,9 +276,10 @@ class Cluster:
                 host.boot()
         since = time.time()
         self.wait_out(lambda: self._follow_warnings() or self._resting(since) or next(filter(None, map(self._fault_of, self.hosts)), ""))
-        self.damaged, self._has_lost_most_disks, self._losses = {}, False, ""
+        self.damaged, self._outvoted, self._was_restored, self._losses = {}, (), False, ""
         with self._rules_lock:
             now = time.time()
+            self.rules.expected = {name: min(since, now) for name, since in self.rules.expected.items()}
             was_split = self.rules.splits.overlap(now, now)
             for periods in (self.rules.splits, self.rules.without_due_times, self.rules.without_jobs):
                 periods.end(now)
@@ -238,21 +287,33 @@ class Cluster:
             self.pause(MERGE_TIME + 2)  # so that all rules hold again before the next event
 
     def _follow_warnings(self) -> str:
-        """Does the operator's part for files that a daemon has set aside. Returns the warning that is missing, if any."""
+        """Does the operator's part for a restore, and for files that a daemon has set aside. Returns the warning that is missing, if any."""
         silent = []
         for host in self.hosts:
             for file in sorted(host.data.iterdir()):
                 if KEPT_FILE.fullmatch(file.name) and not self._take_away(host, file):
                     silent.append(file)
+            if self._was_restored:
+                self._end_restore_warning(host)
             if self._losses and host.is_ready():
                 self._redo_edits(host)
+        if self._was_restored and RESTORE not in self._losses:
+            return "no warning names " + RESTORE
         silent += [file for file, is_due in self.damaged.items() if is_due]
         return "no warning names " + ", ".join(str(it.relative_to(FOLDER)) for it in silent) if silent else ""
+
+    def _end_restore_warning(self, host: RefereeHost) -> None:
+        """Without a restore the referee leaves such a warning alone, so that a false one fails the run."""
+        for warning in warnings_in(host.get("/health")):
+            if "restore" in warning["what"] and self.setup.store and self.setup.store.end_warning(warning.get("action") or ""):
+                say(f"  ends the warning of {host.name}: {warning['what']}")
+                self._losses += RESTORE
 
     def _take_away(self, host: RefereeHost, file: Path) -> bool:
         """Only if a warning names the file."""
         table, kind = KEPT_FILE.findall(file.name)[0]
-        is_explained = {"damaged": host.data / table in self.damaged, "replaced": self._has_lost_most_disks, "undone": not self.setup.has_voters}
+        table = table.removesuffix(".log")  # a snapshot and its log are set aside together
+        is_explained = {"damaged": host.data / table in self.damaged, "replaced": host in self._outvoted, "undone": self.setup.can_split}
         if not is_explained[kind]:
             raise BrokenPromise(f"{host.name} has set aside {file.name}, which no fault explains")
         warnings = " ".join(text for text in map(json.dumps, warnings_in(host.get("/health"))) if file.name in text)
@@ -266,14 +327,16 @@ class Cluster:
         return bool(warnings)
 
     def _redo_edits(self, host: RefereeHost) -> None:
-        """Only those that a warning has named, or whose whole table was replaced."""
+        """Only those that a warning has named, or whose whole table was replaced. A restore excuses no list."""
         if re.search(r"cameras|pools\.replaced", self._losses) and self._lost_list(host):
             self.set_list(host, self.items)
-        if re.search(rf"{PAUSED_JOB}|jobs\.replaced", self._losses) and self._lost_pause(host):
+        if re.search(rf"{PAUSED_JOB}|jobs\.replaced|{RESTORE}", self._losses) and self._lost_pause(host):
             host.command("job", PAUSED_JOB, "--every=24h", "--now", "--", "true")
             self._set_pause(host)
-        if "strong-locks.replaced" in self._losses and self._lost_key(host):
+        if re.search(rf"strong-locks\.replaced|{RESTORE}", self._losses) and self._lost_key(host):
             self._set_key(host)
+        if "strong-locks.replaced" in self._losses:
+            self.full_keys = 0
         if "pools.replaced" in self._losses:
             self.full_pools = {pool: count for pool, count in self.full_pools.items() if host.request("GET", f"/pools/{pool}/items/1")[0] != 404}
 
@@ -322,6 +385,8 @@ class Cluster:
         for pool, count in self.full_pools.items():
             if not host.get(f"/pools/{pool}/items/{count - 1}"):
                 return f"the pool {pool} lacks its last item"
+        if self.full_keys and len(host.request("GET", f"/v1/kv/{BALLAST}/?keys", timeout=30, prefix="")[1]) != self.full_keys:
+            return f"the locks don't have their {self.full_keys} keys of ballast"
         return ""
 
     def _lost_run(self, host: RefereeHost) -> str:
@@ -367,7 +432,7 @@ class Cluster:
                             if last - first < DAY:  # a wrong clock may miss millions
                                 self.rules.shown("report", first, last)
                         now = time.time()
-                        if not self.setup.has_voters and now - asked > 1 and not all(status for status, _ in answers.values()):
+                        if self.setup.can_split and now - asked > 1 and not all(status for status, _ in answers.values()):
                             self.rules.splits.add(asked, now)  # a daemon stands still, so the other may take it for dead
                         *lines, unfinished = (unfinished + journal.read()).split("\n")
                         for line in lines:

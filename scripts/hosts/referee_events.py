@@ -12,13 +12,16 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from network import PROGRAM, ROOT
-from referee_cluster import BALLAST, DAY, BrokenPromise, Cluster, Items, say
+from referee_cluster import BALLAST, DAY, LOCK_WORKS, BrokenPromise, Cluster, Items, say
 from referee_host import CROWD, PROGRAMS, RefereeHost
 from referee_rules import Work
 
 MAX_POOL_ITEMS = 10_000
 MAX_ELECTIONS = 200
 MAX_JOBS = 10_000
+MAX_VALUE = 512 << 10
+MAX_SMALL_KEYS = 2_500  # more than fit beside six of the largest values
+LOG_RECORD_HEAD = 16
 LAST_WITHOUT_STRONG_LOCKS = "9f43d5e8"
 CLOCK_EVENTS = {"clock-ahead", "clock-behind"}
 # These lie in the first third of a round. So most others meet full tables, and half an hour has all faults of disks and clocks.
@@ -44,6 +47,8 @@ class Events:
     def __init__(self, cluster: Cluster, chance: random.Random) -> None:
         self._cluster = cluster
         self._chance = chance
+        self._early = EARLY
+        self._filled = False
         self._pool_numbers = itertools.count()
         self._faults: list[Callable[[RefereeHost], None]] = [self._kill, self._freeze, self._cut, self._power_off]
         self.by_name: dict[str, Callable[[], None]] = {
@@ -59,6 +64,7 @@ class Events:
             "deploy": self.deploy,
             "resign": self.resign,
             "upgrade": self.upgrade,
+            "switch-log": self.switch_log,
             "drain": self.drain,
             "rotate": self.rotate,
             "add-ring": self.add_ring,
@@ -74,16 +80,17 @@ class Events:
             "clock-behind": lambda: self.jump_clocks(-1),
         }
         if cluster.setup.has_voters:
-            self.by_name |= {"replace-voter": self.replace_voter, "wipe-two": self.wipe_two}
-        if cluster.setup.has_locks and not cluster.setup.has_fallbacks:
+            self.by_name |= {"replace-voter": self.replace_host, "wipe-two": self.wipe_two}
+        if cluster.setup.has_voters and cluster.setup.has_locks and not cluster.setup.has_fallbacks:
             self.by_name["older-leader"] = self.older_leader
 
     def draw(self, left_out: list[str]) -> Iterator[str]:
         """All events in random order, again and again."""
         while True:
-            positions = {name: self._chance.random() / (3 if name in EARLY else 1) for name in self.by_name}
+            positions = {name: self._chance.random() / (3 if name in self._early else 1) for name in self.by_name}
             if "older-leader" in positions:  # see older_leader()
-                positions["older-leader"], positions["add-ring"] = sorted([positions["older-leader"], positions["add-ring"]])
+                for later in ("add-ring", "fill"):
+                    positions["older-leader"], positions[later] = sorted([positions["older-leader"], positions[later]])
             yield from sorted(positions.keys() - left_out, key=positions.__getitem__)
 
     def lose_host(self) -> None:
@@ -119,7 +126,7 @@ class Events:
         """The host with the damaged files returns from a blackout before the one that has all edits."""
         damaged, sound = self._chance.sample(self._edit_with_most_voters(), 2)
         self.blackout()
-        if not self._cluster.setup.has_voters:
+        if self._cluster.setup.can_split:
             self._cluster.delay_workers()
         files = damaged.table_files()
         for file in self._chance.sample(files, self._chance.choice([1, len(files) - 1, len(files)])):
@@ -212,15 +219,29 @@ class Events:
 
     def upgrade(self) -> None:
         """Takes the hosts back to the latest release, and upgrades them again."""
+        if self._cluster.full_keys:  # as the manual asks
+            self._cluster.full_keys = 0
+            self._is_accepted(self._victim(), "DELETE", f"/kv/{BALLAST}/?recurse", prefix="/v1")
         for launcher in (release(), PROGRAM):
             for host in self._rollout():
                 host.set_launcher(launcher)
                 host.restart_daemon()
 
+    def switch_log(self) -> None:
+        """Turns table_log off and on again. Every second daemon is killed, so that its next life finds the logs."""
+        for has_log in (False, True):
+            for host in self._rollout():
+                host.set_log(has_log)
+                host.stop("daemon", self._chance.choice([signal.SIGUSR1, signal.SIGKILL]))
+                host.run_daemon()
+
     def older_leader(self) -> None:
         """One host goes back to a release without strong locks, and leads. It must not grant locks by itself."""
         if self._cluster.added_rings:
             say("  is left out: that release would move the pools to the added ring")
+            return
+        if self._filled:
+            say("  is left out: beside full tables, that release has no memory left for the ring")
             return
         host = self._victim()
         self._cluster.rules.without_due_times.add(time.time())
@@ -249,7 +270,7 @@ class Events:
         self._cluster.run(host, "drain")
         drained = time.time()
         self._cluster.pause(3)
-        for work in self._cluster.rules.expected:
+        for work in self._cluster.rules.expected.keys() - LOCK_WORKS:  # nothing can ask a client of Consul to let go
             task = self._cluster.holder(work)
             if task and task.host == host.name and self._cluster.rules.progress[work].last_active > drained + 1:
                 raise BrokenPromise(f"{work}: {task} works although its host may be turned off")
@@ -268,7 +289,7 @@ class Events:
             self._sometimes_a_fault()
             self._cluster.run(host, "rotate", "--finish", f"--dir={host.folder}")
 
-    def replace_voter(self) -> None:
+    def replace_host(self) -> None:
         cluster, old, new = self._cluster, self._victim(), RefereeHost()
         is_dead = self._chance.random() < 0.7
         if is_dead:
@@ -278,7 +299,7 @@ class Events:
         cluster.join(new, staying[0])
         cluster.hosts = [*staying, new]
         cluster.run_programs(new)
-        for host in self._shuffled_hosts():
+        for host in self._shuffled_hosts() if cluster.setup.has_voters else []:
             cluster.run(host, "voters", "default", f"--remove={old.ip}", f"--add={new.ip}", f"--config.file={host.config}")
         if is_dead:
             cluster.run(new, "forget", "--all-rings", old.name)
@@ -310,6 +331,7 @@ class Events:
     def fill(self) -> None:
         """Fills the tables of jobs, elections and pools until they refuse more. A full store must still let a list shrink, and be deleted."""
         cluster, host = self._cluster, self._victim()
+        self._filled = True
 
         def add_job(number: int) -> bool:
             return self._is_accepted(host, "POST", f"/jobs/{BALLAST}-{number}/begin?every=24h&now=true")
@@ -335,6 +357,27 @@ class Events:
         for method, pool, body in (("PATCH", largest, {"remove": ["0"]}), ("DELETE", smallest, None)):
             if not self._is_accepted(host, method, f"/pools/{pool}", body):
                 raise BrokenPromise(f"the full store refuses {method} of {pool}")
+        if cluster.setup.has_voters and cluster.setup.has_locks:
+            self._fill_locks(host)
+
+    def _fill_locks(self, host: RefereeHost) -> None:
+        """A lost holder must be replaced while plain writes are refused. Then one large key makes room for the later edits."""
+        cluster = self._cluster
+
+        def add(name: str, size: int) -> bool:
+            return self._is_accepted(host, "PUT", f"/kv/{BALLAST}/{name}", os.urandom(size // 2 - 1).hex(), prefix="/v1")
+
+        count = sum(add(f"large-{it}", MAX_VALUE) for it in range(6))
+        with ThreadPoolExecutor(50) as threads:
+            count += sum(threads.map(lambda it: add(str(it), 400), range(MAX_SMALL_KEYS)))
+        say(f"  has {count} keys of ballast")
+        if not 2_000 < count < MAX_SMALL_KEYS:
+            raise BrokenPromise(f"strong locks must take 4 MiB, but have taken {count} keys")
+        holder = self._holders("consul")[0][0]
+        self._power_off(holder)
+        cluster.await_work()
+        self._is_accepted(self._others(holder)[0], "DELETE", f"/kv/{BALLAST}/large-0", prefix="/v1")
+        cluster.full_keys = count - 1
 
     def crowd(self) -> None:
         """The leader of an election freezes while far more candidates wait than it has seats."""
@@ -349,14 +392,14 @@ class Events:
 
     def _edit_with_most_voters(self) -> list[RefereeHost]:
         """Three times in four, a voter misses the edit and stays off. Returns the hosts that run."""
-        return self._edit_without(self._victim() if self._cluster.setup.has_voters and self._chance.random() < 0.75 else None)
+        return self._edit_without(self._victim() if not self._cluster.setup.can_split and self._chance.random() < 0.75 else None)
 
     def _edit_without(self, off: RefereeHost | None) -> list[RefereeHost]:
         if off:
             self._power_off(off)
         running = self._others(off)
         self._cluster.edit(self._chance.choice(running), draw_items(self._chance))
-        if not self._cluster.setup.has_voters:
+        if self._cluster.setup.can_split:
             self._cluster.pause(3)  # no answer has waited for a disk
         return running
 
@@ -379,10 +422,14 @@ class Events:
         for host in hosts:
             host.stop("daemon", self._chance.choice([signal.SIGTERM, signal.SIGKILL]))
 
-    def _damage(self, host: RefereeHost, file: Path) -> None:
+    def _damage(self, host: RefereeHost, snapshot: Path) -> None:
+        """Half the time it hits the log. A bit flips only in its first record, because the last may be dropped without a warning."""
+        log = snapshot.with_name(snapshot.name + ".log")
+        file = log if self._chance.random() < 0.5 and log.exists() else snapshot
         content = bytearray(file.read_bytes())
         kind = self._chance.choice(["removes", "empties", "cuts off", "flips a bit of"])
-        place, bit = divmod(int(self._chance.random() * len(content) * 8), 8)
+        length = LOG_RECORD_HEAD if file == log and kind == "flips a bit of" else len(content)
+        place, bit = divmod(int(self._chance.random() * length * 8), 8)
         if kind == "removes" or not content:
             kind = "removes"
             file.unlink()
@@ -393,15 +440,16 @@ class Events:
             os.truncate(file, place if kind == "cuts off" else 0)
         has_content = file.exists() and file.stat().st_size > 0
         say(f"  {kind} {file.name} on {host.name}" + (f", at byte {place} of {len(content)}" if has_content else ""))
-        self._cluster.damaged[file] = file.exists()
+        self._cluster.damaged[snapshot] = snapshot.exists()
 
-    def _is_accepted(self, host: RefereeHost, method: str, path: str, body: object = None) -> bool:
+    def _is_accepted(self, host: RefereeHost, method: str, path: str, body: object = None, prefix: str = "/api/v1") -> bool:
         status = 0
 
         def unavailable() -> str:
             nonlocal status
-            status, answer = host.request(method, path, body, timeout=60)
-            return f"{method} {path} gets {status} {answer}" if status in (0, 503, 504) else ""
+            status, answer = host.request(method, path, body, timeout=60, prefix=prefix)
+            is_late = status in (0, 503, 504) or (status == 500 and "no room" not in str(answer))  # Consul's API says 500 for both
+            return f"{method} {path} gets {status} {answer}" if is_late else ""
 
         self._cluster.wait_out(unavailable)
         return status < 300

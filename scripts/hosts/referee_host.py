@@ -124,7 +124,12 @@ class RefereeHost(Host):
     def set_launcher(self, launcher: str, knows_strong_locks: bool = True) -> None:
         option, without = "\nlocks:\n  strong: true\n", "\n# locks.strong\n"
         self.launcher = launcher
+        self.set_log(launcher == PROGRAM)  # no release knows the option
         self.config.write_text(self.config.read_text().replace(*((without, option) if knows_strong_locks else (option, without))))
+
+    def set_log(self, has_log: bool) -> None:
+        option, without = "\ntable_log: true\n", "\n# table_log\n"
+        self.config.write_text(self.config.read_text().replace(*((without, option) if has_log else (option, without))))
 
     def is_ready(self) -> bool:
         return self.request("GET", "/ready", prefix="")[0] == 200
@@ -148,7 +153,7 @@ class RefereeHost(Host):
         return done
 
     def request(self, method: str, path: str, body: object = None, timeout: float = 5, prefix: str = "/api/v1") -> tuple[int, Any]:
-        """Asks the API as an operator. Returns status and JSON; the status is 0 without an answer."""
+        """Asks the API as an operator. Returns status and JSON, or the text of an error; the status is 0 without an answer."""
         connection = http.client.HTTPConnection("127.0.0.1", 7980)
         connection.sock = self._inside.submit(socket.socket).result()
         try:
@@ -158,7 +163,9 @@ class RefereeHost(Host):
             connection.request(method, prefix + path, None if body is None else json.dumps(body), headers)
             answer = connection.getresponse()
             text = answer.read()
-            return answer.status, json.loads(text) if text and "json" in answer.getheader("Content-Type", "") else {}
+            if text and "json" in answer.getheader("Content-Type", ""):
+                return answer.status, json.loads(text)
+            return answer.status, text.decode(errors="replace") if answer.status == 500 else {}
         except (OSError, http.client.HTTPException):
             return 0, {}
         finally:

@@ -11,6 +11,8 @@ STOP_TIME = 2
 WAKE_TIME = 5
 # Covers an election, the start of a program, and a busy machine.
 REST_MARGIN = 15
+# The longest gap that doesn't count as a rest: an item may move to another worker, and the store may elect its leader.
+MAX_GAP = 5
 # After a split, the tasks of the side that has lost may go on for their lease and their stop time.
 MERGE_TIME = 15 + STOP_TIME
 
@@ -117,6 +119,7 @@ class Rules:
         self.without_jobs = Periods()
         self.progress: dict[str, Progress] = {}
         self.expected: dict[str, float] = {}  # since when each work must be done
+        self.steady: dict[str, float] = {}  # since when each of these works must not rest, even with a warning
         self._works: dict[str, Work] = {}
         self._freezes: dict[int, Period] = {}  # the latest of each process
         self._last_warning = 0.0
@@ -155,6 +158,7 @@ class Rules:
             self._violate(line.work, f"{line} works on it, but it was never in a list")
             return
         progress = self.progress[line.work]
+        self._check_gap(line.work, line.at)
         progress.last_active = max(progress.last_active, line.at)
         if line.event in ("begin", "meet"):
             self._begin(line, progress)
@@ -171,6 +175,7 @@ class Rules:
         if not all_healthy:
             self._last_warning = now
         for name, since in self.expected.items():
+            self._check_gap(name, now)
             work = self._works[name]
             rest = now - max(since, self.progress[name].last_active, self._last_warning)
             if not work.period:
@@ -181,6 +186,12 @@ class Rules:
     def resting(self, since: float) -> list[str]:
         """The works that haven't been done since then. Periodic ones count only if their period is shorter than a minute."""
         return [name for name in self.expected if self._works[name].period < 60 and self.progress[name].last_active < since]
+
+    def _check_gap(self, name: str, now: float) -> None:
+        """A call of a periodic job may be almost a period late."""
+        limit = MAX_GAP + 2 * self._works[name].period
+        if name in self.steady and now - max(self.steady[name], self.progress[name].last_active) > limit:
+            self._violate(name, f"it has rested for more than {limit:.0f} s, although only one member of the store has failed")
 
     def _begin(self, line: Line, progress: Progress) -> None:
         work, before = self._works[line.work], progress.latest

@@ -92,6 +92,21 @@ class RulesTest(unittest.TestCase):
         self.rules.health(True, 135)
         self.assert_violated("has rested")
 
+    def test_no_warning_excuses_a_rest_while_the_store_has_a_majority(self) -> None:
+        self.write(1, "begin", 1, pid=1)
+        self.rules.steady = {"billing": 10}
+        self.write(14, "step", 1, pid=1)
+        self.rules.health(False, 18)
+        self.assertEqual(self.rules.violations, [])
+        self.rules.health(False, 20)
+        self.assert_violated("only one member")
+
+    def test_such_a_rest_also_counts_if_it_ends_between_two_rounds_of_answers(self) -> None:
+        self.rules.steady = {"billing": 0}
+        self.write(1, "begin", 1, pid=1)
+        self.write(7, "begin", 2, pid=2)
+        self.assert_violated("only one member")
+
     def split(self) -> None:
         """From 10 to 40, in which both hosts work."""
         self.write(1, "begin", 1, pid=1)

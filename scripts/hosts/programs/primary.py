@@ -15,17 +15,21 @@ from patroni.postgresql.mpp import get_mpp  # type: ignore[import-not-found]
 
 NAME = os.environ["REFEREE_HOST"]
 CONFIRMED = Path(os.environ["REFEREE_FOLDER"]) / "confirmed"  # has as many bytes as writes were confirmed
+TOKEN = Path(os.environ["RING_DAEMON_TOKEN_FILE"])
 TIMES = {"ttl": 30, "loop_wait": 10, "retry_timeout": 10}  # Patroni's defaults
 
 
 class Primary:
     def __init__(self) -> None:
-        token = Path(os.environ["RING_DAEMON_TOKEN_FILE"]).read_text().strip()
-        self._store = Consul({"scope": "referee", "name": NAME, "host": "127.0.0.1:7980", "token": token, **TIMES}, get_mpp({}))
+        self._token = TOKEN.read_text().strip()
+        self._store = Consul({"scope": "referee", "name": NAME, "host": "127.0.0.1:7980", "token": self._token, **TIMES}, get_mpp({}))
         self._task: subprocess.Popen[bytes] | None = None
 
     def run(self) -> None:
         while True:
+            if (token := TOKEN.read_text().strip()) != self._token:  # in a rotation, an operator edits Patroni's file and reloads it
+                self._token = token
+                self._store.reload_config({"consul": {"token": token}, **TIMES})
             try:
                 self._step()
             except DCSError:
@@ -36,7 +40,7 @@ class Primary:
         confirmed = CONFIRMED.stat().st_size
         cluster = self._store.get_cluster()
         count = cluster.config.data["count"] if cluster.config else 0
-        if count < confirmed:
+        if count < min(confirmed, CONFIRMED.stat().st_size):  # the referee empties the file before it restores a store
             self._demote()
             sys.exit(f"{confirmed} writes were confirmed, but the count is {count}")
         if cluster.is_unlocked():

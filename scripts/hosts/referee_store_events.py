@@ -1,0 +1,166 @@
+"""What the referee does to the store of its cluster, beside the events of every cluster."""
+
+import random
+import re
+import signal
+import time
+from collections.abc import Callable
+from functools import partial
+
+from network import Host
+from referee_cluster import BrokenPromise, Cluster, say
+from referee_events import Events, draw_items
+from referee_host import RefereeHost
+from referee_store import Store
+
+
+class StoreEvents(Events):
+    def __init__(self, cluster: Cluster, chance: random.Random, store: Store) -> None:
+        super().__init__(cluster, chance)
+        self._store = store
+        own: dict[str, Callable[[], None]] = {
+            "lose-store": self.lose_store,
+            "lose-peers": self.lose_peers,
+            "full-store": self.full_store,
+            "restore": self.restore,
+            "restore-without-one": self.restore_without_one,
+            "restore-in-blackout": self.restore_in_blackout,
+            "restore-without-copy": self.restore_without_copy,
+        }
+        for verb, fault in {"kill": kill, "freeze": freeze, "cut": cut}.items():
+            own |= {f"{verb}-member": partial(self.lose_member, fault), f"{verb}-store": partial(self.lose_all_members, fault)}
+        self._early = {"fill", *own}
+        self.by_name |= own | {"wipe-all": self.wipe_all, "replace-host": self.replace_host}
+        del self.by_name["upgrade"]  # no release can open this configuration
+
+    def lose_member(self, fault: Callable[[Host], None]) -> None:
+        """A follower and the leader, one after the other. Work must not rest, whatever the daemons say."""
+        cluster = self._cluster
+        for role in self._chance.sample(["leader", "follower"], 2):
+            leader = self._store.leader()
+            followers = [it for it in self._store.members if it is not leader]
+            follower = followers[self._chance.randrange(2)]
+            say(f"  chooses the store's {role}")
+            with cluster.without_rests():
+                fault(leader if leader and role == "leader" else follower)
+                cluster.pause(self._chance.uniform(12, 26))
+                cluster.repair()
+                cluster.wait_out(self._store.fault)
+
+    def lose_all_members(self, fault: Callable[[Host], None]) -> None:
+        for member in self._store.members:
+            fault(member)
+        self._cluster.pause(self._chance.choice([1, 12, 40]) + self._chance.uniform(0, 6))
+
+    def lose_store(self) -> None:
+        host = self._victim()
+        say(f"  cuts {host.name} off from the store while {self._cluster.leading_host().name} leads")
+        separate(host, self._store.members)
+        self._cluster.await_work(elsewhere={"lead": host})
+
+    def lose_peers(self) -> None:
+        """The host can still hold the store's lock. If it kept it, only its own programs would get work."""
+        host = self._victim()
+        say(f"  cuts {host.name} off from its peers while {self._cluster.leading_host().name} leads")
+        separate(host, [*self._others(host)])
+        self._cluster.await_work(elsewhere=dict.fromkeys(["lead", "billing", "web", *self._cluster.items], host))
+
+    def full_store(self) -> None:
+        """Once a daemon has named the cause, it must keep doing so, although it can still read."""
+        cluster = self._cluster
+        say("  fills the store")
+        self._store.fill()
+        cluster.wait_out(self._hidden_cause)
+        say("  all daemons name the cause")
+        end = time.monotonic() + self._chance.uniform(20, 40)
+        while time.monotonic() < end:
+            if hidden := self._hidden_cause():
+                raise BrokenPromise(hidden)
+            cluster.pause(2)
+        say("  makes room")
+        self._store.make_room()
+
+    def restore(self) -> None:
+        self._save_and_edit()
+        self._restore()
+
+    def restore_without_one(self) -> None:
+        """The absent daemon can't tell the next leader what it has granted, but its programs may still hold that."""
+        cluster = self._cluster
+        self._save_and_edit()
+        absent = self._chance.choice([self._victim(), self._holders("billing")[0][0]])
+        faults: list[Callable[[RefereeHost], None]] = [self._freeze, partial(self._freeze_program, program="daemon"), self._power_off]
+        self._chance.choice(faults)(absent)
+        self._restore(absent)
+        cluster.pause(self._chance.choice([1, 12, 40]))
+
+    def restore_in_blackout(self) -> None:
+        self._save_and_edit()
+        self.blackout()
+        self._restore()
+
+    def restore_without_copy(self) -> None:
+        """Only one host knows of the edit, and it returns when the others already work with the old list."""
+        cluster, witness = self._cluster, self._victim()
+        self._save()
+        for host in self._others(witness):
+            self._power_off(host)
+        cluster.edit(witness, draw_items(self._chance))
+        cluster.pause(3)
+        self._power_off(witness)
+        cluster.lose_list()
+        self._restore(witness)
+        self._run_early(*self._others(witness))
+
+    def wipe_all(self) -> None:
+        """The store has everything that was confirmed."""
+        self._edit_without(None)
+        self.blackout()
+        say("  wipes the disks of all hosts")
+        for host in self._cluster.hosts:
+            host.wipe_disk()
+
+    def _save(self) -> None:
+        say("  saves a snapshot")
+        self._store.save()
+
+    def _save_and_edit(self) -> None:
+        """The snapshot then has an older list, and older terms and grants."""
+        self._save()
+        self._edit_without(None)
+        self._cluster.run(self._victim(), "resign", "billing")
+        self._cluster.await_work()
+
+    def _restore(self, *absent: RefereeHost) -> None:
+        say("  restores the snapshot")
+        self._cluster.expect_restore(absent)
+        self._store.restore(raises_revision=self._chance.random() < 0.5)
+
+    def _hidden_cause(self) -> str:
+        for host in self._cluster.hosts:
+            said = host.command("status").stdout
+            if not re.search(self._store.full_warning, said):
+                return f'the store is full, but "status" on {host.name} says: {said}'
+        return ""
+
+
+def kill(member: Host) -> None:
+    say(f"  kills {member.name}")
+    for name in member.processes:
+        member.stop(name)
+
+
+def freeze(member: Host) -> None:
+    say(f"  freezes {member.name}")
+    member.signal_all(signal.SIGSTOP)
+
+
+def cut(member: Host) -> None:
+    say(f"  drops all packets at {member.name}")
+    member.unplug()
+
+
+def separate(host: Host, others: list[Host]) -> None:
+    for other in others:
+        host.drop(f"ip saddr {other.ip}")
+        other.drop(f"ip saddr {host.ip}")
