@@ -80,8 +80,15 @@ final class SerfChecks implements AutoCloseable {
   }
 
   private String ignored(SerfAgent first, SerfAgent second) throws Exception {
-    first.run("event", "deploy", "1.2.3");
-    cluster.until(START, "the event spreads", () -> second.log().contains("deploy"));
+    // Serf sends an event to a few random members, and relies on them to pass it on. Daemons don't,
+    // so a single event may miss the other agent.
+    cluster.until(
+        START,
+        "an event reaches the other agent",
+        () -> {
+          first.run("event", "-coalesce=false", "deploy", "1.2.3");
+          return second.log().contains("deploy");
+        });
     for (DaemonProcess node : cluster.nodes) {
       double malformed =
           node.metric("ring_daemon_gossip_malformed_messages_total")
