@@ -32,7 +32,12 @@ public enum ProtocolLevel {
   /** Tables have logs and deltas, strong locks can be large, and a leader answers for sessions. */
   TABLE_LOGS(12),
   /** A leader cuts leases while its votes are overdue, so the next one needn't start them anew. */
-  INHERITED_LEASES(13);
+  INHERITED_LEASES(13),
+  /**
+   * A leader keeps an election whose candidates have crashed, and a stand-in checks the cluster's
+   * label.
+   */
+  CRASHED_ELECTIONS(14);
 
   private final long number;
 

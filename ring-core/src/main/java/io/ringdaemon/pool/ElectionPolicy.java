@@ -14,8 +14,8 @@ import java.util.Set;
 
 /**
  * An election is a pool with the one item {@link PoolKind#LEAD}, whose workers are called
- * candidates. Its first candidate creates it, and it is removed some time after its last. {@link
- * Succession} chooses the leader.
+ * candidates. Its first candidate creates it, and it is removed some time after its last has left.
+ * {@link Succession} chooses the leader.
  */
 final class ElectionPolicy implements Policy {
   private static final long PAUSE = Duration.ofMinutes(1).toMillis();
@@ -54,9 +54,10 @@ final class ElectionPolicy implements Policy {
     return candidate;
   }
 
-  /** The lead is never paused as the cause of crashes: somebody must lead. */
   @Override
-  public void onCrash(Setbacks setbacks, String candidate, Map<String, Grant> held, long died) {}
+  public void onCrash(Setbacks setbacks, String candidate, Map<String, Grant> held, long died) {
+    held.values().forEach(lead -> setbacks.onLeaderCrash(candidate, lead, died));
+  }
 
   @Override
   public Moves plan(Standing now) {
@@ -75,6 +76,23 @@ final class ElectionPolicy implements Policy {
   @Override
   public boolean isAbandoned(long millis) {
     return millis > ABANDONED;
+  }
+
+  @Override
+  public boolean isDownAfterCrash(Collection<PoolWorker> candidates) {
+    return candidates.stream().noneMatch(Pool::canTakeItems);
+  }
+
+  @Override
+  public Optional<PoolResult> refusalOfRemoval(String name, Collection<PoolWorker> candidates) {
+    return candidates.stream()
+        .findFirst()
+        .map(
+            it ->
+                Decisions.of(
+                    PoolResult.Decision.REFUSED,
+                    "The election %s still has candidates, such as %s on %s. Stop them first. One that has crashed is gone when its lease ends."
+                        .formatted(name, it.getId(), it.getNode())));
   }
 
   /** The candidate's daemon must see the lead in each answer, for its {@link LocalLeads}. */

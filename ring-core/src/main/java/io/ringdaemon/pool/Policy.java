@@ -47,8 +47,18 @@ interface Policy {
 
   Moves plan(Standing standing);
 
-  /** Whether an entry that has had no worker for so many milliseconds is removed. */
+  /**
+   * Whether an entry that has had no worker for so many milliseconds is removed, unless it is down.
+   */
   boolean isAbandoned(long millis);
+
+  /**
+   * Whether the crash of a worker leaves an entry with these workers {@linkplain Pool#isDown down}.
+   */
+  boolean isDownAfterCrash(Collection<PoolWorker> workers);
+
+  /** Why an entry with these workers can't be removed; empty if it can. */
+  Optional<PoolResult> refusalOfRemoval(String name, Collection<PoolWorker> workers);
 
   /** Whether an answer may leave out the items if the worker has them already. */
   boolean omitsKnownItems();

@@ -240,6 +240,16 @@ public final class Pool {
     return record.getClosing();
   }
 
+  /** Whether this is an election whose last candidate to go has crashed, and none can lead. */
+  public boolean isDown() {
+    return record.getDown();
+  }
+
+  /** Whether it is only kept to show that it is down. It then counts towards no limit. */
+  boolean isRemnant() {
+    return isDown() && workers().isEmpty();
+  }
+
   /** The list, in the order in which it was given. */
   public List<String> items() {
     return known().listed().names();

@@ -60,6 +60,7 @@ final class PoolDraft {
   private Items items;
   private boolean exists;
   private boolean closing;
+  private boolean lastCrashed; // whether the worker that has gone last has crashed
   private boolean edited;
   private List<EditStamp> stamps;
   private Optional<NodeLife> stamper = Optional.empty();
@@ -80,6 +81,7 @@ final class PoolDraft {
     this.items = before.known();
     this.exists = !before.isRemoved();
     this.closing = before.isClosing();
+    this.lastCrashed = before.isDown();
     this.stamps = before.record().getEditsList();
     this.lastEpoch = before.lastEpoch();
   }
@@ -118,7 +120,8 @@ final class PoolDraft {
       case LEAVE -> leave(request.getLeave(), request.getCrashed());
       case EVICT -> evict(request.getEvict());
       case EDIT -> edit(request.getEdit());
-      case REMOVE -> remove();
+      case REMOVE ->
+          policy.refusalOfRemoval(before.name(), workers.values()).orElseGet(this::remove);
       case RESIGN -> resign(request.getResign());
       case OUTDATED -> recallBelow(request.getOutdated().getEpochsMap());
       case PIECE, KIND_NOT_SET -> throw new IllegalArgumentException("no request about one pool");
@@ -205,6 +208,7 @@ final class PoolDraft {
     PoolWorker asking = renewal.getWorker();
     if (holder != null && holder.getIncarnation().equals(renewal.getPrevious())) {
       drop(holder.getId(), Cause.LEASE_ENDED);
+      lastCrashed = before.isDown(); // this process is alive
     }
     Optional<PoolResult> missing =
         exists && !closing ? Optional.empty() : policy.refusalWhileMissing(before.name());
@@ -229,8 +233,9 @@ final class PoolDraft {
     if (full.isPresent()) {
       return full.get();
     }
-    if (!exists) {
+    if (!exists || closing) {
       exists = true;
+      closing = false;
       items = policy.firstItems();
     }
     // A new incarnation inherits the pause, so that a worker that keeps failing stays the last
@@ -389,6 +394,7 @@ final class PoolDraft {
   }
 
   private void onCrash(String id, long died) {
+
     Map<String, Grant> held = new LinkedHashMap<>(grants);
     held.entrySet()
         .removeIf(
@@ -403,6 +409,8 @@ final class PoolDraft {
   private void drop(String id, Cause cause) {
     PoolWorker worker = Objects.requireNonNull(workers.remove(id));
     Cause why = worker.getEvicted() ? Cause.EVICTED : cause;
+    // One that wanted no items may have been stopping, so its death says nothing.
+    lastCrashed = cause != Cause.LEFT && (lastCrashed || !WorkerState.wantsNoItems(worker));
     grants.forEach(
         (item, grant) -> {
           if (grant.worker().equals(id)) {
@@ -516,6 +524,7 @@ final class PoolDraft {
         head.addFailures(failure);
       }
     }
+    head.setDown(lastCrashed && policy.isDownAfterCrash(workers.values()));
     Items kept = items();
     PoolRecord record =
         Pool.recordOf(

@@ -223,6 +223,9 @@ final class PoolKeeper implements CommandForwarder.Executor<LeaderRequest, PoolR
           store.isStrong()
               || member.ring().instances().stream().noneMatch(one -> one.health().down());
       store.sweep(writers::containsKey, complete);
+      for (String name : Room.excessRemnants(latest.pools())) {
+        var unused = submit(PoolRequest.newBuilder().setPool(name).setRemove(true).build());
+      }
     }
   }
 

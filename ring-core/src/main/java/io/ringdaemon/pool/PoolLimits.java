@@ -30,6 +30,9 @@ public final class PoolLimits {
   /** Characters of a failure's reason. */
   public static final int MAX_REASON = 100;
 
+  /** Elections that are down and have no candidate. Beyond this the oldest are removed. */
+  static final int MAX_REMNANTS = 100;
+
   static final int MAX_POOL_BYTES = 64 << 10;
 
   /** Of the entries of all small pools, without their workers. */

@@ -330,6 +330,9 @@ public final class PoolMember {
       return Optional.of(
           Decisions.of(Decision.WAIT, "No daemon stands in for another while an older one runs."));
     }
+    if (kind == PoolKind.ELECTION && request.hasRemove()) {
+      return older.refusal(ProtocolLevel.CRASHED_ELECTIONS, "the removal of elections");
+    }
     Pool pool = table.pool(request.getPool());
     Optional<PoolResult> unstorable = keeper.store().refusalOfEdit(request, pool);
     if (unstorable.isPresent() || !pool.isRemoved() || !policy.creates(request)) {

@@ -116,6 +116,17 @@ final class PoolPolicy implements Policy {
     return false;
   }
 
+  /** Its unassigned items show that already. */
+  @Override
+  public boolean isDownAfterCrash(Collection<PoolWorker> workers) {
+    return false;
+  }
+
+  @Override
+  public Optional<PoolResult> refusalOfRemoval(String name, Collection<PoolWorker> workers) {
+    return Optional.empty();
+  }
+
   @Override
   public boolean omitsKnownItems() {
     return true;

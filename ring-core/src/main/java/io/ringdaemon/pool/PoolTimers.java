@@ -139,6 +139,7 @@ final class PoolTimers {
 
   private boolean isAbandoned(Pool pool, long now) {
     return pool.workers().isEmpty()
+        && !pool.isDown()
         && policy.isAbandoned(vacancies.sinceMark(pool.name(), pool.version(), now));
   }
 

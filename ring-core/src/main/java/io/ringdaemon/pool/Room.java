@@ -5,6 +5,7 @@ import io.ringdaemon.proto.PoolResult;
 import io.ringdaemon.proto.PoolResult.Decision;
 import io.ringdaemon.proto.PoolWorker;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -36,9 +37,10 @@ final class Room {
   /** How much of their nearest limit all pools or all elections take together. */
   static double fullness(PoolKind kind, List<Pool> all) {
     if (kind == PoolKind.ELECTION) {
+      List<Pool> used = all.stream().filter(pool -> !pool.isRemnant()).toList();
       return Math.max(
-          (double) all.size() / PoolLimits.MAX_ELECTIONS,
-          (double) sum(all, Pool::bytes) / PoolLimits.MAX_ELECTIONS_BYTES);
+          (double) used.size() / PoolLimits.MAX_ELECTIONS,
+          (double) sum(used, Pool::bytes) / PoolLimits.MAX_ELECTIONS_BYTES);
     }
     // Small pools have no limit of their own here, because further ones become large.
     List<Pool> large = all.stream().filter(Pool::isLarge).toList();
@@ -48,6 +50,16 @@ final class Room {
             (double) sum(all, pool -> bytes(pool.workers())) / PoolLimits.MAX_WORKERS_BYTES)
         .max()
         .orElseThrow();
+  }
+
+  /** The names of the remnants beyond their limit: those whose last term began first. */
+  static List<String> excessRemnants(List<Pool> all) {
+    return all.stream()
+        .filter(Pool::isRemnant)
+        .sorted(Comparator.comparingLong(Pool::lastEpoch).reversed())
+        .skip(PoolLimits.MAX_REMNANTS)
+        .map(Pool::name)
+        .toList();
   }
 
   /** The version that the next one replaces. */
@@ -164,7 +176,8 @@ final class Room {
   Optional<PoolResult> forCandidate(
       Items items, Collection<PoolWorker> candidates, PoolWorker asking) {
     int bytes = bytesWith(items, candidates, asking);
-    if (before().isRemoved() && others().size() >= PoolLimits.MAX_ELECTIONS) {
+    List<Pool> used = others(pool -> !pool.isRemnant());
+    if ((before().isRemoved() || before().isRemnant()) && used.size() >= PoolLimits.MAX_ELECTIONS) {
       return full(
           "The cluster has no room for another election: the limit is %d. Use fewer names. An election is removed 10 minutes after its last candidate."
               .formatted(PoolLimits.MAX_ELECTIONS));
@@ -173,7 +186,7 @@ final class Room {
     if (candidates.size() >= PoolLimits.MAX_WORKERS || bytes > PoolLimits.MAX_POOL_BYTES) {
       why = "The election %s is full, with %d candidates.".formatted(name, candidates.size());
     } else if (candidates.size() >= FIRST_WORKERS
-        && bytes + sum(others(), Pool::bytes) > PoolLimits.MAX_ELECTIONS_BYTES) {
+        && bytes + sum(used, Pool::bytes) > PoolLimits.MAX_ELECTIONS_BYTES) {
       why = "The candidates of all elections together have reached the limit of 1 MiB.";
     } else {
       return Optional.empty();

@@ -35,6 +35,9 @@ final class Setbacks {
   /** Seconds in which a crash is noticed even without a proof. */
   private static final int DETECTION = 20;
 
+  /** So many leaders must crash, without a recovery between them, for an election to be failing. */
+  private static final int LEADER_CRASHES = 3;
+
   private final long version;
   private final Map<String, History> histories;
   private final Set<String> failing;
@@ -125,6 +128,15 @@ final class Setbacks {
     if (Suspicion.of(highest).hasReached(Suspicion.SEARCHED)) {
       narrowDown(
           worker, held.keySet().stream().filter(item -> of(item).suspicion() == highest).toList());
+    }
+  }
+
+  /** The same for the leader of an election. The lead never pauses, because somebody must lead. */
+  void onLeaderCrash(String candidate, Grant lead, long died) {
+    History before = of(PoolKind.LEAD);
+    put(PoolKind.LEAD, before.suspected(before.suspicion() + 1, secondsSince(lead, died)));
+    if (of(PoolKind.LEAD).suspicion() >= LEADER_CRASHES) {
+      fail(PoolKind.LEAD, candidate, FailureReasons.LEADERS_CRASH);
     }
   }
 

@@ -8,6 +8,7 @@ import io.ringdaemon.proto.PoolRequest;
 import io.ringdaemon.proto.PoolResult;
 import io.ringdaemon.proto.PoolResult.Decision;
 import io.ringdaemon.proto.PoolWorker;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -59,11 +60,12 @@ class ElectionRulesTest {
 
   private Pool apply(PoolRequest request) {
     var draft =
-        new PoolDraft(new ElectionPolicy(), new Room(table, "billing", false), 1, ++version);
+        new PoolDraft(
+            new ElectionPolicy(), new Room(table, request.getPool(), false), 1, ++version);
     assertThat(draft.apply(request).getDecision()).isEqualTo(Decision.DONE);
     draft.assign();
     table = table.with(new PoolEntry(draft.build(1_800_000_000)));
-    return table.pool("billing");
+    return table.pool(request.getPool());
   }
 
   @ParameterizedTest
@@ -94,6 +96,91 @@ class ElectionRulesTest {
     }
     assertThat(table.pool("billing").history(PoolKind.LEAD).keepsRestarting())
         .isEqualTo(restarting);
+  }
+
+  private void stand(int number) {
+    join("billing", number);
+    apply(renewal("billing", PoolRenewal.newBuilder().setWorker(candidate(number)).setSeen(1)));
+  }
+
+  private Pool leave(String election, int number, boolean crashed) {
+    return apply(
+        PoolRequest.newBuilder()
+            .setPool(election)
+            .setLeave(candidate(number))
+            .setCrashed(crashed)
+            .build());
+  }
+
+  /** Lets the time pass in which nobody renews a lease. */
+  private Pool silenceFor(Duration time) {
+    var timers = new PoolTimers(new ElectionPolicy(), now -> now);
+    for (long now = 0; now < time.toMillis(); now += 5_000) {
+      version += 5_000;
+      if (timers.isDue(table.pool("billing"), now)) {
+        var draft =
+            new PoolDraft(new ElectionPolicy(), new Room(table, "billing", false), 1, version);
+        timers.expire(table.pool("billing"), draft, now);
+        table = table.with(new PoolEntry(draft.build(1_800_000_000)));
+      }
+    }
+    return table.pool("billing");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+  void anElectionStaysOnlyIfItsLastCandidateHasCrashed(boolean firstCrashes, boolean lastCrashes) {
+    stand(0);
+    stand(1);
+    assertThat(leave("billing", 0, firstCrashes).isDown()).isFalse();
+    assertThat(leave("billing", 1, lastCrashes).isDown()).isEqualTo(lastCrashes);
+
+    assertThat(silenceFor(Duration.ofHours(1)).isRemoved()).isEqualTo(!lastCrashes);
+    stand(2);
+    assertThat(table.pool("billing").isDown()).isFalse();
+  }
+
+  @Test
+  void anElectionWhoseLeasesHaveEndedIsDownUntilAnOperatorRemovesIt() {
+    stand(0);
+    stand(1);
+
+    assertThat(silenceFor(Duration.ofHours(1)).isDown()).isTrue();
+    assertThat(
+            apply(PoolRequest.newBuilder().setPool("billing").setRemove(true).build()).isRemoved())
+        .isTrue();
+  }
+
+  @Test
+  void theThirdCrashOfALeaderMakesItFailingButPausesNothing() {
+    stand(0);
+    for (int crashes = 1; crashes <= 3; crashes++) {
+      stand(crashes);
+      Pool election = leave("billing", crashes - 1, true);
+      assertThat(election.failing().isEmpty()).isEqualTo(crashes < 3);
+      assertThat(election.holder(PoolKind.LEAD)).isPresent();
+    }
+
+    var draft =
+        new PoolDraft(new ElectionPolicy(), new Room(table, "billing", false), 1, ++version);
+    draft.recover(table.pool("billing").grants());
+    assertThat(draft.build(1_800_000_000).failing()).isEmpty();
+  }
+
+  @Test
+  void electionsThatAreDownKeepNoNameOutAndTheOldestGiveWay() {
+    for (int number = 0; number < 102; number++) {
+      join("down" + number, 0);
+      apply(renewal("down" + number, PoolRenewal.newBuilder().setWorker(candidate(0)).setSeen(1)));
+      leave("down" + number, 0, true);
+    }
+    assertThat(Room.excessRemnants(table.pools())).containsExactly("down1", "down0");
+    assertThat(Room.fullness(PoolKind.ELECTION, table.pools())).isZero();
+
+    for (int number = 0; number < 200; number++) {
+      assertThat(join("e" + number, 0).getDecision()).isEqualTo(Decision.DONE);
+    }
+    assertThat(join("down7", 0).getDecision()).isEqualTo(Decision.FULL);
   }
 
   private static Pool removed(String name, long version) {

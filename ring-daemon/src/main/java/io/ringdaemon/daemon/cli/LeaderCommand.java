@@ -21,7 +21,7 @@ import tools.jackson.databind.JsonNode;
 /** {@code leader [NAME]}: the leader of a ring, once or each time it changes. */
 @Command(
     name = "leader",
-    description = "Show the leader of a ring",
+    description = "Show the leader of a ring or election",
     footer = {
       "",
       "Examples:",

@@ -13,6 +13,7 @@ import io.ringdaemon.daemon.local.LogLevel;
 import io.ringdaemon.daemon.setup.InitCommand;
 import io.ringdaemon.daemon.setup.RotateCommand;
 import io.ringdaemon.feature.drain.DrainCommand;
+import io.ringdaemon.feature.elections.ElectionsCommand;
 import io.ringdaemon.feature.hosts.VotersCommand;
 import io.ringdaemon.feature.jobs.JobCommand;
 import io.ringdaemon.feature.jobs.JobsCommand;
@@ -84,6 +85,7 @@ public final class Main extends CliCommand {
                   StatusCommand.class,
                   MembersCommand.class,
                   LeaderCommand.class,
+                  ElectionsCommand.class,
                   EventsCommand.class,
                   DrainCommand.class,
                   LeaveCommand.class,

@@ -7,6 +7,7 @@ import io.ringdaemon.pool.Grant;
 import io.ringdaemon.pool.Holder;
 import io.ringdaemon.pool.Pool;
 import io.ringdaemon.pool.PoolKind;
+import io.ringdaemon.pool.internal.FailureReasons;
 import io.ringdaemon.pool.internal.WorkerState;
 import io.ringdaemon.pool.internal.elections.CandidateObstacle;
 import io.ringdaemon.proto.PoolWorker;
@@ -25,13 +26,17 @@ record ApplicationElection(PoolView view, Optional<String> undecided) {
     HEALTHY("healthy", Finding.Level.WELL),
     /** No candidate wants to lead. That is normal while an application is stopped. */
     IDLE("idle", Finding.Level.NOTICE),
+    /** The last candidates have crashed. */
+    DOWN("down", Finding.Level.WARNING),
     /** The lead is on its way to the next candidate. */
     ELECTING("electing", Finding.Level.NOTICE),
     /** The leader has stopped renewing its lease, and the next one must wait for its end. */
     VACANT("vacant", Finding.Level.WARNING),
     /** The leader's task has outlasted its stop time. */
     STUCK("stuck", Finding.Level.WARNING),
-    /** A leader's task has failed, and none has run for long enough since. */
+    /**
+     * A leader's task has failed or leaders keep crashing, and none has run for long enough since.
+     */
     FAILING("failing", Finding.Level.WARNING),
     /** The leaders' tasks keep returning at once, and none has run for long enough since. */
     RESTARTING("restarting", Finding.Level.WARNING);
@@ -87,7 +92,7 @@ record ApplicationElection(PoolView view, Optional<String> undecided) {
       return Status.STUCK;
     }
     if (leader().isEmpty() && !view.hasRoom()) {
-      return Status.IDLE;
+      return view.pool().isDown() ? Status.DOWN : Status.IDLE;
     }
     if (lead().status() == PoolView.Status.FAILING) {
       return Status.FAILING;
@@ -101,6 +106,11 @@ record ApplicationElection(PoolView view, Optional<String> undecided) {
     return lead().worker().filter(it -> !Pool.isResponsive(it)).isPresent()
         ? Status.VACANT
         : Status.ELECTING;
+  }
+
+  /** Also while it is down between two crashes, so that an alert's time goes on. */
+  boolean isFailing() {
+    return status() != Status.IDLE && lead().status() == PoolView.Status.FAILING;
   }
 
   String status(PoolWorker candidate) {
@@ -131,6 +141,13 @@ record ApplicationElection(PoolView view, Optional<String> undecided) {
     String holder = lead().worker().map(it -> it.getId() + " on " + it.getNode()).orElse("");
     return switch (status()) {
       case HEALTHY, IDLE, ELECTING -> Optional.empty();
+      case DOWN ->
+          warning(
+              "The election %s has no leader, because its candidates have crashed or are cut off."
+                  .formatted(name()),
+              "Work that only the leader does has stopped.",
+              "Start the application. If it is no longer needed: ring-daemon elections %s --remove"
+                  .formatted(name()));
       case VACANT ->
           warning(
                   "The election %s has no leader, because %s has stopped renewing its lease."
@@ -145,10 +162,16 @@ record ApplicationElection(PoolView view, Optional<String> undecided) {
               "Restart that process. If you can't, and the task may run twice: ring-daemon resign %s --force"
                   .formatted(name()));
       case FAILING ->
-          warning(
-              "The task of the election %s has failed on %s".formatted(name(), lead().reason()),
-              "The candidates take turns, until a task runs for well beyond the time after which that one failed.",
-              "Operators see the error on the election's page, and in the log of that process.");
+          lead().reason().endsWith(FailureReasons.LEADERS_CRASH)
+              ? warning(
+                  "The leaders of the election %s keep crashing.".formatted(name()),
+                  "Each crash cuts the task off. This ends when a term lasts well beyond the last one that crashed.",
+                  "See their logs. \"ring-daemon events %s\" names the processes."
+                      .formatted(name()))
+              : warning(
+                  "The task of the election %s has failed on %s".formatted(name(), lead().reason()),
+                  "The candidates take turns, until a task runs for well beyond the time after which that one failed.",
+                  "Operators see the error on the election's page, and in the log of that process.");
       case RESTARTING ->
           warning(
               "The task of the election %s returns at once, again and again.".formatted(name()),

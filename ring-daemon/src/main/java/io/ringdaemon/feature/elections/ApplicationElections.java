@@ -11,6 +11,7 @@ import io.ringdaemon.feature.workers.WorkerApi;
 import io.ringdaemon.pool.Pool;
 import io.ringdaemon.pool.internal.elections.CandidateObstacle;
 import io.ringdaemon.proto.PoolRenewal;
+import io.ringdaemon.proto.PoolRequest;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.web.DaemonState;
@@ -86,6 +87,7 @@ public final class ApplicationElections implements Feature {
             "/api/v1/elections",
             HttpHandler.now(request -> ElectionReports.list(elections(), strength(), request)))
         .get(election, HttpHandler.now(request -> one(request, state)))
+        .on("DELETE", election, this::remove)
         .get(
             election + "/events",
             HttpHandler.now(request -> EventsJson.response(ring(), request.pathParam("election"))))
@@ -101,6 +103,13 @@ public final class ApplicationElections implements Feature {
         ApplicationElection.of(ring, ring.named(candidates.about(request).getPool())),
         strength(),
         request);
+  }
+
+  private CompletionStage<Response> remove(Request request) {
+    PoolRequest.Builder removal = candidates.about(request).setRemove(true);
+    var unused =
+        source.get().named(removal.getPool()); // the leader's refusal would speak of a pool
+    return candidates.submit(removal, done -> Response.empty(204));
   }
 
   /** The ring with the election's name. Throws a problem if that is a ring of daemons. */
@@ -151,7 +160,7 @@ public final class ApplicationElections implements Feature {
                     it -> it.candidates().size())
                 .add(
                     "ring_daemon_election_vacant",
-                    "1 while the election has candidates that could lead, and no leader that this node can confirm.",
+                    "1 while the election is down, or has candidates that could lead and no leader that this node can confirm.",
                     it ->
                         it.status() != ApplicationElection.Status.IDLE
                                 && (it.leader().isEmpty() || !ring().hasLeader())
@@ -159,8 +168,8 @@ public final class ApplicationElections implements Feature {
                             : 0)
                 .add(
                     "ring_daemon_election_failing",
-                    "1 if a leader's task has failed, and none has run for long enough since.",
-                    it -> it.status() == ApplicationElection.Status.FAILING ? 1 : 0)
+                    "1 if a leader's task has failed or leaders keep crashing, and none has run for long enough since.",
+                    it -> it.isFailing() ? 1 : 0)
                 .add(
                     "ring_daemon_election_restarting",
                     "1 if the leaders' tasks keep returning at once.",

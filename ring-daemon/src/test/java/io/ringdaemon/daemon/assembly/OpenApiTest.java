@@ -613,6 +613,9 @@ final class OpenApiTest {
         new Call("GET /elections", "/elections"),
         new Call("POST " + candidate + "/evict", "/api/v1/elections/e/candidates/c/evict"),
         new Call("POST " + candidate + "/evict", "/api/v1/elections/stuck/candidates/w/evict"),
-        new Call("DELETE " + candidate, "/api/v1/elections/e/candidates/c?incarnation=i"));
+        new Call("DELETE " + election, "/api/v1/elections/stuck"),
+        new Call("DELETE " + candidate, "/api/v1/elections/e/candidates/c?incarnation=i"),
+        new Call("DELETE " + election, "/api/v1/elections/e"),
+        new Call("DELETE " + election, "/api/v1/elections/none"));
   }
 }
