@@ -1,10 +1,13 @@
 package io.ringdaemon.registration;
 
+import io.ringdaemon.member.ApplicationRing;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.InstanceDesc.Restart;
+import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.node.NodeLife;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.time.World;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -51,5 +54,23 @@ final class Host {
             .filter(one -> one.desc().origin().node().equals(node) && one.health().down())
             .isPresent();
     return !entry.registrant().orElseThrow().expired() && !abandoned && !down;
+  }
+
+  /** Whether any process of the ring keeps its id. */
+  boolean hasProcess(ApplicationRing ring) {
+    return ring.value().entries().stream()
+        .anyMatch(entry -> !entry.isTombstone() && isHeld(entry, ring.ring()));
+  }
+
+  /**
+   * The entry that stays in a ring whose processes have all died, so that its alarm stays too. All
+   * nodes choose the same: the one that was written last. A process that was leaving doesn't count.
+   */
+  Optional<InstanceDesc> remnant(ApplicationRing ring) {
+    return hasProcess(ring)
+        ? Optional.empty()
+        : ring.value().instances().stream()
+            .filter(entry -> entry.state() != InstanceState.LEAVING)
+            .max(Comparator.comparingLong(InstanceDesc::timestamp).thenComparing(InstanceDesc::id));
   }
 }

@@ -56,7 +56,7 @@ final class LocalRegistration {
     NEW,
     /** It has at least one process. */
     RENEWED,
-    /** It has no process, and the entry says so. {@code removal} removes the entry. */
+    /** It has no process, and the entry says so. {@code removal} discards it. */
     EXPIRED,
     /** The registrar has forgotten it. No renewal waits, and {@code removal} is cancelled. */
     ENDED
@@ -190,7 +190,7 @@ final class LocalRegistration {
     drop(process);
     if (processes.isEmpty()) {
       state = State.EXPIRED;
-      removal = host.world.loop().after(KEPT_EXPIRED, this::remove);
+      removal = host.world.loop().after(KEPT_EXPIRED, this::discard);
     }
     update();
   }
@@ -263,8 +263,17 @@ final class LocalRegistration {
     return state != State.ENDED;
   }
 
+  /** Ends an expired registration. Its entry stays if it is the ring's {@link Host#remnant}. */
+  void discard() {
+    if (isOwn(host.remnant(ring))) {
+      end();
+    } else {
+      remove();
+    }
+  }
+
   /** Takes the instance out of the ring, unless the entry has become another process's. */
-  void remove() {
+  private void remove() {
     boolean own = isOwn(entry());
     end();
     if (own) {

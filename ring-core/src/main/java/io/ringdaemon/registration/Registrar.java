@@ -33,6 +33,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +60,9 @@ public final class Registrar {
   /** Of all registrations together. Only shared ones can reach it. */
   static final int MAX_PROCESSES = 1_024;
 
+  /** Rings that have only a {@link Host#remnant}. Beyond this the oldest are removed. */
+  static final int MAX_REMNANTS = 100;
+
   /** How long after a start the processes of this host get to register again. */
   private static final Duration RETURN_TIME = Duration.ofSeconds(3);
 
@@ -71,7 +75,7 @@ public final class Registrar {
   private record Name(String ring, String id) {}
 
   /** An entry whose process has expired, or whose node is down. */
-  private record Departed(ApplicationRing ring, InstanceDesc entry) {}
+  private record Departed(ApplicationRing ring, InstanceDesc entry, boolean isRemnant) {}
 
   /** A process that shares an instance is known by its own name, any other by its incarnation. */
   private record ProcessId(Name name, String incarnation, String sharedAs) {
@@ -308,11 +312,11 @@ public final class Registrar {
                   tooMany(
                       "This daemon has %d registrations, which is the limit. Use fewer processes with a higher weight."
                           .formatted(MAX_REGISTRATIONS)))
-          .remove();
+          .discard();
     }
     ApplicationRing ring = rings.get(name.ring);
-    if ((ring == null || !isInUse(ring))
-        && rings.values().stream().filter(Registrar::isInUse).count() >= MAX_RINGS) {
+    if ((ring == null || !host.hasProcess(ring))
+        && rings.values().stream().filter(host::hasProcess).count() >= MAX_RINGS) {
       throw tooMany(
           "The cluster has %d rings of applications, which is the limit. Use one of them, or remove one."
               .formatted(MAX_RINGS));
@@ -322,10 +326,6 @@ public final class Registrar {
           "%d rings of applications were in use within an hour, which is the limit. Use one of their names."
               .formatted(Quota.MAX_KEYS));
     }
-  }
-
-  private static boolean isInUse(ApplicationRing ring) {
-    return ring.ring().instanceCount() > 0;
   }
 
   /**
@@ -365,20 +365,25 @@ public final class Registrar {
     return memory;
   }
 
-  /** Expired ones come first, because the processes of a node that is down may still run. */
+  /**
+   * Expired ones come first, because the processes of a node that is down may still run. Of each
+   * kind, remnants come last.
+   */
   private List<Departed> departedExcept(Name name) {
     boolean knowsWhoIsDown = liveness.reachesMost();
     List<Departed> departed = new ArrayList<>();
     for (ApplicationRing ring : rings.values()) {
+      Optional<InstanceDesc> remnant = host.remnant(ring);
       for (InstanceDesc entry : ring.value().instances()) {
         boolean gone = knowsWhoIsDown ? !host.isHeld(entry, ring.ring()) : isExpired(entry);
         if (gone && !name.equals(new Name(ring.ring().name(), entry.id()))) {
-          departed.add(new Departed(ring, entry));
+          departed.add(new Departed(ring, entry, remnant.equals(Optional.of(entry))));
         }
       }
     }
     departed.sort(
         Comparator.comparing((Departed one) -> !isExpired(one.entry))
+            .thenComparing(Departed::isRemnant)
             .thenComparingLong(one -> one.entry.timestamp()));
     return departed;
   }
@@ -434,6 +439,18 @@ public final class Registrar {
       throw starting();
     }
     left.add(new ProcessId(name, incarnation, sharedAs));
+    entry.ifPresent(any -> forgetCrashedIfStopped(follow(ring)));
+  }
+
+  /**
+   * If the last process has left in order, one that crashed shortly before is no cause for alarm.
+   */
+  private void forgetCrashedIfStopped(ApplicationRing ring) {
+    if (!host.hasProcess(ring)) {
+      ring.value().instances().stream()
+          .filter(Registrar::isExpired)
+          .forEach(entry -> forget(ring, entry.id(), "the ring's last process has left"));
+    }
   }
 
   private static RegistrationRefusedException starting() {
@@ -452,6 +469,7 @@ public final class Registrar {
     // that have left. They would count as healthy for as long as this daemon runs.
     for (InstanceDesc entry : ring.value().instances()) {
       if (entry.origin().node().equals(host.self)
+          && !isExpired(entry)
           && !local.containsKey(new Name(name, entry.id()))) {
         ring.write(InstanceDesc.tombstone(entry.id(), 0));
       }
@@ -460,9 +478,10 @@ public final class Registrar {
 
   private void sweep() {
     updateHostProblem();
+    Set<Name> remnants = keptRemnants();
     for (ApplicationRing ring : List.copyOf(rings.values())) {
       String name = ring.ring().name();
-      forgetAbandoned(name, ring);
+      forgetAbandoned(name, ring, remnants);
       if (ring.value().entries().isEmpty()
           && !kept.test(name)
           && local.keySet().stream().noneMatch(one -> one.ring.equals(name))) {
@@ -475,14 +494,30 @@ public final class Registrar {
     }
   }
 
-  private void forgetAbandoned(String name, ApplicationRing ring) {
+  private Set<Name> keptRemnants() {
+    Map<Name, Long> timestamps = new LinkedHashMap<>();
+    rings.forEach(
+        (name, ring) ->
+            host.remnant(ring)
+                .ifPresent(it -> timestamps.put(new Name(name, it.id()), it.timestamp())));
+    return timestamps.entrySet().stream()
+        .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
+        .limit(MAX_REMNANTS)
+        .map(Map.Entry::getKey)
+        .collect(Collectors.toSet());
+  }
+
+  private void forgetAbandoned(String ringName, ApplicationRing ring, Set<Name> remnants) {
     for (Instance one : ring.unhealthyFor(LocalRegistration.KEPT_EXPIRED)) {
-      if (host.wrote(one.desc()) && !local.containsKey(new Name(name, one.id()))) {
-        forget(ring, one.id(), "its process hasn't returned after the daemon's start");
+      Name name = new Name(ringName, one.id());
+      if (host.wrote(one.desc()) && !local.containsKey(name) && !remnants.contains(name)) {
+        forget(ring, one.id(), "its process hasn't returned");
       }
     }
     for (Instance one : ring.unhealthyFor(FORGET_AFTER)) {
-      if (one.health().down() && liveness.reachesMost()) {
+      if (one.health().down()
+          && liveness.reachesMost()
+          && !remnants.contains(new Name(ringName, one.id()))) {
         forget(ring, one.id(), "it has been down for 10 minutes");
       }
     }

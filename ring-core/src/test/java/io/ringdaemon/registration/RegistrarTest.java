@@ -136,7 +136,49 @@ final class RegistrarTest {
   }
 
   @Test
+  void aRingWhoseProcessesHaveAllDiedKeepsTheLastUntilAnotherRegisters() {
+    put(request("x", "a"));
+    time.runFor(TTL);
+    put(request("w", "a"));
+    time.runFor(Duration.ofHours(3));
+    assertThat(List.of(status("x"), status("w"))).containsExactly("absent", "failing");
+    assertThat(registrar.unfinishedHandovers()).isEmpty();
+
+    put(request("new", "a"));
+    time.runFor(Duration.ofSeconds(7));
+    assertThat(status("w")).isEqualTo("absent");
+  }
+
+  @Test
+  void anOrderlyEndLeavesNothing() {
+    put(request("crashed", "a"));
+    time.runFor(TTL.plus(SECOND));
+    put(request("w", "a"));
+    loop.enter(() -> registrar.delete("cache", "w", "a"));
+    assertThat(view().instances()).isEmpty();
+
+    put(request("killed-while-leaving", "a", InstanceState.LEAVING));
+    time.runFor(Duration.ofMinutes(2));
+    assertThat(view().instances()).isEmpty();
+  }
+
+  @Test
+  void ringsWithoutAProcessKeepNoNameOutAndTheOldestGiveWay() {
+    for (int number = 0; number < 250; number++) {
+      put(request("r" + number, "w", "a", InstanceState.ACTIVE, 1, Spread.HOSTS));
+      time.runFor(number % 150 == 149 ? TTL.plus(SECOND) : Duration.ZERO);
+    }
+    time.runFor(Duration.ofMinutes(3));
+
+    assertThat(rings.values())
+        .filteredOn(it -> it.ring().instanceCount() > 0)
+        .hasSize(100)
+        .contains(rings.get("r150"), rings.get("r249"));
+  }
+
+  @Test
   void aSilentProcessFailsAfterItsTtlAndIsRemovedAMinuteLater() {
+    put(lasting("other"));
     put(request("w", "a"));
     time.runFor(Duration.ofMillis(9_900));
     assertThat(status("w")).isEqualTo("healthy");

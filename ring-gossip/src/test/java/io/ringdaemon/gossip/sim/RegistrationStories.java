@@ -93,8 +93,23 @@ final class RegistrationStories {
     sim.runUntil(Duration.ofSeconds(3), "forgotten processes return", () -> allSee(sim, all));
 
     all.forEach(SimProcess::kill);
-    sim.runFor(Duration.ofSeconds(65));
-    assertThat(sim.running()).allMatch(node -> instances(node).isEmpty());
+    sim.runFor(Duration.ofMinutes(15));
+    assertThat(sim.running())
+        .as("the ring keeps its alarm")
+        .allMatch(node -> instances(node).size() == 1 && serving(node).isEmpty());
+    var unhealthy = new Change.ForgetUnhealthy(false);
+    operator
+        .loop()
+        .enter(
+            () ->
+                operator
+                    .applications(SimProcess.RING)
+                    .orElseThrow()
+                    .change(unhealthy, "", List.of(), "test"));
+    sim.runUntil(
+        SOON,
+        "the ring is empty",
+        () -> sim.running().stream().allMatch(node -> instances(node).isEmpty()));
     sim.runFor(Duration.ofMinutes(63)); // until the tombstones are dropped
     assertThat(sim.running()).allMatch(node -> node.applications(SimProcess.RING).isEmpty());
   }
@@ -235,7 +250,9 @@ final class RegistrationStories {
         .filteredOn(SimProcess::claimsId)
         .allMatch(one -> registered(all).stream().anyMatch(holder -> holder.id.equals(one.id)));
     SimNode first = sim.running().get(0);
-    assertThat(instances(first)).hasSameSizeAs(registered(all));
+    assertThat(instances(first))
+        .as("a ring without a process may keep one entry")
+        .hasSizeBetween(registered(all).size(), Math.max(1, registered(all).size()));
     RingDesc settled = first.store().get(ApplicationRingCodec.key(SimProcess.RING));
     sim.runFor(Duration.ofMinutes(1));
     assertThat(first.store().get(ApplicationRingCodec.key(SimProcess.RING))).isEqualTo(settled);

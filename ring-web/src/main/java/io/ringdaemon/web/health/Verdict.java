@@ -411,7 +411,15 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
         return;
       }
       String more = "Start another instance, or set a lower replication_factor.";
-      if (!replicas.lookups()) {
+      if (ofApplications && ring.instances().stream().allMatch(Status::isGone)) {
+        add(
+            Level.ALARM,
+            "lookups failing",
+            "All processes of this ring have died.",
+            "Key lookups are failing.",
+            "Start the application. If it is no longer needed: ring-daemon forget %s --all-unhealthy"
+                .formatted(ring.name()));
+      } else if (!replicas.lookups()) {
         add(
             Level.ALARM,
             "lookups failing",
@@ -486,7 +494,7 @@ public record Verdict(List<Finding> findings, Replicas replicas) {
             (single
                     ? Wording.capital(Wording.sentence(failing.get(0).health().detail())) + ". "
                     : "")
-                + "Other instances handle "
+                + (replicas.lookups() ? "Other instances handle " : "No instance handles ")
                 + (single ? "its" : "their")
                 + " keys.",
             "Check the application behind " + (single ? "it." : "them."));
