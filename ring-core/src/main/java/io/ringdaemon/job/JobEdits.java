@@ -78,6 +78,7 @@ record JobEdits(Function<JobRequest, CompletionStage<JobResult>> send)
             JobRequest.newBuilder()
                 .setName(edited.getName())
                 .setVerb(verb(edited))
+                .setActor(edited.getPausedBy())
                 .addAllUndone(stamps(edited))
                 .build())
         .handle((result, failure) -> failure == null && result.getDecision() == Decision.GRANTED);

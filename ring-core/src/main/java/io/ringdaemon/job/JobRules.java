@@ -115,11 +115,13 @@ public final class JobRules {
       case RENEW ->
           Overlaps.checked(job, request, renew(job, request.getRun(), request.getGraceful()), now);
       case END -> Overlaps.checked(job, request, end(job, request.getRun(), now), now);
-      case PAUSE -> granted(job.toBuilder().setPaused(true));
+      case PAUSE -> granted(paused(job, request.getActor(), now));
       case RESUME ->
           granted(
               job.toBuilder()
                   .setPaused(false)
+                  .clearPausedAt()
+                  .clearPausedBy()
                   .setResumed(job.getPaused() ? now : job.getResumed()));
       case REPORT -> report(job, request);
       case DELIVERED -> delivered(job, request.getDelivery());
@@ -132,6 +134,16 @@ public final class JobRules {
       case UNRECOGNIZED ->
           result(Decision.REFUSED, job, "The leader doesn't know this request. Upgrade it.");
     };
+  }
+
+  /** Of several pauses, the first counts. */
+  private static Job.Builder paused(Job job, String actor, long now) {
+    return job.getPaused()
+        ? job.toBuilder()
+        : job.toBuilder()
+            .setPaused(true)
+            .setPausedAt(Math.max(now, job.getResumed()))
+            .setPausedBy(actor);
   }
 
   private static JobResult answerBegin(Job job, JobRequest request, long now, boolean silent) {

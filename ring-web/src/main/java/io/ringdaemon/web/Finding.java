@@ -73,6 +73,16 @@ public record Finding(
     this(level, tag, what, effect, action, forget, command, Set.of(), Details.NONE);
   }
 
+  /** Something that may be as intended. It changes neither health nor alerts. */
+  public static Finding notice(String what, String effect, String action) {
+    return new Finding(Level.NOTICE, "", what, effect, action);
+  }
+
+  /** False for a {@link #notice}. */
+  public boolean needsAttention() {
+    return !tag.isEmpty() || level.compareTo(Level.WARNING) >= 0;
+  }
+
   public Finding about(Collection<String> nodes) {
     return new Finding(
         level, tag, what, effect, action, forget, command, Set.copyOf(nodes), details);

@@ -91,6 +91,8 @@ record JobApi(JobRings rings, JobErrors errors, GuardWatch guards) {
       String ring,
       String strength,
       @Nullable String nextDueAt,
+      @Nullable String pausedAt,
+      @Nullable String pausedBy,
       List<RunJson> runs,
       List<SkipJson> skips) {}
 
@@ -139,6 +141,8 @@ record JobApi(JobRings rings, JobErrors errors, GuardWatch guards) {
         job.ring().name(),
         job.ring().strength(),
         timeOrNull(job.nextDue().orElse(0)),
+        timeOrNull(job.pause().map(JobView.Pause::at).orElse(0L)),
+        Json.orNull(job.pause().map(JobView.Pause::by).orElse("")),
         job.job().getRunsList().stream().limit(runs).map(run -> json(job, run)).toList(),
         job.skips().stream().limit(runs).map(JobApi::json).toList());
   }
@@ -358,8 +362,9 @@ record JobApi(JobRings rings, JobErrors errors, GuardWatch guards) {
         .orElseThrow(() -> HttpProblem.notFound("The job has no such run on this host."));
   }
 
-  CompletionStage<Response> change(String name, Verb verb) {
-    return submit(JobRequest.newBuilder().setVerb(verb).setName(name), CHANGE_WAIT);
+  CompletionStage<Response> change(Request request, String name, Verb verb) {
+    return submit(
+        JobRequest.newBuilder().setVerb(verb).setName(name).setActor(request.actor()), CHANGE_WAIT);
   }
 
   CompletionStage<Response> fromPage(Request request) {
@@ -369,7 +374,7 @@ record JobApi(JobRings rings, JobErrors errors, GuardWatch guards) {
     if (verb == null) {
       throw HttpProblem.invalidParameter("action", "Use pause, resume or remove.");
     }
-    return change(request.form().text("job"), verb)
+    return change(request, request.form().text("job"), verb)
         .thenApply(
             done ->
                 verb == Verb.REMOVE

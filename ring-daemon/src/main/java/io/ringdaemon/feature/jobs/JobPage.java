@@ -124,7 +124,9 @@ record JobPage(Feature.Summary summary, JobView job, boolean operator) {
                 cause(run));
     String action =
         switch (job.status()) {
-          case PAUSED -> "No run begins until it is resumed.";
+          case PAUSED ->
+              "It was paused%s. No run begins until it is resumed."
+                  .formatted(job.pause().orElseThrow().text());
           case OVERDUE -> "No host has begun it in time. Check cron and the units on the hosts.";
           case CONFLICT, OVERLAPPED, SKIPPED ->
               job.status().reason(job.job(), job.now()).orElse("");

@@ -17,6 +17,7 @@ import io.ringdaemon.proto.JobRequest;
 import io.ringdaemon.proto.JobResult;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.time.World;
+import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.http.HttpProblem;
 import java.io.File;
 import java.lang.System.Logger.Level;
@@ -184,6 +185,13 @@ record JobRings(
         .flatMap(
             ring ->
                 Optional.of(shown(ring).job(name)).filter(it -> !it.getRemoved()).map(ring::view));
+  }
+
+  /** A warning for each ring in which jobs were left behind, as after a ring was renamed. */
+  List<Finding> leftJobs() {
+    Function<String, Job> stored =
+        name -> (rings.isEmpty() ? JobTable.EMPTY : shown(ringOf(name, JobRings::shown))).job(name);
+    return left.stream().flatMap(jobs -> jobs.problem(stored).stream()).toList();
   }
 
   /** Any thread. */

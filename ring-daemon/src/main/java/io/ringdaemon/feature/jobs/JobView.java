@@ -5,11 +5,14 @@ import io.ringdaemon.job.JobStatus;
 import io.ringdaemon.proto.Job;
 import io.ringdaemon.proto.JobRun;
 import io.ringdaemon.proto.JobSkip;
+import io.ringdaemon.text.Printable;
 import io.ringdaemon.time.GoDuration;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -19,6 +22,26 @@ import java.util.OptionalLong;
  * @param unconfirmed see {@link JobMember#isUnconfirmed}
  */
 record JobView(Job job, JobRing ring, long now, boolean unconfirmed) {
+
+  /** When a job was paused, and by whom. 0 and empty where an older release took part. */
+  record Pause(long at, String by) {
+    /** Completes "The job was paused". */
+    String text() {
+      return (at == 0 ? "" : " at " + Instant.ofEpochSecond(at / 1_000))
+          + (by.isEmpty() ? "" : " by " + Printable.text(by));
+    }
+  }
+
+  /** Empty unless it is paused. */
+  Optional<Pause> pause() {
+    if (!job.getPaused()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        job.getPausedAt() < job.getResumed()
+            ? new Pause(0, "")
+            : new Pause(job.getPausedAt(), job.getPausedBy()));
+  }
 
   String name() {
     return job.getName();

@@ -84,6 +84,7 @@ public final class Jobs implements Feature {
     List<JobView> jobs = rings.jobs();
     return jobs.isEmpty()
             && refused.problem().isEmpty()
+            && rings.leftJobs().isEmpty()
             && rings.members().allMatch(it -> it.obstacle().isEmpty())
         ? Optional.empty()
         : Optional.of(summary(jobs));
@@ -92,11 +93,13 @@ public final class Jobs implements Feature {
   private Summary summary(List<JobView> jobs) {
     List<Finding> problems = new ArrayList<>();
     refused.problem().ifPresent(problems::add);
+    problems.addAll(rings.leftJobs());
     problems.addAll(JobProblems.ofJobs(jobs));
     rings.rings().forEach(ring -> problems.addAll(JobProblems.ofRing(ring, jobs)));
     errors.failure().map(JobProblems::errorsNotSaved).ifPresent(problems::add);
     JobProblems.undelivered(jobs, hooks.retrying()).ifPresent(problems::add);
     hooks.failures().forEach(failure -> problems.add(JobProblems.hookFailed(failure)));
+    problems.addAll(JobNotices.of(jobs));
     return new Summary("Jobs", "/jobs", problems).withCard(() -> JobsPage.card(jobs));
   }
 
@@ -109,12 +112,16 @@ public final class Jobs implements Feature {
         .get("/api/v1/jobs", HttpHandler.now(api::list))
         .get(job, HttpHandler.now(api::one))
         .on("GET", job + "/runs/{epoch}/stderr", Access.CHANGE, api::stderr)
-        .on("DELETE", job, request -> api.change(request.pathParam("job"), JobRequest.Verb.REMOVE))
+        .on(
+            "DELETE",
+            job,
+            request -> api.change(request, request.pathParam("job"), JobRequest.Verb.REMOVE))
         .post(
-            job + "/pause", request -> api.change(request.pathParam("job"), JobRequest.Verb.PAUSE))
+            job + "/pause",
+            request -> api.change(request, request.pathParam("job"), JobRequest.Verb.PAUSE))
         .post(
             job + "/resume",
-            request -> api.change(request.pathParam("job"), JobRequest.Verb.RESUME))
+            request -> api.change(request, request.pathParam("job"), JobRequest.Verb.RESUME))
         .on("POST", job + "/begin", Access.WORK, api::begin)
         .on("POST", job + "/renew", Access.WORK, api::renew)
         .on("POST", job + "/end", Access.WORK, api::end)
@@ -164,6 +171,12 @@ public final class Jobs implements Feature {
                     "ring_daemon_job_last_end_timestamp_seconds",
                     "When the last run ended; 0 if it hasn't.",
                     job -> job.last().getEnded() / 1e3)
+                .addSome(
+                    "ring_daemon_job_paused_timestamp_seconds",
+                    "Only for a paused job: when it was paused, and by whom. 0 if an older release did.",
+                    job ->
+                        job.pause()
+                            .map(it -> new Gauges.Sample(it.at() / 1e3, Labels.of("by", it.by()))))
                 .build());
   }
 

@@ -98,6 +98,8 @@ class JobRingsTest {
     var refusal = site.postJson(JOBS + "purge/begin?every=24h", "");
     assertThat(refusal.status()).isEqualTo(404);
     assertThat(refusal.body()).contains("left behind in the gossip ring former", "former.jobs");
+    assertThat(site.get("/api/v1/health").body())
+        .contains("Jobs were left behind in the ring former: backup and purge.");
   }
 
   @Test

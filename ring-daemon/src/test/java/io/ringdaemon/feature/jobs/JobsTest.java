@@ -84,7 +84,10 @@ public class JobsTest {
       assertThat(site.get("/metrics").body())
           .contains("ring_daemon_job_failures{name=\"nightly\"} 2");
       site.form("/jobs", "job", "nightly", "action", "pause");
-      assertThat(site.get("/api/v1/health").body()).doesNotContain("nightly");
+      assertThat(site.get("/api/v1/health").body())
+          .contains("The job nightly was paused at")
+          .doesNotContain("warning");
+      assertThat(site.get("/metrics").body()).contains("ring_daemon_node_alerts 0");
     }
   }
 

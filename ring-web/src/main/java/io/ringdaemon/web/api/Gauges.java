@@ -5,6 +5,7 @@ import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapsho
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 
@@ -19,12 +20,24 @@ public final class Gauges<T> {
     this.labels = labels;
   }
 
+  /** An item's value, and the labels that it has beside those of the item. */
+  public record Sample(double value, Labels labels) {}
+
   public Gauges<T> add(String name, String help, ToDoubleFunction<T> value) {
+    return addSome(
+        name, help, item -> Optional.of(new Sample(value.applyAsDouble(item), Labels.EMPTY)));
+  }
+
+  /** A gauge with a series for each item that has a sample. */
+  public Gauges<T> addSome(String name, String help, Function<T, Optional<Sample>> sample) {
     GaugeSnapshot.Builder gauge = GaugeSnapshot.builder().name(name).help(help);
-    items.forEach(
-        item ->
-            gauge.dataPoint(
-                new GaugeDataPointSnapshot(value.applyAsDouble(item), labels.apply(item), null)));
+    for (T item : items) {
+      sample
+          .apply(item)
+          .map(
+              it -> new GaugeDataPointSnapshot(it.value, labels.apply(item).merge(it.labels), null))
+          .ifPresent(gauge::dataPoint);
+    }
     all.metricSnapshot(gauge.build());
     return this;
   }

@@ -10,6 +10,7 @@ import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.partition.PartitionState;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.web.DaemonState;
+import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.NodeStatus;
 import io.ringdaemon.web.PartitionRingStatus;
 import io.ringdaemon.web.RingStatus;
@@ -73,7 +74,8 @@ final class RingMetrics implements MultiCollector {
     gauges.add(
         "ring_daemon_node_alerts",
         "What the health page says is wrong with this node.",
-        node.alerts().size() + snapshot.featureProblems().size());
+        node.alerts().size()
+            + (int) snapshot.featureProblems().stream().filter(Finding::needsAttention).count());
     for (RingStatus status : snapshot.rings()) {
       members(gauges, status);
       leader(gauges, status);

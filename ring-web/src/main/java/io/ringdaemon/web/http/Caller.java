@@ -32,7 +32,7 @@ public record Caller(
   /** For logs and events: {@code alice (operator) from 10.0.0.7}, or the address alone. */
   String text() {
     return identity.authenticated()
-        ? "%s (%s) from %s".formatted(identity.name(), identity.role().word(), address)
+        ? "%s (%s) from %s".formatted(identity.shownName(), identity.role().word(), address)
         : address;
   }
 }

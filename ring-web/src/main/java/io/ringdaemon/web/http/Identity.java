@@ -1,11 +1,15 @@
 package io.ringdaemon.web.http;
 
+import io.ringdaemon.text.Printable;
+
 /**
  * The identity of a client.
  *
  * @param credential how the client authenticated: token, password, certificate or none
  */
 public record Identity(String name, Role role, String credential) {
+  private static final int MAX_SHOWN_NAME = 64;
+
   /** Every client, if no credentials are configured. */
   public static final Identity ANYBODY = new Identity("anonymous", Role.OPERATOR, "none");
 
@@ -20,5 +24,10 @@ public record Identity(String name, Role role, String credential) {
 
   boolean authenticated() {
     return !credential.equals("none");
+  }
+
+  /** The name for events and tables, which have limits. */
+  String shownName() {
+    return Printable.text(name, MAX_SHOWN_NAME, '?');
   }
 }

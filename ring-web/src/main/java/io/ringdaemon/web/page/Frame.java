@@ -84,7 +84,8 @@ public record Frame(
       rings.forEach(ring -> links.add(ring.link(here)));
     }
     for (Feature.Summary feature : data.snapshot().features()) {
-      Optional<Finding> worst = feature.problems().stream().findFirst();
+      Optional<Finding> worst =
+          feature.problems().stream().filter(Finding::needsAttention).findFirst();
       links.add(
           new Link(
               feature.title(),
