@@ -68,16 +68,34 @@ final class DueTimes {
     JobRun asking = request.getRun();
     if (asking.getDue() > last.getDue()) {
       return Optional.of(
-          "The due time %s is only %s after that of the last run, and a turn lasts %s. Check that all instances have the same schedule and time zone."
+          "The due time %s is only %s after that of the last run, and a turn lasts %s. If the schedule has changed, the job runs at its next due time. Otherwise check that all instances have the same schedule and time zone."
               .formatted(
                   text(asking.getDue()),
                   Turns.text(asking.getDue() - last.getDue()),
-                  Turns.text(Turns.length(request))));
+                  Turns.text(Turns.length(Turns.withShorterPeriod(job, request)))));
     }
     return job.getRunsList().stream()
         .filter(run -> run.getDue() == asking.getDue() && Turns.asksAgain(run, asking))
         .findFirst()
         .map(run -> "This process has already run the job for %s.".formatted(text(run.getDue())));
+  }
+
+  /**
+   * Whether a request that {@link #hadTurn} follows a new schedule, whose next run comes well after
+   * the time that {@code last} has announced. A schedule that was skipped before that run, too,
+   * isn't new: it exists beside the one that runs, as in a second time zone.
+   */
+  static boolean hasMoved(Job job, JobRun last, JobRequest request) {
+    JobRun asking = request.getRun();
+    return asking.getDue() > last.getDue()
+        && asking.getDue() != nextAfter(job, last, it -> it == Cause.TOO_SOON)
+        && asking.getNext() - last.getNext() > Turns.grace(job.getEvery())
+        && job.getSkipsList().stream()
+            .noneMatch(
+                it ->
+                    it.getCause() == Cause.TOO_SOON
+                        && it.getNext() > last.getDue()
+                        && it.getLastDue() != last.getDue());
   }
 
   /** Whether the request's due time doesn't fit the cluster's clock. */

@@ -65,15 +65,16 @@ final class Skips {
         last.isPresent()
             ? DueTimes.whySkipped(job, last.get(), request)
             : whySkipped(job, request, now);
-    return why.map(reason -> of(Cause.TOO_SOON, reason));
+    boolean costsRun = last.filter(it -> DueTimes.hasMoved(job, it, request)).isPresent();
+    return why.map(reason -> of(Cause.TOO_SOON, reason).setUnserved(costsRun));
   }
 
   private static Optional<JobSkip.Builder> conflict(Job job, JobRequest request) {
-    if (job.getEvery() != request.getEvery()) {
+    if (job.getEvery() != request.getEvery() && !isChangeOfPeriod(job, request)) {
       return Optional.of(
           of(
               Cause.CONFLICT,
-              "A line with --every=%s didn't run, because %s has the same name. Give each its own name. If they do the same work, give them the same options instead."
+              "A line with --every=%s didn't run, because %s has the same name. Give each its own name. If they do the same work, give them the same options instead. If only its schedule has changed, this ends with its next run."
                   .formatted(
                       Turns.text(request.getEvery()),
                       JobRules.isService(job)
@@ -81,9 +82,7 @@ final class Skips {
                           : "one with --every=" + Turns.text(job.getEvery()))));
     }
     String asking = request.getRun().getApplication();
-    return DueTimes.lastTurn(job)
-        .map(JobRun::getApplication)
-        .filter(other -> !asking.isEmpty() && !other.isEmpty() && !other.equals(asking))
+    return Turns.otherApplication(job, request)
         .map(
             other ->
                 of(
@@ -91,6 +90,19 @@ final class Skips {
                         "The application %s didn't run the job, because %s has one with the same name. Give each job its own name, unless the application is being renamed."
                             .formatted(asking, other))
                     .setApplication(asking));
+  }
+
+  /** Whether another process of the same application has taken the last turn, as in a deploy. */
+  private static boolean isChangeOfPeriod(Job job, JobRequest request) {
+    JobRun asking = request.getRun();
+    return JobRules.isCronJob(job)
+        && !asking.getApplication().isEmpty()
+        && DueTimes.lastTurn(job)
+            .filter(
+                last ->
+                    last.getApplication().equals(asking.getApplication())
+                        && !Turns.asksAgain(last, asking))
+            .isPresent();
   }
 
   /** Why it is a skip that the last run began less than a turn ago; empty if it is none. */
@@ -257,6 +269,7 @@ final class Skips {
     if (entry >= 0) {
       JobSkip known = job.getSkips(entry);
       skip.setFirst(known.getFirst())
+          .setUnserved(known.getUnserved() || skip.getUnserved())
           .setFirstDue(known.getFirstDue() > 0 ? known.getFirstDue() : skip.getFirstDue())
           .setLastDue(Math.max(known.getLastDue(), skip.getLastDue()))
           .setNext(Math.max(known.getNext(), skip.getNext()))

@@ -5,6 +5,7 @@ import io.ringdaemon.proto.JobRequest;
 import io.ringdaemon.proto.JobRun;
 import io.ringdaemon.time.GoDuration;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * Decides when a cron job is due. Pure; times are Unix milliseconds.
@@ -22,12 +23,30 @@ final class Turns {
   private Turns() {}
 
   /** Whether a run has already taken the turn that the request is for. */
-  static boolean hadTurn(Job job, JobRequest request, long now) {
+  static boolean hadTurn(Job job, JobRequest asked, long now) {
+    JobRequest request = withShorterPeriod(job, asked);
     return JobRules.isCronJob(request)
         && !request.getNow()
         && DueTimes.measuredFrom(job, request, now)
             .map(last -> DueTimes.hadTurn(last, request))
             .orElseGet(() -> startedWithinTurn(job, request, now));
+  }
+
+  /** When a job gets a longer period, its last run has taken only a turn of the old one. */
+  static JobRequest withShorterPeriod(Job job, JobRequest request) {
+    return JobRules.isCronJob(job)
+            && job.getEvery() < request.getEvery()
+            && otherApplication(job, request).isEmpty()
+        ? request.toBuilder().setEvery(job.getEvery()).clearShift().build()
+        : request;
+  }
+
+  /** The application that took the last turn, if the request is known to come from another. */
+  static Optional<String> otherApplication(Job job, JobRequest request) {
+    String asking = request.getRun().getApplication();
+    return DueTimes.lastTurn(job)
+        .map(JobRun::getApplication)
+        .filter(other -> !asking.isEmpty() && !other.isEmpty() && !other.equals(asking));
   }
 
   /** A turn that lies far in the future was dated by a wrong clock, and doesn't count. */

@@ -141,6 +141,66 @@ class DueTimesTest {
       assertThat(daily.once(other, daily.call("b", other))).isEqualTo("skipped");
     }
     assertThat(daily.skips()).hasSize(5).allMatch(it -> it.getReason().contains("time zone"));
+    assertThat(daily.status(daily.now)).as("no run is lost").isEqualTo(JobStatus.HEALTHY);
+  }
+
+  @Test
+  void aDailyJobThatMovesToAnyHourRunsWithin28HoursOrWarns() {
+    for (int hours = 1; hours < 48; hours++) {
+      CronJob job = new CronJob(DAY);
+      job.once(START, job.call("old", START));
+      long due = START + hours * HOUR;
+      boolean warns = job.status(due).warns(job.job);
+      boolean runs = job.once(due, job.call("new", due)).equals("runs");
+      warns |= job.status(due).warns(job.job);
+
+      assertThat(warns)
+          .as("%d h after the last run", hours)
+          .isEqualTo((runs ? hours : hours + 24) > 28);
+      assertThat(job.once(due + DAY, job.call("new", due + DAY))).isEqualTo("runs");
+      assertThat(job.status(due + 2 * DAY)).isEqualTo(JobStatus.HEALTHY);
+    }
+  }
+
+  private String shop(String process, long every, long due) {
+    JobRequest.Builder call = hourly.call(process, due, due + every).setEvery(every);
+    call.getRunBuilder().setApplication("shop");
+    return hourly.once(due, call);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 24", "24, 1"})
+  void aDeployThatChangesThePeriodRunsADueTimeOnceWithoutAConflict(long before, long after) {
+    shop("old", before * HOUR, START - before * HOUR);
+
+    assertThat(shop("new", after * HOUR, START)).isEqualTo("runs");
+    assertThat(shop("old", before * HOUR, START)).isEqualTo("refused");
+    assertThat(hourly.status(START + after * HOUR)).isEqualTo(JobStatus.HEALTHY);
+    assertThat(hourly.skips()).isEmpty();
+  }
+
+  @Test
+  void aLongerPeriodWhoseFirstTimeComesTooSoonIsASkip() {
+    shop("old", HOUR, START);
+
+    assertThat(shop("new", DAY, START + 20 * MINUTE)).isEqualTo("skipped");
+    assertThat(hourly.status(hourly.now)).isEqualTo(JobStatus.SKIPPED);
+  }
+
+  @Test
+  void twoPeriodsInOneProcessAreAConflict() {
+    shop("both", HOUR, START);
+
+    assertThat(shop("both", DAY, START)).isEqualTo("skipped");
+    assertThat(hourly.status(START)).isEqualTo(JobStatus.CONFLICT);
+  }
+
+  @Test
+  void aCronLineWithALongerPeriodRunsOnceTheOldTurnIsOver() {
+    hourly.once(START, hourly.call("a"));
+
+    assertThat(hourly.once(START + HOUR, hourly.call("a").setEvery(DAY))).isEqualTo("runs");
+    assertThat(hourly.once(START + 2 * HOUR, hourly.call("b").setEvery(DAY))).isEqualTo("refused");
   }
 
   /** The daemon is in UTC, so it knows nothing of the change. */

@@ -60,7 +60,7 @@ class DocumentedCommandsIT {
     except("ring-daemon migrate ", "needs etcd and Consul: MigrateIT");
     except(
         "ring-daemon jobs? ",
-        "needs celery, and jobs that have run: JobsIT, scripts/hosts/jobs.py");
+        "needs celery, and jobs that have run: JobsIT, CeleryBeatIT, scripts/hosts/jobs.py");
     except(
         "ring-daemon (pool|work) |poll-devices ",
         "needs cameras and their list: PoolsIT, PoolClientsIT");
