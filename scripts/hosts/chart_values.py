@@ -1,6 +1,9 @@
-"""Renders the Helm chart, and checks what it makes of the values for etcd. chart.py runs this."""
+"""Renders the Helm chart, and checks what it makes of the values for etcd and limited namespaces. chart.py runs this."""
 
+import base64
+import hashlib
 import json
+import re
 import shutil
 import subprocess
 from pathlib import Path
@@ -48,14 +51,47 @@ def check_objects() -> None:
     check(selected == [True, True], "the network policy and the pod monitor select the daemons")
 
 
+def text_in(secret: Object, key: str) -> str:
+    return base64.b64decode(secret["data"][key]).decode()
+
+
+def check_limited_namespaces() -> None:
+    """Without a cluster "lookup" finds nothing, so a copy of the chart reads the installed secrets from files."""
+    chart = Path(shutil.copytree(CHART, FOLDER / "limited-chart"))
+    template = chart / "templates/secrets.yaml"
+    lookup = r'lookup "v1" "Secret" (\S+) (\$name|\(print [^)]*\))'
+    template.write_text(re.sub(lookup, r'$.Files.Get (print \1 "." \2) | default "{}" | fromJson', template.read_text()))
+
+    def upgrade(values: str) -> tuple[str, list[str]]:
+        """Returns the hash of the token in the namespace shop, and each version of the accounts that the daemons get."""
+        secrets = [it for it in parse(helm(values, "--is-upgrade", chart=chart).stdout) if it["kind"] == "Secret"]
+        secrets.sort(key=lambda it: int(it["metadata"]["annotations"]["helm.sh/hook-weight"]))
+        for secret in secrets:
+            (chart / "{namespace}.{name}".format(**secret["metadata"])).write_text(json.dumps(secret))
+        [token] = [text_in(it, "worker.token") for it in secrets if it["metadata"]["namespace"] == "shop"]
+        return hashlib.sha256(token.encode()).hexdigest(), [text_in(it, "http.auth") for it in secrets if it["metadata"]["name"] == "ring-daemon"]
+
+    unlimited, limited = "applicationNamespaces={shop}", "limitedNamespaces.shop={shop-,service/shop/}"
+    shared, _ = upgrade(unlimited)
+    own, [during, after] = upgrade(limited)
+    line = f"worker token namespace.shop sha256:{own} prefixes=shop-,service/shop/\n"
+    check(own != shared and line in during and line in after, "a limited namespace gets a token of its own, which the daemons accept first")
+    check(upgrade(limited) == (own, [after]), "an upgrade keeps that token")
+    _, [during, after] = upgrade(unlimited)
+    check(line in during and own not in after, "a token that is replaced works until the applications have the new one")
+
+
 def check_refusals() -> None:
     for values, cause in {
         "etcd.ca.secret=tls": "need etcd.endpoints",
         ETCD + ",etcd.user=ring": "both etcd.user and etcd.password.secret",
         "etcd.endpoints={no-port}": "endpoints",
+        "limitedNamespaces.shop={shop-*}": "limitedNamespaces",
+        "limitedNamespaces.shop={shop-},applicationNamespaces={shop}": "a token without limits",
+        "limitedNamespaces.shop={shop-},existingSecret=s": "doesn't change an existingSecret",
     }.items():
         check(cause in helm(values).stderr, f"{values} is refused with its cause")
-    earlier = "existingSecret=s,etcd=null"
+    earlier = "existingSecret=s,etcd=null,limitedNamespaces=null"
     check(helm(earlier).stdout == helm("existingSecret=s").stdout != "", "the values of an earlier release, which lack etcd, give the same objects")
 
 

@@ -24,6 +24,10 @@ etcd:
 # The release's own namespace always gets it.
 applicationNamespaces: []
 
+# Namespaces that get that secret with a token of their own, which may use only names with these prefixes. They must exist.
+# For example {shop: [shop-, service/shop/]}. Not with existingSecret.
+limitedNamespaces: {}
+
 # A secret in the release's namespace with gossip.keys, http.auth, operator.token and worker.token. Empty: the chart makes one.
 existingSecret: ""
 

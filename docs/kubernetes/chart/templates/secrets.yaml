@@ -1,7 +1,7 @@
 {{- /*
 The secrets are hooks, because a rollback would restore the keys and tokens in a manifest. An upgrade takes these steps, if they are needed:
   1, 2  check the new configuration and accounts, in pods of the new image
-  3     make the daemons accept the new worker's token beside the previous one
+  3     make the daemons accept the new workers' tokens beside the previous ones
   4     wait until all daemons do
   5     give the new token to the applications
   6     wait until all applications have it
@@ -11,7 +11,18 @@ The secrets are hooks, because a rollback would restore the keys and tokens in a
 {{- $name := include "ring-daemon.secretName" . }}
 {{- $files := (lookup "v1" "Secret" .Release.Namespace $name).data | default dict }}{{/* in base64 */}}
 {{- $auth := "" }}
+{{- $liveAuth := get $files "http.auth" | b64dec }}
+{{- $limited := .Values.limitedNamespaces | default dict }}
+{{- $limitedTokens := dict }}
+{{- range append .Values.applicationNamespaces .Release.Namespace }}
+{{- if hasKey $limited . }}
+{{- fail (printf "limitedNamespaces: %s is the release's namespace or in applicationNamespaces, and so gets a token without limits." .) }}
+{{- end }}
+{{- end }}
 {{- if .Values.existingSecret }}
+{{- if $limited }}
+{{- fail "limitedNamespaces: the chart doesn't change an existingSecret. Add accounts with prefixes= to its http.auth, and create the applications' secrets yourself." }}
+{{- end }}
 {{- /* Without a cluster, as in "helm template", every lookup is empty. */}}
 {{- if or $files (lookup "v1" "ServiceAccount" .Release.Namespace "default") }}
 {{- range list "gossip.keys" "http.auth" "operator.token" "worker.token" }}
@@ -29,6 +40,13 @@ The secrets are hooks, because a rollback would restore the keys and tokens in a
 {{- $accounts := list }}
 {{- range list "operator" "worker" }}
 {{- $accounts = append $accounts (printf "%s token %s sha256:%s" . . (get $files (print . ".token") | b64dec | trim | sha256sum)) }}
+{{- end }}
+{{- range $namespace, $prefixes := $limited }}
+{{- $file := printf "namespace.%s.token" $namespace }}
+{{- $own := get $files $file | default (randBytes 32 | b64enc) }}
+{{- $_ := set $files $file $own }}
+{{- $_ := set $limitedTokens $namespace $own }}
+{{- $accounts = append $accounts (printf "worker token namespace.%s sha256:%s prefixes=%s" $namespace (b64dec $own | trim | sha256sum) (join "," $prefixes)) }}
 {{- end }}
 {{- $auth = concat $accounts .Values.accounts (list "") | join "\n" }}
 {{- $_ := set $files "http.auth" (b64enc $auth) }}
@@ -58,12 +76,22 @@ The secrets are hooks, because a rollback would restore the keys and tokens in a
 
 {{- $token := get $files "worker.token" }}
 {{- $previous := dig "data" "worker.token" $token (lookup "v1" "Secret" .Release.Namespace (print $release "-client")) }}
-{{- if and .Release.IsUpgrade (ne $previous $token) }}
+{{- $tokens := deepCopy $limitedTokens }}
+{{- range append .Values.applicationNamespaces .Release.Namespace }}
+{{- $_ := set $tokens . $token }}
+{{- end }}
+{{- $changes := false }}
+{{- range $namespace, $new := $tokens }}
+{{- $changes = or $changes (ne $new (dig "data" "worker.token" $new (lookup "v1" "Secret" $namespace (print $release "-client")))) }}
+{{- end }}
+{{- if and .Release.IsUpgrade $changes }}
 {{- /* The kubelet updates a pod's files within 90 s, and a daemon reads them within 10 s. */}}
 {{- $wait := dict "chart" . "voter" false "command" (list "sleep" "120") "secret" $name }}
 {{- include "ring-daemon.step" (merge (dict "name" "new-token" "weight" 4) $wait) }}
 {{- if $auth }}
-{{- $both := printf "%sworker token previous-worker sha256:%s\n" $auth ($previous | b64dec | trim | sha256sum) }}
+{{- $both := printf "%sworker token worker sha256:%s\n" $auth ($previous | b64dec | trim | sha256sum) }}
+{{- /* Of two lines with one token, the later counts. */}}
+{{- $both = append (regexFindAll "(?m)^worker token namespace[.].*$" $liveAuth -1) $both | join "\n" }}
 {{- include "ring-daemon.secret" (dict "chart" . "namespace" .Release.Namespace "name" $name "weight" 3 "data" (set (deepCopy $files) "http.auth" (b64enc $both))) }}
 {{- include "ring-daemon.step" (merge (dict "name" "old-token" "weight" 6) $wait) }}
 {{- $_ := set $secret "always" true }}
@@ -72,9 +100,9 @@ The secrets are hooks, because a rollback would restore the keys and tokens in a
 
 {{- /* What an application needs, without the gossip key and the operator's token. */}}
 {{- if $token }}
-{{- $data := dict "url" (include "ring-daemon.url" . | b64enc) "worker.token" $token }}
-{{- range append .Values.applicationNamespaces .Release.Namespace | uniq }}
-{{- include "ring-daemon.secret" (dict "chart" $ "namespace" . "name" (print $release "-client") "weight" 5 "data" $data) }}
+{{- range $namespace, $new := $tokens }}
+{{- $data := dict "url" (include "ring-daemon.url" $ | b64enc) "worker.token" $new }}
+{{- include "ring-daemon.secret" (dict "chart" $ "namespace" $namespace "name" (print $release "-client") "weight" 5 "data" $data) }}
 {{- end }}
 {{- end }}
 

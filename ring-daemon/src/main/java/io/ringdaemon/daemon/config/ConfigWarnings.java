@@ -2,6 +2,7 @@ package io.ringdaemon.daemon.config;
 
 import io.ringdaemon.daemon.config.KvStoreConfig.Store;
 import io.ringdaemon.token.HashFunction;
+import io.ringdaemon.web.http.Accounts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -24,6 +25,7 @@ final class ConfigWarnings {
     ConfigWarnings found = new ConfigWarnings(config);
     Section all = found.new Section("", ConfigText.differenceTree(config));
     found.node(all);
+    found.accounts(all.below("server"));
     found.gossip(all.below("memberlist"));
     config.rings().forEach((name, ring) -> found.ring(all.below("rings").below(name), ring));
     config
@@ -92,6 +94,25 @@ final class ConfigWarnings {
     all.below("dns").need(config.dns().enabled(), "a dns.listen_port", ".*");
     if (config.ha().enabled()) {
       store(all.below("ha").below("kvstore"), config.ha().kvstore());
+    }
+  }
+
+  private void accounts(Section section) {
+    Accounts accounts;
+    try {
+      accounts = config.server().files().readAccounts();
+    } catch (IllegalArgumentException unusable) {
+      return; // ConfigCheck refuses it with the cause
+    }
+    if (accounts.hasLimited() && accounts.anonymousMayRead()) {
+      section.warn(
+          "auth_file",
+          "clients with a limited account can read all names and keys by leaving out their token: remove the line \"reader anonymous\"");
+    }
+    if (accounts.hasLimited() && config.server().httpBesideHttps()) {
+      section.warn(
+          "http_beside_https",
+          "clients on this host can read all names and keys without a token, although some accounts are limited: leave this option out");
     }
   }
 

@@ -51,10 +51,10 @@ public record HttpFiles(Optional<Tls> tls, Optional<Path> accounts)
    */
   @Override
   public Loaded load() {
-    return new Loaded(tls.map(Tls::load), read());
+    return new Loaded(tls.map(Tls::load), readAccounts());
   }
 
-  private Accounts read() {
+  Accounts readAccounts() {
     if (accounts.isPresent()) {
       return Accounts.parse(accounts.get().toString(), Secret.read(accounts.get()));
     }

@@ -13,8 +13,15 @@ import java.util.Optional;
  * @param title what it would grant, such as "locks"
  */
 record RingRefusals(String title, RingChooser<?> chooser) {
-  /** Why this node grants nothing. {@code always}: whether it is shown without a refusal. */
-  record Refusal(String cause, String action, boolean always) {}
+  /**
+   * Why this node grants nothing. {@code always}: whether it is shown without a refusal. Clients
+   * aren't told the {@code names} of what is affected, because their accounts may be limited.
+   */
+  record Refusal(String cause, String action, boolean always, List<String> names) {
+    Refusal(String cause, String action, boolean always) {
+      this(cause, action, always, List.of());
+    }
+  }
 
   /** Empty if the choice lets this node grant. */
   Optional<Refusal> of(RingChoice.Result choice) {
@@ -48,9 +55,10 @@ record RingRefusals(String title, RingChooser<?> chooser) {
         ? new Refusal(
             "they are in the ring %s, which this host no longer uses for them"
                 .formatted(chooser.nameOf(ring)),
-            "Configure that ring as before. To give them up instead (%s), wait until no host has the ring, then delete %s and restart the daemon."
-                .formatted(Wording.names(files.get().contents()), files.get().paths()),
-            true)
+            "Configure that ring as before. To give them up instead, wait until no host has the ring, then delete %s and restart the daemon."
+                .formatted(files.get().paths()),
+            true,
+            files.get().contents())
         : new Refusal(
             "%s has them in the ring %s, which this host doesn't use for them"
                 .formatted(host, chooser.nameOf(ring)),
@@ -109,7 +117,8 @@ record RingRefusals(String title, RingChooser<?> chooser) {
         Finding.Level.WARNING,
         "refused",
         cause(why),
-        "Its clients are refused, so that nothing has two holders.",
+        "Its clients are refused, so that nothing has two holders."
+            + (why.names.isEmpty() ? "" : " That concerns " + Wording.names(why.names) + "."),
         why.action);
   }
 }

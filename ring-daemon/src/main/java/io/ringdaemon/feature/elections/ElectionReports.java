@@ -45,7 +45,12 @@ final class ElectionReports {
 
   static Response list(List<ApplicationElection> elections, String strength, Request request) {
     return Json.response(
-        200, new ListJson(elections.stream().map(it -> json(it, strength, request)).toList()));
+        200,
+        new ListJson(
+            elections.stream()
+                .filter(it -> request.mayUse(it.name()))
+                .map(it -> json(it, strength, request))
+                .toList()));
   }
 
   static Response one(ApplicationElection election, String strength, Request request) {

@@ -104,7 +104,10 @@ record JobApi(JobRings rings, JobErrors errors, GuardWatch guards) {
         new ListJson(
             rings.first().map(JobRing::name).orElse(null),
             rings.first().map(JobRing::strength).orElse(null),
-            rings.jobs().stream().map(job -> json(job, 1)).toList()));
+            rings.jobs().stream()
+                .filter(job -> request.mayUse(job.name()))
+                .map(job -> json(job, 1))
+                .toList()));
   }
 
   Response one(Request request) {

@@ -36,7 +36,7 @@ public final class RefusedJobs {
   private static final long RETENTION = Duration.ofHours(24).toNanos();
 
   private static final String ACTION =
-      "Run them as root or as a user in the group ring-daemon-workers, or give them a worker's token: see docs/security.md, \"Local commands\".";
+      "Run them as root or as a user in the group ring-daemon-workers, or give them a worker's token that may use their names: see docs/security.md, \"Local commands\".";
 
   private final LongSupplier nanoTime;
   private final String ownAddress;
@@ -87,7 +87,7 @@ public final class RefusedJobs {
         loggedAt = now;
         LOG.log(
             System.Logger.Level.WARNING,
-            "job={0} is refused: it has no token of a worker or operator (docs/security.md)",
+            "job={0} is refused: it has no token of a worker or operator that may use its name (docs/security.md)",
             job);
       }
     } else if (status < 300 || status == 409) {

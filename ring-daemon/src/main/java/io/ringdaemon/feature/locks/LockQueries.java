@@ -7,11 +7,13 @@ import io.ringdaemon.lock.LockKeeper;
 import io.ringdaemon.lock.LockResult;
 import io.ringdaemon.lock.LockTable;
 import io.ringdaemon.lock.LockView;
+import io.ringdaemon.lock.Operation;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.time.GoDuration;
 import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.RingStatus;
 import io.ringdaemon.web.http.HttpProblem;
+import io.ringdaemon.web.http.Identity;
 import io.ringdaemon.web.http.Params;
 import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Response;
@@ -46,7 +48,7 @@ final class LockQueries {
   private volatile WeakReference<@Nullable Rendered> last = new WeakReference<>(null);
 
   private record Rendered(
-      Object source, long second, String path, Params query, Response response) {}
+      Object source, long second, String path, Params query, Identity caller, Response response) {}
 
   LockQueries(DaemonState service, LockService locks) {
     this.service = service;
@@ -249,13 +251,16 @@ final class LockQueries {
    */
   private Response shared(Request request, Object source, Supplier<Response> answer) {
     long second = System.nanoTime() / 1_000_000_000;
+    // A limited account sees fewer sessions than others.
+    Identity caller = request.isLimited() ? request.caller().identity() : Identity.ANYBODY;
     Rendered known = last.get();
     if (known == null
         || !known.source.equals(source)
         || known.second != second
         || !known.path.equals(request.path())
-        || !known.query.equals(request.query())) {
-      known = new Rendered(source, second, request.path(), request.query(), answer.get());
+        || !known.query.equals(request.query())
+        || !known.caller.equals(caller)) {
+      known = new Rendered(source, second, request.path(), request.query(), caller, answer.get());
       last = new WeakReference<>(known);
     }
     return known.response;
@@ -348,6 +353,13 @@ final class LockQueries {
 
   /** Has the leader execute a command; fails with 500 if it can't. */
   CompletionStage<LockResult> submit(Request request, LockCommand command) {
+    if (command instanceof LockCommand.Transaction transaction) {
+      for (Operation operation : transaction.operations()) {
+        request.checkName("key", operation.key());
+        SessionIds.check(request, operation.session());
+      }
+    }
+
     return locks
         .submit(command, request.actor())
         .thenApply(

@@ -97,6 +97,9 @@ public final class Locks implements Feature {
         .get("/v1/health/state/{state}", agent::checksInState)
         .get("/v1/health/node/{node}", agent::nodeHealth)
         .get("/v1/health/service/{service}", agent::serviceHealth);
+    router.admitLimited("/v1/kv/.*", request -> request.checkName("key", request.pathParam("key")));
+    // LockQueries checks each operation, and SessionApi each session.
+    router.admitLimited("/v1/(txn|session/.*|agent/self|status/leader)", request -> {});
   }
 
   @Override

@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -48,7 +47,7 @@ final class SessionApi {
   CompletionStage<Response> create(Request request) {
     LockQueries.checkDatacenter(request.query());
     Session session = session(request);
-    String id = UUID.randomUUID().toString();
+    String id = SessionIds.create(request);
     return queries
         .submit(request, new LockCommand.CreateSession(id, session))
         .thenApply(
@@ -185,6 +184,7 @@ final class SessionApi {
     if (id.isEmpty()) {
       throw HttpProblem.badRequest("Missing session");
     }
+    SessionIds.check(request, id);
     return id;
   }
 
@@ -239,6 +239,7 @@ final class SessionApi {
                 200,
                 view.table().sessions().stream()
                     .filter(entry -> !entry.isTombstone() && wanted.test(entry))
+                    .filter(entry -> SessionIds.mayUse(request, entry.name()))
                     .map(ConsulJson::session)
                     .toList()));
   }

@@ -92,8 +92,14 @@ final class PoolApi {
     this.workersMayCreate = workersMayCreate;
   }
 
-  Response list(List<PoolView> pools) {
-    return Json.response(200, new ListJson(pools.stream().map(this::summary).toList()));
+  Response list(List<PoolView> pools, Request request) {
+    return Json.response(
+        200,
+        new ListJson(
+            pools.stream()
+                .filter(pool -> request.mayUse(pool.name()))
+                .map(this::summary)
+                .toList()));
   }
 
   private SummaryJson summary(PoolView pool) {

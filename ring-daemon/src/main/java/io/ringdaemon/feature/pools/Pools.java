@@ -81,7 +81,7 @@ public final class Pools implements Feature {
     String pool = "/api/v1/pools/{pool}";
     pages.routes(router, state);
     router
-        .get("/api/v1/pools", HttpHandler.now(request -> api.list(pools())))
+        .get("/api/v1/pools", HttpHandler.now(request -> api.list(pools(), request)))
         .get(pool, HttpHandler.now(api::one))
         .get(
             pool + "/events",

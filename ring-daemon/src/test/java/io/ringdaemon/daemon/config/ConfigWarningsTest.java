@@ -2,8 +2,11 @@ package io.ringdaemon.daemon.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -69,5 +72,25 @@ final class ConfigWarningsTest {
       })
   void whatWorksGetsNoWarning(String yaml) {
     assertThat(warnings(yaml)).isEmpty();
+  }
+
+  @Test
+  void readersWithoutATokenUndoTheLimitsOfAccounts() throws IOException {
+    String limited = "worker token shop 0123456789abcdef prefixes=shop-\n";
+    Path file = Files.writeString(directory.resolve("http.auth"), limited);
+    String server = "server: {auth_file: '" + file + "'%s}";
+    assertThat(warnings(server.formatted(""))).isEmpty();
+    assertThat(
+            warnings(
+                server.formatted(", http_beside_https: true, tls_cert_path: c, tls_key_path: k")))
+        .singleElement()
+        .asString()
+        .startsWith("server.http_beside_https: clients on this host can read all");
+
+    Files.writeString(file, limited + "reader anonymous");
+    assertThat(warnings(server.formatted("")))
+        .singleElement()
+        .asString()
+        .contains("remove the line \"reader anonymous\"");
   }
 }

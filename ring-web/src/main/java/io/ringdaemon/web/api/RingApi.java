@@ -60,7 +60,12 @@ final class RingApi {
   Response rings(Request request) {
     Snapshot now = state.snapshot();
     return Json.response(
-        200, new Rings(now.rings().stream().map(ring -> summary(ring, now.node())).toList()));
+        200,
+        new Rings(
+            now.rings().stream()
+                .filter(ring -> LimitedRoutes.shows(request, ring.ring()))
+                .map(ring -> summary(ring, now.node()))
+                .toList()));
   }
 
   private static Summary summary(RingStatus status, NodeStatus node) {

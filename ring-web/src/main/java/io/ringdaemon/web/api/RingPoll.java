@@ -3,6 +3,7 @@ package io.ringdaemon.web.api;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.RingStatus;
+import io.ringdaemon.web.Snapshot;
 import io.ringdaemon.web.http.HttpProblem;
 import io.ringdaemon.web.http.Request;
 import io.ringdaemon.web.http.Response;
@@ -36,7 +37,7 @@ final class RingPoll {
   /** The ring the path names; 404 without it. */
   RingStatus ring(Request request) {
     String name = request.pathParam("name");
-    return state.ring(name).orElseThrow(() -> unknown(name));
+    return state.ring(name).orElseThrow(() -> unknown(request, name));
   }
 
   /** The same for an answer that a program acts on; 503 until the cluster is found. */
@@ -46,9 +47,16 @@ final class RingPoll {
   }
 
   /** Only a daemon that has found its cluster can say that a ring doesn't exist. */
-  private HttpProblem unknown(String name) {
+  private HttpProblem unknown(Request request, String name) {
     cluster.check(name);
-    return PageRoutes.unknownRing(state.snapshot(), name);
+    Snapshot now = state.snapshot();
+    return PageRoutes.unknownRing(now, name)
+        .with(
+            "rings",
+            now.rings().stream()
+                .filter(ring -> LimitedRoutes.shows(request, ring.ring()))
+                .map(RingStatus::name)
+                .toList());
   }
 
   /** The same for routes about the leader, for which an election is enough. */
@@ -67,7 +75,7 @@ final class RingPoll {
           .ofType("starting")
           .withHeader("Retry-After", "1");
     }
-    return state.view(name).orElseThrow(() -> unknown(name));
+    return state.view(name).orElseThrow(() -> unknown(request, name));
   }
 
   /** Whether this node knows enough of the ring to claim keys. */
@@ -122,7 +130,7 @@ final class RingPoll {
             .orElseThrow(
                 () ->
                     request.mayRead()
-                        ? unknown(name.get())
+                        ? unknown(request, name.get())
                         : HttpProblem.notFound("There's no such ring.").ofType("unknown-ring"));
   }
 }

@@ -43,6 +43,7 @@ public final class WebRoutes {
     node(router, service, metrics, pages);
     service.features().forEach(feature -> feature.routes(router, service));
     new ClusterGuard(service).protect(router);
+    LimitedRoutes.admit(router, service);
     return router;
   }
 

@@ -9,6 +9,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The accounts that may use the HTTP server, read from a file with lines {@code ROLE KIND NAME
@@ -18,6 +19,7 @@ import java.util.Optional;
  *   operator token       deploy  8Zk3…                       # 16 characters or more
  *   operator token       ci      sha256:9f86d081…            # or its SHA-256 in hex
  *   worker   token       cron    Xw81…                       # for ring-daemon lead
+ *   worker   token       shop    Tq4m… prefixes=shop-,shop/  # only such names
  *   operator certificate ring-admin                          # a name in the client certificate
  *   reader   anonymous                                       # clients without a credential
  * </pre>
@@ -29,6 +31,7 @@ public final class Accounts {
   private static final int MAX_ACCOUNTS = 10_000;
   private static final int MIN_TOKEN_LENGTH = 16;
   private static final String HASH_PREFIX = "sha256:";
+  private static final String PREFIXES = "prefixes=";
 
   /** No credentials are configured: every client may do everything. */
   public static final Accounts NOT_NEEDED = new Accounts(false);
@@ -45,7 +48,7 @@ public final class Accounts {
 
   private final boolean needed;
   private final List<Token> tokens = new ArrayList<>();
-  private final Map<String, Role> certificates = new HashMap<>();
+  private final Map<String, Identity> certificates = new HashMap<>();
   private boolean anyCertificate;
   private boolean anonymous;
 
@@ -103,18 +106,24 @@ public final class Accounts {
           default ->
               throw invalid(location, "expected token, certificate or anonymous after the role");
         };
-    if (words.length != expected) {
+    boolean isLimited = expected > 2 && words[words.length - 1].startsWith(PREFIXES);
+    if (words.length != expected + (isLimited ? 1 : 0)) {
       throw invalid(
           location,
-          "expected %d words: ROLE %s%s%s"
+          "expected %d words: ROLE %s%s%s%s"
               .formatted(
-                  expected, kind, expected > 2 ? " NAME" : "", expected > 3 ? " SECRET" : ""));
+                  expected,
+                  kind,
+                  expected > 2 ? " NAME" : "",
+                  expected > 3 ? " SECRET" : "",
+                  expected > 2 ? ", and optionally prefixes=A,B without spaces" : ""));
     }
     String name = expected > 2 ? words[2] : "";
+    var identity =
+        new Identity(name, role, kind, isLimited ? prefixes(location, words[expected]) : List.of());
     switch (kind) {
-      case "token" ->
-          tokens.add(new Token(tokenHash(location, words[3]), new Identity(name, role, "token")));
-      case "certificate" -> requireUnique(location, name, certificates.put(name, role));
+      case "token" -> tokens.add(new Token(tokenHash(location, words[3]), identity));
+      case "certificate" -> requireUnique(location, name, certificates.put(name, identity));
       default -> {
         if (role != Role.READER) {
           throw invalid(location, "anonymous can only be a reader");
@@ -122,6 +131,16 @@ public final class Accounts {
         anonymous = true;
       }
     }
+  }
+
+  private static List<String> prefixes(String location, String word) {
+    List<String> prefixes = List.of(word.substring(PREFIXES.length()).split(",", -1));
+    if (!prefixes.stream().allMatch(it -> it.matches("[^*\"'\\[\\];]+"))) {
+      throw invalid(
+          location,
+          "expected the beginnings of names, as in prefixes=shop-,shop/: none empty, and without *, quotes, brackets or semicolons");
+    }
+    return prefixes;
   }
 
   private static void requireUnique(
@@ -160,8 +179,14 @@ public final class Accounts {
   }
 
   /** Whether clients without a credential may read. */
-  boolean anonymousMayRead() {
+  public boolean anonymousMayRead() {
     return anonymous;
+  }
+
+  /** Whether some account is limited to prefixes. */
+  public boolean hasLimited() {
+    return Stream.concat(tokens.stream().map(token -> token.owner), certificates.values().stream())
+        .anyMatch(account -> !account.prefixes().isEmpty());
   }
 
   Optional<Identity> byToken(String token) {
@@ -183,12 +208,7 @@ public final class Accounts {
     if (anyCertificate) {
       return Optional.of(new Identity(names.get(0), Role.OPERATOR, "certificate"));
     }
-    return names.stream()
-        .filter(certificates::containsKey)
-        .findFirst()
-        .map(
-            name ->
-                new Identity(name, certificates.getOrDefault(name, Role.READER), "certificate"));
+    return names.stream().filter(certificates::containsKey).findFirst().map(certificates::get);
   }
 
   /** For the log. */

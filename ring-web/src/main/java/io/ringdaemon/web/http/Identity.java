@@ -1,13 +1,15 @@
 package io.ringdaemon.web.http;
 
 import io.ringdaemon.text.Printable;
+import java.util.List;
 
 /**
  * The identity of a client.
  *
  * @param credential how the client authenticated: token, password, certificate or none
+ * @param prefixes of the names that the account may use; empty if it isn't limited
  */
-public record Identity(String name, Role role, String credential) {
+public record Identity(String name, Role role, String credential, List<String> prefixes) {
   private static final int MAX_SHOWN_NAME = 64;
 
   /** Every client, if no credentials are configured. */
@@ -21,6 +23,11 @@ public record Identity(String name, Role role, String credential) {
 
   /** A client that isn't authenticated: it sent no valid credential, or wasn't asked for one. */
   static final Identity UNKNOWN = new Identity("unknown", Role.READER, "none");
+
+  /** An identity that isn't limited. */
+  public Identity(String name, Role role, String credential) {
+    this(name, role, credential, List.of());
+  }
 
   boolean authenticated() {
     return !credential.equals("none");

@@ -1,5 +1,6 @@
 package io.ringdaemon.web.http;
 
+import io.ringdaemon.text.Printable;
 import java.net.URI;
 import java.util.Collections;
 import java.util.HashMap;
@@ -35,6 +36,8 @@ public record Request(
 
   /** No page is deeper. A longer path can't make its error page large. */
   private static final int MAX_DEPTH = 10;
+
+  private static final int MAX_SHOWN = 128;
 
   /** Reads the body of a request. Called at most once. */
   @FunctionalInterface
@@ -86,9 +89,43 @@ public record Request(
     return Optional.ofNullable(headers.get(name.toLowerCase(Locale.ROOT)));
   }
 
-  /** Whether the caller may see names of nodes and rings. False for {@link Identity#UNKNOWN}. */
+  /** Whether the caller may see the names of all nodes and rings. */
   public boolean mayRead() {
-    return !caller.identity().equals(Identity.UNKNOWN);
+    return !caller.identity().equals(Identity.UNKNOWN) && !isLimited();
+  }
+
+  /** Whether the caller's account may use only names with its prefixes. */
+  public boolean isLimited() {
+    return !caller.identity().prefixes().isEmpty();
+  }
+
+  /** Whether the caller may see and use an election, pool, job, ring or key with this name. */
+  public boolean mayUse(String name) {
+    return !isLimited() || caller.identity().prefixes().stream().anyMatch(name::startsWith);
+  }
+
+  /**
+   * Throws a 403 unless the caller {@link #mayUse} the name of this {@code kind}, such as "pool".
+   */
+  public void checkName(String kind, String name) {
+    if (!mayUse(name)) {
+      throw beyondLimit("the %s \"%s\"".formatted(kind, Printable.text(name, MAX_SHOWN, '?')));
+    }
+  }
+
+  /** The 403 for a limited account that asks for {@code what}. */
+  public HttpProblem beyondLimit(String what) {
+    Identity account = caller.identity();
+    return new HttpProblem(
+            403,
+            "The account %s is limited to names that begin with \"%s\", so it can't use %s. See docs/security.md, \"Share a cluster\"."
+                .formatted(account.name(), String.join("\" or \"", account.prefixes()), what))
+        .ofType("account-limited");
+  }
+
+  /** The name of the caller's account; empty if it sent no credential. */
+  public String accountName() {
+    return caller.identity().authenticated() ? caller.identity().shownName() : "";
   }
 
   /** Whether the caller has the role worker or operator. */

@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -153,6 +154,8 @@ public final class Router implements HttpHandler {
   private final Metrics metrics;
   private final AuditLog audit = new AuditLog();
   private final List<Route> routes = new ArrayList<>();
+  private final Map<String, Consumer<Request>> checksOfLimited = new HashMap<>(); // by route
+
   private volatile Match last = new Match("?", List.of(), Optional.empty()); // no path has "?"
   private final Route noRoute = new Route(List.of());
 
@@ -209,6 +212,29 @@ public final class Router implements HttpHandler {
         route.byMethod.replaceAll((method, action) -> action.after(check));
       }
     }
+  }
+
+  /**
+   * Opens routes to accounts that are limited to prefixes. They get 403 on all others, so a new
+   * route shows them nothing by mistake.
+   *
+   * @param patterns a regular expression for the patterns of routes that were added so far
+   * @param check sees their requests before the body is read, and refuses one by throwing
+   */
+  public void admitLimited(String patterns, Consumer<Request> check) {
+    Pattern wanted = Pattern.compile(patterns);
+    routes.stream()
+        .map(Route::name)
+        .filter(wanted.asMatchPredicate())
+        .forEach(name -> checksOfLimited.put(name, check));
+  }
+
+  private void checkLimited(Route route, Request request) {
+    Consumer<Request> check = checksOfLimited.get(route.name());
+    if (check == null) {
+      throw request.beyondLimit(route.name());
+    }
+    check.accept(request);
   }
 
   /** All routes, as {@code GET /ring}, in alphabetical order. */
@@ -337,6 +363,10 @@ public final class Router implements HttpHandler {
             .withHeader("Allow", found.allow());
       }
       Request routed = request.withPathParams(found.params(request.path(), segments));
+      if (routed.isLimited()) {
+        checkLimited(found, routed);
+      }
+
       return routed
           .withWholeBody()
           .thenCompose(

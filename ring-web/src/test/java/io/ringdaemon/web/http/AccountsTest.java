@@ -7,6 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who may, from lines of a file. */
 final class AccountsTest {
@@ -51,7 +52,7 @@ final class AccountsTest {
             + " after the role",
         "reader tokn a b                      | f:1: expected token, certificate or anonymous"
             + " after the role",
-        "reader token a                       | f:1: expected 4 words: ROLE token NAME SECRET",
+        "reader token a                       | f:1: expected 4 words: ROLE token NAME SECRET, and optionally prefixes=A,B without spaces",
         "reader token a short                 | f:1: a token has at least 16 characters: keygen"
             + " makes one",
         "reader token a sha256:12             | f:1: expected 64 hexadecimal digits after sha256:",
@@ -78,5 +79,42 @@ final class AccountsTest {
   void twoOfOneNameAreRefused() {
     assertThatThrownBy(() -> Accounts.parse("f", "reader certificate a\noperator certificate a\n"))
         .hasMessage("f:2: a is there twice");
+  }
+
+  @Test
+  void tokensAndCertificatesCanBeLimited() {
+    Accounts accounts =
+        Accounts.parse(
+            "f",
+            "worker token a "
+                + TOKEN
+                + " prefixes=a-,kv/a/ # team\r\nreader certificate b\tprefixes=b-");
+
+    assertThat(accounts.byToken(TOKEN).orElseThrow().prefixes()).containsExactly("a-", "kv/a/");
+    assertThat(accounts.byCertificate(List.of("b")).orElseThrow().prefixes()).containsExactly("b-");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "prefixes=",
+        "prefixes=a,",
+        "prefixes=a, b",
+        "prefixes=a*",
+        "prefixes=\"a\"",
+        "prefixes=[a]",
+        "prefix=a",
+        "a-"
+      })
+  void aLimitThatCouldBeMisreadIsRefused(String limit) {
+    assertThatThrownBy(() -> Accounts.parse("f", "worker token a " + TOKEN + " " + limit))
+        .hasMessageContainingAll("f:1", "prefixes=")
+        .hasMessageNotContaining(TOKEN);
+  }
+
+  @Test
+  void prefixesAreNotTakenForAMissingToken() {
+    assertThatThrownBy(() -> Accounts.parse("f", "worker token a prefixes=long-enough-"))
+        .hasMessageContaining("expected 4 words");
   }
 }
