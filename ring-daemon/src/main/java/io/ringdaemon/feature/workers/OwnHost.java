@@ -1,7 +1,11 @@
 package io.ringdaemon.feature.workers;
 
+import io.ringdaemon.gossip.mesh.peers.ClusterLabel;
 import io.ringdaemon.proto.PoolWorker;
 import io.ringdaemon.text.Printable;
+import io.ringdaemon.web.http.HttpProblem;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -11,13 +15,14 @@ import java.util.regex.Pattern;
  * a stand-in. So it keeps its host even if it has to join again there.
  *
  * @param address the worker's; may be empty
+ * @param cluster the label of the daemon's cluster; absent where an older release takes part
  */
-record OwnHost(String node, String address, boolean drained) {
+record OwnHost(String node, String address, boolean drained, Optional<String> cluster) {
   private static final int MAX_PART = 300;
 
   private static final Pattern TEXT =
       Pattern.compile(
-          "(?<state>drained|active)/(?<address>[^/]{0,%d})/(?<node>.{1,%d})"
+          "(?:cluster=(?<cluster>(?:[0-9a-f]{2}){0,1024})/)?(?<state>drained|active)/(?<address>[^/]{0,%d})/(?<node>.{1,%d})"
               .formatted(MAX_PART, MAX_PART));
 
   static Optional<OwnHost> parse(String text) {
@@ -27,15 +32,36 @@ record OwnHost(String node, String address, boolean drained) {
             new OwnHost(
                 parts.group("node"),
                 parts.group("address"),
-                parts.group("state").equals("drained")))
+                parts.group("state").equals("drained"),
+                Optional.ofNullable(parts.group("cluster"))
+                    .map(hex -> new String(HexFormat.of().parseHex(hex), StandardCharsets.UTF_8))))
         : Optional.empty();
   }
 
   String text() {
-    return String.join("/", drained ? "drained" : "active", address, node);
+    return cluster
+            .map(
+                it ->
+                    "cluster="
+                        + HexFormat.of().formatHex(it.getBytes(StandardCharsets.UTF_8))
+                        + "/")
+            .orElse("")
+        + String.join("/", drained ? "drained" : "active", address, node);
   }
 
-  void addTo(PoolWorker.Builder worker) {
+  /**
+   * Throws a problem if the worker belongs to another cluster than the stand-in, which has {@code
+   * label}.
+   */
+  void addTo(PoolWorker.Builder worker, ClusterLabel label) {
+    if (cluster.isPresent() && !label.accepts(cluster.get())) {
+      throw new HttpProblem(
+              409,
+              "This daemon belongs to the cluster \"%s\", and doesn't stand in for one of \"%s\". Correct pools.fallback_urls on %s."
+                  .formatted(label.text(), Printable.text(cluster.get()), node))
+          .ofType("other-cluster");
+    }
+
     worker.setNode(node).setAddress(address).setDrained(drained);
   }
 }

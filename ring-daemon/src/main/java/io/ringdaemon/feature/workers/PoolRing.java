@@ -6,6 +6,8 @@ import io.ringdaemon.daemon.proof.CrashedClients;
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.daemon.runtime.RingStore;
+import io.ringdaemon.gossip.mesh.peers.ClusterLabel;
+import io.ringdaemon.internal.ProtocolLevel;
 import io.ringdaemon.member.RingMember;
 import io.ringdaemon.node.Courier;
 import io.ringdaemon.pool.Pool;
@@ -62,6 +64,7 @@ public final class PoolRing {
   private final boolean inStore;
   private final List<TableFile<PoolTable>> files;
   private final CrashedClients crashes;
+  private final Supplier<ClusterLabel> label;
   private final EventLog events; // confined to the loop
   private volatile Views views = new Views(PoolTable.EMPTY, List.of());
 
@@ -72,7 +75,8 @@ public final class PoolRing {
       PoolMember member,
       boolean inStore,
       List<TableFile<PoolTable>> files,
-      CrashedClients crashes) {
+      CrashedClients crashes,
+      Supplier<ClusterLabel> label) {
     this.kind = kind;
     this.world = world;
     this.ring = ring;
@@ -80,6 +84,7 @@ public final class PoolRing {
     this.inStore = inStore;
     this.files = files;
     this.crashes = crashes;
+    this.label = label;
     List<Pool> saved =
         files.stream()
             .flatMap(file -> file.atStart().stream())
@@ -175,7 +180,8 @@ public final class PoolRing {
             member,
             place.locking().isPresent(),
             List.copyOf(files.values()),
-            crashedClients(kind, node));
+            crashedClients(kind, node),
+            node.gossip().orElseThrow().mesh()::label);
     place.world().loop().execute(started::logEvents);
     return started;
   }
@@ -225,6 +231,22 @@ public final class PoolRing {
 
   CrashedClients crashes() {
     return crashes;
+  }
+
+  ClusterLabel label() {
+    return label.get();
+  }
+
+  /** The label that workers show to a stand-in. Empty while an older daemon couldn't read it. */
+  Optional<String> labelForStandIns() {
+    return Optional.of(label().text())
+        .filter(
+            any ->
+                ring.ring().instances().stream()
+                    .mapToLong(one -> one.desc().protocol())
+                    .allMatch(
+                        level ->
+                            level == 0 || ProtocolLevel.CRASHED_ELECTIONS.isSupportedBy(level)));
   }
 
   public String name() {

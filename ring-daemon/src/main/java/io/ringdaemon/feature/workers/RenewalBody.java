@@ -1,6 +1,7 @@
 package io.ringdaemon.feature.workers;
 
 import io.ringdaemon.daemon.config.HostPort;
+import io.ringdaemon.gossip.mesh.peers.ClusterLabel;
 import io.ringdaemon.pool.PoolLimits;
 import io.ringdaemon.proto.PoolRenewal;
 import io.ringdaemon.proto.PoolWorker;
@@ -66,7 +67,12 @@ final class RenewalBody {
 
   /** The worker has a node only if this daemon stands in for that node's. */
   static PoolRenewal read(
-      WorkerKind kind, String id, String json, Supplier<String> defaultHost, Duration minLease) {
+      WorkerKind kind,
+      String id,
+      String json,
+      Supplier<String> defaultHost,
+      Duration minLease,
+      ClusterLabel label) {
     JsonBody body =
         JsonBody.read(json, Stream.concat(FIELDS.stream(), kind.extraFields().stream()).toList());
     Duration lease =
@@ -88,7 +94,7 @@ final class RenewalBody {
             text ->
                 OwnHost.parse(text)
                     .orElseThrow(() -> body.wrong("fallback", "the \"host\" of the last answer")))
-        .ifPresent(host -> host.addTo(worker));
+        .ifPresent(host -> host.addTo(worker, label));
     body.number("max", 0, Integer.MAX_VALUE).ifPresent(max -> worker.setMax(max.intValue()));
     PoolRenewal.Builder renewal = PoolRenewal.newBuilder().setWorker(worker);
     body.text("previous").ifPresent(text -> renewal.setPrevious(incarnation("previous", text)));

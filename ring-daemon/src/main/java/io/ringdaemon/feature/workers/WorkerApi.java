@@ -86,7 +86,8 @@ public final class WorkerApi {
         request.pathParam("id"),
         request.body().text(),
         HostPort.isLoopback(caller) ? host : () -> caller,
-        minLease(request));
+        minLease(request),
+        ring.get().label());
   }
 
   private Duration minLease(Request request) {
@@ -110,7 +111,12 @@ public final class WorkerApi {
     if (standsIn(renewal) || !offersFallbacks()) {
       return Optional.empty();
     }
-    var own = new OwnHost(self, renewal.getWorker().getAddress(), ring.get().ring().drained());
+    var own =
+        new OwnHost(
+            self,
+            renewal.getWorker().getAddress(),
+            ring.get().ring().drained(),
+            ring.get().labelForStandIns());
     return Optional.of(new FallbackJson(config.fallbackUrls(), own.text()));
   }
 

@@ -73,6 +73,8 @@ final class SharedClusterTest {
                 "one",
                 "server.auth_file=" + accounts,
                 "locks.enabled=true",
+                "memberlist.cluster_label=a",
+                "pools.fallback_urls=['http://127.0.0.1:1']",
                 "pools.workers_may_create=true"),
             true);
     use("mail", "payroll");
@@ -224,5 +226,18 @@ final class SharedClusterTest {
           .startsWith("403 ");
     }
     assertThat(ask("shop", "GET /v1/kv/shop-a")).startsWith("404");
+  }
+
+  @Test
+  void aWorkerIsToldTheLabelThatAStandInChecks() {
+    String renewal = "POST /api/v1/elections/away/candidates/c";
+    String body = "{'incarnation': 'i', 'lease': '10m'%s}";
+    String host = done("mail", renewal, body.formatted("")).at("/fallback/host").asString();
+    String throughStandIn = body.formatted(", 'fallback': '" + host + "'");
+
+    done("mail", renewal, throughStandIn);
+    assertThat(decided("mail", renewal, throughStandIn.replace("cluster=61/", "cluster=62/")))
+        .startsWith("409 ")
+        .contains("other-cluster");
   }
 }

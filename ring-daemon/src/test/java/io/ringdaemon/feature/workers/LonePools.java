@@ -7,6 +7,7 @@ import io.ringdaemon.client.PoolTransport;
 import io.ringdaemon.daemon.disk.DataDir;
 import io.ringdaemon.daemon.disk.TableFile;
 import io.ringdaemon.daemon.proof.CrashedClients;
+import io.ringdaemon.gossip.mesh.peers.ClusterLabel;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.NodeLife;
@@ -28,6 +29,8 @@ import java.util.Optional;
 
 /** The tables of pools or elections, with the real rules on one node. */
 public final class LonePools {
+  static final ClusterLabel LABEL = new ClusterLabel("production", true);
+
   private static final Map<String, String> JSON = Map.of("content-type", "application/json");
 
   private record Fixed(PoolRing get) implements PoolRing.Source {
@@ -80,7 +83,8 @@ public final class LonePools {
         member,
         false,
         List.of(file),
-        new CrashedClients(false, folder.resolve("ring-daemon-test.sock"), (pause, task) -> {}));
+        new CrashedClients(false, folder.resolve("ring-daemon-test.sock"), (pause, task) -> {}),
+        () -> LABEL);
   }
 
   /**

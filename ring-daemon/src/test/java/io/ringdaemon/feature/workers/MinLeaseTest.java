@@ -21,7 +21,8 @@ class MinLeaseTest {
 
   private static Duration lease(WorkerKind kind, String body) {
     return Duration.ofMillis(
-        RenewalBody.read(kind, "w", body, () -> "192.0.2.1", Duration.ofSeconds(60))
+        RenewalBody.read(
+                kind, "w", body, () -> "192.0.2.1", Duration.ofSeconds(60), LonePools.LABEL)
             .getWorker()
             .getLease());
   }

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ringdaemon.feature.elections.Candidates;
 import io.ringdaemon.feature.pools.PoolWorkers;
+import io.ringdaemon.gossip.mesh.peers.ClusterLabel;
 import io.ringdaemon.proto.PoolRenewal;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -17,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RenewalBodyTest {
   private static PoolRenewal read(WorkerKind kind, String fields) {
     String json = ("{'incarnation': 'i', " + fields + "}").replace('\'', '"');
-    return RenewalBody.read(kind, "w", json, () -> "192.0.2.1", Duration.ZERO);
+    return RenewalBody.read(kind, "w", json, () -> "192.0.2.1", Duration.ZERO, LonePools.LABEL);
   }
 
   @ParameterizedTest
@@ -58,7 +61,7 @@ class RenewalBodyTest {
 
   @Test
   void throughAStandInAWorkerKeepsItsOwnHost() {
-    String host = new OwnHost("rack/7", "[fd00::5]:80", true).text();
+    String host = new OwnHost("rack/7", "[fd00::5]:80", true, Optional.of("production")).text();
 
     PoolRenewal renewal = read(new PoolWorkers(), "'port': 80, 'fallback': '" + host + "'");
 
@@ -76,5 +79,36 @@ class RenewalBodyTest {
     assertThat(renewal.getWorker().hasMax()).isTrue();
     assertThat(renewal.getWorker().getStopTime()).isZero();
     assertThat(renewal.getWorker().getInstance()).isEqualTo("a");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "production, true, true",
+    ", true, true",
+    "staging/ü, false, true",
+    "staging/ü, true, false",
+    "'', true, false"
+  })
+  void aStandInRefusesOnlyALabelThatDiffersWhileLabelsAreVerified(
+      String theirs, boolean verified, boolean accepted) {
+    String host = new OwnHost("one", "", false, Optional.ofNullable(theirs)).text();
+    String body = "{\"incarnation\": \"i\", \"fallback\": \"" + host + "\"}";
+    Supplier<PoolRenewal> renewal =
+        () ->
+            RenewalBody.read(
+                new Candidates(),
+                "w",
+                body,
+                () -> "",
+                Duration.ZERO,
+                new ClusterLabel("production", verified));
+
+    if (accepted) {
+      assertThat(renewal.get().getWorker().getNode()).isEqualTo("one");
+    } else {
+      assertThatThrownBy(renewal::get)
+          .hasMessageContainingAll(
+              "\"production\"", '"' + theirs + '"', "pools.fallback_urls on one");
+    }
   }
 }

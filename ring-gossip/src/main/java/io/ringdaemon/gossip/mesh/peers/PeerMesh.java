@@ -74,6 +74,7 @@ public final class PeerMesh implements Mesh {
   }
 
   private final MeshConfig config;
+  private volatile ClusterLabel label;
   private final World world;
   private final NetworkServices services;
   private final MeshMetrics metrics;
@@ -162,6 +163,7 @@ public final class PeerMesh implements Mesh {
     nameConflicts = new NameConflicts(peers, engine::probe);
     savedPeers = new SavedPeers(world, services, memory);
     membership = new ClusterMembership(config.clusterLabel());
+    label = new ClusterLabel(config.clusterLabel(), !config.security().anyLabel());
     addressWatch = new AddressWatch(world, network, services, tasks, problems);
     self = selfAt(config.bindHost() + ":" + config.bindPort());
   }
@@ -352,6 +354,7 @@ public final class PeerMesh implements Mesh {
                           () -> {
                             engine.label(clusterLabel, security.anyLabel());
                             membership.rename(clusterLabel);
+                            label = new ClusterLabel(clusterLabel, !security.anyLabel());
                             savedPeers.changed();
                             done.complete(null);
                           });
@@ -363,6 +366,11 @@ public final class PeerMesh implements Mesh {
       done.completeExceptionally(new MeshException("the mesh is stopping, or too busy", e));
     }
     return done;
+  }
+
+  /** As of the last {@link #secure}. Any thread. */
+  public ClusterLabel label() {
+    return label;
   }
 
   private void useCredentials() {
