@@ -158,6 +158,7 @@ public final class JobRules {
                     it.getDecision() == Decision.REFUSED && !request.getNow()
                         ? Skips.refused(it, request, now, silent)
                         : it)
+            .map(it -> JobAccounts.noted(it, request, now, silent))
             .orElseGet(() -> begin(job, request, now));
     return DueTimes.hasWrongClock(job, request, now)
         ? result.toBuilder().setWarning(WRONG_CLOCK).build()

@@ -124,6 +124,13 @@ public enum JobStatus {
         .toList();
   }
 
+  /**
+   * The accounts that have asked for the job in about its last period. An empty name isn't known.
+   */
+  public static List<String> accounts(Job job, long now) {
+    return JobAccounts.recent(job, now);
+  }
+
   /** When the job is due next, in Unix milliseconds; empty if its callers don't say. */
   public static OptionalLong nextDue(Job job) {
     return DueTimes.next(job);

@@ -140,6 +140,12 @@ public final class InstanceDesc implements EntryMap.Entry<InstanceDesc> {
   public static final long PARTITION_KEY_HASH = 0x70617274L;
 
   /**
+   * Component id in {@code versions} whose value is a hash of the account that has registered a
+   * process: "acct".
+   */
+  public static final long ACCOUNT = 0x61636374L;
+
+  /**
    * Decides which of two versions of an entry wins: the later timestamp, then LEFT before other
    * states, then the higher sequence, then the greater bytes. This is a total order, so merging is
    * idempotent, commutative and associative.

@@ -52,6 +52,7 @@ final class EntrySize {
         + workers.stream().mapToInt(EntrySize::ofWorker).sum();
   }
 
+  /** Without its account, so that as many workers fit as in releases that stored none. */
   static int ofWorker(PoolWorker worker) {
     return WORKER_STATE_BYTES
         + PoolLimits.bytes(

@@ -6,6 +6,7 @@ import io.ringdaemon.pool.internal.Timeline;
 import io.ringdaemon.pool.internal.WorkerState;
 import io.ringdaemon.pool.internal.elections.Succession;
 import io.ringdaemon.proto.PoolFailure;
+import io.ringdaemon.proto.PoolOtherList;
 import io.ringdaemon.proto.PoolRecord;
 import io.ringdaemon.proto.PoolWorker;
 import java.util.BitSet;
@@ -340,6 +341,14 @@ public final class Pool {
   /** Why some of the {@link #failing} items were given up; the latest first. */
   public List<PoolFailure> failures() {
     return record.getFailuresList();
+  }
+
+  /**
+   * The last worker that has started with a list that shares nothing with this one. This is no
+   * stable API.
+   */
+  public PoolOtherList otherList() {
+    return record.getOtherList();
   }
 
   /** What has happened so far. This is no stable API. */

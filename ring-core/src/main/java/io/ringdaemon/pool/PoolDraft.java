@@ -7,6 +7,7 @@ import io.ringdaemon.pool.internal.WorkerState;
 import io.ringdaemon.proto.EditStamp;
 import io.ringdaemon.proto.PoolEdit;
 import io.ringdaemon.proto.PoolFailure;
+import io.ringdaemon.proto.PoolOtherList;
 import io.ringdaemon.proto.PoolRecord;
 import io.ringdaemon.proto.PoolRenewal;
 import io.ringdaemon.proto.PoolRequest;
@@ -62,6 +63,7 @@ final class PoolDraft {
   private boolean closing;
   private boolean lastCrashed; // whether the worker that has gone last has crashed
   private boolean edited;
+  private PoolOtherList otherList;
   private List<EditStamp> stamps;
   private Optional<NodeLife> stamper = Optional.empty();
   private long lastEpoch;
@@ -82,6 +84,7 @@ final class PoolDraft {
     this.exists = !before.isRemoved();
     this.closing = before.isClosing();
     this.lastCrashed = before.isDown();
+    this.otherList = before.otherList();
     this.stamps = before.record().getEditsList();
     this.lastEpoch = before.lastEpoch();
   }
@@ -304,6 +307,7 @@ final class PoolDraft {
       return Decisions.noPool(before.name());
     }
     if (open && edit.getVerb() == PoolEdit.Verb.CREATE) {
+      otherList = edit.hasOtherList() ? edit.getOtherList() : otherList;
       return Decisions.DONE;
     }
     if (edit.getVerb() == PoolEdit.Verb.RESTART) {
@@ -525,6 +529,9 @@ final class PoolDraft {
       }
     }
     head.setDown(lastCrashed && policy.isDownAfterCrash(workers.values()));
+    if (otherList.getFirstItemsCount() > 0) {
+      head.setOtherList(otherList);
+    }
     Items kept = items();
     PoolRecord record =
         Pool.recordOf(

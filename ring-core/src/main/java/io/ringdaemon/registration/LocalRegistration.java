@@ -1,6 +1,7 @@
 package io.ringdaemon.registration;
 
 import io.ringdaemon.internal.ProtocolLevel;
+import io.ringdaemon.kv.Hashes;
 import io.ringdaemon.member.ApplicationRing;
 import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.InstanceDesc.Origin;
@@ -9,6 +10,7 @@ import io.ringdaemon.model.InstanceState;
 import io.ringdaemon.time.Loop;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -65,6 +67,7 @@ final class LocalRegistration {
   private final Host host;
   private final ApplicationRing ring;
   private final Runnable onEnd;
+  private final Map<Long, Long> versions = new HashMap<>(); // of its entry
 
   /** Those that renew in time, by {@link RegistrationRequest#sharedAs}, the oldest first. */
   private final Map<String, LocalProcess> processes = new LinkedHashMap<>();
@@ -85,12 +88,17 @@ final class LocalRegistration {
       Host host,
       ApplicationRing ring,
       RegistrationRequest request,
+      String account,
       boolean returning,
       Runnable onEnd) {
     this.host = host;
     this.ring = ring;
     this.request = request;
     this.onEnd = onEnd;
+    versions.put(InstanceDesc.RING_DAEMON, ProtocolLevel.latest().number());
+    if (!account.isEmpty()) {
+      versions.put(InstanceDesc.ACCOUNT, Integer.toUnsignedLong(Hashes.scattered(account)));
+    }
     this.resumed = returning && request.isShared();
     this.wasActive =
         entry()
@@ -322,7 +330,7 @@ final class LocalRegistration {
         .withState(wasActive && awaitsProcesses() ? InstanceState.ACTIVE : request.state())
         .withRegistered(request.process().registeredMillis() / 1_000)
         .withReadOnly(entry().map(InstanceDesc::readOnly).orElse(ReadOnly.NEVER))
-        .withVersions(Map.of(InstanceDesc.RING_DAEMON, ProtocolLevel.latest().number()))
+        .withVersions(versions)
         .withOrigin(new Origin(host.self, failing, host.restart))
         .withRegistrant(request.process().withExpired(isExpired()));
   }

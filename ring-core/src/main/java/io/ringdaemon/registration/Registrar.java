@@ -195,6 +195,12 @@ public final class Registrar {
    * fails with {@link RegistrationRefusedException}.
    */
   public CompletableFuture<Confirmation> put(RegistrationRequest request, Duration wait) {
+    return put(request, wait, "");
+  }
+
+  /** The same for a process that has signed in with this account. */
+  public CompletableFuture<Confirmation> put(
+      RegistrationRequest request, Duration wait, String account) {
     assert host.world.loop().inside() : "outside the loop";
     Name name = new Name(request.ring(), request.id());
     LocalRegistration before = local.get(name);
@@ -218,7 +224,12 @@ public final class Registrar {
     }
     var registration =
         new LocalRegistration(
-            host, follow(name.ring), accepted, request.isReturning(), () -> local.remove(name));
+            host,
+            follow(name.ring),
+            accepted,
+            account,
+            request.isReturning(),
+            () -> local.remove(name));
     local.put(name, registration);
     return registration.renew(accepted, wait);
   }

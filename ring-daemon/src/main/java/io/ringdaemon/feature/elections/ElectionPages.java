@@ -70,6 +70,7 @@ final class ElectionPages {
       problems.addAll(RingProblems.of(ring()));
     }
     all.forEach(it -> it.problem().ifPresent(problems::add));
+    all.forEach(it -> it.view().sharedName(PoolKind.ELECTION).ifPresent(problems::add));
     return WITHOUT_PROBLEMS.withProblems(problems).withCard(() -> card(all));
   }
 

@@ -214,7 +214,7 @@ record JobApi(JobRings rings, JobErrors errors, GuardWatch guards) {
         .setLease(lease)
         .setKillDelay(lease > 0 ? stopTime : 0)
         .setStopTime(lease + stopTime);
-    readCaller(query, begin.getRunBuilder());
+    readCaller(query, begin.getRunBuilder().setAccount(request.accountName()));
     readDueTimes(query, begin);
     if (!query.has("holder")) {
       begin.getRunBuilder().setState(State.BEGUN).setHolder(UUID.randomUUID().toString());

@@ -1,6 +1,8 @@
 package io.ringdaemon.feature.jobs;
 
+import io.ringdaemon.job.JobStatus;
 import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.health.SharedNames;
 import io.ringdaemon.web.health.Wording;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -28,6 +30,15 @@ final class JobNotices {
               "",
               "See all: ring-daemon jobs"));
     }
+    jobs.stream()
+        .filter(it -> !it.job().getOtherAccount().isEmpty())
+        .flatMap(
+            it ->
+                SharedNames.notice(
+                    "job " + it.name(), JobStatus.accounts(it.job(), it.now()).stream())
+                    .stream())
+        .limit(MAX_OF_A_KIND)
+        .forEach(notices::add);
     return notices;
   }
 

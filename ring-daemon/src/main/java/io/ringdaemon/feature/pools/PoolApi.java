@@ -83,12 +83,14 @@ final class PoolApi {
 
   private final Supplier<PoolRing> ring;
   private final WorkerApi requests;
+  private final String self;
   private final boolean workersMayCreate;
 
   /** {@code ring} throws a problem if this node has no pools. */
-  PoolApi(Supplier<PoolRing> ring, WorkerApi requests, boolean workersMayCreate) {
+  PoolApi(Supplier<PoolRing> ring, WorkerApi requests, String self, boolean workersMayCreate) {
     this.ring = ring;
     this.requests = requests;
+    this.self = self;
     this.workersMayCreate = workersMayCreate;
   }
 
@@ -220,7 +222,19 @@ final class PoolApi {
                         .formatted(request.pathParam("pool")));
               }
               return edit(request, new ListBody(edit, body.ifMatch()));
-            });
+            })
+        .thenCompose(
+            response -> noteOtherList(request, edit.getItemsList()).thenApply(any -> response));
+  }
+
+  /** The worker starts whatever the leader answers, because this is only for a notice. */
+  private CompletionStage<?> noteOtherList(Request request, List<String> items) {
+    return ring.get()
+        .find(request.pathParam("pool"))
+        .flatMap(pool -> OtherLists.note(pool, self, request.accountName(), items))
+        .map(note -> PoolEdit.newBuilder().setVerb(PoolEdit.Verb.CREATE).setOtherList(note))
+        .<CompletionStage<?>>map(edit -> requests.decide(requests.about(request).setEdit(edit)))
+        .orElseGet(() -> CompletableFuture.completedFuture(""));
   }
 
   private CompletionStage<Response> edit(Request request, ListBody body) {

@@ -7,6 +7,7 @@ import io.ringdaemon.feature.workers.PoolView;
 import io.ringdaemon.feature.workers.PoolView.Status;
 import io.ringdaemon.feature.workers.RingProblems;
 import io.ringdaemon.feature.workers.Terms;
+import io.ringdaemon.pool.PoolKind;
 import io.ringdaemon.pool.internal.Term;
 import io.ringdaemon.proto.PoolWorker;
 import io.ringdaemon.text.Passwords;
@@ -23,6 +24,10 @@ final class PoolProblems {
   static List<Finding> of(PoolRing ring, List<PoolView> pools) {
     List<Finding> problems = new ArrayList<>(RingProblems.of(ring));
     pools.forEach(pool -> problems.addAll(of(pool, Terms.of(ring, pool))));
+    for (PoolView pool : pools) {
+      pool.sharedName(PoolKind.POOL).ifPresent(problems::add);
+      OtherLists.notice(pool).ifPresent(problems::add);
+    }
     return problems;
   }
 

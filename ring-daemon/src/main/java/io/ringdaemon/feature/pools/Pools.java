@@ -49,7 +49,7 @@ public final class Pools implements Feature {
     this.self = self;
     this.workers = new WorkerApi(new PoolWorkers(), source, self, host, answers, config);
     this.guards = guards;
-    this.api = new PoolApi(source, workers, config.workersMayCreate());
+    this.api = new PoolApi(source, workers, self, config.workersMayCreate());
     this.pages = new PoolPages(source);
   }
 

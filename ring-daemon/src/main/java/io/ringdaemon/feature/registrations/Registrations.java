@@ -124,7 +124,8 @@ public final class Registrations implements Feature {
     Optional<HandoverProgress> handover = handover(request);
     Supplier<CompletableFuture<Confirmation>> put =
         () -> {
-          CompletableFuture<Confirmation> answer = registrar.put(wanted, wait);
+          CompletableFuture<Confirmation> answer =
+              registrar.put(wanted, wait, request.accountName());
           handover.ifPresent(progress -> registrar.onHandover(wanted, progress));
           return answer;
         };

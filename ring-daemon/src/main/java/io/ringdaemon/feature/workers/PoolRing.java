@@ -294,12 +294,12 @@ public final class PoolRing {
     return last.pools;
   }
 
+  public Optional<PoolView> find(String name) {
+    return pools().stream().filter(pool -> pool.name().equals(name)).findFirst();
+  }
+
   public PoolView named(String name) {
-    String shown = Printable.text(name, 128, '?');
-    return pools().stream()
-        .filter(pool -> pool.name().equals(name))
-        .findFirst()
-        .orElseThrow(() -> kind.notFound(shown));
+    return find(name).orElseThrow(() -> kind.notFound(Printable.text(name, 128, '?')));
   }
 
   public CompletionStage<Void> stop() {

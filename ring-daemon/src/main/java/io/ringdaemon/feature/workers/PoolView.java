@@ -2,6 +2,7 @@ package io.ringdaemon.feature.workers;
 
 import io.ringdaemon.pool.Grant;
 import io.ringdaemon.pool.Pool;
+import io.ringdaemon.pool.PoolKind;
 import io.ringdaemon.pool.internal.FailureReasons;
 import io.ringdaemon.pool.internal.PoolEvent;
 import io.ringdaemon.pool.internal.Term;
@@ -10,6 +11,7 @@ import io.ringdaemon.proto.PoolFailure;
 import io.ringdaemon.proto.PoolWorker;
 import io.ringdaemon.text.Passwords;
 import io.ringdaemon.web.Finding;
+import io.ringdaemon.web.health.SharedNames;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -218,6 +220,12 @@ public final class PoolView {
       case PAUSED -> "failed";
       case ACTIVE -> "active";
     };
+  }
+
+  /** Empty unless its workers have several accounts. */
+  public Optional<Finding> sharedName(PoolKind kind) {
+    return SharedNames.notice(
+        kind.singular() + " " + name(), pool.workers().stream().map(PoolWorker::getAccount));
   }
 
   public Stream<PoolWorker> workersOn(String node) {

@@ -139,7 +139,10 @@ public final class WorkerApi {
             .orElse(0L);
     PoolRequest asked =
         about(request)
-            .setRenewal(renewal.toBuilder().setKnown(known))
+            .setRenewal(
+                renewal.toBuilder()
+                    .setKnown(known)
+                    .setWorker(renewal.getWorker().toBuilder().setAccount(request.accountName())))
             .setStandIn(standsIn(renewal))
             .build();
     String socket =

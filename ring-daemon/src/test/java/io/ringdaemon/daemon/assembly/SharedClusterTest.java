@@ -240,4 +240,46 @@ final class SharedClusterTest {
         .startsWith("409 ")
         .contains("other-cluster");
   }
+
+  private static List<String> notices(String name) {
+    return done("admin", "GET /api/v1/health", "").findParents("what").stream()
+        .filter(it -> it.path("level").asString().equals("notice"))
+        .map(it -> it.path("what").asString())
+        .filter(it -> it.contains(name))
+        .toList();
+  }
+
+  @Test
+  void twoAccountsUnderOneNameAreANoticeButTwoTokensOfOneAccountAreNot() {
+    use("mail", "shop-both");
+    use("mail-rotated", "shop-both");
+    assertThat(notices("shop-both")).isEmpty();
+
+    use("shop", "shop-both");
+    assertThat(notices("shop-both"))
+        .containsExactlyInAnyOrder(
+            "Several accounts use the job shop-both: mail and shop.",
+            "Several accounts use the election shop-both: mail and shop.",
+            "Several accounts use the pool shop-both: mail and shop.",
+            "Several accounts use the ring shop-both: that of mail and that of shop.");
+  }
+
+  @Test
+  void aWorkerWhoseItemsShareNothingWithTheListIsANotice() {
+    String create = "POST /api/v1/pools/devices";
+    use("mail", "devices");
+    done("mail", create, "{'items': ['rtsp://me:secret@meter']}");
+    assertThat(notices("devices"))
+        .singleElement()
+        .asString()
+        .contains("has none, such as rtsp://")
+        .doesNotContain("secret");
+
+    done("mail", create, "{'items': ['meter', 'door']}");
+    assertThat(notices("devices")).isEmpty();
+
+    done("mail", create, "{'items': ['meter']}");
+    done("mail", "DELETE /api/v1/pools/devices/workers/mail?incarnation=i", "");
+    assertThat(notices("devices")).isEmpty();
+  }
 }

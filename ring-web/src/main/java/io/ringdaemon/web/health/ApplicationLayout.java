@@ -1,11 +1,14 @@
 package io.ringdaemon.web.health;
 
+import io.ringdaemon.model.InstanceDesc;
 import io.ringdaemon.model.Spread;
 import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.Finding.Level;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -14,7 +17,7 @@ final class ApplicationLayout {
   private ApplicationLayout() {}
 
   static List<Finding> findings(Ring ring) {
-    return Stream.of(tooFewPlaces(ring), differingSettings(ring))
+    return Stream.of(tooFewPlaces(ring), differingSettings(ring), sharedName(ring))
         .flatMap(Optional::stream)
         .toList();
   }
@@ -76,5 +79,18 @@ final class ApplicationLayout {
                 "The most replicas and the widest spread count: replicas %d, spread %s."
                     .formatted(replicas, spread),
                 "This is normal during a deploy that changes them. Otherwise, use the same settings in all processes."));
+  }
+
+  /** An entry has only a hash of its account, so each account is named by one of its instances. */
+  private static Optional<Finding> sharedName(Ring ring) {
+    Map<Long, String> accounts = new HashMap<>();
+    for (Instance one : ring.instances()) {
+      Long account = one.desc().versions().get(InstanceDesc.ACCOUNT);
+      if (account != null) {
+        accounts.putIfAbsent(account, one.id());
+      }
+    }
+    return SharedNames.notice(
+        "ring " + ring.name(), accounts.values().stream().map(id -> "that of " + id));
   }
 }
