@@ -109,6 +109,7 @@ final class PoolDraft {
     }
     boolean creates = request.hasEdit() && (!exists || closing);
     PoolResult result = execute(request);
+    timeline.onListChanged(result, request.getActor());
     if (stamper.isPresent()
         && result.getDecision() == Decision.DONE
         && (creates || PoolEdits.isEdit(request))) {
@@ -332,9 +333,7 @@ final class PoolDraft {
     edited |= !list.names().equals(old.names());
     exists = true;
     closing = false;
-    PoolResult result = Lists.difference(old.asMap(), list.asMap());
-    timeline.onListChanged(result.getAdded(), result.getRemoved(), result.getChange().getChanged());
-    return result;
+    return Lists.difference(old.asMap(), list.asMap());
   }
 
   /** Stops the work on these items, or ends their pause, so that they are assigned anew. */
@@ -381,7 +380,7 @@ final class PoolDraft {
     items = ListEdits.unlisting(ItemList.EMPTY, items);
     setbacks.forget(item -> true);
     closing = true;
-    timeline.onListChanged(0, removed, 0);
+
     return PoolResult.newBuilder().setDecision(Decision.DONE).setRemoved(removed).build();
   }
 

@@ -6,10 +6,12 @@ import io.ringdaemon.pool.internal.PoolEvent;
 import io.ringdaemon.pool.internal.Term;
 import io.ringdaemon.pool.internal.Timeline;
 import io.ringdaemon.pool.internal.Timeline.Move;
+import io.ringdaemon.proto.PoolChange;
 import io.ringdaemon.proto.PoolEventRecord;
 import io.ringdaemon.proto.PoolEventRecord.Kind;
 import io.ringdaemon.proto.PoolEvents;
 import io.ringdaemon.proto.PoolRecord;
+import io.ringdaemon.proto.PoolResult;
 import io.ringdaemon.proto.PoolWorker;
 import io.ringdaemon.text.Passwords;
 import java.util.ArrayList;
@@ -78,9 +80,19 @@ final class TimelineDraft {
     }
   }
 
-  void onListChanged(int added, int removed, int changed) {
-    if (added + removed + changed > 0) {
-      arrivals.add(event(Kind.LIST).setAdded(added).setRemoved(removed).setChanged(changed));
+  /** Does nothing unless the {@code result} of a request says that items have changed. */
+  void onListChanged(PoolResult result, String actor) {
+    PoolChange change = result.getChange();
+    if (result.getAdded() + result.getRemoved() + change.getChanged() > 0) {
+      arrivals.add(
+          event(Kind.LIST)
+              .setActor(actor)
+              .setAdded(result.getAdded())
+              .setRemoved(result.getRemoved())
+              .setChanged(change.getChanged())
+              .addAllFirstAdded(PoolEvent.firstItems(change.getFirstAddedList()))
+              .addAllFirstRemoved(PoolEvent.firstItems(change.getFirstRemovedList()))
+              .addAllFirstChanged(PoolEvent.firstItems(change.getFirstChangedList())));
     }
   }
 

@@ -174,7 +174,7 @@ class TimelineTest {
     assertThat(events())
         .startsWith(
             "removed: the item door taken from a on host-a",
-            "the list changed: 4 added, 1 removed, 0 with other data");
+            "the list changed: 4 added (door, gate, yard, ...), 1 removed (door), 0 with other data");
   }
 
   @Test

@@ -1,10 +1,13 @@
 package io.ringdaemon.pool.internal;
 
 import io.ringdaemon.proto.PoolEventRecord;
+import io.ringdaemon.text.Passwords;
 import io.ringdaemon.text.Printable;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -23,6 +26,10 @@ public record PoolEvent(PoolEventRecord stored) {
   private static final Duration SERIES = Duration.ofMinutes(6);
 
   private static final int MAX_WORKERS = 3;
+  private static final int MAX_ITEMS = 3;
+
+  /** Of the names of one kind of change, so that an event fits into a pool's smallest share. */
+  private static final int MAX_ITEM_BYTES = 200;
 
   /** The first three happen in pools, the others in elections. */
   public enum Kind {
@@ -35,6 +42,23 @@ public record PoolEvent(PoolEventRecord stored) {
     public String word() {
       return name().toLowerCase(Locale.ROOT);
     }
+  }
+
+  /** As many of these items as an event names, without passwords. */
+  public static List<String> firstItems(List<String> items) {
+    List<String> first = new ArrayList<>();
+    int bytes = 0;
+    for (String item : items.stream().map(Passwords::masked).distinct().limit(MAX_ITEMS).toList()) {
+      bytes += item.getBytes(StandardCharsets.UTF_8).length;
+      if (bytes <= MAX_ITEM_BYTES) {
+        first.add(item);
+      }
+    }
+    return first;
+  }
+
+  private static List<String> firstItems(List<String> earlier, List<String> later) {
+    return firstItems(Stream.concat(earlier.stream(), later.stream()).toList());
   }
 
   public Kind kind() {
@@ -82,9 +106,14 @@ public record PoolEvent(PoolEventRecord stored) {
     return stored.getHost();
   }
 
+  /** Who has changed the list; empty for other events, and if an older release took part. */
+  public String actor() {
+    return stored.getActor();
+  }
+
   /** Together with {@link #since}, it identifies an event of a pool while that grows. */
   public String subject() {
-    return kind() + " " + storedCause() + " " + (storedCause().isOfWorker() ? host() : "");
+    return kind() + " " + storedCause() + " " + (storedCause().isOfWorker() ? host() : actor());
   }
 
   /** For how long after {@link #at} it takes in later events. Terms are otherwise told apart. */
@@ -115,6 +144,15 @@ public record PoolEvent(PoolEventRecord stored) {
             .setAdded(stored.getAdded() + later.stored.getAdded())
             .setRemoved(stored.getRemoved() + later.stored.getRemoved())
             .setChanged(stored.getChanged() + later.stored.getChanged())
+            .clearFirstAdded()
+            .addAllFirstAdded(
+                firstItems(stored.getFirstAddedList(), later.stored.getFirstAddedList()))
+            .clearFirstRemoved()
+            .addAllFirstRemoved(
+                firstItems(stored.getFirstRemovedList(), later.stored.getFirstRemovedList()))
+            .clearFirstChanged()
+            .addAllFirstChanged(
+                firstItems(stored.getFirstChangedList(), later.stored.getFirstChangedList()))
             .build());
   }
 
@@ -126,11 +164,12 @@ public record PoolEvent(PoolEventRecord stored) {
     return Printable.text(
         switch (kind()) {
           case LIST ->
-              "the list changed: %s added, %s removed, %s with other data"
+              "the list changed: %s, %s, %s%s"
                   .formatted(
-                      number(stored.getAdded()),
-                      number(stored.getRemoved()),
-                      number(stored.getChanged()));
+                      change(stored.getAdded(), "added", stored.getFirstAddedList()),
+                      change(stored.getRemoved(), "removed", stored.getFirstRemovedList()),
+                      change(stored.getChanged(), "with other data", stored.getFirstChangedList()),
+                      actor().isEmpty() ? "" : "; by " + actor());
           case JOINED -> who() + " joined";
           case RELEASED ->
               stored.getAgain()
@@ -147,6 +186,11 @@ public record PoolEvent(PoolEventRecord stored) {
                   ? "%s: the term of %s ended".formatted(cause, who())
                   : "%s: a term ended %s, last that of %s".formatted(cause, times, latest);
         });
+  }
+
+  private static String change(long count, String how, List<String> first) {
+    String names = String.join(", ", first) + (count > first.size() ? ", ..." : "");
+    return number(count) + " " + how + (first.isEmpty() ? "" : " (" + names + ")");
   }
 
   private String items() {

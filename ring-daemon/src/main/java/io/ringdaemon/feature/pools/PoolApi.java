@@ -256,7 +256,10 @@ final class PoolApi {
     if (inBody.isPresent() && !inHeader.isEmpty()) {
       throw HttpProblem.invalidParameter("ifMatch", "Give either If-Match or \"ifMatch\".");
     }
-    return requests.about(request).addAllIfMatch(inBody.map(List::of).orElse(inHeader));
+    return requests
+        .about(request)
+        .setActor(request.actor())
+        .addAllIfMatch(inBody.map(List::of).orElse(inHeader));
   }
 
   private CompletionStage<Response> submit(

@@ -18,6 +18,7 @@ public record EventsJson(String ring, List<Event> events) {
       long count,
       List<String> workers,
       @Nullable String host,
+      @Nullable String by,
       String text) {}
 
   /** Throws a problem if there is no pool or election with this name. */
@@ -37,6 +38,7 @@ public record EventsJson(String ring, List<Event> events) {
         event.count(),
         event.workers(),
         Json.orNull(event.host()),
+        Json.orNull(event.actor()),
         event.text());
   }
 }

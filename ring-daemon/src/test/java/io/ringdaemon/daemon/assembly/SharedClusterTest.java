@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.LoopbackConfig;
 import io.ringdaemon.web.FakeService;
+import io.ringdaemon.web.Finding;
 import io.ringdaemon.web.Site;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -281,5 +282,30 @@ final class SharedClusterTest {
     done("mail", create, "{'items': ['meter']}");
     done("mail", "DELETE /api/v1/pools/devices/workers/mail?incarnation=i", "");
     assertThat(notices("devices")).isEmpty();
+  }
+
+  @Test
+  void pausesAndChangesOfAListNameTheAccount() throws Exception {
+    String admin = "admin (operator) from 127.0.0.1";
+    use("mail", "edited");
+    done("admin", "PUT /api/v1/pools/edited", "{'items': ['gate']}");
+    done("admin", "POST /api/v1/jobs/edited/pause", "");
+
+    assertThat(ask("mail", "GET /api/v1/pools/edited/events"))
+        .contains(
+            "1 added (gate), 1 removed (door), 0 with other data; by " + admin, "by mail (worker)");
+    assertThat(notices("edited"))
+        .singleElement()
+        .asString()
+        .startsWith("The job edited was paused at 2")
+        .endsWith(admin + ".");
+    assertThat(ask("mail", "GET /metrics"))
+        .contains("ring_daemon_job_paused_timestamp_seconds{by=\"" + admin + "\",name=\"edited\"}");
+    assertThat(daemon.snapshot().featureProblems())
+        .filteredOn(it -> it.what().contains("was paused"))
+        .noneMatch(Finding::needsAttention);
+
+    done("admin", "POST /api/v1/jobs/edited/resume", "");
+    assertThat(notices("edited")).isEmpty();
   }
 }

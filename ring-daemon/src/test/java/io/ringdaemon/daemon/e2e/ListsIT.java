@@ -76,6 +76,13 @@ class ListsIT {
       assertThat(run(odd.formatted(554, "cameras"))).startsWith("2 ").contains("--format=lines");
       assertThat(run(odd.formatted(554, "ports"))).startsWith("0 ").contains("2 added");
       assertThat(run(odd.formatted(555, "ports"))).startsWith("0 ").contains("2 added, 2 removed");
+
+      assertThat(run(POOL + "--delete --dry-run"))
+          .startsWith("0 ")
+          .contains("would be deleted with its history and 1 item");
+      assertThat(onTerminal("n", POOL + "--delete")).startsWith("1 ").contains("Delete it?");
+      assertThat(node.json("/api/v1/pools/cameras").path("items")).hasSize(1);
+      assertThat(onTerminal("y", POOL + "--delete")).startsWith("0 ").contains("is removed");
     }
   }
 }

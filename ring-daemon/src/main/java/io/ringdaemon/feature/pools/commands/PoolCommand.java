@@ -110,7 +110,9 @@ public final class PoolCommand extends ClientCommand {
           "Write the list with its data, so that --items can load it; - is standard output.")
   private Optional<String> export = Optional.empty();
 
-  @Option(names = "--dry-run", description = "Only show what would change on the list.")
+  @Option(
+      names = "--dry-run",
+      description = "Only show what would change on the list, or be deleted.")
   private boolean dryRun;
 
   @Option(
@@ -121,7 +123,7 @@ public final class PoolCommand extends ClientCommand {
 
   @Option(
       names = {"-y", "--yes"},
-      description = "Don't ask on a terminal before most items are removed.")
+      description = "Don't ask on a terminal before the pool or most items are removed.")
   private boolean yes;
 
   @Option(names = "--delete", description = "Stop all work, and remove the pool. Its workers exit.")
@@ -143,12 +145,7 @@ public final class PoolCommand extends ClientCommand {
     boolean edits = checkOptions();
     String path = "/api/v1/pools" + name.map(it -> "/" + PercentEncoding.encode(it)).orElse("");
     if (delete) {
-      body(daemon.change("DELETE", path, null));
-      err()
-          .println(
-              "The pool "
-                  + name.orElseThrow()
-                  + " is removed as soon as its workers have stopped.");
+      delete(daemon, path);
     } else if (evict.isPresent()) {
       evict(daemon, path, evict.get());
     } else if (export.isPresent()) {
@@ -186,8 +183,8 @@ public final class PoolCommand extends ClientCommand {
         "--format belongs to --items or --export.");
     require(data.isEmpty() || add.size() == 1, "--data belongs to a single --add.");
     require(
-        edits > 0 || (!dryRun && ifMatch.isEmpty()),
-        "--dry-run and --if-match belong to --items, --count, --add, --remove or --restart.");
+        edits > 0 || ((delete || !dryRun) && ifMatch.isEmpty()),
+        "--dry-run and --if-match belong to --items, --count, --add, --remove or --restart; --dry-run also to --delete.");
     return edits > 0;
   }
 
@@ -219,6 +216,48 @@ public final class PoolCommand extends ClientCommand {
       throw new CommandFailure(ExitCode.NO, "This daemon knows no pools. Upgrade it.");
     }
     return answer.orFail().body();
+  }
+
+  private void delete(DaemonClient daemon, String path) {
+    if (dryRun) {
+      JsonNode preview = deletion(daemon, path);
+      out().print(json() ? text(preview) : deletionText(preview));
+      endDryRun();
+      return;
+    }
+    if (!yes && !force) {
+      Prompt.whileWatched(false)
+          .ifPresent(
+              prompt -> requireYes(prompt, deletionText(deletion(daemon, path)) + "Delete it?"));
+    }
+    body(daemon.change("DELETE", path, null));
+    err()
+        .println(
+            "The pool " + name.orElseThrow() + " is removed as soon as its workers have stopped.");
+  }
+
+  /** What {@code --delete} would do. */
+  private JsonNode deletion(DaemonClient daemon, String path) {
+    JsonNode pool = body(daemon.get(path));
+    return new ListChange(Verb.SET, Map.of())
+        .preview(ListChange.listOf(pool))
+        .put("pool", name.orElseThrow())
+        .put("workers", pool.path("workers").size())
+        .put("dryRun", true);
+  }
+
+  private String deletionText(JsonNode preview) {
+    return "The pool %s would be deleted with its history and %s, and %s would stop.%n"
+        .formatted(
+            name.orElseThrow(),
+            Wording.count(preview.path("removed").asLong(), "item", "items"),
+            Wording.count(preview.path("workers").asLong(), "worker", "workers"));
+  }
+
+  private static void requireYes(Prompt prompt, String question) {
+    if (!prompt.ask(question + " [y/N] ").orElse("").strip().matches("(?i)y|yes")) {
+      throw new CommandFailure(ExitCode.NO, "Nothing has changed.");
+    }
   }
 
   private void evict(DaemonClient daemon, String path, String worker) {
@@ -282,6 +321,11 @@ public final class PoolCommand extends ClientCommand {
     }
     ObjectNode preview = change.preview(list).put("pool", name.orElseThrow()).put("dryRun", true);
     report(change, "would have", preview.put("etag", pool.path("etag").stringValue(null)));
+    endDryRun();
+  }
+
+  private void endDryRun() {
+    out().flush();
     err().println("This was a dry run, so nothing has changed.");
     err().flush();
   }
@@ -302,10 +346,8 @@ public final class PoolCommand extends ClientCommand {
     if (2 * removed > list.size() && change.refusal(list, force).isEmpty()) {
       String question =
           change.text(name.orElseThrow(), "would have", preview)
-              + "Remove %d of its %d items? [y/N] ".formatted(removed, list.size());
-      if (!prompt.get().ask(question).orElse("").strip().matches("(?i)y|yes")) {
-        throw new CommandFailure(ExitCode.NO, "Nothing has changed.");
-      }
+              + "Remove %d of its %d items?".formatted(removed, list.size());
+      requireYes(prompt.get(), question);
     }
   }
 
