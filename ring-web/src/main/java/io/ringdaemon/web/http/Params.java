@@ -1,8 +1,19 @@
 package io.ringdaemon.web.http;
 
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http.DefaultHttpRequest;
+import io.netty.handler.codec.http.DefaultLastHttpContent;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.codec.http.QueryStringEncoder;
+import io.netty.handler.codec.http.multipart.Attribute;
+import io.netty.handler.codec.http.multipart.DefaultHttpDataFactory;
+import io.netty.handler.codec.http.multipart.HttpPostMultipartRequestDecoder;
+import io.netty.handler.codec.http.multipart.InterfaceHttpData;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +52,36 @@ public final class Params {
     if (text.length() > MAX_FIELDS
         && fields.values().stream().mapToInt(List::size).sum() > MAX_FIELDS) {
       throw HttpProblem.badRequest("A request can have up to " + MAX_FIELDS + " fields.");
+    }
+    return new Params(fields);
+  }
+
+  /**
+   * Parses a form as {@code curl -F} sends it. Files in it are left out.
+   *
+   * @throws HttpProblem 400, if it is malformed or has more than the decoder's 128 fields
+   */
+  static Params parseMultipart(String contentType, byte[] body) {
+    var head = new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.POST, "/");
+    head.headers().set("content-type", contentType);
+    Map<String, List<String>> fields = new LinkedHashMap<>();
+    try {
+      var decoder =
+          new HttpPostMultipartRequestDecoder(
+              new DefaultHttpDataFactory(/* useDisk= */ false), head);
+      try {
+        decoder.offer(new DefaultLastHttpContent(Unpooled.wrappedBuffer(body)));
+        for (InterfaceHttpData part : decoder.getBodyHttpDatas()) {
+          if (part instanceof Attribute field) {
+            fields.computeIfAbsent(field.getName(), any -> new ArrayList<>()).add(field.getValue());
+          }
+        }
+      } finally {
+        decoder.destroy();
+      }
+    } catch (IOException | RuntimeException malformed) { // the decoder throws many kinds
+      throw HttpProblem.badRequest(
+          "The form is malformed, or has more than 128 parts. Send it as application/x-www-form-urlencoded, as \"curl -d\" does.");
     }
     return new Params(fields);
   }

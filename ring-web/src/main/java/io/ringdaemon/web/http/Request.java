@@ -167,12 +167,14 @@ public record Request(
 
   /** Fields of the body, if it is a form. */
   public Params form() {
-    boolean isForm =
-        header("content-type")
-            .map(type -> type.toLowerCase(Locale.ROOT))
-            .filter(type -> type.startsWith("application/x-www-form-urlencoded"))
-            .isPresent();
-    return isForm ? Params.parse(body.text()) : Params.NONE;
+    String type = header("content-type").orElse("");
+    String lowerCase = type.toLowerCase(Locale.ROOT);
+    if (lowerCase.startsWith("multipart/form-data")) {
+      return Params.parseMultipart(type, body.array());
+    }
+    return lowerCase.startsWith("application/x-www-form-urlencoded")
+        ? Params.parse(body.text())
+        : Params.NONE;
   }
 
   /**

@@ -44,6 +44,20 @@ final class ForgetTest {
   }
 
   @Test
+  void aFormMayHaveParts() {
+    String part = "--x\r\nContent-Disposition: form-data; name=\"forget\"\r\n\r\n%s\r\n";
+    String body = part.formatted("c") + part.formatted("d") + "--x--\r\n";
+    Map<String, String> type = Map.of("content-type", "multipart/form-data; boundary=x");
+
+    assertThat(
+            site.ask("POST", "/ring", Map.of("content-type", "multipart/form-data"), body).body())
+        .contains("malformed");
+    assertThat(site.ask("POST", "/ring", type, "--x\r\nnonsense").status()).isEqualTo(400);
+    assertThat(site.ask("POST", "/ring", type, body).status()).isEqualTo(302);
+    assertThat(left()).containsExactly("a", "b");
+  }
+
+  @Test
   void severalAreForgottenTogether() {
     site.form("/default/ring", "forget", "c", "forget", "d");
 
