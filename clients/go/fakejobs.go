@@ -18,8 +18,9 @@ type FakeJobs struct {
 
 // fakeTurn is the latest turn of a job. Its run is nil before the first.
 type fakeTurn struct {
-	run *FakeRun
-	due time.Time
+	run   *FakeRun
+	due   time.Time
+	every time.Duration
 }
 
 // FakeRun is a call of a job's function.
@@ -70,12 +71,12 @@ func (f *FakeJobs) begin(job string, every time.Duration, due time.Time) (*FakeR
 		if !due.IsZero() && !last.due.IsZero() {
 			since = due.Sub(last.due)
 		}
-		if !last.run.Ended || since < turnOf(every) {
+		if !last.run.Ended || since < turnOf(min(every, last.every)) {
 			return nil, 0
 		}
 	}
 	run := &FakeRun{Job: job, Began: f.now}
-	f.last[job], f.runs = fakeTurn{run, due}, append(f.runs, run)
+	f.last[job], f.runs = fakeTurn{run, due, every}, append(f.runs, run)
 	return run, int64(len(f.runs))
 }
 

@@ -1980,7 +1980,7 @@ class FakeJobs:
         self.now = 0.0  # seconds
         self.runs: list[FakeRun] = []
         self._lock = threading.Lock()
-        self._turns: dict[str, tuple[float, int]] = {}  # when the latest run of each job began, and its due time or 0
+        self._turns: dict[str, tuple[float, int, float]] = {}  # when the latest run of each job began, its due time or 0, and its turn
         self._epoch = 0
         self._running: set[str] = set()
 
@@ -2030,9 +2030,9 @@ class FakeJobs:
         if refusal := _job_refusal(name):
             raise JobError(f"can't run job {name}: {refusal}")
         with self._lock:
-            began, due = self._turns.get(name, (-math.inf, 0))
+            began, due, turn = self._turns.get(name, (-math.inf, 0, 0))
             since = job.due - due if job.due and due else (self.now - began) * 1000
-            if name in self._running or since < job.turn:
+            if name in self._running or since < min(turn, job.turn):
                 return False
             run = FakeRun(name, self.now, None)
             self._running.add(name)
@@ -2046,7 +2046,7 @@ class FakeJobs:
             with self._lock:
                 self._running.remove(name)
                 if call.started:
-                    self._turns[name] = run.began, job.due
+                    self._turns[name] = run.began, job.due, job.turn
                     self.runs.append(run)
         return True
 

@@ -19,7 +19,7 @@ public final class FakeJobs {
   /** A run that has ended, with what its task has thrown. */
   public record Run(String job, Optional<Throwable> failure) {}
 
-  private record LastTurn(Duration began, OptionalLong due) {}
+  private record LastTurn(Duration began, OptionalLong due, Duration every) {}
 
   private final Map<String, LastTurn> lastTurns = new HashMap<>();
   private final Set<String> running = new HashSet<>();
@@ -66,19 +66,19 @@ public final class FakeJobs {
         if ((last != null && !isOver(last)) || !running.add(name)) {
           return OptionalLong.empty();
         }
-        lastTurns.put(name, new LastTurn(now, request.due()));
+        lastTurns.put(name, new LastTurn(now, request.due(), request.every()));
         epoch++;
         return OptionalLong.of(epoch);
       }
     }
 
-    /** As at a daemon, the caller's period counts, not that of the last run. */
+    /** As at a daemon, the shorter of the caller's period and that of the last run counts. */
     private boolean isOver(LastTurn last) {
       long since =
           request.due().isPresent() && last.due().isPresent()
               ? request.due().getAsLong() - last.due().getAsLong()
               : now.minus(last.began()).toMillis();
-      return since >= request.every().toMillis() * 5 / 6;
+      return since >= Math.min(request.every().toMillis(), last.every().toMillis()) * 5 / 6;
     }
 
     @Override
