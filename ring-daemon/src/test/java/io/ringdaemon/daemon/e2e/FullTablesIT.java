@@ -223,14 +223,20 @@ class FullTablesIT {
     }
   }
 
-  /** Asks again after 503, as clients do. */
+  /**
+   * Asks again after 503, as clients do. Consul's API says 500 instead, as it does for a full
+   * table.
+   */
   private HttpResponse<String> decided(
       DaemonProcess node, String method, String path, String body) {
     return cluster.await(
         SOON,
         method + " " + path,
         () -> send(node, method, path, body),
-        answer -> answer.statusCode() != 503);
+        answer ->
+            path.startsWith("/v1/")
+                ? answer.statusCode() != 500 || answer.body().contains("no room")
+                : answer.statusCode() != 503);
   }
 
   private static HttpResponse<String> send(
