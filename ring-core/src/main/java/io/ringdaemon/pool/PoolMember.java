@@ -54,6 +54,11 @@ public final class PoolMember {
   /** A request is repeated this long, which outlasts a planned change of leader. */
   private static final long PATIENCE = 2_000;
 
+  /**
+   * The same for an edit, which its client doesn't repeat. This outlasts the failure of a leader.
+   */
+  private static final long EDIT_PATIENCE = 5_000;
+
   /** The same for each step of an upload, which is too much work to begin again. */
   private static final long UPLOAD_PATIENCE = 20_000;
 
@@ -354,11 +359,18 @@ public final class PoolMember {
       answer.complete(refusal.get());
       return;
     }
-    long patience = Uploads.isNeeded(request) ? UPLOAD_PATIENCE : PATIENCE;
+    long patience = patience(request);
     Function<PoolRequest, CompletionStage<PoolResult>> send =
         step -> attempt(step, millis() + patience, answer);
     (Uploads.isNeeded(request) ? new Uploads(send).upload(request) : send.apply(request))
         .thenAccept(result -> answerWhenShown(result, millis() + PATIENCE, answer));
+  }
+
+  private static long patience(PoolRequest request) {
+    if (Uploads.isNeeded(request)) {
+      return UPLOAD_PATIENCE;
+    }
+    return request.hasEdit() || request.hasRemove() ? EDIT_PATIENCE : PATIENCE;
   }
 
   private CompletionStage<PoolResult> submit(PoolRequest request) {

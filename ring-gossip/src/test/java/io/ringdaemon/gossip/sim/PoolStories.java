@@ -37,6 +37,7 @@ final class PoolStories {
           new Scenario("pool-outlasts-its-daemons", 3, PoolStories::outlastsItsDaemons),
           new Scenario("pool-remembers-its-workers", 3, PoolStories::remembersItsWorkers),
           new Scenario("pool-fails-over-while-busy", 3, PoolStories::failsOverWhileBusy),
+          new Scenario("pool-edit-outlasts-a-leader", 3, PoolStories::editOutlastsALeader),
           new Scenario("pool-loses-a-version", 3, PoolStories::losesAVersion),
           new Scenario("pool-with-a-stuck-item", 3, PoolStories::stuckItem),
           new Scenario("pool-with-bad-workers", 3, PoolStories::badWorkers));
@@ -63,6 +64,15 @@ final class PoolStories {
 
   static void list(Simulation sim, SimPool pool, int items) {
     var answer = pool.list(Simulation.names(1).get(0), Pool.numbers(items));
+    sim.runUntil(MINUTE, "the list is answered", answer::isDone);
+    assertThat(answer.join().getDecision()).as(answer.join().getReason()).isEqualTo(Decision.DONE);
+  }
+
+  private static void editOutlastsALeader(Simulation sim, int count) {
+    SimPool pool = created(sim, count, true, 2);
+    sim.node(sim.leading().get(0)).kill();
+
+    var answer = pool.list(sim.running().get(0).name(), Pool.numbers(3));
     sim.runUntil(MINUTE, "the list is answered", answer::isDone);
     assertThat(answer.join().getDecision()).as(answer.join().getReason()).isEqualTo(Decision.DONE);
   }
