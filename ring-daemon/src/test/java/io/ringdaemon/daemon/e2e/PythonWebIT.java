@@ -125,9 +125,7 @@ class PythonWebIT {
       install(programs, node, EXAMPLES.resolve("fastapi-requirements.txt"));
       writeExampleThatRegistersAtImport(folder.resolve("at_import.py"));
       cluster.settled(cluster.nodes, SOON);
-      Process otherTests =
-          programs.start(
-              node, "cd '%s' && exec python3 -B -m unittest tests.with_daemon".formatted(CLIENT));
+
       List<Server> servers =
           List.of(
               new Server("ring-1", 1, UVICORN + "fastapi_service:app"),
@@ -167,7 +165,18 @@ class PythonWebIT {
             }
             return election.path("candidates").size() == 7 && leaders == 1;
           });
-      assertThat(programs.result(otherTests)).startsWith("0 ").containsPattern("Ran [1-9]");
+    }
+  }
+
+  @Test
+  void theLibraryAndItsFakesAgreeWithADaemon(@TempDir Path folder) throws Exception {
+    try (Cluster daemons = Cluster.of(1, folder);
+        Programs started = new Programs(daemons, folder)) {
+      daemons.settled(daemons.nodes, SOON);
+      String tests = "cd '%s' && exec python3 -B -m unittest tests.with_daemon".formatted(CLIENT);
+      assertThat(started.run(daemons.node("ring-1"), tests))
+          .startsWith("0 ")
+          .containsPattern("Ran [1-9]");
     }
   }
 

@@ -92,7 +92,7 @@ class VotersIT {
   }
 
   private void startWork() throws IOException {
-    assertThat(run(0, "pool cameras --count=2")).startsWith("0 ");
+    cluster.until(SOON, "the pool exists", () -> run(0, "pool cameras --count=2").startsWith("0 "));
     for (String command :
         List.of("work cameras " + WORK, "job scheduler " + WORK, "register cache -- sleep 900")) {
       programs.start(cluster.nodes.get(0), line(0, command));
