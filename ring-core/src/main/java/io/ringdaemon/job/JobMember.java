@@ -301,7 +301,7 @@ public final class JobMember {
                             .build()));
   }
 
-  /** Hosts that wait for a run to end needn't ask the leader. */
+  /** Hosts that wait for a run to end needn't ask the leader, unless it has something to note. */
   private Optional<JobResult> knownAnswer(JobRequest request) {
     if (request.getVerb() != Verb.BEGIN) {
       return Optional.empty();
@@ -318,7 +318,7 @@ public final class JobMember {
               .build());
     }
     return Optional.of(JobRules.apply(job, request, world.now().toEpochMilli(), false))
-        .filter(it -> it.getDecision() == Decision.WAIT);
+        .filter(it -> it.getDecision() == Decision.WAIT && it.getJob().equals(job));
   }
 
   private CompletionStage<JobResult> send(JobRequest request) {

@@ -266,6 +266,21 @@ final class SharedClusterTest {
   }
 
   @Test
+  void aServiceThatOnlyWaitsCountsAsAnAccountToo() {
+    String job = "POST /api/v1/jobs/shop-service/";
+    done("mail", job + "begin?holder=a&lease=20s", "");
+
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(2))
+        .untilAsserted(
+            () -> {
+              done("mail", job + "renew?holder=a", "");
+              assertThat(ask("shop", job + "begin?holder=b&wait=0s")).startsWith("409 ");
+              assertThat(notices("shop-service")).hasSize(1);
+            });
+  }
+
+  @Test
   void aWorkerWhoseItemsShareNothingWithTheListIsANotice() {
     String create = "POST /api/v1/pools/devices";
     use("mail", "devices");
