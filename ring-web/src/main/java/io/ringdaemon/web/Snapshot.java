@@ -1,5 +1,6 @@
 package io.ringdaemon.web;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -46,8 +47,12 @@ public record Snapshot(
     return summaries.get();
   }
 
+  /** The worst first. */
   public List<Finding> featureProblems() {
-    return features().stream().flatMap(feature -> feature.problems().stream()).toList();
+    return features().stream()
+        .flatMap(feature -> feature.problems().stream())
+        .sorted(Comparator.comparing(Finding::level).reversed())
+        .toList();
   }
 
   public Optional<RingStatus> ring(String name) {

@@ -87,7 +87,7 @@ public final class RefusedJobs {
         loggedAt = now;
         LOG.log(
             System.Logger.Level.WARNING,
-            "job={0} is refused: it has no token of a worker or operator that may use its name (docs/security.md)",
+            "job={0} is refused: it has no token that may run it (docs/security.md)",
             job);
       }
     } else if (status < 300 || status == 409) {
@@ -104,9 +104,9 @@ public final class RefusedJobs {
         new Finding(
             Finding.Level.WARNING,
             refusedAt.size() + " refused",
-            "Jobs that this daemon refuses, because they have no token of a worker or operator: %s."
+            "Jobs that this daemon refuses, because they have no token that may run them: %s."
                 .formatted(Wording.names(List.copyOf(refusedAt.keySet()))),
-            "They don't run on this host. This ends when they ask with a token, or a day after the last refusal.",
+            "They don't run on this host. This ends when they ask with such a token, or a day after the last refusal.",
             ACTION));
   }
 }

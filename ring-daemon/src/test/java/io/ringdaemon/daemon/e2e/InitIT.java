@@ -161,7 +161,7 @@ class InitIT {
     await(() -> ask(1, "", "ring").out().matches("(?s).*host-0.*ACTIVE.*host-1.*ACTIVE.*"));
     assertThat(ask(1, "", "ring").out()).doesNotContain("host-2");
     await(() -> ask(1, "", "job", "backup", "--every=1h", "--", "true").err().contains("Sign in"));
-    await(() -> ask(1, "", "status").out().contains("no token of a worker or operator: backup"));
+    await(() -> ask(1, "", "status").out().contains("no token that may run them: backup"));
     assertThat(folder.resolve("1.log")).content().contains("job=backup is refused");
     await(() -> ask(1, "worker", "read-only", "on").err().contains("operator role"));
     await(() -> ask(1, "operator", "read-only", "on").code() == 0);

@@ -133,8 +133,7 @@ public record OverviewPage(
 
   private static RingLine line(RingStatus status, Finding verdict) {
     long all = status.ring().instances().size();
-    long down =
-        status.ring().instances().stream().filter(one -> Status.of(one) == Status.DOWN).count();
+    long down = status.ring().instances().stream().filter(Status::isGone).count();
     return new RingLine(
         Wording.shown(status.name()),
         Paths.ring(status.name()),
