@@ -5,6 +5,7 @@ import io.ringdaemon.command.CommandForwarder;
 import io.ringdaemon.command.Request;
 import io.ringdaemon.command.Result;
 import io.ringdaemon.job.JobCodec.LeaderRequest;
+import io.ringdaemon.kv.DateLimit;
 import io.ringdaemon.kv.Hashes;
 import io.ringdaemon.kv.Key;
 import io.ringdaemon.kv.KvStore;
@@ -22,6 +23,7 @@ import io.ringdaemon.ring.Instance;
 import io.ringdaemon.table.SharedTable;
 import io.ringdaemon.table.TableDisk;
 import io.ringdaemon.table.VersionNumbers;
+import io.ringdaemon.table.internal.LostChanges;
 import io.ringdaemon.table.internal.Recovery;
 import io.ringdaemon.time.LeaseTimes;
 import io.ringdaemon.time.World;
@@ -231,7 +233,8 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
     Job job = table.job(asked.getName());
     boolean mayAddRun = asked.getVerb() == Verb.BEGIN || asked.getVerb() == Verb.FAIL;
     JobRequest request = mayAddRun ? signed(asked) : asked;
-    Job local = mayAddRun ? clocks.local(job) : job;
+    Job local =
+        mayAddRun ? clocks.local(job).toBuilder().setIndex(lastVersion(table, job)).build() : job;
     boolean silent = JobRules.isRunning(job) && silence(job) > SILENT;
     JobResult result = JobRules.apply(local, request, world.now().toEpochMilli(), silent);
     JobResult.Builder next = result.toBuilder();
@@ -240,7 +243,7 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
     }
     if (mayAddRun) {
       // The stored turn is by the clock that the latest run names, and that run is still the same.
-      next.getJobBuilder().setTurn(job.getTurn());
+      next.getJobBuilder().setTurn(job.getTurn()).setIndex(job.getIndex());
     }
     if (result.getDecision() == Decision.GRANTED
         && (request.getVerb() == Verb.RENEW || request.getVerb() == Verb.BEGIN)) {
@@ -250,6 +253,22 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
       }
     }
     return next.build();
+  }
+
+  /**
+   * The number that the next version and epoch of a job must exceed. In a store that is the highest
+   * of all jobs, so that the first change after a restore also lifts those of nodes that didn't
+   * notice the restore.
+   */
+  private long lastVersion(JobTable table, Job job) {
+    if (!inStore()) {
+      return job.getIndex();
+    }
+    long limit = DateLimit.millis(world.now());
+    return table.entries().stream()
+        .mapToLong(entry -> entry.job().getIndex())
+        .filter(index -> index < limit)
+        .reduce(Math.max(job.getIndex(), LostChanges.until(store, key, world.now())), Math::max);
   }
 
   private JobRequest signed(JobRequest request) {
@@ -367,6 +386,10 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
       return result;
     }
     int runs = table.entries().size() <= MAX_JOBS / MAX_RUNS ? MAX_RUNS : MIN_RUNS;
+    long version =
+        versions.next(before.getName(), lastVersion(table, before), world.now().toEpochMilli());
+    // What a restore has lost is only known by its timestamps.
+    long timestamp = inStore() ? version / 1_000 : world.now().getEpochSecond();
     return result.toBuilder()
         .setJob(
             result.getJob().toBuilder()
@@ -375,9 +398,8 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
                 .clearSkips()
                 .addAllSkips(result.getJob().getSkipsList().stream().limit(runs / 2).toList())
                 .setTerm(Math.max(term, before.getTerm()))
-                .setIndex(
-                    versions.next(before.getName(), before.getIndex(), world.now().toEpochMilli()))
-                .setTimestamp(Math.max(before.getTimestamp(), world.now().getEpochSecond())))
+                .setIndex(version)
+                .setTimestamp(Math.max(before.getTimestamp(), timestamp)))
         .build();
   }
 

@@ -17,6 +17,7 @@ import io.ringdaemon.ring.Instance;
 import io.ringdaemon.ring.Ring;
 import io.ringdaemon.table.SharedTable;
 import io.ringdaemon.table.TableDisk;
+import io.ringdaemon.table.internal.LostChanges;
 import io.ringdaemon.time.PeriodicTask;
 import io.ringdaemon.time.World;
 import java.time.Duration;
@@ -376,7 +377,9 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
   }
 
   private long nextIndex() {
-    lastIndex = Math.max(lastIndex + 1, world.now().toEpochMilli() * 1_000);
+    Instant now = world.now();
+    long date = Math.max(now.toEpochMilli(), LostChanges.until(store, key, now));
+    lastIndex = Math.max(lastIndex + 1, date * 1_000);
     return lastIndex;
   }
 

@@ -64,6 +64,14 @@ public record Checkpoint(long revision, long seenAt, Map<String, Long> timestamp
     return new Checkpoint(revision, now.getEpochSecond(), timestamps);
   }
 
+  /**
+   * A Unix second after all changes up to this checkpoint. It leaves a second for changes that this
+   * daemon has missed: while a date is ahead of the clock, each of them adds a millisecond at most.
+   */
+  public long end() {
+    return timestamps.values().stream().reduce(0L, Math::max) + 2;
+  }
+
   /** Whether a state that was read after this checkpoint is behind it. */
   public boolean isAheadOf(Mergeable<?> value, long keyRevision, Instant now) {
     return keyRevision < revision

@@ -7,9 +7,11 @@ import io.ringdaemon.kv.StoreTrouble;
 import io.ringdaemon.kv.StoredMap;
 import io.ringdaemon.kv.Watchers;
 import io.ringdaemon.metrics.Metrics;
+import io.ringdaemon.table.internal.LostChanges;
 import io.ringdaemon.table.internal.TableBackend;
 import io.ringdaemon.time.World;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -28,7 +30,7 @@ import java.util.function.UnaryOperator;
  * <p><b>Threading:</b> confined to the loop; {@link #trouble} from any thread. <b>Bounds:</b> for
  * each key one watch, one read and one write at a time; keys come from the configuration.
  */
-public final class RemoteKvStore implements KvStore {
+public final class RemoteKvStore implements KvStore, LostChanges {
   /**
    * Limits of retries and waiting.
    *
@@ -47,6 +49,11 @@ public final class RemoteKvStore implements KvStore {
 
     /** A read has shown that the key still has the last state. */
     default void onUnchanged() {}
+
+    /** See {@link LostChanges#lostUntil}. */
+    default Instant lostUntil() {
+      return Instant.EPOCH;
+    }
   }
 
   private final World world;
@@ -163,6 +170,11 @@ public final class RemoteKvStore implements KvStore {
   public void observe(String key, Observer observer) {
     assert world.loop().inside() : "outside the loop";
     observers.put(key, observer);
+  }
+
+  @Override
+  public Instant lostUntil(String key) {
+    return Optional.ofNullable(observers.get(key)).map(Observer::lostUntil).orElse(Instant.EPOCH);
   }
 
   /** Stops following all keys. The caller closes the backend. On the loop. */

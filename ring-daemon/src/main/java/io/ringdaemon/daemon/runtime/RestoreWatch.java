@@ -1,6 +1,7 @@
 package io.ringdaemon.daemon.runtime;
 
 import io.ringdaemon.daemon.disk.CheckedLines;
+import io.ringdaemon.kv.DateLimit;
 import io.ringdaemon.kv.Mergeable;
 import io.ringdaemon.store.Checkpoint;
 import io.ringdaemon.store.RemoteKvStore;
@@ -48,6 +49,9 @@ final class RestoreWatch {
   /** By the names that the note uses. */
   private final Map<String, Checkpoint> checkpoints = new TreeMap<>();
 
+  /** By the same names: the {@linkplain Checkpoint#end end} of what restores have lost. */
+  private final Map<String, Long> lostUntil = new TreeMap<>();
+
   private Loop.@Nullable Timer nextSave;
   private long nextSaveAt;
   private boolean saveFailed;
@@ -90,6 +94,11 @@ final class RestoreWatch {
       public void onUnchanged() {
         checkpoints.computeIfPresent(what, (name, last) -> last.seenAgain(world.now()));
       }
+
+      @Override
+      public Instant lostUntil() {
+        return Instant.ofEpochSecond(lostUntil.getOrDefault(what, 0L));
+      }
     };
   }
 
@@ -101,7 +110,10 @@ final class RestoreWatch {
     Checkpoint next =
         (wentBack ? Checkpoint.NONE : before).next(value, revision, isRing ? ownId : "", now);
     checkpoints.put(what, next);
-    if (wentBack) {
+    if (wentBack) { // Nothing may have been written since an earlier restore, whose end then still
+      // counts.
+      long earlier = DateLimit.rank(lostUntil.getOrDefault(what, 0L), DateLimit.seconds(now));
+      lostUntil.put(what, Math.max(earlier, before.end()));
       note.add(what, now);
     }
     if (revision != before.revision()) {
@@ -145,6 +157,7 @@ final class RestoreWatch {
               .forEach((id, time) -> line.append(' ').append(encode(id)).append(' ').append(time));
           lines.add(line.toString());
         });
+    lostUntil.forEach((what, until) -> lines.add("lost " + what + " " + until));
     note.unwritten()
         .forEach((what, at) -> lines.add("unwritten " + encode(what) + " " + at.getEpochSecond()));
     return file.write(lines).whenComplete((done, failure) -> saved(failure));
@@ -173,6 +186,8 @@ final class RestoreWatch {
       String[] words = line.split(" ", -1);
       if (words[0].equals("seen")) {
         checkpoints.put(words[1], checkpoint(words));
+      } else if (words[0].equals("lost")) {
+        lostUntil.put(words[1], Long.parseLong(words[2]));
       } else if (words[0].equals("unwritten")) {
         note.add(decode(words[1]), Instant.ofEpochSecond(Long.parseLong(words[2])));
       }
