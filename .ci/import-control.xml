@@ -151,8 +151,11 @@
   </subpackage>
   <subpackage name="lock">
     <allow pkg="io.ringdaemon.lock"/>
-    <allow pkg="io.ringdaemon.(metrics|time|node|kv|ring|election|command|member|table)" regex="true"/>
+    <allow pkg="io.ringdaemon.(metrics|time|node|kv|ring|election|command|member|table|snapshot)" regex="true"/>
     <allow class="com.google.protobuf.ByteString"/>
+    <file name="(KeySnapshots|LockMember)" regex="true">
+      <allow pkg="io.ringdaemon.proto"/>
+    </file>
     <file name=".*Codec" regex="true">
       <allow pkg="com.google.protobuf"/>
       <allow pkg="io.ringdaemon.proto"/>
@@ -164,10 +167,14 @@
   </subpackage>
 
   <subpackage name="job">
-    <allow pkg="io.ringdaemon.(job|lease|text|metrics|time|node|kv|ring|election|command|member|table|proto)" regex="true"/>
+    <allow pkg="io.ringdaemon.(job|lease|text|metrics|time|node|kv|ring|election|command|member|table|snapshot|proto)" regex="true"/>
   </subpackage>
   <subpackage name="pool">
-    <allow pkg="io.ringdaemon.(pool|lease|text|time|node|kv|token|model|ring|command|member|table|proto)" regex="true"/>
+    <allow pkg="io.ringdaemon.(pool|lease|text|time|node|kv|token|model|ring|command|member|table|snapshot|proto)" regex="true"/>
+    <allow class="com.google.protobuf.ByteString"/>
+  </subpackage>
+  <subpackage name="snapshot">
+    <allow pkg="io.ringdaemon.(text|time|node|kv|ring|election|command|member|proto)" regex="true"/>
     <allow class="com.google.protobuf.ByteString"/>
   </subpackage>
   <subpackage name="registration">
@@ -319,6 +326,7 @@
     <allow pkg="io.ringdaemon.store"/>
     <allow pkg="io.ringdaemon.(text|metrics|time|node|kv|token|model|election)" regex="true"/>
     <allow pkg="io.ringdaemon.table.internal"/>
+    <allow class="io.ringdaemon.snapshot.internal.LimitedValues"/>
     <allow class="io.ringdaemon.gossip.wire.SnappyBlock"/>
     <file name="Tls">
       <allow pkg="io.netty.handler.ssl"/>
@@ -385,6 +393,10 @@
     </subpackage>
     <subpackage name="elections">
       <allow pkg="io.ringdaemon.(feature.workers|pool|proto)" regex="true"/>
+    </subpackage>
+    <subpackage name="snapshots">
+      <allow pkg="io.ringdaemon.proto"/>
+      <allow pkg="com.google.protobuf"/>
     </subpackage>
     <subpackage name="targets">
       <allow pkg="org.snakeyaml"/>

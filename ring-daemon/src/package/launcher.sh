@@ -113,7 +113,7 @@ start() {
       add_daemon_flags
       suffix=.jsa
       ;;
-    config | init | migrate) flags="$flags -XX:TieredStopAtLevel=1" suffix=.jsa ;; # they use the daemon's classes
+    config | init | migrate | snapshot) flags="$flags -XX:TieredStopAtLevel=1" suffix=.jsa ;; # they use the daemon's classes
     job | lead | register)
       prepare_for_command
       flags="$flags $briefly $resting -Xms2m -Xmn1m"

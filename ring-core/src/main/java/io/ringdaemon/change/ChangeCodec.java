@@ -46,6 +46,7 @@ public final class ChangeCodec extends CommandCodec<Change, Effect> {
           LOCK,
           JOB,
           POOL,
+          SNAPSHOT,
           CHANGE_NOT_SET ->
           throw new MalformedValueException("a change of a kind this version does not know");
     };

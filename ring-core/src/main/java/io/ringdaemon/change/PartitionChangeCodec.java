@@ -53,7 +53,7 @@ public final class PartitionChangeCodec extends CommandCodec<PartitionChange, Pa
           new PartitionChange.AddOwner(
               from.getAddOwner().getOwner(), from.getAddOwner().getPartition());
       case REMOVE_OWNER -> new PartitionChange.RemoveOwner(from.getRemoveOwner());
-      case FORGET, FORGET_UNHEALTHY, READ_ONLY, RESIGN, LOCK, JOB, POOL, CHANGE_NOT_SET ->
+      case FORGET, FORGET_UNHEALTHY, READ_ONLY, RESIGN, LOCK, JOB, POOL, SNAPSHOT, CHANGE_NOT_SET ->
           throw new MalformedValueException("no change of a partition ring");
     };
   }

@@ -37,7 +37,10 @@ public enum ProtocolLevel {
    * A leader keeps an election whose candidates have crashed, and a stand-in checks the cluster's
    * label.
    */
-  CRASHED_ELECTIONS(14);
+  CRASHED_ELECTIONS(14),
+
+  /** A leader saves and restores snapshots. */
+  SNAPSHOTS(15);
 
   private final long number;
 

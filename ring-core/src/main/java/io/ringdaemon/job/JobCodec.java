@@ -79,7 +79,7 @@ public final class JobCodec implements Codec<JobTable> {
         JobTable.of(list.getJobsList().stream().map(JobCodec::checked).toList()), !list.getBlank());
   }
 
-  private static Job checked(Job job) {
+  static Job checked(Job job) {
     check(
         job.getName(),
         job.getSerializedSize() <= MAX_JOB && job.getRemoved() == (job.getRunsCount() == 0),

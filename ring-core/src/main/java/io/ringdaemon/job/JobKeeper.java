@@ -234,7 +234,9 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
     boolean mayAddRun = asked.getVerb() == Verb.BEGIN || asked.getVerb() == Verb.FAIL;
     JobRequest request = mayAddRun ? signed(asked) : asked;
     Job local =
-        mayAddRun ? clocks.local(job).toBuilder().setIndex(lastVersion(table, job)).build() : job;
+        mayAddRun
+            ? clocks.local(job).toBuilder().setIndex(Math.max(job.getIndex(), floor(table))).build()
+            : job;
     boolean silent = JobRules.isRunning(job) && silence(job) > SILENT;
     JobResult result = JobRules.apply(local, request, world.now().toEpochMilli(), silent);
     JobResult.Builder next = result.toBuilder();
@@ -256,19 +258,19 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
   }
 
   /**
-   * The number that the next version and epoch of a job must exceed. In a store that is the highest
-   * of all jobs, so that the first change after a restore also lifts those of nodes that didn't
-   * notice the restore.
+   * A number that the next version and epoch of every job must exceed. In a store that is the
+   * highest of all jobs, so that the first change after a restore also lifts those of nodes that
+   * didn't notice the restore.
    */
-  private long lastVersion(JobTable table, Job job) {
+  long floor(JobTable table) {
     if (!inStore()) {
-      return job.getIndex();
+      return 0;
     }
     long limit = DateLimit.millis(world.now());
     return table.entries().stream()
         .mapToLong(entry -> entry.job().getIndex())
         .filter(index -> index < limit)
-        .reduce(Math.max(job.getIndex(), LostChanges.until(store, key, world.now())), Math::max);
+        .reduce(LostChanges.until(store, key, world.now()), Math::max);
   }
 
   private JobRequest signed(JobRequest request) {
@@ -370,14 +372,23 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
         });
   }
 
+  /** Applies a rule about the whole table. Without voters, it also waits for this node's disk. */
+  <R> CompletionStage<Result<R>> applyToAll(SharedTable.Rule<JobTable, R> rule) {
+    wake();
+    CompletionStage<Result<R>> applied = shared.apply(rule);
+    return stampsEdits()
+        ? applied.thenCompose(result -> recovery.sync().thenApply(saved -> result))
+        : applied;
+  }
+
   private static boolean changes(JobTable table, JobResult result) {
     return !result.getJob().equals(table.job(result.getJob().getName()));
   }
 
   /**
-   * Makes a changed job win over its earlier versions, and drops its oldest runs. A leader with
-   * voters also writes an unchanged job before its first grant: the version that it has found may
-   * exist on too few voters to survive the next election.
+   * Gives a changed job its next version. A leader with voters also writes an unchanged job before
+   * its first grant: the version that it has found may exist on too few voters to survive the next
+   * election.
    */
   private JobResult asNewVersion(JobTable table, JobResult result, long term) {
     Job before = table.job(result.getJob().getName());
@@ -385,21 +396,31 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
         && (result.getDecision() != Decision.GRANTED || term <= before.getTerm())) {
       return result;
     }
+    return result.toBuilder()
+        .setJob(nextVersion(table, result.getJob(), floor(table), term))
+        .build();
+  }
+
+  /**
+   * The job as a version above {@code floor} that wins over the one in the table, without its
+   * oldest runs.
+   */
+  Job nextVersion(JobTable table, Job job, long floor, long term) {
+    Job before = table.job(job.getName());
     int runs = table.entries().size() <= MAX_JOBS / MAX_RUNS ? MAX_RUNS : MIN_RUNS;
     long version =
-        versions.next(before.getName(), lastVersion(table, before), world.now().toEpochMilli());
-    // What a restore has lost is only known by its timestamps.
+        versions.next(
+            job.getName(), Math.max(before.getIndex(), floor), world.now().toEpochMilli());
+    // What a store's restore has lost is only known by its timestamps.
     long timestamp = inStore() ? version / 1_000 : world.now().getEpochSecond();
-    return result.toBuilder()
-        .setJob(
-            result.getJob().toBuilder()
-                .clearRuns()
-                .addAllRuns(keptRuns(result.getJob(), runs))
-                .clearSkips()
-                .addAllSkips(result.getJob().getSkipsList().stream().limit(runs / 2).toList())
-                .setTerm(Math.max(term, before.getTerm()))
-                .setIndex(version)
-                .setTimestamp(Math.max(before.getTimestamp(), timestamp)))
+    return job.toBuilder()
+        .clearRuns()
+        .addAllRuns(keptRuns(job, runs))
+        .clearSkips()
+        .addAllSkips(job.getSkipsList().stream().limit(runs / 2).toList())
+        .setTerm(Math.max(term, before.getTerm()))
+        .setIndex(version)
+        .setTimestamp(Math.max(before.getTimestamp(), timestamp))
         .build();
   }
 

@@ -1,6 +1,7 @@
 package io.ringdaemon.job;
 
 import io.ringdaemon.collect.BoundedMap;
+import io.ringdaemon.command.Result;
 import io.ringdaemon.election.Leadership;
 import io.ringdaemon.job.JobCodec.LeaderRequest;
 import io.ringdaemon.kv.Key;
@@ -14,6 +15,9 @@ import io.ringdaemon.proto.JobRequest;
 import io.ringdaemon.proto.JobRequest.Verb;
 import io.ringdaemon.proto.JobResult;
 import io.ringdaemon.proto.JobResult.Decision;
+import io.ringdaemon.proto.SnapshotRequest;
+import io.ringdaemon.proto.SnapshotResult;
+import io.ringdaemon.snapshot.internal.SnapshotPort;
 import io.ringdaemon.table.TableDisk;
 import io.ringdaemon.table.internal.Recovery;
 import io.ringdaemon.table.internal.UndoneEdits;
@@ -58,6 +62,7 @@ public final class JobMember {
   private final RingMember member;
   private final JobKeeper keeper;
   private final LeaderCommands<LeaderRequest, JobResult> commands;
+  private final SnapshotPort snapshots;
   private final KvStore.Watch watch;
   private final LeaderContact contact;
   private final UndoneEdits<Job> undone;
@@ -99,6 +104,9 @@ public final class JobMember {
             keeper,
             new JobCodec.Commands(),
             result -> new JobEntry(result.getJob()).memory());
+    this.snapshots =
+        new SnapshotPort(
+            world, member, key.name(), courier, new JobSnapshots(world, store, key, self, keeper));
     this.contact = new LeaderContact(world, this::send, () -> member.ring().instances().size());
     this.undone =
         new UndoneEdits<>(world.loop(), member::ring, Recovery.of(disk), new JobEdits(this::send));
@@ -131,11 +139,17 @@ public final class JobMember {
     return new Key<>(member.config().key() + "/jobs", JobCodec.INSTANCE);
   }
 
+  /** Has the leader take one step of saving or restoring a snapshot. This is no stable API. */
+  public CompletionStage<Result<SnapshotResult>> transfer(SnapshotRequest step) {
+    return snapshots.submit(step);
+  }
+
   public void stop() {
     stopped = true;
     watch.cancel();
     undone.stop();
     commands.stop();
+    snapshots.stop();
     keeper.stop();
   }
 

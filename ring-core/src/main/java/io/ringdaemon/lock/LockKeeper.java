@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -307,8 +308,18 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
     return mode() == Mode.STRONG ? LockRules.STRONG : rules;
   }
 
-  /** Strong changes reach gossip only after the voters have them. */
+  /** Empty unless the locks are strong. */
+  Optional<Capacity> strongCapacity() {
+    return strong.filter(any -> mode() != Mode.ADVISORY).map(StrongTable::capacity);
+  }
+
   private CompletionStage<Result<LockResult>> apply(SharedTable.Rule<LockTable, LockResult> rule) {
+    return apply(rule, LockResult::entries);
+  }
+
+  /** The {@code changes} of strong locks reach gossip only after the voters have them. */
+  <R> CompletionStage<Result<R>> apply(
+      SharedTable.Rule<LockTable, R> rule, Function<R, LockTable> changes) {
     if (mode() == Mode.ADVISORY) {
       return shared.apply(rule);
     }
@@ -317,7 +328,7 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
         .apply(rule)
         .thenCompose(
             result ->
-                merge(result.effect().map(LockResult::entries).orElse(LockTable.EMPTY))
+                merge(result.effect().map(changes).orElse(LockTable.EMPTY))
                     .thenApply(merged -> result));
   }
 
@@ -374,6 +385,11 @@ public final class LockKeeper implements CommandForwarder.Executor<LockCommand, 
         ? result
         : new LockResult( // the store has the entries
             result.failures(), result.results(), LockTable.EMPTY, result.repeated());
+  }
+
+  long nextIndexAbove(long floor) {
+    lastIndex = Math.max(lastIndex, floor);
+    return nextIndex();
   }
 
   private long nextIndex() {

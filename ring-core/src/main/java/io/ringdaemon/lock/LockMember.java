@@ -9,6 +9,9 @@ import io.ringdaemon.member.RingMember;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.node.Courier;
 import io.ringdaemon.node.NodeLife;
+import io.ringdaemon.proto.SnapshotRequest;
+import io.ringdaemon.proto.SnapshotResult;
+import io.ringdaemon.snapshot.internal.SnapshotPort;
 import io.ringdaemon.table.internal.ChunkingCourier;
 import io.ringdaemon.text.Failures;
 import io.ringdaemon.time.World;
@@ -42,6 +45,7 @@ public final class LockMember {
   private final World world;
   private final LockKeeper keeper;
   private final LeaderCommands<LockCommand, LockResult> commands;
+  private final SnapshotPort snapshots;
   private final KvStore.Watch watch;
   private final Consumer<LockView.Step> listener;
   private LockView view = LockView.EMPTY;
@@ -129,6 +133,13 @@ public final class LockMember {
             LockCommandCodec.INSTANCE,
             LockResult::memory,
             metrics);
+    this.snapshots =
+        new SnapshotPort(
+            world,
+            instances,
+            context.key.name(),
+            context.courier,
+            new KeySnapshots(context, keeper));
     this.watch = context.store.watch(context.key, this::onValue);
   }
 
@@ -140,10 +151,16 @@ public final class LockMember {
     }
   }
 
+  /** Has the leader take one step of saving or restoring a snapshot. This is no stable API. */
+  public CompletionStage<Result<SnapshotResult>> transfer(SnapshotRequest step) {
+    return snapshots.submit(step);
+  }
+
   /** Stops all timers and watches. The last view remains. */
   public void stop() {
     watch.cancel();
     commands.stop();
+    snapshots.stop();
     keeper.stop();
   }
 

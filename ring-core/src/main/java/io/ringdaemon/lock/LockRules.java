@@ -160,8 +160,8 @@ public final class LockRules {
     if (!result.done()) {
       return new Outcome(table, result);
     }
-    long reserve = mayUseReserve(command) ? maxMemory / 4 : 0;
-    if (edit.growth > 0 && isFull(edit.table, reserve)) {
+
+    if (edit.growth > 0 && isFull(edit.table, mayUseReserve(command))) {
       String full = "no room for more locks: remove keys and sessions that nobody needs";
       return new Outcome(table, refused(new Failure(0, true, full)));
     }
@@ -172,7 +172,8 @@ public final class LockRules {
    * Tombstones may take as much memory again. If they counted like entries, a removal wouldn't make
    * room.
    */
-  private boolean isFull(LockTable table, long reserve) {
+  boolean isFull(LockTable table, boolean withReserve) {
+    long reserve = withReserve ? maxMemory / 4 : 0;
     return Math.max(table.totals().memory(), table.memory() / 2) - reserve > maxMemory;
   }
 

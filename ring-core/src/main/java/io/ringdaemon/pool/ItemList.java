@@ -81,6 +81,14 @@ final class ItemList {
     return Collections.unmodifiableMap(data);
   }
 
+  /** The edit that sets this list. */
+  PoolEdit asEdit() {
+    return PoolEdit.newBuilder()
+        .addAllItems(names())
+        .addAllData(hasData() ? data.values() : List.of())
+        .build();
+  }
+
   ItemList edited(PoolEdit edit) {
     ItemList given = of(edit.getItemsList(), edit.getDataList());
     return new ItemList(Lists.edited(data, edit.getVerb(), given.data));

@@ -139,7 +139,7 @@ public final class PoolCodec implements Codec<PoolTable> {
         && record.getFailedOnList().stream().allMatch(it -> it <= record.getWorkersCount());
   }
 
-  private static boolean isValid(List<String> items, List<String> data) {
+  static boolean isValid(List<String> items, List<String> data) {
     return items.stream().allMatch(PoolLimits::isItem)
         && (data.isEmpty() || data.size() == items.size())
         && data.stream().allMatch(PoolLimits::isData);

@@ -60,10 +60,7 @@ record PoolEdits(Function<PoolRequest, CompletionStage<PoolResult>> submit)
     if (isGone(edited)) {
       request.setRemove(true);
     } else {
-      PoolEdit.Builder edit = request.getEditBuilder().setForce(true).addAllItems(edited.items());
-      if (edited.known().listed().hasData()) {
-        edited.items().forEach(item -> edit.addData(edited.data(item)));
-      }
+      request.setEdit(edited.known().listed().asEdit().toBuilder().setForce(true));
     }
     return submit
         .apply(request.build())

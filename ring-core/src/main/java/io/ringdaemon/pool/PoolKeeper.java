@@ -6,6 +6,7 @@ import io.ringdaemon.command.Result;
 import io.ringdaemon.member.RingMember;
 import io.ringdaemon.node.Courier;
 import io.ringdaemon.pool.PoolCodec.LeaderRequest;
+import io.ringdaemon.proto.PoolEpochs;
 import io.ringdaemon.proto.PoolRequest;
 import io.ringdaemon.proto.PoolResult;
 import io.ringdaemon.proto.PoolResult.Decision;
@@ -121,7 +122,21 @@ final class PoolKeeper implements CommandForwarder.Executor<LeaderRequest, PoolR
                         () -> CompletableFuture.completedFuture(Result.refused("", begun.why()))));
   }
 
-  private CompletionStage<PoolResult> submit(PoolRequest request) {
+  /**
+   * Writes a pool as it is, with a version above {@code floor}. Only while this node may change the
+   * table.
+   */
+  CompletionStage<PoolResult> raiseVersion(Pool pool, long floor) {
+    writerOf(pool).exceed(floor);
+    return submit(
+        PoolRequest.newBuilder()
+            .setPool(pool.name())
+            .setOutdated(PoolEpochs.getDefaultInstance())
+            .build());
+  }
+
+  /** Only while this node may change the table. */
+  CompletionStage<PoolResult> submit(PoolRequest request) {
     Pool pool = store.latest().pool(request.getPool());
     long cut = member.majority().map(votes -> votes.leaseCut().toMillis()).orElse(0L);
     return store

@@ -1,5 +1,6 @@
 package io.ringdaemon.pool;
 
+import io.ringdaemon.command.Result;
 import io.ringdaemon.internal.ProtocolLevel;
 import io.ringdaemon.kv.KvStore;
 import io.ringdaemon.member.LeaderCommands;
@@ -14,6 +15,9 @@ import io.ringdaemon.proto.PoolRequest;
 import io.ringdaemon.proto.PoolResult;
 import io.ringdaemon.proto.PoolResult.Decision;
 import io.ringdaemon.proto.PoolWorker;
+import io.ringdaemon.proto.SnapshotRequest;
+import io.ringdaemon.proto.SnapshotResult;
+import io.ringdaemon.snapshot.internal.SnapshotPort;
 import io.ringdaemon.table.SharedTable;
 import io.ringdaemon.table.TableDisk;
 import io.ringdaemon.table.internal.Recovery;
@@ -90,6 +94,7 @@ public final class PoolMember {
   private final RingMember member;
   private final PoolKeeper keeper;
   private final LeaderCommands<LeaderRequest, PoolResult> commands;
+  private final SnapshotPort snapshots;
   private final List<KvStore.Watch> watches;
   private final OlderDaemons older;
   private final Set<Renewal> held = new LinkedHashSet<>();
@@ -192,6 +197,13 @@ public final class PoolMember {
             keeper,
             new PoolCodec.Commands(),
             result -> PoolCodec.memory(result.getSerializedSize()));
+    this.snapshots =
+        new SnapshotPort(
+            world,
+            member,
+            keeper.store().main().key().name(),
+            courier,
+            new PoolSnapshots(world, kind, keeper));
     this.undone =
         new UndoneEdits<>(
             world.loop(),
@@ -283,11 +295,17 @@ public final class PoolMember {
         .flatMap(it -> it.of(table.pool(election), millis()));
   }
 
+  /** Has the leader take one step of saving or restoring a snapshot. This is no stable API. */
+  public CompletionStage<Result<SnapshotResult>> transfer(SnapshotRequest step) {
+    return snapshots.submit(step);
+  }
+
   public void stop() {
     stopped = true;
     watches.forEach(KvStore.Watch::cancel);
     undone.stop();
     commands.stop();
+    snapshots.stop();
     keeper.stop();
   }
 

@@ -10,6 +10,7 @@ import io.ringdaemon.proto.PoolRecord;
 import io.ringdaemon.proto.PoolRequest;
 import io.ringdaemon.proto.PoolResult;
 import io.ringdaemon.proto.PoolResult.Decision;
+import io.ringdaemon.snapshot.internal.SnapshotTable;
 import io.ringdaemon.table.SharedTable;
 import io.ringdaemon.table.TableDisk;
 import io.ringdaemon.table.internal.FencedStore;
@@ -297,6 +298,40 @@ final class PoolStore {
   /** On the leader it includes changes that aren't stored yet. */
   PoolTable latest() {
     return large.map(LargePools::latest).orElseGet(main::latest);
+  }
+
+  /**
+   * The {@link #latest} pools, once they are stored. Fails unless this node leads, and has all of
+   * them.
+   */
+  CompletionStage<PoolTable> committed() {
+    return stored(main)
+        .thenCompose(
+            leads -> {
+              Optional<String> lacking =
+                  main.latest().pools().stream()
+                      .flatMap(pool -> whyUnavailable(pool.name()).stream())
+                      .findFirst();
+              if (lacking.isPresent()) {
+                throw new IllegalStateException(lacking.get());
+              }
+              PoolTable all = latest();
+              return CompletableFuture.allOf(
+                      tables.stream()
+                          .filter(table -> table.equals(main) || table.isWritable())
+                          .map(PoolStore::stored)
+                          .toArray(CompletableFuture<?>[]::new))
+                  .thenApply(done -> all);
+            });
+  }
+
+  /** Completes when the table's changes so far are stored. */
+  private static CompletableFuture<?> stored(StoredTable table) {
+    return table
+        .shared()
+        .apply(state -> SharedTable.Outcome.unchanged("", state))
+        .thenApply(SnapshotTable::done)
+        .toCompletableFuture();
   }
 
   /** Why this node leads but can't change a pool now. */

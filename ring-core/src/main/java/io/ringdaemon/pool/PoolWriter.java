@@ -70,6 +70,7 @@ final class PoolWriter {
 
   private boolean writing; // or waiting for its turn to write
   private long wroteAt;
+  private long floor;
 
   PoolWriter(World world, PoolStore store, VersionNumbers versions, Policy policy, String name) {
     this.policy = policy;
@@ -90,6 +91,11 @@ final class PoolWriter {
 
   void onTakeover(Pool pool, Duration leaseAge) {
     timers.onTakeover(pool, leaseAge, millis());
+  }
+
+  /** Makes the next write store a version above this one, even if nothing else changes. */
+  void exceed(long version) {
+    floor = version;
   }
 
   boolean isIdle() {
@@ -221,7 +227,7 @@ final class PoolWriter {
     Pool before = base.room().before();
     checkOwn(before);
     Instant now = world.now();
-    long version = versions.next(name, base.lastVersion(), now.toEpochMilli());
+    long version = versions.next(name, Math.max(base.lastVersion(), floor), now.toEpochMilli());
     PoolDraft draft = new PoolDraft(policy, base.room(), base.term(), version);
     store.stamper().ifPresent(draft::stampAs);
     renewals.forEach(draft::apply);
@@ -240,7 +246,9 @@ final class PoolWriter {
     if (!place.accepts(base.room(), after)) {
       return Optional.empty();
     }
-    if (after.differsOnlyInVersion(before) && (confirmed != null || before.isRemoved())) {
+    if (after.differsOnlyInVersion(before)
+        && (confirmed != null || before.isRemoved())
+        && before.version() >= floor) {
       return Optional.of(new Version(before, decisions));
     }
     proposed = after;

@@ -191,19 +191,22 @@ final class KeyWriter<V extends Mergeable<V>> {
       fail(written, refused);
       return;
     }
-    if (bytes.length <= link.backend().largestValue()) {
+    Optional<String> tooLarge = tooLarge(link.backend(), key, bytes);
+    if (tooLarge.isEmpty()) {
       send(written, bytes);
     } else if (written.size() > 1) {
       write(written.size() / 2);
     } else {
-      fail(
-          written,
-          new StoreException(
-              Reason.TOO_LARGE,
-              "%s would take %d bytes, and %s takes %d"
-                  .formatted(
-                      key, bytes.length, link.backend().name(), link.backend().largestValue())));
+      fail(written, new StoreException(Reason.TOO_LARGE, tooLarge.get()));
     }
+  }
+
+  static Optional<String> tooLarge(Backend backend, Key<?> key, byte[] value) {
+    return value.length <= backend.largestValue()
+        ? Optional.empty()
+        : Optional.of(
+            "%s would take %d bytes, and %s takes %d"
+                .formatted(key, value.length, backend.name(), backend.largestValue()));
   }
 
   private void send(List<Change> changes, byte[] bytes) {

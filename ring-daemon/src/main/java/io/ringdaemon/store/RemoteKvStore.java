@@ -7,6 +7,7 @@ import io.ringdaemon.kv.StoreTrouble;
 import io.ringdaemon.kv.StoredMap;
 import io.ringdaemon.kv.Watchers;
 import io.ringdaemon.metrics.Metrics;
+import io.ringdaemon.snapshot.internal.LimitedValues;
 import io.ringdaemon.table.internal.LostChanges;
 import io.ringdaemon.table.internal.TableBackend;
 import io.ringdaemon.time.World;
@@ -30,7 +31,7 @@ import java.util.function.UnaryOperator;
  * <p><b>Threading:</b> confined to the loop; {@link #trouble} from any thread. <b>Bounds:</b> for
  * each key one watch, one read and one write at a time; keys come from the configuration.
  */
-public final class RemoteKvStore implements KvStore, LostChanges {
+public final class RemoteKvStore implements KvStore, LostChanges, LimitedValues {
   /**
    * Limits of retries and waiting.
    *
@@ -175,6 +176,11 @@ public final class RemoteKvStore implements KvStore, LostChanges {
   @Override
   public Instant lostUntil(String key) {
     return Optional.ofNullable(observers.get(key)).map(Observer::lostUntil).orElse(Instant.EPOCH);
+  }
+
+  @Override
+  public <V extends Mergeable<V>> Optional<String> tooLarge(Key<V> key, V value) {
+    return KeyWriter.tooLarge(link.backend(), key, StoredForm.encode(key.codec(), value));
   }
 
   /** Stops following all keys. The caller closes the backend. On the loop. */

@@ -54,6 +54,15 @@ final class PoolFeatures {
     }
 
     @Override
+    public List<Place> snapshotPlaces() {
+      if (shown().isEmpty() && chosen.refuse().isEmpty()) {
+        return List.of();
+      }
+      PoolRing ring = get();
+      return List.of(new Place(kind.plural(), ring.name(), List.of(), ring.member()::transfer));
+    }
+
+    @Override
     public PoolRing get() {
       Optional<String> refusal = chosen.refuse();
       if (refusal.isPresent()) {

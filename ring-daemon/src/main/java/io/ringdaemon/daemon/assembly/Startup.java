@@ -30,6 +30,7 @@ import io.ringdaemon.feature.jobs.RefusedJobs;
 import io.ringdaemon.feature.locks.Locks;
 import io.ringdaemon.feature.pairs.Pairs;
 import io.ringdaemon.feature.registrations.Registrations;
+import io.ringdaemon.feature.snapshots.Snapshots;
 import io.ringdaemon.feature.targets.Targets;
 import io.ringdaemon.gossip.mesh.Peer;
 import io.ringdaemon.hatracker.ElectedReplicasCodec;
@@ -230,6 +231,12 @@ public final class Startup {
     RefusedJobs refusedJobs = new RefusedJobs(loop::nanoTime, server.httpListenAddress());
     Jobs.start(node, rings, refusedJobs).forEach(run);
     PoolFeatures.start(node, rings, applications).forEach(run);
+    run.accept(
+        new Snapshots(
+            node.clusterWorld(),
+            node.answers(),
+            rings.values().stream().map(RingRuntime::member).toList(),
+            features));
     // Only now, because a leader that changed the voters any earlier would overlook their tables.
     loop.execute(() -> rings.values().forEach(ring -> ring.member().start()));
     run.accept(Targets.start(node, rings));

@@ -21,6 +21,7 @@ import io.ringdaemon.feature.lead.LeadCommand;
 import io.ringdaemon.feature.pools.commands.PoolCommand;
 import io.ringdaemon.feature.pools.commands.WorkCommand;
 import io.ringdaemon.feature.registrations.RegisterCommand;
+import io.ringdaemon.feature.snapshots.SnapshotCommand;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
 import java.security.Security;
@@ -93,6 +94,7 @@ public final class Main extends CliCommand {
                   ResignCommand.class,
                   VotersCommand.class,
                   RotateCommand.class,
+                  SnapshotCommand.class,
                   DebugCommand.class)),
           new Group(
               "Advanced",

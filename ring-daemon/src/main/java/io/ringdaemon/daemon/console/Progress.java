@@ -12,6 +12,7 @@ public final class Progress {
   private final int total;
   private final boolean shown;
   private int begun;
+  private String part = "";
 
   public Progress(PrintWriter err, int total) {
     this(err, total, Ansi.AUTO.enabled());
@@ -26,6 +27,16 @@ public final class Progress {
   /** The next part begins. */
   public void next(String what) {
     begun++;
+    part = what;
+    show(what);
+  }
+
+  /** Says how far the current part has come. */
+  public void detail(String text) {
+    show(part + ", " + text);
+  }
+
+  private void show(String what) {
     if (shown) {
       err.print(CLEAR_LINE + Printable.text("%d of %d: %s".formatted(begun, total, what)));
       err.flush();

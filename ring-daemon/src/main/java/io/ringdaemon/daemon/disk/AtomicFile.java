@@ -6,7 +6,8 @@ import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -25,6 +26,11 @@ public final class AtomicFile {
     void set(Path temporary) throws IOException;
   }
 
+  /** Writes a file's content. It doesn't close the stream. */
+  public interface Content {
+    void writeTo(OutputStream out) throws IOException;
+  }
+
   private AtomicFile() {}
 
   /**
@@ -41,15 +47,24 @@ public final class AtomicFile {
   /** The same for content in parts, which saves a copy of a large one. */
   static void replace(Path file, Path temporary, List<byte[]> content, Attributes attributes)
       throws IOException {
+    replace(
+        file,
+        temporary,
+        out -> {
+          for (byte[] part : content) {
+            out.write(part);
+          }
+        },
+        attributes);
+  }
+
+  /** The same for content that is made while it is written. */
+  public static void replace(Path file, Path temporary, Content content, Attributes attributes)
+      throws IOException {
     try {
       try (FileChannel out =
           FileChannel.open(temporary, WRITE, TRUNCATE_EXISTING, NOFOLLOW_LINKS)) {
-        for (byte[] part : content) {
-          ByteBuffer bytes = ByteBuffer.wrap(part);
-          while (bytes.hasRemaining()) {
-            out.write(bytes);
-          }
-        }
+        content.writeTo(Channels.newOutputStream(out));
         attributes.set(temporary);
         out.force(true);
       }

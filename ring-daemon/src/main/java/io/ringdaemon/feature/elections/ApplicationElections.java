@@ -4,6 +4,7 @@ import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.ringdaemon.daemon.config.PoolsConfig;
 import io.ringdaemon.daemon.runtime.NodeContext;
+import io.ringdaemon.daemon.runtime.SnapshotSource;
 import io.ringdaemon.feature.workers.EventsJson;
 import io.ringdaemon.feature.workers.PoolRing;
 import io.ringdaemon.feature.workers.PoolView;
@@ -32,7 +33,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /** Elections among the processes of applications (docs/leader.md). Each is a pool of one item. */
-public final class ApplicationElections implements Feature {
+public final class ApplicationElections implements Feature, SnapshotSource {
   private final PoolRing.Source source;
   private final String self;
   private final WorkerApi candidates;
@@ -200,6 +201,11 @@ public final class ApplicationElections implements Feature {
                 "The election %s has no other candidate. Start one on another host."
                     .formatted(it.name()))
         .toList();
+  }
+
+  @Override
+  public List<Place> snapshotPlaces() {
+    return source.snapshotPlaces();
   }
 
   @Override

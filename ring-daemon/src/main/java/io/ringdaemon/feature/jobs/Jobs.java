@@ -6,6 +6,7 @@ import io.ringdaemon.daemon.hooks.HookThread;
 import io.ringdaemon.daemon.runtime.Fullness;
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.RingRuntime;
+import io.ringdaemon.daemon.runtime.SnapshotSource;
 import io.ringdaemon.daemon.work.GuardWatch;
 import io.ringdaemon.job.JobMember;
 import io.ringdaemon.proto.JobRequest;
@@ -29,7 +30,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /** Jobs that run on one host (docs/jobs.md). */
-public final class Jobs implements Feature {
+public final class Jobs implements Feature, SnapshotSource {
   private final World world;
   private final String self;
   private final JobRings rings;
@@ -178,6 +179,32 @@ public final class Jobs implements Feature {
                         job.pause()
                             .map(it -> new Gauges.Sample(it.at() / 1e3, Labels.of("by", it.by()))))
                 .build());
+  }
+
+  @Override
+  public List<Place> snapshotPlaces() {
+    JobRing first = rings.first().orElseThrow(() -> new HttpProblem(422, JobRing.NO_RING));
+    List<Place> places = new ArrayList<>(List.of(place(first, List.of())));
+    for (JobRing ring : rings.rings().stream().skip(1).toList()) {
+      List<String> names =
+          rings.jobs().stream().filter(job -> job.ring().equals(ring)).map(JobView::name).toList();
+      if (!names.isEmpty()) {
+        places.add(place(ring, names));
+      }
+    }
+    return places;
+  }
+
+  private Place place(JobRing ring, List<String> only) {
+    Optional<String> alone = rings.lone().flatMap(it -> it.refusal(ring.ring()));
+    if (alone.isPresent()) {
+      throw new HttpProblem(503, alone.get());
+    }
+    return new Place(
+        "jobs",
+        ring.name(),
+        only,
+        ring.member().orElseThrow(() -> new HttpProblem(422, ring.refusal()))::transfer);
   }
 
   @Override

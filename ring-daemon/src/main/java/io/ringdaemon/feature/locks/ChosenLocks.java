@@ -147,4 +147,13 @@ record ChosenLocks(ChosenRing<LockTable, LockRuntime> chosen) implements LockSer
   public Optional<String> saveFailure() {
     return shown().saveFailure();
   }
+
+  @Override
+  public List<Place> snapshotPlaces() {
+    Optional<String> refusal = chosen.refuse();
+    if (refusal.isPresent()) {
+      throw new HttpProblem(503, refusal.get());
+    }
+    return shown().snapshotPlaces();
+  }
 }

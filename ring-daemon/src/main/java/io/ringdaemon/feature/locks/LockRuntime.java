@@ -271,4 +271,9 @@ final class LockRuntime implements LockService, ChosenRing.Running {
   public CompletionStage<LockView> changed(LockView.Scope scope, long index, Duration wait) {
     return polls.ask(scope, index, wait);
   }
+
+  @Override
+  public List<Place> snapshotPlaces() {
+    return List.of(new Place("keys", ring(), List.of(), member::transfer));
+  }
 }

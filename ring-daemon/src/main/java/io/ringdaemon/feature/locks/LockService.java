@@ -1,6 +1,7 @@
 package io.ringdaemon.feature.locks;
 
 import io.ringdaemon.command.Result;
+import io.ringdaemon.daemon.runtime.SnapshotSource;
 import io.ringdaemon.lock.LockCommand;
 import io.ringdaemon.lock.LockResult;
 import io.ringdaemon.lock.LockView;
@@ -11,7 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Sessions and locks of a ring. Any thread; nothing blocks. */
-interface LockService {
+interface LockService extends SnapshotSource {
   /** The name of the ring whose leader grants the locks. */
   String ring();
 

@@ -5,6 +5,7 @@ import static io.ringdaemon.web.http.HttpHandler.now;
 import io.ringdaemon.daemon.runtime.Fullness;
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.RingRuntime;
+import io.ringdaemon.daemon.runtime.SnapshotSource;
 import io.ringdaemon.web.DaemonState;
 import io.ringdaemon.web.Feature;
 import io.ringdaemon.web.Finding;
@@ -18,7 +19,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /** Sessions and locks with Consul's API (docs/locks.md). Workers may hold locks. */
-public final class Locks implements Feature {
+public final class Locks implements Feature, SnapshotSource {
   private final LockService locks;
 
   Locks(LockService locks) {
@@ -100,6 +101,11 @@ public final class Locks implements Feature {
     router.admitLimited("/v1/kv/.*", request -> request.checkName("key", request.pathParam("key")));
     // LockQueries checks each operation, and SessionApi each session.
     router.admitLimited("/v1/(txn|session/.*|agent/self|status/leader)", request -> {});
+  }
+
+  @Override
+  public List<Place> snapshotPlaces() {
+    return locks.snapshotPlaces();
   }
 
   @Override

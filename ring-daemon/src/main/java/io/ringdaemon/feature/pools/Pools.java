@@ -5,6 +5,7 @@ import io.prometheus.metrics.model.snapshots.Labels;
 import io.ringdaemon.daemon.config.PoolsConfig;
 import io.ringdaemon.daemon.proof.CrashReport;
 import io.ringdaemon.daemon.runtime.NodeContext;
+import io.ringdaemon.daemon.runtime.SnapshotSource;
 import io.ringdaemon.daemon.work.GuardWatch;
 import io.ringdaemon.feature.workers.EventsJson;
 import io.ringdaemon.feature.workers.PoolRing;
@@ -30,7 +31,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /** Pools, whose items each have one worker (docs/pools.md). */
-public final class Pools implements Feature {
+public final class Pools implements Feature, SnapshotSource {
   private final PoolRing.Source source;
   private final String self;
   private final WorkerApi workers;
@@ -166,6 +167,11 @@ public final class Pools implements Feature {
                 "No other worker has room for the items of the pool %s. Start one on another host."
                     .formatted(pool.name()))
         .toList();
+  }
+
+  @Override
+  public List<Place> snapshotPlaces() {
+    return source.snapshotPlaces();
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.ringdaemon.daemon.proof.CrashedClients;
 import io.ringdaemon.daemon.runtime.NodeContext;
 import io.ringdaemon.daemon.runtime.RingRuntime;
 import io.ringdaemon.daemon.runtime.RingStore;
+import io.ringdaemon.daemon.runtime.SnapshotSource;
 import io.ringdaemon.gossip.mesh.peers.ClusterLabel;
 import io.ringdaemon.internal.ProtocolLevel;
 import io.ringdaemon.member.RingMember;
@@ -45,7 +46,7 @@ public final class PoolRing {
   private static final String FIRST_TABLE = "pools";
 
   /** Gives the ring that has them now. */
-  public interface Source extends Supplier<PoolRing> {
+  public interface Source extends Supplier<PoolRing>, SnapshotSource {
     /** For pages and metrics; empty if this node has none. */
     Optional<PoolRing> shown();
 

@@ -15,6 +15,7 @@ import io.ringdaemon.feature.jobs.JobsTest;
 import io.ringdaemon.feature.pairs.FakePairs;
 import io.ringdaemon.feature.pools.PoolsTest;
 import io.ringdaemon.feature.registrations.RegistrationsTest;
+import io.ringdaemon.feature.snapshots.Snapshots;
 import io.ringdaemon.feature.targets.TargetsTest;
 import io.ringdaemon.feature.workers.LonePools;
 import io.ringdaemon.model.InstanceDesc;
@@ -92,6 +93,7 @@ final class OpenApiTest {
           .with(JobsTest.feature(NODE))
           .with(DrainTest.feature(NODE))
           .with(HostChangesTest.feature(NODE))
+          .with(new Snapshots(NODE.world, Runnable::run, List.of(NODE.member), List.of()))
           .with(RegistrationsTest.feature(NODE))
           .with(pools)
           .with(elections)
@@ -386,11 +388,16 @@ final class OpenApiTest {
             "GET /targets",
             "GET /api/v1/jobs",
             "POST /api/v1/retire",
+            "GET /api/v1/snapshot",
             "PUT /api/v1/drain",
             "GET /api/v1/drain",
             "DELETE /api/v1/drain")) {
       calls.add(new Call(call, call.replaceAll(".* ", "")));
     }
+    String read = "{\"action\": \"read\", \"transfer\": 1}";
+    calls.add(new Call("POST /api/v1/snapshot/{table}", "/api/v1/snapshot/rings", Map.of(), read));
+    calls.add(new Call("POST /api/v1/snapshot/{table}", "/api/v1/snapshot/none", Map.of(), read));
+    calls.add(new Call("POST /api/v1/snapshot/{table}", "/api/v1/snapshot/rings", Map.of(), "{}"));
     calls.add(new Call("GET " + RING + "/voters", "/api/v1/rings/default/voters"));
     calls.add(new Call("GET " + RING + "/voters", "/api/v1/rings/bare/voters"));
     for (String body : List.of("{\"add\":[\"10.0.0.8\"]}", "{\"add\":1}")) {

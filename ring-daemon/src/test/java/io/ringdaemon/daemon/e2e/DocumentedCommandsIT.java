@@ -53,6 +53,9 @@ class DocumentedCommandsIT {
     except(
         "ring-daemon rotate ",
         "needs the files of init: ring-daemon/src/package-tests/test-secrets");
+    except(
+        "ring-daemon snapshot restore ",
+        "would change the leader under other commands: SnapshotIT");
     except("^systemctl ", "needs systemd");
     except("^(docker|podman|skopeo) ", "needs a container runtime");
     except("^ *consul ", "needs Consul: LocksIT");

@@ -2,22 +2,24 @@ package io.ringdaemon.daemon.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ringdaemon.daemon.cli.Outcome;
 import io.ringdaemon.daemon.harness.Cluster;
 import io.ringdaemon.daemon.harness.DaemonProcess;
 import io.ringdaemon.daemon.harness.StoreProcess;
+import io.ringdaemon.feature.snapshots.SnapshotFiles;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A real store is restored from its own snapshot, with running and with stopped daemons. */
 @Tag("slow")
-@Tag("thorough")
 class StoreRestoreIT {
   private static final Duration LONG = Duration.ofMinutes(3);
   private static final String NOTE = "collectors/default/restored";
@@ -25,6 +27,7 @@ class StoreRestoreIT {
 
   @TempDir Path folder;
 
+  @Tag("thorough")
   @ParameterizedTest
   @ValueSource(strings = {"etcd", "consul"})
   void everyHostWarnsUntilTheNoteIsDeleted(String kind) throws Exception {
@@ -64,6 +67,65 @@ class StoreRestoreIT {
       first.start();
       awaitWarning(cluster, first);
     }
+  }
+
+  /** A run of the referee has found this, with the seed 10302. */
+  @Test
+  void epochsThatWereAheadOfTheClockAreNotRepeated() throws Exception {
+    try (StoreProcess store = StoreProcess.start("etcd", folder);
+        Cluster cluster = new Cluster(folder)) {
+      List<String> options = new ArrayList<>(List.of("--set=locks.enabled=true"));
+      store.settings().forEach(option -> options.add("--set=rings.default.kvstore." + option));
+      DaemonProcess node = cluster.add("first", DaemonProcess.freePort(), options);
+      cluster.settled(cluster.nodes, LONG);
+      beginDailyJob(cluster, node);
+      moveEpochsAhead(node);
+      Path backup = folder.resolve("backup");
+      store.server().snapshot(backup);
+      List<Long> lost = nextEpochAndIndex(cluster, node);
+
+      for (boolean isStopped : List.of(false, true)) {
+        if (isStopped) {
+          node.terminate();
+          node.end();
+        }
+        store.server().restore(backup);
+        if (isStopped) {
+          node.start();
+        }
+        awaitWarning(cluster, node);
+        List<Long> next = nextEpochAndIndex(cluster, node);
+        assertThat(next).zipSatisfy(lost, (now, before) -> assertThat(now).isGreaterThan(before));
+        lost = next;
+      }
+    }
+  }
+
+  private void moveEpochsAhead(DaemonProcess node) {
+    Path file = folder.resolve("ahead.snap");
+    String url = "--url=http://127.0.0.1:" + node.httpPort;
+    assertThat(Outcome.of("snapshot", "save", file.toString(), url, "--request-timeout=1m").err())
+        .isEmpty();
+    SnapshotFiles.moveAhead(file, Duration.ofHours(1));
+    assertThat(
+            Outcome.of("snapshot", "restore", file.toString(), url, "--request-timeout=1m").err())
+        .isEmpty();
+  }
+
+  private static List<Long> nextEpochAndIndex(Cluster cluster, DaemonProcess node)
+      throws Exception {
+    for (var request :
+        List.of(
+            node.to("/api/v1/jobs/daily/begin?every=24h&now=true").POST(BodyPublishers.noBody()),
+            node.to("/v1/kv/key").PUT(BodyPublishers.noBody()))) {
+      cluster.until(
+          LONG,
+          "the store takes it",
+          () -> node.ask(request).filter(it -> it.statusCode() == 200).isPresent());
+    }
+    return List.of(
+        node.json("/api/v1/jobs/daily").at("/runs/0/epoch").asLong(),
+        node.json("/v1/kv/key").at("/0/ModifyIndex").asLong());
   }
 
   private static void beginDailyJob(Cluster cluster, DaemonProcess node) {

@@ -104,4 +104,9 @@ public final class FakeLocks implements LockService {
   public Optional<String> saveFailure() {
     return saveFailure;
   }
+
+  @Override
+  public List<Place> snapshotPlaces() {
+    return List.of();
+  }
 }

@@ -35,6 +35,11 @@ public final class LonePools {
 
   private record Fixed(PoolRing get) implements PoolRing.Source {
     @Override
+    public List<Place> snapshotPlaces() {
+      return List.of();
+    }
+
+    @Override
     public Optional<PoolRing> shown() {
       return Optional.of(get);
     }

@@ -1,0 +1,139 @@
+package io.ringdaemon.feature.snapshots;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnsafeByteOperations;
+import io.ringdaemon.daemon.console.CommandFailure;
+import io.ringdaemon.daemon.console.ExitCode;
+import io.ringdaemon.daemon.disk.AtomicFile;
+import io.ringdaemon.daemon.disk.DataDir;
+import io.ringdaemon.proto.SnapshotContent;
+import io.ringdaemon.text.Printable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedOutputStream;
+
+/**
+ * The file of a snapshot: one line with the version, the length and the checksum, and then the
+ * content (docs/dev/formats.md, "Snapshots"). Failures are {@link CommandFailure}s.
+ */
+final class SnapshotFile {
+  private static final int VERSION = 1;
+  private static final Pattern KIND =
+      Pattern.compile("ring-daemon snapshot (\\d{1,9}) (.*)", Pattern.DOTALL);
+  private static final Pattern PROOF = Pattern.compile("length=(\\d{1,9}) crc32c=([0-9a-f]{8})");
+  private static final int MAX_LINE = 100;
+  private static final int BLOCK = 64 << 10;
+
+  /** More than all tables take at their largest limits. */
+  private static final int MAX_BYTES = 80 << 20;
+
+  private SnapshotFile() {}
+
+  /** Replaces the file in one step. Only its owner can read it. */
+  static void write(Path file, SnapshotContent content) {
+    try {
+      if (Files.exists(file) && !Files.isRegularFile(file)) {
+        throw failure(file + " isn't a regular file. Name the file to write.");
+      }
+      CRC32C checksum = new CRC32C();
+      content.writeTo(new CheckedOutputStream(OutputStream.nullOutputStream(), checksum));
+      String line =
+          "ring-daemon snapshot %d length=%d crc32c=%08x"
+                  .formatted(VERSION, content.getSerializedSize(), checksum.getValue())
+              + '\n';
+      Path target = Files.exists(file) ? file.toRealPath() : file.toAbsolutePath();
+      Path temporary =
+          Files.createTempFile(Objects.requireNonNull(target.getParent()), ".snapshot", ".tmp");
+      AtomicFile.replace(
+          target,
+          temporary,
+          out -> {
+            out.write(line.getBytes(StandardCharsets.US_ASCII));
+            content.writeTo(out);
+          },
+          unchanged -> {});
+    } catch (NoSuchFileException missing) {
+      throw failure(
+          "Can't write %s: its directory doesn't exist. Create or mount it.".formatted(file));
+    } catch (IOException failed) {
+      throw failure("Can't write %s: %s.".formatted(file, DataDir.text(failed)));
+    }
+  }
+
+  static SnapshotContent read(Path file) {
+    try (InputStream in = Files.newInputStream(file)) {
+      Matcher proof = PROOF.matcher(afterVersion(file, in));
+      if (!proof.matches() || Integer.parseInt(proof.group(1)) > MAX_BYTES) {
+        throw damaged(file, "its first line can't be read");
+      }
+      byte[] bytes = new byte[Integer.parseInt(proof.group(1))];
+      if (!fill(bytes, in)) {
+        throw damaged(file, "it is cut off");
+      }
+      CRC32C checksum = new CRC32C();
+      checksum.update(bytes);
+      if (in.read() >= 0 || checksum.getValue() != Long.parseLong(proof.group(2), 16)) {
+        throw damaged(file, "its checksum is wrong");
+      }
+      CodedInputStream content = UnsafeByteOperations.unsafeWrap(bytes).newCodedInput();
+      content.enableAliasing(true); // a copy would double the memory
+      return SnapshotContent.parseFrom(content);
+    } catch (InvalidProtocolBufferException malformed) {
+      throw damaged(file, "its content can't be read");
+    } catch (IOException failed) {
+      throw failure("Can't read %s: %s.".formatted(file, DataDir.text(failed)));
+    }
+  }
+
+  /** Reads in blocks, because Java takes as much native memory as one read asks for. */
+  private static boolean fill(byte[] bytes, InputStream in) throws IOException {
+    for (int from = 0; from < bytes.length; from += BLOCK) {
+      int length = Math.min(BLOCK, bytes.length - from);
+      if (in.readNBytes(bytes, from, length) < length) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Reads the first line, and returns what follows the version. */
+  private static String afterVersion(Path file, InputStream in) throws IOException {
+    StringBuilder line = new StringBuilder();
+    for (int next = in.read();
+        next >= 0 && next != '\n' && line.length() < MAX_LINE;
+        next = in.read()) {
+      line.append((char) next);
+    }
+    Matcher kind = KIND.matcher(line);
+    if (!kind.matches()) {
+      throw failure(
+          file
+              + " isn't a snapshot of ring-daemon, or its beginning is damaged. Use a file from \"ring-daemon snapshot save\", and unpack it if it was compressed.");
+    }
+    if (Integer.parseInt(kind.group(1)) != VERSION) {
+      throw failure(
+          "%s has version %s of the format, and this release reads version %d. Upgrade ring-daemon."
+              .formatted(file, kind.group(1), VERSION));
+    }
+    return kind.group(2);
+  }
+
+  private static CommandFailure damaged(Path file, String why) {
+    return failure(
+        "%s is damaged: %s. Use another copy, or an earlier snapshot.".formatted(file, why));
+  }
+
+  private static CommandFailure failure(String text) {
+    return new CommandFailure(ExitCode.NO, Printable.text(text));
+  }
+}

@@ -1,0 +1,270 @@
+package io.ringdaemon.feature.snapshots;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.ringdaemon.LoopbackConfig;
+import io.ringdaemon.daemon.assembly.Daemon;
+import io.ringdaemon.daemon.assembly.Startup;
+import io.ringdaemon.daemon.cli.Outcome;
+import io.ringdaemon.pool.Pool;
+import io.ringdaemon.proto.Job;
+import io.ringdaemon.proto.JobRun;
+import io.ringdaemon.proto.LockKey;
+import io.ringdaemon.proto.PoolEdit;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** The rules of a restore, on one daemon with a pool, a daily job and a key. */
+@Tag("slow")
+class SnapshotsTest {
+  private static final HttpClient HTTP =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private static final Duration SOON = Duration.ofMinutes(2);
+  private static final String OPERATOR = "the-long-token-of-an-operator";
+  private static final String WORKER = "the-long-token-of-a-worker";
+  private static final String ACCOUNTS =
+      "operator token admin " + OPERATOR + "\nworker token app " + WORKER;
+
+  @TempDir Path folder;
+  private Path file;
+  private Daemon daemon;
+
+  @BeforeEach
+  void saveACluster() throws Exception {
+    file = folder.resolve("a.snap");
+    start("first", true);
+    done("PUT /api/v1/pools/cameras", "{'items': [{'name': 'door', 'data': 'secret'}]}");
+    done("POST /api/v1/jobs/daily/begin?every=24h&now=true", "");
+    done("PUT /v1/kv/setting?flags=7", "old");
+    assertThat(snapshot("save").out()).contains("1 key, 1 job, 1 pool");
+  }
+
+  private void start(String name, boolean locks) throws Exception {
+    Path accounts = Files.writeString(folder.resolve("http.auth"), ACCOUNTS);
+    daemon =
+        Startup.start(
+            LoopbackConfig.of(
+                folder, name, "locks.enabled=" + locks, "server.auth_file=" + accounts),
+            true);
+  }
+
+  @AfterEach
+  void stop() {
+    daemon.leave();
+    daemon.awaitStop();
+  }
+
+  private Outcome snapshot(String action, String... options) throws Exception {
+    return snapshotAs(OPERATOR, action, options);
+  }
+
+  private Outcome snapshotAs(String token, String action, String... options) throws Exception {
+    List<String> args =
+        new ArrayList<>(
+            List.of(
+                "snapshot",
+                action,
+                file.toString(),
+                "--request-timeout=1m",
+                "--url=http://" + daemon.httpAddress()));
+    args.add("--token-file=" + Files.writeString(folder.resolve("token"), token));
+    args.addAll(List.of(options));
+    return Outcome.of(args.toArray(String[]::new));
+  }
+
+  /** Waits for a leader. Apostrophes in the body stand for quotes. */
+  private HttpResponse<String> ask(String request, String body) {
+    String[] words = request.split(" ", 2);
+    HttpRequest sent =
+        HttpRequest.newBuilder(URI.create("http://" + daemon.httpAddress() + words[1]))
+            .timeout(SOON)
+            .header("Authorization", "Bearer " + OPERATOR)
+            .method(words[0], HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')))
+            .build();
+    return Awaitility.await()
+        .pollDelay(Duration.ZERO)
+        .atMost(SOON)
+        .until(
+            () -> HTTP.send(sent, HttpResponse.BodyHandlers.ofString()),
+            it -> it.statusCode() < 500);
+  }
+
+  private JsonNode done(String request, String body) {
+    HttpResponse<String> answer = ask(request, body);
+    assertThat(answer.statusCode()).as(answer.body()).isLessThan(300);
+    return JsonMapper.shared().readTree(answer.body());
+  }
+
+  private void hold(String key) {
+    String session = done("PUT /v1/session/create", "").path("ID").asString();
+    done("PUT /v1/kv/" + key + "?acquire=" + session, "holder");
+  }
+
+  private String value(String key) {
+    return ask("GET /v1/kv/" + key + "?raw", "").body();
+  }
+
+  @Test
+  void whatDiffersIsAConflictAndNothingChangesUnlessItIsReplaced() throws Exception {
+    done("DELETE /v1/kv/setting", "");
+    done("PUT /api/v1/pools/cameras", "{'count': 2}");
+    done("POST /api/v1/jobs/daily/pause", "");
+
+    Outcome refused = snapshot("restore");
+    assertThat(refused.code()).isEqualTo(1);
+    assertThat(refused.err())
+        .contains("job daily, pool cameras", "--replace", "Nothing was changed");
+    assertThat(snapshot("restore", "--replace", "--dry-run").out())
+        .containsPattern("setting +create")
+        .containsPattern("cameras +replace");
+    assertThat(value("setting")).isEmpty();
+
+    assertThat(snapshot("restore", "--replace").out()).contains("1 new, 2 replaced");
+    assertThat(value("setting")).isEqualTo("old");
+    assertThat(done("GET /v1/kv/setting", "").at("/0/Flags").asInt()).isEqualTo(7);
+    assertThat(done("GET /api/v1/pools/cameras", "").at("/items/0/data").asString())
+        .isEqualTo("secret");
+    assertThat(done("GET /api/v1/jobs/daily", "").path("status").asString()).isEqualTo("healthy");
+    assertThat(snapshot("restore").out()).contains("0 new, 0 replaced, 3 already there");
+    assertThat(snapshot("inspect").out()).contains("1 item with data").doesNotContain("secret");
+  }
+
+  @Test
+  void heldKeysAreNeitherRestoredNorReplaced() throws Exception {
+    hold("leader");
+    snapshot("save");
+    done("DELETE /v1/kv/leader", "");
+    hold("setting");
+
+    assertThat(snapshot("restore").err()).contains("differ from the snapshot: key setting.");
+    assertThat(snapshot("restore", "--replace").err())
+        .contains("are left out: leader.", "keep their values: setting.");
+    assertThat(value("setting")).isEqualTo("holder");
+    assertThat(value("leader")).isEmpty();
+  }
+
+  @Test
+  void whatIsThereAlreadyGetsHigherEpochsTooButNotInADryRun() throws Exception {
+    long second = SnapshotFiles.moveAhead(file, Duration.ofHours(1));
+    assertThat(snapshot("restore", "--dry-run").code()).isZero();
+    assertThat(nextEpochsInSeconds()).allMatch(it -> it < second);
+
+    assertThat(snapshot("restore").code()).isZero();
+    assertThat(nextEpochsInSeconds()).allMatch(it -> it > second);
+  }
+
+  private List<Double> nextEpochsInSeconds() {
+    done("DELETE /v1/kv/new", "");
+    done("PUT /v1/kv/new", "");
+    return List.of(
+        done("GET /v1/kv/new", "").at("/0/ModifyIndex").asDouble() / 1e6,
+        done("POST /api/v1/jobs/daily/begin?every=24h&now=true", "").path("epoch").asDouble() / 1e3,
+        done("GET /api/v1/pools/cameras", "").path("version").asDouble() / 1e3,
+        done("GET /api/v1/rings/default", "").path("epoch").asDouble());
+  }
+
+  @Test
+  void aSnapshotThatDoesNotFitChangesNothing() throws Exception {
+    byte[] whole = Files.readAllBytes(file);
+    done("DELETE /v1/kv/setting", "");
+
+    ByteString list =
+        PoolEdit.newBuilder().addAllItems(Pool.numbers(10_000)).build().toByteString();
+    SnapshotFiles.change(
+        file,
+        "pools",
+        table ->
+            Pool.numbers(7)
+                .forEach(name -> table.addEntriesBuilder().setName(name).setContent(list)));
+    assertRefused("too many items", whole);
+
+    Job job = Job.newBuilder().addRuns(JobRun.newBuilder().setState(JobRun.State.BEGUN)).build();
+    SnapshotFiles.change(
+        file,
+        "jobs",
+        table ->
+            Pool.numbers(10_000)
+                .forEach(
+                    name ->
+                        table
+                            .addEntriesBuilder()
+                            .setName(name)
+                            .setContent(job.toBuilder().setName(name).build().toByteString())));
+    assertRefused("more than 10,000 jobs", whole);
+
+    ByteString value =
+        LockKey.newBuilder()
+            .setValue(ByteString.copyFrom(new byte[512 << 10]))
+            .build()
+            .toByteString();
+    SnapshotFiles.change(
+        file,
+        "keys",
+        table ->
+            Pool.numbers(65)
+                .forEach(name -> table.addEntriesBuilder().setName(name).setContent(value)));
+    assertRefused("keys don't fit", whole);
+
+    SnapshotFiles.change(file, "pools", table -> table.addEntriesBuilder().setName("no name"));
+    assertRefused("can't read", whole);
+
+    SnapshotFiles.change(file, "pools", table -> table.setTable("queues"));
+    assertRefused("has queues", whole);
+
+    SnapshotFiles.moveAhead(file, Duration.ofHours(13));
+    assertRefused("Check the clocks", whole);
+
+    stop();
+    start("second", false);
+    assertThat(snapshot("restore").err()).contains("Set locks.enabled");
+    assertThat(snapshot("save").out()).contains("0 jobs, 0 pools", "It has no keys");
+  }
+
+  private void assertRefused(String cause, byte[] whole) throws Exception {
+    Outcome refused = snapshot("restore");
+    assertThat(refused.err()).contains(cause, "Nothing was changed");
+    assertThat(refused.code()).isEqualTo(1);
+    assertThat(value("setting")).isEmpty();
+    Files.write(file, whole);
+  }
+
+  @Test
+  void aWorkerIsRefusedAndItsFailedSaveLeavesTheFileWhole() throws Exception {
+    byte[] whole = Files.readAllBytes(file);
+    for (String action : List.of("save", "restore")) {
+      Outcome refused = snapshotAs(WORKER, action);
+      assertThat(refused.code()).isEqualTo(1);
+      assertThat(refused.err()).contains("operator");
+    }
+    assertThat(file).hasBinaryContent(whole);
+  }
+
+  @Test
+  void aReadShowsOneMomentAndAStepCanBeRepeated() {
+    String step = "{'action': 'read', 'transfer': 1, 'step': %d}";
+    done("PUT /v1/kv/large", "x".repeat(300_000));
+    JsonNode first = done("POST /api/v1/snapshot/keys", step.formatted(0));
+    done("PUT /v1/kv/setting", "later");
+
+    assertThat(done("POST /api/v1/snapshot/keys", step.formatted(0))).isEqualTo(first);
+    String rest = done("POST /api/v1/snapshot/keys", step.formatted(1)).path("data").asString();
+    assertThat(Base64.getDecoder().decode(rest)).asString().contains("old").doesNotContain("later");
+  }
+}
