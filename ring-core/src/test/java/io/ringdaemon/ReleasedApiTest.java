@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class ReleasedApiTest {
   @TempDir Path folder;
 
-  /** The exceptions are wiring of the daemon. docs/runbooks.md, "Upgrades" names them. */
+  /** The exceptions are wiring of the daemon. docs/upgrades.md, "Special cases" names them. */
   @Test
   void nothingThatWasReleasedIsMissing() throws Exception {
     assertThat(ReleasedClasses.incompatibleChanges(folder))

@@ -84,7 +84,7 @@ public final class InstanceDesc implements EntryMap.Entry<InstanceDesc> {
   /**
    * The value of {@link #RING_DAEMON} that daemons of this build announce.
    *
-   * @deprecated Ask an instance for its {@link #protocol}. docs/runbooks.md says what each level
+   * @deprecated Ask an instance for its {@link #protocol}. docs/upgrades.md says what each level
    *     adds.
    */
   @Deprecated public static final long PROTOCOL = ProtocolLevel.latest().number();

@@ -116,7 +116,7 @@ class ClientRestartsIT {
       throws IOException {
     Files.copy(SOURCES.resolve("lookups.go.txt"), folder.resolve("main.go"));
     String get =
-        Docs.block("clients.md", "shell").replace("../ring-daemon", "'" + Programs.ROOT + "'");
+        Docs.block("client-go.md", "shell").replace("../ring-daemon", "'" + Programs.ROOT + "'");
     String deadProxy = "http://127.0.0.1:" + DaemonProcess.freePort(); // "off" forgives lookups
     assertThat(
             programs.run(

@@ -204,7 +204,7 @@ class LeadersIT {
     Files.writeString(folder.resolve("Billing.java"), JAVA.formatted(java[0], java[1]));
     Files.writeString(folder.resolve("main.go"), GO.formatted(Docs.block("leader.md", "go")));
     String get =
-        Docs.block("clients.md", "shell").replace("../ring-daemon", "'" + Programs.ROOT + "'");
+        Docs.block("client-go.md", "shell").replace("../ring-daemon", "'" + Programs.ROOT + "'");
     Path bin = Path.of(System.getProperty("java.home"), "bin");
     String classes = "-cp '.:%s/*'".formatted(Programs.ROOT.resolve("ring-daemon/target/lib"));
     String build =

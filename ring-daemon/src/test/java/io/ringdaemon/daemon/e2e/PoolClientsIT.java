@@ -154,7 +154,7 @@ class PoolClientsIT {
       throws IOException {
     Files.writeString(folder.resolve("main.go"), source);
     String get =
-        Docs.block("clients.md", "shell").replace("../ring-daemon", "'" + Programs.ROOT + "'");
+        Docs.block("client-go.md", "shell").replace("../ring-daemon", "'" + Programs.ROOT + "'");
     assertThat(
             programs.run(
                 node, "set -e; export GOPROXY=off; go mod init worker\n" + get + "go build ."))

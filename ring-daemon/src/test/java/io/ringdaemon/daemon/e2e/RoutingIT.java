@@ -294,9 +294,10 @@ class RoutingIT {
     byOwner.forEach(proxy -> awaitOwners(proxy, "default"));
 
     Path module = Programs.ROOT.resolve("clients/go");
-    Files.writeString(folder.resolve("main.go"), Docs.block("clients.md", "go"));
+    Files.writeString(folder.resolve("main.go"), Docs.block("client-go.md", "go"));
     String get =
-        Docs.block("clients.md", "shell").replace("../ring-daemon/clients/go", "'" + module + "'");
+        Docs.block("client-go.md", "shell")
+            .replace("../ring-daemon/clients/go", "'" + module + "'");
     assertThat(
             programs.run(
                 node, "set -e; export GOPROXY=off; go mod init example\n" + get + "go run ."))

@@ -151,7 +151,7 @@ class SchedulersIT {
     Files.writeString(module.resolve("main.go"), source);
     Files.writeString(module.resolve("go.sum"), GO_SUM);
     String get =
-        Docs.block("clients.md", "shell").replace("../ring-daemon", "'" + Programs.ROOT + "'");
+        Docs.block("client-go.md", "shell").replace("../ring-daemon", "'" + Programs.ROOT + "'");
     String build =
         "set -e; cd %1$s; go mod init %1$s; go mod edit -require github.com/robfig/cron/v3@v3.0.1\n%2$sgo build .";
     assertThat(programs.run(node, build.formatted(name, get))).startsWith("0 ");

@@ -8,9 +8,12 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import org.commonmark.Extension;
+import org.commonmark.ext.gfm.tables.TableCell;
 import org.commonmark.ext.gfm.tables.TablesExtension;
 import org.commonmark.ext.heading.anchor.HeadingAnchorExtension;
+import org.commonmark.node.Node;
 import org.commonmark.parser.Parser;
 import org.commonmark.renderer.html.HtmlRenderer;
 
@@ -18,10 +21,13 @@ import org.commonmark.renderer.html.HtmlRenderer;
  * The documentation of this version, which is part of the program: it can be read where there is no
  * internet, and alerts and pages can link to it.
  */
-public record DocsPage(Frame frame, String html) {
+public record DocsPage(Frame frame, String path, DocsMenu menu, String html) {
   private static final String FILE = "(/[A-Za-z0-9_-]+)+(\\.[A-Za-z0-9_-]+)*";
   private static final List<Extension> EXTENSIONS =
       List.of(TablesExtension.create(), HeadingAnchorExtension.create());
+  private static final Parser PARSER = Parser.builder().extensions(EXTENSIONS).build();
+  private static final DocsMenu MENU =
+      DocsMenu.of(PARSER.parse(new String(read("/README.md"), StandardCharsets.UTF_8)));
 
   /** A page or another file of the documentation, such as an example. */
   static Response of(PageData data, String path) {
@@ -38,11 +44,23 @@ public record DocsPage(Frame frame, String html) {
     String html =
         HtmlRenderer.builder()
             .extensions(EXTENSIONS)
+            .attributeProviderFactory(context -> (node, tag, attributes) -> label(node, attributes))
             .build()
-            .render(Parser.builder().extensions(EXTENSIONS).build().parse(markdown));
+            .render(PARSER.parse(markdown));
     String title = markdown.lines().findFirst().orElse(path).replace("# ", "");
     Frame frame = Frame.of(data, path, title, "").still();
-    return Response.html(200, Templates.render(data, "docs", new DocsPage(frame, html)));
+    return Response.html(
+        200, Templates.render(data, "docs", new DocsPage(frame, path, MENU, html)));
+  }
+
+  /** A phone shows the cells of a row below each other, so each needs the heading of its column. */
+  private static void label(Node node, Map<String, String> attributes) {
+    if (node instanceof TableCell cell && !cell.isHeader()) {
+      Node row = cell.getParent();
+      Node headings = row.getParent().getPrevious().getFirstChild();
+      int column = DocsMenu.children(row).toList().indexOf(cell);
+      attributes.put("data-label", DocsMenu.text(DocsMenu.children(headings).toList().get(column)));
+    }
   }
 
   /** Where a page of an earlier release is now, perhaps with the anchor of a section. */

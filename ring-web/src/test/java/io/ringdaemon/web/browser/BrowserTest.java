@@ -71,6 +71,7 @@ final class BrowserTest {
               Map.entry("feature-paged", "/example?thing=first&numbers-page=7"),
               Map.entry("configuration", "/config"),
               Map.entry("api", "/api"),
+              Map.entry("manual", "/docs/snapshots.md"),
               Map.entry("not-found", "/nope/ring")));
   private static Chromium chromium;
 

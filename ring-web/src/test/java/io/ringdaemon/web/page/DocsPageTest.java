@@ -60,6 +60,44 @@ final class DocsPageTest {
         .matches(this::leadsSomewhere);
   }
 
+  @Test
+  void theMenuHasEveryPageForUsersAndMarksTheOpenOne() throws IOException {
+    String html = site.page("/docs/kubernetes/README.md").body();
+    String menu = html.substring(html.indexOf("<details"), html.indexOf("</details>"));
+
+    try (Stream<Path> files = Files.walk(ROOT.resolve("docs"))) {
+      assertThat(menu)
+          .contains(
+              files
+                  .map(file -> ROOT.relativize(file).toString())
+                  .filter(page -> page.endsWith(".md") && !page.startsWith("docs/dev/"))
+                  .map(page -> "href=\"../../" + page)
+                  .toList());
+    }
+    assertThat(menu).contains("aria-current=\"page\">Kubernetes<").containsOnlyOnce("aria-current");
+    assertThat(html).contains("<td data-label=\"Meaning\">");
+  }
+
+  @Test
+  @Tag("slow")
+  void everyReleasedAnchorIsStillThere() throws IOException {
+    List<String> lines = Files.readAllLines(Path.of("src/test/resources/released/anchors.txt"));
+
+    assertThat(lines)
+        .isNotEmpty()
+        .allSatisfy(
+            line -> {
+              List<String> words = List.of(line.split(" ", -1));
+              String html = site.page(words.get(0)).body();
+              assertThat(
+                      words.stream()
+                          .skip(1)
+                          .filter(anchor -> !html.contains("id=\"" + anchor + "\"")))
+                  .as(words.get(0))
+                  .isEmpty();
+            });
+  }
+
   private boolean leadsSomewhere(URI target) {
     TextResponse response = site.page(target.getPath());
     return response.status() == 200
