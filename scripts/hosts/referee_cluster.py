@@ -90,16 +90,9 @@ class Cluster:
         build_programs()
         for name, work in (WORKS | LOCK_WORKS if self.setup.has_locks else WORKS).items():
             self.rules.expect(name, work, float("inf"))  # a rest counts only once the cluster has started
-        first, *others = self.hosts = [RefereeHost() for _ in range(2 if self.setup.can_split else 3)]
-        options = ["--hosts=" + ",".join(it.ip for it in self.hosts)]
-        if store := self.setup.store:
-            store.start()
-            store.connect(first)
-            options = store.init_options()
-        self.run(first, "init", f"--dir={first.folder}", f"--node-name={first.name}", *options)
-        self._run_daemon(first)
-        for host in others:
-            self.join(host, first)
+        if self.setup.store:
+            self.setup.store.start()
+        first = self._form()
         self.run(first, "job", PAUSED_JOB, "--every=24h", "--now", "--", "true")
         self.edit(first, items)
         for host in self.hosts:
@@ -107,6 +100,38 @@ class Cluster:
         self.rules.expected = dict.fromkeys(self.rules.expected, time.time())
         self._watcher.start()
         self.recover()
+
+    def _form(self) -> RefereeHost:
+        """Sets up new hosts with "init", and returns the first."""
+        first, *others = self.hosts = [RefereeHost() for _ in range(2 if self.setup.can_split else 3)]
+        options = ["--hosts=" + ",".join(it.ip for it in self.hosts)]
+        if store := self.setup.store:
+            store.connect(first)
+            options = [*store.init_options(), f"--store-prefix=cluster-{first.name}/"]
+        self.run(first, "init", f"--dir={first.folder}", f"--node-name={first.name}", *options)
+        self._run_daemon(first)
+        for host in others:
+            self.join(host, first)
+        return first
+
+    def rebuild(self, snapshot: Path) -> None:
+        """As docs/runbooks.md does after a disaster. The old hosts must be off."""
+        with self._rules_lock:
+            self.rules.expected = dict.fromkeys(self.rules.expected, float("inf"))
+        (FOLDER / "confirmed").write_bytes(b"")  # see programs/primary.py
+        self._form()
+        self.run_once(self.hosts[-1], "snapshot", "restore", str(snapshot))
+        for host in self.hosts:
+            self.run_programs(host)
+
+    def run_once(self, host: RefereeHost, *words: str) -> None:
+        """For a command that waits for a leader by itself."""
+        self.wait_out(lambda: "" if host.is_ready() else f"{host.name} isn't ready")
+        began = time.monotonic()
+        done = host.command(*words)
+        if done.returncode:
+            raise BrokenPromise(f'"{" ".join(words)}" on {host.name} exits with {done.returncode}: {done.stdout}')
+        say(f"  after {time.monotonic() - began:.0f} s, {host.name} says: {done.stdout.splitlines()[0]}")
 
     def stop_watching(self) -> None:
         self._stopped.set()

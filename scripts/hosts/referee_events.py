@@ -69,6 +69,8 @@ class Events:
             "rotate": self.rotate,
             "add-ring": self.add_ring,
             "replace-list": self.replace_list,
+            "snapshot": self.snapshot,
+            "disaster": self.disaster,
             "fill": self.fill,
             "crowd": self.crowd,
             "slow-return": self.slow_return,
@@ -102,6 +104,24 @@ class Events:
         self._cluster.split()
         for host in self._cluster.hosts:
             host.power_off()
+
+    def snapshot(self) -> None:
+        """A restore replaces no grant, and takes no turn back."""
+        victim = self._victim()
+        host = self._chance.choice(self._others(victim))
+        file = str(host.folder / "cluster.snap")
+        self._power_off(victim)
+        self._cluster.run_once(host, "snapshot", "save", file)
+        if not self._cluster.setup.has_locks:  # it would set the count of Patroni's client back
+            self._cluster.run_once(host, "snapshot", "restore", file, "--replace")
+
+    def disaster(self) -> None:
+        host = self._victim()
+        file = host.folder / "cluster.snap"
+        self._cluster.rules.without_due_times.add(time.time())  # a snapshot has no history
+        self._cluster.run_once(host, "snapshot", "save", str(file))
+        self.blackout()
+        self._cluster.rebuild(file)
 
     def slow_return(self) -> None:
         """After a blackout the hosts return one by one, most often first the one that has missed an edit."""
