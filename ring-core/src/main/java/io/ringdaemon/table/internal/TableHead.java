@@ -2,7 +2,6 @@ package io.ringdaemon.table.internal;
 
 import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.UnsafeByteOperations;
 import io.ringdaemon.kv.Codec;
 import io.ringdaemon.kv.EntryMap;
 import io.ringdaemon.kv.Hashes;
@@ -56,16 +55,9 @@ public record TableHead(StoredHead record) implements SmallValue<TableHead> {
     return table + "/entries/";
   }
 
-  /** Puts it in front of an encoded table, as a field that every release skips. */
-  public byte[] before(byte[] table) {
-    return isEmpty()
-        ? table
-        : SavedHead.newBuilder()
-            .setHead(record)
-            .build()
-            .toByteString()
-            .concat(UnsafeByteOperations.unsafeWrap(table))
-            .toByteArray();
+  /** What a file has in front of its table: a field that every release skips. */
+  public byte[] forFile() {
+    return isEmpty() ? new byte[0] : SavedHead.newBuilder().setHead(record).build().toByteArray();
   }
 
   /** The head in a table's file; {@link #NONE} if it has none. */

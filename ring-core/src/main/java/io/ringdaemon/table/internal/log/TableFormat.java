@@ -28,7 +28,12 @@ public record TableFormat<V extends EntryMap<?, V>>(
 
   @Override
   public byte[] encode(Content<V> content) {
-    return content.head.before(encoder.apply(content.copy));
+    return encoder.apply(content.copy);
+  }
+
+  @Override
+  public byte[] prefix(Content<V> content) {
+    return content.head.forFile();
   }
 
   @Override

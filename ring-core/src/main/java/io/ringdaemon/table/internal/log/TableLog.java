@@ -43,6 +43,14 @@ public final class TableLog<V> {
   public interface Format<V> {
     byte[] encode(V value);
 
+    /**
+     * Fields to write in front of it. They come apart, because a second copy of a full table may
+     * not fit into the heap.
+     */
+    default byte[] prefix(V value) {
+      return new byte[0];
+    }
+
     /** Gets a whole file, with the fields in front of the value. */
     V decode(byte[] file);
 
@@ -169,7 +177,7 @@ public final class TableLog<V> {
     try {
       files.createLog(first, size);
       isPlain = false;
-      files.replaceSnapshot(header.before(name, content));
+      files.replaceSnapshot(header.before(name, format.prefix(blank), content));
     } catch (IOException failed) {
       // The log may have taken the room that a snapshot needs.
       if (isPlain || files.readSnapshot().flatMap(TableLog::logOf).isEmpty()) {
@@ -186,7 +194,7 @@ public final class TableLog<V> {
     boolean mayHaveLog = !isPlain;
     log = null;
     byte[] content = format.encode(value);
-    files.replaceSnapshot(header.before(content));
+    files.replaceSnapshot(header.before(format.prefix(value), content));
     isPlain = true;
     if (mayHaveLog) {
       files.deleteLog();
