@@ -119,6 +119,7 @@ class Cluster:
         with self._rules_lock:
             self.rules.expected = dict.fromkeys(self.rules.expected, float("inf"))
         (FOLDER / "confirmed").write_bytes(b"")  # see programs/primary.py
+        self.added_rings = []  # the data would begin in one of these, which have neither voters nor the store
         self._form()
         self.run_once(self.hosts[-1], "snapshot", "restore", str(snapshot))
         for host in self.hosts:

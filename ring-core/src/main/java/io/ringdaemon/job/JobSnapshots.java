@@ -73,7 +73,7 @@ record JobSnapshots(World world, KvStore store, Key<JobTable> key, NodeLife self
                         .setTimestamp(world.now().getEpochSecond())
                         .build())
             .toList();
-    return new Trial<>(with(table, dated), plan.effects);
+    return new Trial<>(with(table, dated, part), plan.effects);
   }
 
   @Override
@@ -93,7 +93,7 @@ record JobSnapshots(World world, KvStore store, Key<JobTable> key, NodeLife self
                                   table, keeper.nextVersion(table, job, floor, state.votedEpoch())))
                       .toList();
               return new SharedTable.Outcome<>(
-                  plan.effects, with(table, versions), JobTable.of(versions), Map.of());
+                  plan.effects, with(table, versions, part), JobTable.of(versions), Map.of());
             })
         .thenApply(SnapshotTable::done);
   }
@@ -131,14 +131,19 @@ record JobSnapshots(World world, KvStore store, Key<JobTable> key, NodeLife self
         : job;
   }
 
-  private JobTable with(JobTable table, List<Job> jobs) {
+  private JobTable with(JobTable table, List<Job> jobs, SnapshotPart part) {
     if (jobs.isEmpty()) {
       return table;
     }
     JobTable next = table.after(new Difference<>(JobTable.of(jobs), List.of()));
-    if (next.entries().size() - next.tombstones() > JobKeeper.MAX_JOBS) {
+    // The jobs of several rings come together here. Beyond the usual limit, new names are refused
+    // as in any full table.
+    int limit = part.getSeveralRings() ? JobCodec.INSTANCE.maxEntries() : JobKeeper.MAX_JOBS;
+    if (next.entries().size() - next.tombstones()
+        > Math.max(limit, table.entries().size() - table.tombstones())) {
       throw new SnapshotRefusedException(
-          "The snapshot and this cluster have more than 10,000 jobs together. Remove some with \"ring-daemon jobs NAME --remove\".");
+          "The snapshot and this cluster have more than %,d jobs together. Remove some with \"ring-daemon jobs NAME --remove\"."
+              .formatted(limit));
     }
     LimitedValues.require(store, key, next);
     return next;

@@ -60,7 +60,10 @@ public record LeaderEpochs(World world, List<RingMember> rings) implements Snaps
     return new Trial<>(epoch, effects);
   }
 
-  /** Fails while a leader still has a lower epoch, so the client asks again. */
+  /**
+   * Fails while a leader still has a lower epoch, so the client asks again. A ring whose health
+   * checks wait for the applications needs no leader yet.
+   */
   @Override
   public CompletionStage<Map<String, Effect>> restore(
       SnapshotPart part, boolean replace, String actor) {
@@ -77,9 +80,10 @@ public record LeaderEpochs(World world, List<RingMember> rings) implements Snaps
                             .thenAccept(
                                 record -> {
                                   if (record
-                                      .claim()
-                                      .filter(claim -> claim.epoch() <= part.getHighest())
-                                      .isPresent()) {
+                                          .claim()
+                                          .filter(claim -> claim.epoch() <= part.getHighest())
+                                          .isPresent()
+                                      && !ring.ring().liveOwners(0).isEmpty()) {
                                     throw new IllegalStateException(
                                         "the ring %s has no leader with a higher epoch yet"
                                             .formatted(ring.ring().name()));

@@ -132,7 +132,8 @@ final class SnapshotClient {
   }
 
   private SnapshotPart readTable(String table) {
-    SnapshotPart.Builder whole = SnapshotPart.newBuilder().setTable(table);
+    SnapshotPart.Builder whole =
+        SnapshotPart.newBuilder().setTable(table).setSeveralRings(placesOf(table).size() > 1);
     for (Place place : placesOf(table)) {
       SnapshotPart part = patiently(() -> readFrom(place));
       whole

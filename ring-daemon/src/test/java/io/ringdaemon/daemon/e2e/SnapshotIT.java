@@ -52,6 +52,8 @@ class SnapshotIT {
         Site second = new Site(2, "etcd://" + etcd.address())) {
       // Otherwise the clock alone would make the new epochs higher.
       long lastSecond = SnapshotFiles.moveAhead(file, Duration.ofHours(1));
+      assertThat(second.attempt("restore", SnapshotFiles.withLargeKeys(file, 4)).err())
+          .contains("doesn't fit into the store", "Nothing was changed");
       second.restore(file, data);
       epochs = second.startWork();
       assertThat(epochs)
@@ -61,6 +63,8 @@ class SnapshotIT {
     }
 
     try (Site third = new Site(3, "")) {
+      assertThat(third.attempt("restore", SnapshotFiles.withLargeKeys(file, 40)).err())
+          .contains("keys don't fit", "Nothing was changed");
       third.restore(file, data);
       assertThat(third.startWork())
           .allSatisfy((what, epoch) -> assertThat(epoch).as(what).isGreaterThan(epochs.get(what)));
@@ -129,16 +133,19 @@ class SnapshotIT {
     }
 
     /** Asks a daemon that doesn't lead, so that everything travels between the hosts. */
-    Outcome snapshot(String action, Path file) {
+    Outcome attempt(String action, Path file) {
       DaemonProcess follower = cluster.others(cluster.leader()).get(0);
-      Outcome outcome =
-          Outcome.of(
-              "snapshot",
-              action,
-              file.toString(),
-              "--request-timeout=1m",
-              "--token-file=" + token,
-              "--url=http://127.0.0.1:" + follower.httpPort);
+      return Outcome.of(
+          "snapshot",
+          action,
+          file.toString(),
+          "--request-timeout=1m",
+          "--token-file=" + token,
+          "--url=http://127.0.0.1:" + follower.httpPort);
+    }
+
+    Outcome snapshot(String action, Path file) {
+      Outcome outcome = attempt(action, file);
       assertThat(outcome.code()).as(() -> outcome.err() + cluster.logs()).isZero();
       return outcome;
     }

@@ -10,7 +10,6 @@ import io.ringdaemon.daemon.cli.Outcome;
 import io.ringdaemon.pool.Pool;
 import io.ringdaemon.proto.Job;
 import io.ringdaemon.proto.JobRun;
-import io.ringdaemon.proto.LockKey;
 import io.ringdaemon.proto.PoolEdit;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -207,19 +206,12 @@ class SnapshotsTest {
                             .addEntriesBuilder()
                             .setName(name)
                             .setContent(job.toBuilder().setName(name).build().toByteString())));
-    assertRefused("more than 10,000 jobs", whole);
+    assertRefused("more than 10,000 jobs", Files.readAllBytes(file));
+    SnapshotFiles.change(file, "jobs", table -> table.setSeveralRings(true));
+    assertThat(snapshot("restore", "--dry-run").out()).contains("fits: 10,001 new");
+    Files.write(file, whole);
 
-    ByteString value =
-        LockKey.newBuilder()
-            .setValue(ByteString.copyFrom(new byte[512 << 10]))
-            .build()
-            .toByteString();
-    SnapshotFiles.change(
-        file,
-        "keys",
-        table ->
-            Pool.numbers(65)
-                .forEach(name -> table.addEntriesBuilder().setName(name).setContent(value)));
+    file = SnapshotFiles.withLargeKeys(file, 65);
     assertRefused("keys don't fit", whole);
 
     SnapshotFiles.change(file, "pools", table -> table.addEntriesBuilder().setName("no name"));
@@ -266,5 +258,16 @@ class SnapshotsTest {
     assertThat(done("POST /api/v1/snapshot/keys", step.formatted(0))).isEqualTo(first);
     String rest = done("POST /api/v1/snapshot/keys", step.formatted(1)).path("data").asString();
     assertThat(Base64.getDecoder().decode(rest)).asString().contains("old").doesNotContain("later");
+  }
+
+  @Test
+  void aThirdTransferWaitsUntilAnAbandonedOneIsDropped() throws Exception {
+    done("PUT /v1/kv/large", "x".repeat(300_000));
+    long began = System.nanoTime();
+    done("POST /api/v1/snapshot/keys", "{'action': 'read', 'transfer': 1}");
+    done("POST /api/v1/snapshot/keys", "{'action': 'read', 'transfer': 2}");
+
+    assertThat(snapshot("save").out()).contains("2 keys");
+    assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThan(Duration.ofSeconds(14));
   }
 }
