@@ -5,7 +5,7 @@
 # This node's name, unique in the cluster: letters, digits, '.', '_' and '-'. Empty: the host name.
 node_name: ""
 
-# Directory for tokens, epochs and known peers. Each daemon on a host needs its own.
+# Directory for tokens, epochs, peers, jobs, pools and locks. Each daemon on a host needs its own.
 data_dir: data
 
 # How long this node's instances keep their keys while its daemon restarts, 0s to 10m. 0s: a restart is a stop and a start, and
@@ -62,7 +62,7 @@ server:
   # Least severe level that is logged: debug, info, warn or error. --log.level overrides it. Can be reloaded.
   log_level: info
 
-# Gossip between the daemons. It runs if at least one ring is stored in it.
+# Gossip between the daemons. It runs if a ring is stored in it, or with join_through_store.
 memberlist:
   # Gossip protocol: scalecube, or memberlist, the protocol of hashicorp/memberlist. All nodes of a cluster must agree.
   engine: scalecube
