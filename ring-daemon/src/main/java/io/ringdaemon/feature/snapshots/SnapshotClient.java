@@ -63,8 +63,17 @@ final class SnapshotClient {
     this.daemon = daemon;
     this.err = err;
     this.progress = new Progress(err, 0, false);
-    daemon.get("/version"); // fails at once if no daemon is there
+    requireDaemon();
     this.places = patiently(this::places);
+  }
+
+  /** Fails soon if no daemon is there. One that is only slow must not cost a day's snapshot. */
+  private void requireDaemon() {
+    try {
+      daemon.get("/version");
+    } catch (CommandFailure absentOrSlow) {
+      daemon.get("/version", REQUEST_TIMEOUT);
+    }
   }
 
   private List<Place> places() {

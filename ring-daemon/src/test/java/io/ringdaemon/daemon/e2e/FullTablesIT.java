@@ -28,9 +28,11 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Daemons with the default heap, whose tables are filled until they refuse more (docs/limits.md).
@@ -69,11 +71,7 @@ class FullTablesIT {
   @MethodSource("tables")
   void survivesTheLossOfADiskAndOfVoters(Set<Table> tables) throws Exception {
     try (Cluster daemons = new Cluster(folder)) {
-      cluster = daemons;
-      for (int host = 0; host < 3; host++) {
-        start(host);
-      }
-      cluster.settled(cluster.nodes, SOON);
+      startVoters(daemons);
       for (Table table : tables) {
         fill(table, cluster.leader());
       }
@@ -107,6 +105,106 @@ class FullTablesIT {
         assertThat(remove(table, newcomer).statusCode()).as("%s", table).isBetween(200, 204);
       }
     }
+  }
+
+  /**
+   * The leader dies during the restore. Then all lists and keys are changed, and replaced again.
+   */
+  @Test
+  @Tag("thorough")
+  void allOfThemAreSavedAndRestored() throws Exception {
+    List<String> saved;
+    try (Cluster daemons = new Cluster(folder)) {
+      startVoters(daemons);
+      for (Table table : Table.values()) {
+        fill(table, cluster.leader());
+      }
+      saved = contents(cluster.leader());
+      succeeds(snapshot("save", cluster.others(cluster.leader()).get(0)));
+    }
+    try (Cluster daemons = new Cluster(Files.createDirectory(folder.resolve("new")))) {
+      startVoters(daemons);
+      DaemonProcess leader = cluster.leader();
+      DaemonProcess node = cluster.others(leader).get(0);
+      Process restore = snapshot("restore", node);
+      cluster.until(
+          SOON,
+          "the first list is restored",
+          () -> node.status(stored.get(0)) == 200 || !restore.isAlive());
+      leader.kill();
+      succeeds(restore);
+      cluster.await(SOON, "all is equal", () -> contents(node), saved::equals);
+
+      for (JsonNode pool : node.json("/api/v1/pools").path("pools")) {
+        assertThat(
+                decided(
+                        node,
+                        "PUT",
+                        "/api/v1/pools/" + pool.path("pool").asString(),
+                        list(pool.path("items").asInt()))
+                    .statusCode())
+            .isEqualTo(200);
+      }
+      for (JsonNode key : node.json("/v1/kv/?keys")) {
+        decided(node, "PUT", "/v1/kv/" + key.asString(), noise(512 << 10));
+      }
+      succeeds(snapshot("restore --replace", node));
+      cluster.await(SOON, "all is equal again", () -> contents(node), saved::equals);
+    }
+  }
+
+  /** As a process, so that the command has its default heap too. */
+  private Process snapshot(String action, DaemonProcess node) throws IOException {
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                Programs.ROOT.resolve("scripts/ring-daemon").toString(),
+                "snapshot",
+                "--url=http://" + address(node.httpPort)));
+    command.addAll(List.of((action + " all.snap").split(" ", -1)));
+    return new ProcessBuilder(command)
+        .directory(folder.toFile())
+        .redirectErrorStream(true)
+        .redirectOutput(folder.resolve("snapshot.log").toFile())
+        .start();
+  }
+
+  private void succeeds(Process command) throws Exception {
+    try {
+      cluster.until(SOON, "the command ends", () -> !command.isAlive());
+    } finally {
+      command.destroyForcibly();
+    }
+    assertThat(command.exitValue())
+        .as("%s%s", Files.readString(folder.resolve("snapshot.log")), cluster.logs())
+        .isZero();
+  }
+
+  /** A hash of each list and key, and the epochs of the first and the last job. */
+  private List<String> contents(DaemonProcess node) throws InterruptedException {
+    List<String> contents = new ArrayList<>();
+    for (JsonNode pool : node.json("/api/v1/pools").path("pools")) {
+      contents.add(
+          decided(node, "PATCH", "/api/v1/pools/" + pool.path("pool").asString(), "{\"add\": []}")
+              .headers()
+              .firstValue("ETag")
+              .orElseThrow());
+    }
+    for (JsonNode key : node.json("/v1/kv/?keys")) {
+      contents.add(key + " " + node.page("/v1/kv/" + key.asString() + "?raw").hashCode());
+    }
+    for (int job : List.of(0, 9_999)) {
+      contents.add(node.json("/api/v1/jobs/%0128d".formatted(job)).at("/runs/0/epoch").toString());
+    }
+    return contents;
+  }
+
+  private void startVoters(Cluster daemons) throws IOException {
+    cluster = daemons;
+    for (int host = 0; host < 3; host++) {
+      start(host);
+    }
+    cluster.settled(cluster.nodes, SOON);
   }
 
   private static String address(int port) {

@@ -63,7 +63,7 @@ class SnapshotIT {
     }
 
     try (Site third = new Site(3, "")) {
-      assertThat(third.attempt("restore", SnapshotFiles.withLargeKeys(file, 40)).err())
+      assertThat(third.attempt("restore", SnapshotFiles.withLargeKeys(file, 20)).err())
           .contains("keys don't fit", "Nothing was changed");
       third.restore(file, data);
       assertThat(third.startWork())
@@ -78,18 +78,20 @@ class SnapshotIT {
   private final class Site implements AutoCloseable {
     private final Cluster cluster = new Cluster(folder);
     private final Path token;
+    private final boolean hasVoters;
 
     Site(int number, String store) throws Exception {
       int port = FreePorts.run(3);
       List<String> addresses =
           IntStream.range(0, 3).mapToObj(host -> "127.0.0.1:" + (port + host)).toList();
+      hasVoters = store.isEmpty();
       token = folder.resolve("host-" + number + "-0/operator.token");
       try {
         String joinToken =
             add(
                 number + "-0",
                 port,
-                store.isEmpty() ? "--hosts=" + String.join(",", addresses) : "--store=" + store,
+                hasVoters ? "--hosts=" + String.join(",", addresses) : "--store=" + store,
                 "");
         add(number + "-1", port + 1, "--join --wait=3m", joinToken);
         cluster.settled(cluster.nodes, SOON);
@@ -123,11 +125,15 @@ class SnapshotIT {
               .waitFor();
       assertThat(code).as(Files.readString(out)).isZero();
       List<String> run =
-          List.of(
-              PROGRAM,
-              "run",
-              "--config.file=" + dir.resolve("ring-daemon.yaml"),
-              "--set=locks.enabled=true");
+          new ArrayList<>(
+              List.of(
+                  PROGRAM,
+                  "run",
+                  "--config.file=" + dir.resolve("ring-daemon.yaml"),
+                  "--set=locks.enabled=true"));
+      if (hasVoters) {
+        run.add("--set=rings.default.leader_election.patience=4");
+      }
       cluster.nodes.add(new DaemonProcess(name, http, port, folder, List.of(), usual -> run));
       return Files.readString(out);
     }

@@ -221,6 +221,7 @@ class UpgradeIT {
           epoch = awaitState(cluster, before, epoch, name + " has changed to " + program);
           if (program.equals(PRESENT)) {
             anUpgradedDaemonShowsTheLevelsOfAll(cluster, cluster.node(name));
+            anOlderDaemonBlocksARestore(cluster, cluster.node(name));
           }
           if (hasPoolsAndRegistrations) {
             pools.replace(name, program);
@@ -317,7 +318,20 @@ class UpgradeIT {
     }
   }
 
-  /** Announces a restart if the release can, and then waits until all others have understood it. */
+  private static void anOlderDaemonBlocksARestore(Cluster cluster, DaemonProcess node) {
+    int status = node.name.equals(HOSTS.get(HOSTS.size() - 1)) ? 200 : 422;
+    var check =
+        node.to("/api/v1/snapshot/rings")
+            .POST(
+                HttpRequest.BodyPublishers.ofString(
+                    "{\"action\": \"check\", \"transfer\": 1, \"last\": true}"));
+    cluster.await(
+        LIMIT,
+        "a restore gets " + status,
+        () -> node.ask(check).map(it -> it.statusCode() + it.body()).orElse(""),
+        it -> it.startsWith("" + status));
+  }
+
   private static void anUpgradedDaemonShowsTheLevelsOfAll(Cluster cluster, DaemonProcess node) {
     cluster.until(
         LIMIT,
@@ -332,6 +346,7 @@ class UpgradeIT {
                 == HOSTS.size());
   }
 
+  /** Announces a restart if the release can, and then waits until all others have understood it. */
   private void stop(Cluster cluster, DaemonProcess node) throws Exception {
     node.signal(hasInitAndRestarts ? "USR1" : "TERM");
     assertThat(node.end()).isZero();

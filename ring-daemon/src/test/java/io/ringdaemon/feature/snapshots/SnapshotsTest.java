@@ -211,7 +211,8 @@ class SnapshotsTest {
     assertThat(snapshot("restore", "--dry-run").out()).contains("fits: 10,001 new");
     Files.write(file, whole);
 
-    file = SnapshotFiles.withLargeKeys(file, 65);
+    int roomInMebibytes = (int) Math.min(32, Runtime.getRuntime().maxMemory() / (16 << 20));
+    file = SnapshotFiles.withLargeKeys(file, 2 * roomInMebibytes + 2);
     assertRefused("keys don't fit", whole);
 
     SnapshotFiles.change(file, "pools", table -> table.addEntriesBuilder().setName("no name"));
