@@ -31,6 +31,10 @@ class Store(ABC):
         self._run_members()
         self._await_health()
 
+    def lift_quota(self) -> None:
+        """Ends any limit that fill() has set."""
+        self._await_health()
+
     def _await_health(self) -> None:
         until("all members of the store are healthy", lambda: not self.fault(), pause=0.5)
 
@@ -164,12 +168,13 @@ class Etcd(Store):
         until("etcd raises its alarm", lambda: "NOSPACE" in self._etcdctl("alarm", "list").stdout)
 
     def make_room(self) -> None:
-        """What the warning says. The usual quota applies from each member's next start."""
+        """What the warning says."""
         self._etcdctl("compact", "--physical", str(max(self._status("revision"))), check=False)  # it may have compacted by itself
         self._etcdctl("defrag")
         self._etcdctl("alarm", "disarm")
-        for member in self.members:
-            self._run(member)
+
+    def lift_quota(self) -> None:
+        self._restart()
 
     def _restart(self, *options: str) -> None:
         for member in self.members:

@@ -79,6 +79,8 @@ class StoreEvents(Events):
             cluster.pause(2)
         say("  makes room")
         self._store.make_room()
+        cluster.await_work()
+        self._store.lift_quota()
 
     def restore(self) -> None:
         self._save_and_edit()
