@@ -78,6 +78,8 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
   private final RunningJobs running = new RunningJobs();
   private final Contests contests = new Contests();
   private final VersionNumbers versions = new VersionNumbers(MAX_JOBS);
+  private JobTable surveyed = JobTable.EMPTY;
+  private long highestVersion; // in that table
   private boolean awake;
   private boolean sweeping;
   private boolean stopped;
@@ -235,7 +237,7 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
     JobRequest request = mayAddRun ? signed(asked) : asked;
     Job local =
         mayAddRun
-            ? clocks.local(job).toBuilder().setIndex(Math.max(job.getIndex(), floor(table))).build()
+            ? clocks.local(job).toBuilder().setIndex(Math.max(job.getIndex(), floor())).build()
             : job;
     boolean silent = JobRules.isRunning(job) && silence(job) > SILENT;
     JobResult result = JobRules.apply(local, request, world.now().toEpochMilli(), silent);
@@ -262,15 +264,21 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
    * highest of all jobs, so that the first change after a restore also lifts those of nodes that
    * didn't notice the restore.
    */
-  long floor(JobTable table) {
+  @SuppressWarnings("ReferenceEquality") // tables are immutable, and slow to compare
+  long floor() {
     if (!inStore()) {
       return 0;
     }
     long limit = DateLimit.millis(world.now());
-    return table.entries().stream()
-        .mapToLong(entry -> entry.job().getIndex())
-        .filter(index -> index < limit)
-        .reduce(LostChanges.until(store, key, world.now()), Math::max);
+    if (surveyed != store.get(key) || highestVersion >= limit) {
+      surveyed = store.get(key);
+      highestVersion =
+          surveyed.entries().stream()
+              .mapToLong(entry -> entry.job().getIndex())
+              .filter(index -> index < limit)
+              .reduce(0, Math::max);
+    }
+    return Math.max(highestVersion, LostChanges.until(store, key, world.now()));
   }
 
   private JobRequest signed(JobRequest request) {
@@ -396,9 +404,7 @@ final class JobKeeper implements CommandForwarder.Executor<LeaderRequest, JobRes
         && (result.getDecision() != Decision.GRANTED || term <= before.getTerm())) {
       return result;
     }
-    return result.toBuilder()
-        .setJob(nextVersion(table, result.getJob(), floor(table), term))
-        .build();
+    return result.toBuilder().setJob(nextVersion(table, result.getJob(), floor(), term)).build();
   }
 
   /**

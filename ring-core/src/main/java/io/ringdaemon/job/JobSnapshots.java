@@ -84,7 +84,7 @@ record JobSnapshots(World world, KvStore store, Key<JobTable> key, NodeLife self
             state -> {
               JobTable table = state.table();
               Plan plan = plan(table, part, replace);
-              long floor = Math.max(part.getHighest(), keeper.floor(table));
+              long floor = Math.max(part.getHighest(), keeper.floor());
               List<Job> versions =
                   plan.jobs.stream()
                       .map(
