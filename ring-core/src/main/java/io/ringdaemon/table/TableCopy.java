@@ -39,7 +39,7 @@ final class TableCopy<V extends EntryMap<?, V>> {
     // A file without a head is from the time when this ring was in gossip.
     if (recovery.head().isEmpty() && saved.entries().size() > saved.tombstones()) {
       recovery.keepReplaced(saved);
-      disk.save(new TableDisk.Copy<>(empty, true));
+      var unused = disk.flush(new TableDisk.Copy<>(empty, true));
     }
     store.publish(key, snapshot.table());
   }
@@ -92,7 +92,9 @@ final class TableCopy<V extends EntryMap<?, V>> {
     snapshot = next;
     if (!next.head().isEmpty()) {
       recovery.setHead(next.head());
-      disk.save(new TableDisk.Copy<>(next.table(), true));
+      // A pool spans several tables. With save, a large one could reach the disk many seconds after
+      // the others.
+      var unused = disk.flush(new TableDisk.Copy<>(next.table(), true));
     }
     store.publish(key, next.table());
   }

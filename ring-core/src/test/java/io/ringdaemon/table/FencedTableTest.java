@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -57,14 +58,14 @@ class FencedTableTest extends SharedTableContract {
       return copy;
     }
 
+    /** Such a write may wait, so a crash loses it. */
     @Override
-    public void save(Copy<RingDesc> next) {
-      copy = Optional.of(next);
-    }
+    public void save(Copy<RingDesc> next) {}
 
     @Override
     public CompletionStage<Void> flush(Copy<RingDesc> next) {
-      throw new AssertionError("no change waits for a node's disk");
+      copy = Optional.of(next);
+      return new CompletableFuture<>(); // no change may wait for a node's disk
     }
 
     @Override
@@ -420,7 +421,7 @@ class FencedTableTest extends SharedTableContract {
   void aTableFromTheTimeInGossipIsKept() {
     Disk disk = new Disk();
     InstanceDesc entry = InstanceDesc.of("old", "host:80", "").withTimestamp(1, 1);
-    disk.save(new TableDisk.Copy<>(RingDesc.of(List.of(entry)), true));
+    disk.copy = Optional.of(new TableDisk.Copy<>(RingDesc.of(List.of(entry)), true));
     restart(0, disk);
     restart(0, disk);
     assertThat(done(writer(0).apply(READ))).isZero();
