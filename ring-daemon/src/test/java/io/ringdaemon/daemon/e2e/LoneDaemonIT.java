@@ -93,6 +93,10 @@ class LoneDaemonIT {
         String[] words = change.split(" ", 2);
         assertRefused(send(lone, words[0], words[1], returning), "has ever answered");
       }
+      String instances = "/rings/default/instances";
+      assertRefused(send(lone, "DELETE", instances + "/first", ""), "has ever answered");
+      assertRefused(send(lone, "DELETE", instances + "?unhealthy=true", ""), "has ever answered");
+      assertRefused(send(lone, "PUT", instances + "/first/read-only", "true"), "has ever answered");
       assertThat(lone.status("/owner?key=k")).isEqualTo(503);
       assertThat(lone.status("/leader")).isEqualTo(503);
       assertThat(dnsCode(dns)).isEqualTo(SERVFAIL);

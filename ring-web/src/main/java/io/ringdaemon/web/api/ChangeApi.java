@@ -5,6 +5,7 @@ import io.ringdaemon.change.Effect;
 import io.ringdaemon.collect.BoundedMap;
 import io.ringdaemon.command.RecentResults;
 import io.ringdaemon.election.Leadership;
+import io.ringdaemon.ring.Instance;
 import io.ringdaemon.web.Changes;
 import io.ringdaemon.web.RingStatus;
 import io.ringdaemon.web.http.HttpProblem;
@@ -16,6 +17,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 
 /**
  * Changes of rings: forgetting, read-only, resigning. Each honours {@code If-Match} with the ring's
@@ -47,6 +49,7 @@ final class ChangeApi {
   CompletionStage<Response> forget(Request request) {
     RingStatus status = poll.ring(request);
     String id = request.pathParam("id");
+    requireMatchOrWholeRing(request, status, one -> one.id().equals(id));
     return change(request, status, new Change.Forget(List.of(id), false))
         .thenApply(
             effect -> {
@@ -67,8 +70,20 @@ final class ChangeApi {
           "unhealthy", "To forget all unhealthy instances, add ?unhealthy=true.");
     }
     boolean force = request.query().text("force").equals("true");
-    return change(request, poll.ring(request), new Change.ForgetUnhealthy(force))
+    RingStatus status = poll.ring(request);
+    requireMatchOrWholeRing(request, status, one -> !one.health().well());
+    return change(request, status, new Change.ForgetUnhealthy(force))
         .thenApply(effect -> Json.response(200, new Forgotten(effect.forgotten())));
+  }
+
+  /**
+   * A daemon that still waits for the ring answers with 503, instead of finding nothing to change.
+   */
+  private void requireMatchOrWholeRing(
+      Request request, RingStatus status, Predicate<Instance> wanted) {
+    if (status.ring().instances().stream().noneMatch(wanted)) {
+      var unused = poll.view(request);
+    }
   }
 
   /** Turns read-only on or off: the body is {@code true} or {@code false}. */
@@ -80,6 +95,7 @@ final class ChangeApi {
       throw HttpProblem.badRequest("The request body must be true or false.")
           .ofType("invalid-body");
     }
+    requireMatchOrWholeRing(request, status, one -> one.id().equals(id));
     if (status.ring().instance(id).isEmpty()) {
       throw RingApi.unknown(status.name(), id);
     }
