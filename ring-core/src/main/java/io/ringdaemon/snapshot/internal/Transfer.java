@@ -10,14 +10,18 @@ import io.ringdaemon.proto.SnapshotResult.Effect;
 import io.ringdaemon.time.World;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Reads, checks or restores one table, in steps that each fit into a message. It keeps the version
- * with which it began, so a read shows one moment although the table goes on changing.
+ * Reads, checks or restores one table, in steps that each fit into a message. A read keeps the
+ * version with which it began, so it shows one moment although the table goes on changing. A
+ * restore keeps none, so the data that it replaces can be freed.
  *
  * <p>Confined to the loop. <b>Bounds:</b> one version of the table, and {@link #MAX_PART}.
  */
@@ -30,22 +34,30 @@ final class Transfer<V> {
 
   private final World world;
   private final SnapshotTable<V> table;
+  private final SnapshotRequest.Action action;
   private final Iterator<SnapshotEntry> unread;
-  private V version; // in a check, with the parts so far
+  private @Nullable V version; // of a check, with the parts so far
   private ByteString unsent;
   private ByteString received = ByteString.EMPTY;
 
-  Transfer(World world, SnapshotTable<V> table, V committed) {
+  Transfer(World world, SnapshotTable<V> table, SnapshotRequest.Action action, V committed) {
     this.world = world;
     this.table = table;
-    this.version = committed;
-    this.unread = table.entries(committed).iterator();
+    this.action = action;
+    this.version = action == SnapshotRequest.Action.CHECK ? committed : null;
+    this.unread =
+        action == SnapshotRequest.Action.READ
+            ? table.entries(committed).iterator()
+            : Collections.emptyIterator();
     this.unsent =
         SnapshotPart.newBuilder().setHighest(table.highest(committed)).build().toByteString();
   }
 
   CompletionStage<SnapshotResult> next(SnapshotRequest step) {
-    if (step.getAction() == SnapshotRequest.Action.READ) {
+    if (step.getAction() != action) {
+      throw new SnapshotRefusedException("All steps of a transfer must have the same action.");
+    }
+    if (action == SnapshotRequest.Action.READ) {
       return CompletableFuture.completedFuture(read());
     }
     received = received.concat(step.getData());
@@ -56,7 +68,7 @@ final class Transfer<V> {
       return CompletableFuture.completedFuture(SnapshotResult.getDefaultInstance());
     }
     SnapshotPart part = takePart();
-    return switch (step.getAction()) {
+    return switch (action) {
       case CHECK -> CompletableFuture.completedFuture(check(part, step.getReplace()));
       case RESTORE ->
           table.restore(part, step.getReplace(), step.getActor()).thenApply(Transfer::result);
@@ -95,7 +107,7 @@ final class Transfer<V> {
   }
 
   private SnapshotResult check(SnapshotPart part, boolean replace) {
-    SnapshotTable.Trial<V> trial = table.check(version, part, replace);
+    SnapshotTable.Trial<V> trial = table.check(Objects.requireNonNull(version), part, replace);
     version = trial.table();
     return result(trial.effects());
   }

@@ -47,7 +47,7 @@ final class Transfers<V> {
       if (open.size() >= MAX_TRANSFERS) {
         return refused("other snapshots are being saved or restored");
       }
-      begin(id);
+      begin(id, step.getAction());
     }
     Open<V> before = open.get(id);
     if (before == null || (step.getStep() != before.step && step.getStep() != before.step + 1)) {
@@ -70,11 +70,11 @@ final class Transfers<V> {
         });
   }
 
-  private void begin(long id) {
+  private void begin(long id, SnapshotRequest.Action action) {
     open.put(
         id,
         new Open<>(
-            table.committed().thenApply(version -> new Transfer<>(world, table, version)),
+            table.committed().thenApply(version -> new Transfer<>(world, table, action, version)),
             -1,
             CompletableFuture.completedFuture(SnapshotResult.getDefaultInstance()),
             world.nanoTime()));
