@@ -33,17 +33,21 @@ public record FileHeader(long written, long founded) {
 
   /** The bytes to write in front of {@code content}. */
   public byte[] encode(byte[] content) {
-    return encode(List.of(ByteBuffer.wrap(content)));
+    return encode(content.length, Stream.of(ByteBuffer.wrap(content)));
   }
 
   /** A whole file in parts: this header, and then the content. */
-  public List<byte[]> before(byte[]... content) {
-    byte[] header = encode(Stream.of(content).map(ByteBuffer::wrap).toList());
-    return Stream.concat(Stream.of(header), Stream.of(content)).toList();
+  public List<byte[]> before(List<byte[]> content) {
+    return FileParts.join(
+        encode(FileParts.length(content), content.stream().map(ByteBuffer::wrap)), content);
   }
 
-  private byte[] encode(List<ByteBuffer> content) {
-    long length = content.stream().mapToLong(ByteBuffer::remaining).sum();
+  /** The number of bytes that follow an encoded header. */
+  public static int contentLength(byte[] header) {
+    return Math.toIntExact(field(header, 0));
+  }
+
+  private byte[] encode(int length, Stream<ByteBuffer> content) {
     CRC32C checksum = new CRC32C();
     checksum.update(fields(length, 0, written, founded));
     content.forEach(checksum::update);
@@ -65,10 +69,11 @@ public record FileHeader(long written, long founded) {
       throw new MalformedValueException(file.length == 0 ? "it is empty" : "it is cut off");
     }
     FileHeader header = new FileHeader(field(file, 2), field(file, 3));
-    byte[] expected = header.encode(List.of(ByteBuffer.wrap(file, BYTES, file.length - BYTES)));
+    int length = file.length - BYTES;
+    byte[] expected = header.encode(length, Stream.of(ByteBuffer.wrap(file, BYTES, length)));
     if (!Arrays.equals(expected, 0, BYTES, file, 0, BYTES)) {
       throw new MalformedValueException(
-          field(file, 0) == file.length - BYTES ? "its checksum is wrong" : "its length is wrong");
+          field(file, 0) == length ? "its checksum is wrong" : "its length is wrong");
     }
     return header;
   }

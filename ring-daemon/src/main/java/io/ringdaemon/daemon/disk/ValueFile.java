@@ -199,11 +199,7 @@ public final class ValueFile<V> {
   /** Writes an earlier value to another file, before this one is replaced. */
   void keepReplaced(V earlier) {
     FileHeader itsHeader = header;
-    dir.kept()
-        .keep(
-            KeptFiles.Kind.REPLACED,
-            file,
-            () -> itsHeader.before(format.prefix(earlier), format.encode(earlier)));
+    dir.kept().keep(KeptFiles.Kind.REPLACED, file, () -> itsHeader.before(format.encode(earlier)));
   }
 
   /** Completes when the latest value is on the disk. */

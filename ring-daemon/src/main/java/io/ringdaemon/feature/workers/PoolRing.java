@@ -202,7 +202,8 @@ public final class PoolRing {
         node.clusterWorld(),
         node.dataDir(),
         name,
-        new TableFormat<>(PoolCodec.INSTANCE, PoolCodec::encodeCopy, PoolCodec::decodeCopy),
+        new TableFormat<>(
+            PoolCodec.INSTANCE, PoolCodec::encodeCopy, PoolCodec::decodeCopy, /* splits= */ true),
         awaited);
   }
 

@@ -6,13 +6,33 @@ import io.ringdaemon.kv.MalformedValueException;
 import io.ringdaemon.proto.LogRecord;
 import io.ringdaemon.table.TableDisk.Copy;
 import io.ringdaemon.table.internal.Deltas;
+import io.ringdaemon.table.internal.FileParts;
 import io.ringdaemon.table.internal.TableHead;
+import java.util.List;
 import java.util.function.Function;
 
-/** How a table is encoded in its snapshot and its log. Stateless; any thread. */
+/**
+ * How a table is encoded in its snapshot and its log. Stateless; any thread.
+ *
+ * @param splits whether encoded entries that follow each other are decoded as one table
+ */
 public record TableFormat<V extends EntryMap<?, V>>(
-    Codec<V> codec, Function<Copy<V>, byte[]> encoder, Function<byte[], Copy<V>> decoder)
+    Codec<V> codec,
+    Function<Copy<V>, byte[]> encoder,
+    Function<byte[], Copy<V>> decoder,
+    boolean splits)
     implements TableLog.Format<TableFormat.Content<V>> {
+  /**
+   * A larger table is encoded entry by entry if it can be. That is slower, but takes no second copy
+   * of it.
+   */
+  private static final int MAX_WHOLE = 4 << 20;
+
+  public TableFormat(
+      Codec<V> codec, Function<Copy<V>, byte[]> encoder, Function<byte[], Copy<V>> decoder) {
+    this(codec, encoder, decoder, false);
+  }
+
   /** {@code head} is {@link TableHead#NONE} unless the table is in etcd or Consul. */
   public record Content<V>(Copy<V> copy, TableHead head) {
     public static <V> Content<V> of(V table) {
@@ -27,13 +47,19 @@ public record TableFormat<V extends EntryMap<?, V>>(
   }
 
   @Override
-  public byte[] encode(Content<V> content) {
-    return encoder.apply(content.copy);
+  public List<byte[]> encode(Content<V> content) {
+    return FileParts.join(content.head.forFile(), parts(content.copy));
   }
 
-  @Override
-  public byte[] prefix(Content<V> content) {
-    return content.head.forFile();
+  private List<byte[]> parts(Copy<V> copy) {
+    V table = copy.table();
+    if (!splits || table.entries().stream().mapToLong(entry -> entry.size()).sum() <= MAX_WHOLE) {
+      return List.of(encoder.apply(copy));
+    }
+    List<String> ids = table.content();
+    return new FileParts(
+        ids.size(),
+        index -> encoder.apply(new Copy<>(table.only(List.of(ids.get(index))), copy.complete())));
   }
 
   @Override

@@ -7,7 +7,9 @@ import io.ringdaemon.kv.ProtobufLimit;
 import io.ringdaemon.proto.LogRecord;
 import io.ringdaemon.proto.SavedLog;
 import io.ringdaemon.table.internal.FileHeader;
+import io.ringdaemon.table.internal.FileParts;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -41,15 +43,8 @@ public final class TableLog<V> {
 
   /** How a value is encoded. */
   public interface Format<V> {
-    byte[] encode(V value);
-
-    /**
-     * Fields to write in front of it. They come apart, because a second copy of a full table may
-     * not fit into the heap.
-     */
-    default byte[] prefix(V value) {
-      return new byte[0];
-    }
+    /** The parts follow each other in the file. They may be {@link FileParts}. */
+    List<byte[]> encode(V value);
 
     /** Gets a whole file, with the fields in front of the value. */
     V decode(byte[] file);
@@ -169,15 +164,16 @@ public final class TableLog<V> {
 
   private int begin(V value, FileHeader header) throws IOException {
     V blank = format.asBlank(value);
-    byte[] content = format.encode(blank);
-    int size = (int) Math.max(minSize, Math.min(MAX_SIZE, (long) GROWTH * content.length));
+    List<byte[]> content = format.encode(blank);
+    int length = FileParts.length(content);
+    int size = (int) Math.max(minSize, Math.min(MAX_SIZE, (long) GROWTH * length));
     LogFile file = new LogFile(ids.getAsLong(), size);
     byte[] first = file.record(0, record(blank, value, header));
     byte[] name = SavedLog.newBuilder().setId(file.id()).setSize(size).build().toByteArray();
     try {
       files.createLog(first, size);
       isPlain = false;
-      files.replaceSnapshot(header.before(name, format.prefix(blank), content));
+      files.replaceSnapshot(header.before(FileParts.join(name, content)));
     } catch (IOException failed) {
       // The log may have taken the room that a snapshot needs.
       if (isPlain || files.readSnapshot().flatMap(TableLog::logOf).isEmpty()) {
@@ -186,20 +182,20 @@ public final class TableLog<V> {
       throw failed;
     }
     log = new Open(file, value, first.length);
-    return content.length;
+    return length;
   }
 
   /** Saves the value in a form that every release reads. Returns its number of bytes. */
   public int snapshot(V value, FileHeader header) throws IOException {
     boolean mayHaveLog = !isPlain;
     log = null;
-    byte[] content = format.encode(value);
-    files.replaceSnapshot(header.before(format.prefix(value), content));
+    List<byte[]> file = header.before(format.encode(value));
+    files.replaceSnapshot(file);
     isPlain = true;
     if (mayHaveLog) {
       files.deleteLog();
     }
-    return content.length;
+    return FileHeader.contentLength(file.get(0));
   }
 
   /** Adds an empty record, so that later damage to the last change isn't taken for a power loss. */

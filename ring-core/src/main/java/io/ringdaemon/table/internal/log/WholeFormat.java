@@ -2,14 +2,15 @@ package io.ringdaemon.table.internal.log;
 
 import com.google.protobuf.ByteString;
 import io.ringdaemon.proto.LogRecord;
+import java.util.List;
 import java.util.function.Function;
 
 /** The format of a value without deltas, for which a log gains nothing. Stateless; any thread. */
 public record WholeFormat<V>(Function<V, byte[]> encoder, Function<byte[], V> decoder)
     implements TableLog.Format<V> {
   @Override
-  public byte[] encode(V value) {
-    return encoder.apply(value);
+  public List<byte[]> encode(V value) {
+    return List.of(encoder.apply(value));
   }
 
   @Override
@@ -24,7 +25,7 @@ public record WholeFormat<V>(Function<V, byte[]> encoder, Function<byte[], V> de
 
   @Override
   public LogRecord.Builder record(V before, V next) {
-    return LogRecord.newBuilder().setDelta(ByteString.copyFrom(encode(next)));
+    return LogRecord.newBuilder().setDelta(ByteString.copyFrom(encoder.apply(next)));
   }
 
   @Override

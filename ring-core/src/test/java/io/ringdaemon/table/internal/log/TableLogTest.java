@@ -7,8 +7,11 @@ import io.ringdaemon.job.JobCodec;
 import io.ringdaemon.job.JobEntry;
 import io.ringdaemon.job.JobTable;
 import io.ringdaemon.kv.MalformedValueException;
+import io.ringdaemon.pool.PoolCodec;
+import io.ringdaemon.pool.PoolTable;
 import io.ringdaemon.proto.Job;
 import io.ringdaemon.proto.JobRun;
+import io.ringdaemon.proto.PoolList;
 import io.ringdaemon.table.TableDisk.Copy;
 import io.ringdaemon.table.internal.FileHeader;
 import io.ringdaemon.table.internal.log.TableFormat.Content;
@@ -86,6 +89,33 @@ class TableLogTest {
     assertThat(saved.table()).as("failure at %d, loss at %d", failureAt, lossAt).isIn(possible);
     assertThat(saved.complete()).isTrue();
     table = saved.table();
+  }
+
+  @Test
+  void aLargeTableIsWrittenInPartsThatEveryReleaseReadsAsOne() throws IOException {
+    PoolList.Builder list = PoolList.newBuilder();
+    for (int i = 0; i < 5_000; i++) {
+      list.addPoolsBuilder()
+          .setName("piece-" + i)
+          .setTimestamp(1)
+          .addNames("a")
+          .addData("x".repeat(1_000))
+          .addHolders(0)
+          .addEpochs(0);
+    }
+    list.addPoolsBuilder().setName("gone").setTimestamp(1).setRemoved(true);
+    PoolTable pieces = PoolCodec.INSTANCE.decode(list.build().toByteArray());
+    var format =
+        new TableFormat<>(PoolCodec.INSTANCE, PoolCodec::encodeCopy, PoolCodec::decodeCopy, true);
+    var large = new TableLog<>(files, format, chance::nextLong, LOG_SIZE);
+    assertThat(format.encode(Content.of(pieces))).allMatch(part -> part.length < 2_000);
+
+    for (boolean hasLog : List.of(false, true)) {
+      large.append(Content.of(pieces), new FileHeader(1, 7));
+      byte[] file = files.readSnapshot().orElseThrow();
+      assertThat(large.read(file).value()).isEqualTo(Content.of(pieces));
+      assertThat(PoolCodec.decodeCopy(file)).isEqualTo(new Copy<>(pieces, !hasLog));
+    }
   }
 
   @Test
