@@ -45,8 +45,23 @@ final class ItemList {
 
   private static void add(List<String> names, List<String> data, Map<String, String> into) {
     for (int i = 0; i < names.size(); i++) {
-      into.putIfAbsent(names.get(i), data.isEmpty() ? "" : data.get(i));
+      into.putIfAbsent(names.get(i), data.isEmpty() ? "" : data.get(i).intern());
     }
+  }
+
+  /**
+   * The piece with interned texts. A list reaches a daemon by upload, from voters and by gossip,
+   * and the heap has no room for a copy of each.
+   */
+  static PoolRecord interned(PoolRecord piece) {
+    return piece.getDataCount() == 0
+        ? piece
+        : piece.toBuilder()
+            .clearNames()
+            .clearData()
+            .addAllNames(piece.getNamesList().stream().map(String::intern).toList())
+            .addAllData(piece.getDataList().stream().map(String::intern).toList())
+            .build();
   }
 
   /** Joins pieces. Empty if one of them is removed. */

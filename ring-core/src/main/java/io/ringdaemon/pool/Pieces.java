@@ -108,7 +108,7 @@ final class Pieces {
                 .addAllNames(piece.getItemsList())
                 .addAllData(piece.getDataList());
         piece.getItemsList().forEach(item -> entry.addHolders(0).addEpochs(0));
-        entries.add(new Pool(entry.build()));
+        entries.add(new Pool(ItemList.interned(entry.build())));
         bytes += stored.isRemoved() ? piece.getSerializedSize() + OVERHEAD : 0;
       }
     }

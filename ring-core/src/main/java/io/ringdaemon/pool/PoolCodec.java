@@ -111,7 +111,7 @@ public final class PoolCodec implements Codec<PoolTable> {
             && hasValidHistories(record)
             && isValid(record.getNamesList(), record.getDataList())
             && record.getWorkersList().stream().allMatch(PoolCodec::isValid));
-    Pool pool = new Pool(record);
+    Pool pool = new Pool(ItemList.interned(record));
     check(
         (record.getNamesCount() == 0
                 || Stream.concat(
