@@ -110,8 +110,8 @@ final class RestoreWatch {
     Checkpoint next =
         (wentBack ? Checkpoint.NONE : before).next(value, revision, isRing ? ownId : "", now);
     checkpoints.put(what, next);
-    if (wentBack) { // Nothing may have been written since an earlier restore, whose end then still
-      // counts.
+    if (wentBack) {
+      // The end of an earlier restore still counts if nothing has been written since.
       long earlier = DateLimit.rank(lostUntil.getOrDefault(what, 0L), DateLimit.seconds(now));
       lostUntil.put(what, Math.max(earlier, before.end()));
       note.add(what, now);
