@@ -7,28 +7,25 @@ import java.util.NavigableMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.LongStream;
 
 /**
- * Measures whether the machine has stalled, which is the only reason to repeat a failed attempt.
+ * Measures whether the machine has stood still, which is the only excuse for a failed assertion.
  *
- * <p>A thread sleeps and computes in turns, each for a fixed time, and notes how much longer that
- * takes. So it notices pauses of the machine or of this JVM, and queues for the processors. A
- * program that is slow by itself is no stall.
+ * <p>A thread sleeps and computes in turns, each for a fixed time, and notes how late each turn
+ * ends. So it notices pauses of the machine or of this JVM. A stall is the delay of one turn: the
+ * many short delays of a machine that is merely busy don't add up to one.
  */
 public final class Stalls implements AutoCloseable {
-  public static final int MAX_ATTEMPTS = 5;
-
-  /** The probe loses this in a second when work takes more than twice its usual time. */
-  private static final Duration STALL = Duration.ofMillis(100);
+  public static final int MAX_ATTEMPTS = 3;
 
   private static final long SLEEP = Duration.ofMillis(50).toNanos();
   private static final long WORK = Duration.ofMillis(5).toNanos();
-  private static final long SECOND = Duration.ofSeconds(1).toNanos();
 
   private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
 
-  /** The nanoseconds that were lost since the start, by the time at which each turn has ended. */
-  private final NavigableMap<Long, Long> lost = new ConcurrentSkipListMap<>();
+  /** The delay of each turn in nanoseconds, by the time at which it has ended. */
+  private final NavigableMap<Long, Long> delays = new ConcurrentSkipListMap<>();
 
   private final Thread probe = new Thread(this::measure, "stalls");
 
@@ -39,15 +36,22 @@ public final class Stalls implements AutoCloseable {
 
   /** Measures until it is closed. */
   public Stalls() {
-    lost.put(System.nanoTime(), 0L);
+    delays.put(System.nanoTime(), 0L);
     probe.setDaemon(true);
     probe.start();
   }
 
-  /** Repeats an attempt whose assertion has failed while the machine stalled, a few times. */
-  public static void repeatIfStalled(Attempt attempt) {
+  /**
+   * Repeats an attempt whose assertion has failed during a stall, and reports that to {@link
+   * Repeats}. It never repeats after an exception or a failed {@link Safety#check}.
+   *
+   * @param minStall the shortest stall that can explain the failure: the time that the tested code
+   *     has to spare
+   */
+  public static void repeatIfStalled(Duration minStall, Attempt attempt) {
     var unused =
         callAgainIfStalled(
+            minStall,
             () -> {
               attempt.run();
               return true;
@@ -55,11 +59,7 @@ public final class Stalls implements AutoCloseable {
   }
 
   /** The same for an attempt with a result. */
-  public static <T> T callAgainIfStalled(Callable<T> attempt) {
-    return callAgainAfter(STALL, attempt);
-  }
-
-  static <T> T callAgainAfter(Duration minStall, Callable<T> attempt) {
+  public static <T> T callAgainIfStalled(Duration minStall, Callable<T> attempt) {
     try (Stalls stalls = new Stalls()) {
       for (int number = 1; ; number++) {
         long began = System.nanoTime();
@@ -68,12 +68,12 @@ public final class Stalls implements AutoCloseable {
         } catch (AssertionError failure) {
           Duration stall = stalls.longestSince(began);
           String report =
-              "Attempt %d failed. Longest stall: %d ms. %s"
-                  .formatted(number, stall.toMillis(), failure.getMessage());
+              "attempt %d failed with a stall of %d ms (%d ms excuse it): %s"
+                  .formatted(number, stall.toMillis(), minStall.toMillis(), failure.getMessage());
           if (stall.compareTo(minStall) < 0 || number == MAX_ATTEMPTS) {
             throw new AssertionError(report, failure);
           }
-          System.out.println(report);
+          Repeats.report(report);
         } catch (RuntimeException failure) {
           throw failure;
         } catch (Exception failure) {
@@ -83,30 +83,35 @@ public final class Stalls implements AutoCloseable {
     }
   }
 
-  /** The time that was lost in the worst second since {@code nanoTime}. */
+  /** The longest stall since {@code nanoTime}. */
   public Duration longestSince(long nanoTime) {
+    return Duration.ofNanos(delaysSince(nanoTime).max().orElse(0));
+  }
+
+  /** The sum of all delays since {@code nanoTime}, by which a deadline may have been missed. */
+  public Duration lostSince(long nanoTime) {
+    return Duration.ofNanos(delaysSince(nanoTime).sum());
+  }
+
+  private LongStream delaysSince(long nanoTime) {
     long now = System.nanoTime();
-    while (lost.lastKey() < now && probe.isAlive()) { // it may not have noted this stall yet
+    while (delays.lastKey() < now && probe.isAlive()) { // it may not have noted this stall yet
       LockSupport.parkNanos(WORK);
     }
-    long longest = 0;
-    for (var end : lost.tailMap(nanoTime).entrySet()) {
-      var start = lost.floorEntry(Math.max(nanoTime, end.getKey() - SECOND));
-      longest = Math.max(longest, end.getValue() - (start == null ? 0 : start.getValue()));
-    }
-    return Duration.ofNanos(longest);
+    return delays.tailMap(nanoTime).entrySet().stream()
+        .mapToLong(turn -> Math.min(turn.getValue(), turn.getKey() - nanoTime));
   }
 
   private void measure() {
     while (!probe.isInterrupted()) {
-      var last = lost.lastEntry();
+      long began = delays.lastKey();
       LockSupport.parkNanos(SLEEP);
       long done = threads.getCurrentThreadCpuTime() + WORK;
       while (threads.getCurrentThreadCpuTime() < done) {
         Thread.onSpinWait();
       }
       long now = System.nanoTime();
-      lost.put(now, last.getValue() + Math.max(0, now - last.getKey() - SLEEP - WORK));
+      delays.put(now, Math.max(0, now - began - SLEEP - WORK));
     }
   }
 

@@ -1,0 +1,66 @@
+package io.ringdaemon;
+
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Repeats a request after a refusal that the test names, and reports each repeat of any test. */
+public final class Repeats {
+  private static final Duration MAX_WAIT = Duration.ofMinutes(2);
+  private static final Duration PAUSE = Duration.ofMillis(500);
+  private static final int MAX_REASON = 200;
+
+  private Repeats() {}
+
+  /**
+   * Asks until the answer is no longer that refusal, and returns it. The caller must check it: it
+   * can be any other error.
+   *
+   * @param refusal a regular expression that is searched for in the answer's text
+   */
+  public static <T> T whileRefused(String refusal, Callable<T> request, Function<T, String> text)
+      throws Exception {
+    Pattern pattern = Pattern.compile(refusal);
+    long began = System.nanoTime();
+    while (true) {
+      T answer = request.call();
+      Matcher found = pattern.matcher(text.apply(answer));
+      if (!found.find()) {
+        return answer;
+      }
+      if (System.nanoTime() - began > MAX_WAIT.toNanos()) {
+        throw new AssertionError("still refused after " + MAX_WAIT + ": " + text.apply(answer));
+      }
+      report("refused with \"" + found.group() + "\"");
+      TimeUnit.MILLISECONDS.sleep(PAUSE.toMillis());
+    }
+  }
+
+  /** The same for an answer whose {@code toString} has its text. */
+  public static <T> T whileRefused(String refusal, Callable<T> request) throws Exception {
+    return whileRefused(refusal, request, String::valueOf);
+  }
+
+  /** Notes that the calling test repeats something. A green run of CI prints all such notes. */
+  public static void report(String reason) {
+    String brief = reason.strip().replaceAll("\\s+", " ");
+    String line = caller() + ": " + brief.substring(0, Math.min(brief.length(), MAX_REASON));
+    System.out.println("repeated: " + line);
+    RunReport.add("repeats", line);
+  }
+
+  /** The outermost line of this project on the stack, which is usually in the test's method. */
+  private static String caller() {
+    return StackWalker.getInstance()
+        .walk(
+            frames ->
+                frames
+                    .filter(frame -> frame.getClassName().startsWith("io.ringdaemon."))
+                    .reduce((inner, outer) -> outer)
+                    .map(frame -> frame.getFileName() + ":" + frame.getLineNumber())
+                    .orElseThrow());
+  }
+}
