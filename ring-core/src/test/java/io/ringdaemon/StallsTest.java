@@ -20,7 +20,7 @@ class StallsTest {
 
   @Test
   void anAttemptThatFailsDuringAStallIsRepeated() {
-    Stalls.repeatIfStalled(
+    Stalls.repeatIfStalled(Duration.ofMillis(200), 
         () -> {
           if (++attempts == 1) {
             stall();
@@ -38,15 +38,36 @@ class StallsTest {
           stall();
           fail("lost");
         };
-    assertThatThrownBy(() -> Stalls.repeatIfStalled(attempt)).hasMessageEndingWith("lost");
+    assertThatThrownBy(() -> Stalls.repeatIfStalled(Duration.ofMillis(200), attempt)).hasMessageEndingWith("lost");
     assertThat(attempts).isEqualTo(Stalls.MAX_ATTEMPTS);
+  }
+
+  @Test
+  void noStallExcusesAViolationOfSafety() {
+    Stalls.Attempt attempt = () -> Safety.check(() -> fail("two holders " + ++attempts));
+
+    assertThatThrownBy(() -> Stalls.repeatIfStalled(Duration.ZERO, attempt))
+        .isInstanceOf(Safety.Violation.class)
+        .hasMessage("two holders 1");
+  }
+
+  @Test
+  void shortStallsDoNotAddUpToALongOne() throws Exception {
+    try (Stalls stalls = new Stalls()) {
+      long began = System.nanoTime();
+      stall();
+      assertThat(stalls.longestSince(began)).isGreaterThan(Duration.ofMillis(200));
+      stall();
+
+      assertThat(stalls.longestSince(began).plusMillis(200)).isLessThan(stalls.lostSince(began));
+    }
   }
 
   /** A shared machine may have short stalls at any time, so only one of an hour counts here. */
   @Test
   void withoutAStallTheFirstFailureCounts() {
     assertThatThrownBy(
-            () -> Stalls.callAgainAfter(Duration.ofHours(1), () -> fail("lost " + ++attempts)))
+            () -> Stalls.callAgainIfStalled(Duration.ofHours(1), () -> fail("lost " + ++attempts)))
         .isInstanceOf(AssertionError.class)
         .hasMessageEndingWith("lost 1");
   }

@@ -1,5 +1,6 @@
 package io.ringdaemon.daemon.cli;
 
+import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.FreePorts;
@@ -146,6 +147,6 @@ class UnreachableTest {
     String[] words =
         Stream.concat(command.stream(), Stream.of("--url=" + url)).toArray(String[]::new);
 
-    Stalls.repeatIfStalled(() -> assertThat(Outcome.of(words)).isEqualTo(expected));
+    Stalls.repeatIfStalled(Duration.ofSeconds(1), () -> assertThat(Outcome.of(words)).isEqualTo(expected));
   }
 }

@@ -1,5 +1,6 @@
 package io.ringdaemon.daemon.console;
 
+import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ringdaemon.Stalls;
@@ -112,7 +113,7 @@ class HttpsCommandTest {
 
   /** A command waits 1.5 s for each step of a handshake, and a busy machine can take longer. */
   private static Outcome answered(String... words) {
-    return Stalls.callAgainIfStalled(
+    return Stalls.callAgainIfStalled(Duration.ofMillis(500), 
         () -> {
           Outcome outcome = Outcome.of(words);
           assertThat(outcome.err()).doesNotContain("No answer from");

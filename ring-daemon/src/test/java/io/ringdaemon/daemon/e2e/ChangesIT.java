@@ -174,7 +174,7 @@ class ChangesIT {
 
   @Test
   void changesBasedOnWhatWasReadOverwriteNothingAndAStaleOneIsTold() throws Exception {
-    Map<String, Boolean> expected = Stalls.callAgainIfStalled(this::flipAll);
+    Map<String, Boolean> expected = Stalls.callAgainIfStalled(Duration.ofSeconds(1), this::flipAll);
     for (DaemonProcess node : cluster.nodes) {
       for (Map.Entry<String, Boolean> one : expected.entrySet()) {
         cluster.until(

@@ -82,7 +82,7 @@ class ClientFallbacksIT {
 
   @Test
   void theirWorkOutlivesTheirDaemonAndIsHandedOverWithoutIt(@TempDir Path folder) {
-    Stalls.repeatIfStalled(() -> attempt(Files.createTempDirectory(folder, "attempt")));
+    Stalls.repeatIfStalled(Duration.ofSeconds(1), () -> attempt(Files.createTempDirectory(folder, "attempt")));
   }
 
   private static void attempt(Path folder) throws Exception {

@@ -46,7 +46,7 @@ class HttpSecurityIT {
 
   /** Runs a command, again if it gave up on a daemon that stood still for 1.5 s. */
   private Ran answered(String... words) {
-    return Stalls.callAgainIfStalled(
+    return Stalls.callAgainIfStalled(Duration.ofMillis(500), 
         () -> {
           Ran ran = run(words);
           assertThat(ran.code).as("%s", ran).isNotEqualTo(UNREACHABLE);

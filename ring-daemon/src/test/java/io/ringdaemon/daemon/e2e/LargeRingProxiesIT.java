@@ -107,7 +107,7 @@ class LargeRingProxiesIT {
                 "do-resolve.*",
                 "return status 200 content-type text/plain lf-string"
                     + " \"%[var(txn.owner_ip)]%[var(txn.owner_host)] %[var(txn.owner_port)]\""));
-    Stalls.repeatIfStalled(
+    Stalls.repeatIfStalled(Duration.ofSeconds(1), 
         () -> {
           started.forEach(earlier -> earlier.destroyForcibly().onExit().join());
           long began = System.nanoTime();

@@ -126,7 +126,7 @@ class LoneDaemonIT {
         SOON,
         "one of two processes that start at once is told of the other",
         () ->
-            Stalls.callAgainIfStalled(
+            Stalls.callAgainIfStalled(Duration.ofMillis(300), 
                 () -> {
                   String same = path.formatted(++race[0]);
                   var there =

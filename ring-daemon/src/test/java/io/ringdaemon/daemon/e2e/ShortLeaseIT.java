@@ -106,7 +106,7 @@ class ShortLeaseIT {
   @Test
   @Tag("thorough")
   void noHealthyHolderStops(@TempDir Path root) {
-    Stalls.repeatIfStalled(
+    Stalls.repeatIfStalled(Duration.ofMillis(500), 
         () -> withRecipe(Files.createTempDirectory(root, "attempt"), this::disturbDaemons));
   }
 

@@ -210,7 +210,7 @@ public final class Cluster implements AutoCloseable {
    */
   public void lasting(Duration duration, String what, Callable<Boolean> condition) {
     Duration limit = Duration.ofMinutes(3);
-    Stalls.repeatIfStalled(
+    Stalls.repeatIfStalled(Duration.ofMillis(500), 
         () -> {
           until(limit, what, condition);
           long since = System.nanoTime();

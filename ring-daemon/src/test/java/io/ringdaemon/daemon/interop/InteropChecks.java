@@ -277,7 +277,7 @@ final class InteropChecks implements AutoCloseable {
 
   /** After a stall, dskit and the daemon may have read different versions of the ring. */
   private String alike(String key, RingOptions options, DaemonProcess daemon) {
-    return Stalls.callAgainIfStalled(
+    return Stalls.callAgainIfStalled(Duration.ofMillis(500), 
         () -> {
           ReferenceAnswers answers = ReferenceAnswers.of(store, key, options, folder);
           try {

@@ -34,7 +34,7 @@ class LeasedCommandTest {
   }
 
   private LeasedCommand start(List<String> command, Grace grace) throws IOException {
-    return Stalls.callAgainIfStalled(
+    return Stalls.callAgainIfStalled(Duration.ofSeconds(1), 
         () -> {
           out = Files.createTempFile(folder, "out", "");
           Map<String, String> environment = Map.of("LEADER_EPOCH", "7", "OUT", out.toString());
@@ -110,7 +110,7 @@ class LeasedCommandTest {
 
   @Test
   void withoutRenewalItGetsKillBeforeItsLeaseIsOver() throws Exception {
-    Stalls.repeatIfStalled(this::handlesTermBeforeKill);
+    Stalls.repeatIfStalled(Duration.ofMillis(300), this::handlesTermBeforeKill);
   }
 
   /** A stall may leave the command no time between the two signals. */

@@ -292,7 +292,7 @@ class ReceiverTest {
     assertThat(delivered(client(Duration.ofMinutes(1), server.url())))
         .isTrue(); // loads the classes
 
-    Stalls.repeatIfStalled(
+    Stalls.repeatIfStalled(Duration.ofMillis(200), 
         () -> assertThat(oneConnectionIsEnough(server, Duration.ofMillis(300))).isTrue());
   }
 
