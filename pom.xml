@@ -72,7 +72,7 @@
     <test.errorprone>-Xdiags:compact</test.errorprone>
     <!-- What tests print is in target/surefire-reports. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
-    <daemon.forks>2</daemon.forks>
+    <test.forks>2</test.forks>
     <test.heap>768m</test.heap>
     <test.jit>-XX:TieredStopAtLevel=1</test.jit> <!-- short runs end sooner without the second compiler -->
     <simulation.jit>${test.jit}</simulation.jit>
@@ -481,7 +481,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <forkCount>2</forkCount>
+            <forkCount>${test.forks}</forkCount>
             <excludedGroups>${excludedGroups}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
             <argLine>-Dfile.encoding=UTF-8 -Duser.language=en -Duser.timezone=UTC -Xmx${test.heap} -XX:+UseSerialGC ${test.jit}</argLine>
@@ -507,9 +507,9 @@
               <JAVA_OPTS>${daemon.jit}</JAVA_OPTS>
               <RING_DAEMON_ARCHIVE>${daemon.archive}</RING_DAEMON_ARCHIVE>
             </environmentVariables>
-            <!-- they wait more than they work -->
-            <forkCount>3</forkCount>
-            <argLine>-Dfile.encoding=UTF-8 -Duser.language=en -Duser.timezone=UTC -Xmx256m -XX:+UseSerialGC ${test.jit}</argLine>
+            <!-- Each runs a cluster, and a third runs beside them in CI. More overload two cores. -->
+            <forkCount>2</forkCount>
+            <argLine>-Dfile.encoding=UTF-8 -Duser.language=en -Duser.timezone=UTC -Xmx512m -XX:+UseSerialGC ${test.jit} -XX:ReservedCodeCacheSize=128m</argLine>
             <systemPropertyVariables>
               <project.root>${maven.multiModuleProjectDirectory}</project.root>
             </systemPropertyVariables>
@@ -664,7 +664,6 @@
         <test.errorprone>-Xplugin:ErrorProne -Xep:NullAway:OFF</test.errorprone>
         <simulation.jit>-XX:TieredStopAtLevel=4</simulation.jit>
         <daemon.archive>yes</daemon.archive>
-        <daemon.forks>4</daemon.forks> <!-- tests with a real etcd or Consul wait for leases to end -->
         <it.groups/>
         <seeds>15</seeds>
         <scenarios.step>1</scenarios.step>

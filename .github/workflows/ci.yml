@@ -24,6 +24,10 @@ jobs:
         with: {distribution: temurin, java-version: 25}
       - uses: actions/setup-go@v5
         with: {go-version: "1.26", check-latest: true, cache: false}
+      - uses: actions/cache@v4
+        with:
+          path: ~/.cache/ring-daemon/partners
+          key: partners-${{ hashFiles('scripts/partners/*/go.*', 'scripts/releases.txt') }}
       - run: |
           ln -s "$JAVA_HOME" /usr/lib/jvm/temurin-25
           git config --global --add safe.directory '*'
