@@ -3,6 +3,7 @@ package io.ringdaemon.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ringdaemon.Repeats;
 import io.ringdaemon.daemon.local.NettyLoop;
 import io.ringdaemon.metrics.Metrics;
 import io.ringdaemon.table.internal.TableBackend;
@@ -28,8 +29,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** A real store's lock: one holder, handed over, lost when it can't be renewed. */
+@Execution(ExecutionMode.CONCURRENT) // each test has its own server, and mostly waits
 public abstract class LeaderLockContract {
   private static final int TTL_SECONDS = 5;
   private static final int MAX_ATTEMPTS = 10;
@@ -88,10 +92,13 @@ public abstract class LeaderLockContract {
       return request
           .get()
           .exceptionallyCompose(
-              failure ->
-                  attempts > 1 && Failures.hasCause(failure, TimeoutException.class)
-                      ? untilAnswered(request, attempts - 1)
-                      : CompletableFuture.failedFuture(failure));
+              failure -> {
+                if (attempts == 1 || !Failures.hasCause(failure, TimeoutException.class)) {
+                  return CompletableFuture.failedFuture(failure);
+                }
+                Repeats.report("the store didn't answer within 2 s");
+                return untilAnswered(request, attempts - 1);
+              });
     }
 
     public CompletableFuture<Void> acquire() {

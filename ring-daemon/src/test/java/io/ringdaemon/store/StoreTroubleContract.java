@@ -25,11 +25,14 @@ import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * What becomes of a ring kept by another program when that program, the way to it, or what it holds
  * is not as wished: the same for all of them.
  */
+@Execution(ExecutionMode.CONCURRENT) // each test has its own server, and mostly waits
 public abstract class StoreTroubleContract {
   protected static final Key<RingDesc> KEY = new Key<>("collectors/ring", RingCodec.INSTANCE);
 
